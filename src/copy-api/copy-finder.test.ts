@@ -107,7 +107,7 @@ test('copy finder: a large message is on a slow line: the copy is kept while it 
 });
 
 test('copy finder: a copy of a later epoch: may lack what was answered when a takeover lost something, or may have', () => {
-  const copy = { host: 'node2', epoch: 7, lossy: false, mode: 'sync', rpc: undefined, further: undefined };
+  const copy = { host: 'node2', epoch: 7, lossy: false, mode: 'sync', rpc: undefined, openChannel: undefined };
   const mayLack = (changes: object, epoch: number): boolean =>
     mayLackSince({ ...copy, ...changes } as unknown as ActiveCopy, epoch);
   assert.equal(mayLack({}, 5), false);

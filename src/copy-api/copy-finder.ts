@@ -24,7 +24,7 @@ export interface ActiveCopy {
    * One more channel, which is the caller's: behind a message of 50 MB everything else would wait. `handlers`: for what
    * the copy asks.
    */
-  further(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc>;
+  openChannel(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc>;
 }
 
 /** Whether it may lack what the copy that led under `epoch` has answered. Nothing is known of epochs in between. */
@@ -55,11 +55,11 @@ export class CopyFinder {
   constructor(options: CopyFinderOptions) {
     this.storageGroup = options.storageGroup;
     this.#options = options;
-    this.lookOn(options.hosts);
+    this.setHosts(options.hosts);
   }
 
   /** On these hosts from now on, and on no other. */
-  lookOn(hosts: readonly string[]): void {
+  setHosts(hosts: readonly string[]): void {
     for (const [host, peer] of this.#peers) {
       if (hosts.includes(host)) continue;
       this.#peers.delete(host);
@@ -146,7 +146,15 @@ export class CopyFinder {
       if (best === undefined || state.epoch > best.epoch) {
         const { host, epoch, lossy, mode } = state;
         const { takingEverything } = peer;
-        best = { host, epoch, lossy, mode, rpc, takingEverything, further: (handlers) => peer.further(handlers) };
+        best = {
+          host,
+          epoch,
+          lossy,
+          mode,
+          rpc,
+          takingEverything,
+          openChannel: (handlers) => peer.openChannel(handlers),
+        };
       }
     }
     return best;

@@ -51,7 +51,7 @@ export class CopyPeer {
    * One more channel to the copy, for what would hold up everything else on this one. Whoever asked for it closes it.
    * `handlers`: for what the copy asks.
    */
-  async further(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc> {
+  async openChannel(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc> {
     const { network, endpoint, clock } = this.#options;
     const channel = await network.connect(endpoint, directoryLimits.connectTimeoutMs);
     const rpc = new Rpc(channel, { clock, handlers });

@@ -12,7 +12,7 @@ import { canonicalAddress } from '../mail/address.ts';
 import { directoryLimits as limits } from './limits.ts';
 import type { placementMethods } from './placement-methods.ts';
 
-export class PlaceClaims {
+export class PlacementClaims {
   readonly #clock: Clock;
   /** By canonical address, the oldest first. */
   readonly #claims = new BoundedMap<string, { readonly storageGroup: string; readonly untilMs: number }>(

@@ -3,7 +3,7 @@ import { isProblem } from '../base/problem.ts';
 import { call, type Method } from '../base/wire/method.ts';
 import type { CopyFinder } from './copy-finder.ts';
 
-interface Patience<A> {
+interface TryOptions<A> {
   /** For a copy to become active. Absent: only one is asked that is. */
   readonly waitMs?: number;
   /** What it means that a copy of an earlier version does not know the method. */
@@ -15,7 +15,7 @@ export async function tryActive<Q, A>(
   finder: Pick<CopyFinder, 'active' | 'whenActive'> | undefined,
   method: Method<Q, A>,
   request: NoInfer<Q>,
-  { waitMs = 0, ofEarlier }: Patience<NoInfer<A>> = {},
+  { waitMs = 0, ofEarlier }: TryOptions<NoInfer<A>> = {},
 ): Promise<A | undefined> {
   const copy = waitMs === 0 ? finder?.active() : await finder?.whenActive(waitMs);
   try {

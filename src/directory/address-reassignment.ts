@@ -11,7 +11,7 @@ import type { FoundMailbox } from './locator.ts';
 import type { UserDirectory } from './user-directory.ts';
 
 /** Is it the mailbox of another person of the directory? */
-export function isAnothers({ identity, isLocal }: FoundHolder, own: string | undefined): boolean {
+export function belongsToAnother({ identity, isLocal }: FoundHolder, own: string | undefined): boolean {
   return identity !== null && identity !== own && !isLocal;
 }
 
@@ -63,7 +63,8 @@ export class AddressWatch {
     if (found === 'not-kept' || !found.isWhole) return false;
     const [holder] = found.holders;
     return (
-      holder === undefined || (isAnothers(holder, owner) && changeIdentity('release', holder, holder.identity ?? ''))
+      holder === undefined ||
+      (belongsToAnother(holder, owner) && changeIdentity('release', holder, holder.identity ?? ''))
     );
   }
 }

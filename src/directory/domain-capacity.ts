@@ -14,7 +14,7 @@ export interface LimitedDomains {
 }
 
 /** To be added to a question about this mailbox. `undecided`: another storage group cannot say what it has. */
-export async function roomInDomain(
+export async function domainCapacity(
   { finders, domainLimits }: LimitedDomains & { readonly finders: readonly CopyFinder[] },
   { finder, address }: FoundMailbox,
 ): Promise<{ readonly room?: DomainCapacity } | 'undecided'> {

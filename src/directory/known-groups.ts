@@ -83,7 +83,7 @@ export class GroupFinders implements KnownGroups {
     for (const [storageGroup, copies] of wanted) {
       const finder = this.#finderOf(storageGroup);
       if (finder === undefined) this.#add(this.#options.open(storageGroup, copies));
-      else finder.lookOn(copies);
+      else finder.setHosts(copies);
     }
   }
 

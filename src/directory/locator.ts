@@ -40,7 +40,7 @@ export function listing(finders: readonly CopyFinder[], names: readonly string[]
  * What `ask` says in the storage groups that may have one of the names, until it has found something: first in those
  * that list one, and first in those that somebody serves.
  */
-export async function askWhereItMayBe<T>(
+export async function queryCandidates<T>(
   finders: readonly CopyFinder[],
   names: readonly string[],
   ask: (finder: CopyFinder) => Promise<T>,
@@ -72,7 +72,7 @@ export async function askForMailbox(
   const ask = async (finder: CopyFinder) => {
     return { finder, known: (await tryActive(finder, mailMethods.resolve, { addresses }, { waitMs }))?.known };
   };
-  const responses = await askWhereItMayBe(finders, names, ask, ({ known }) => known?.[0] === true);
+  const responses = await queryCandidates(finders, names, ask, ({ known }) => known?.[0] === true);
   for (const [index, address] of addresses.entries()) {
     const finder = responses.find(({ known }) => known?.[index] === true)?.finder;
     if (finder !== undefined) return { finder, address };

@@ -10,7 +10,7 @@ import type { FoundMailbox } from './locator.ts';
 import { type MailboxOfUserParts, mailboxOfUser } from './mailbox-of-user.ts';
 import type { DirectoryUser } from './user-directory.ts';
 
-export interface MailPlace extends FoundMailbox {
+export interface MailDestination extends FoundMailbox {
   /** The address is in another domain, and the storage group is the one whose outbox takes the mail. */
   readonly isOutgoing?: true;
 }
@@ -19,12 +19,12 @@ export interface MailPlace extends FoundMailbox {
  * `wanted`: the address that led to them. While a storage group cannot say who it has, nobody gets the mail yet:
  * whoever is left out would never hear of it. An error of one member is told, and the others go on.
  */
-export async function placesOfPeople(
+export async function destinationsOfUsers(
   parts: MailboxOfUserParts,
   people: readonly DirectoryUser[],
   wanted: string,
-): Promise<readonly MailPlace[] | 'undecided'> {
-  const places = new Map<string, MailPlace>();
+): Promise<readonly MailDestination[] | 'undecided'> {
+  const places = new Map<string, MailDestination>();
   let hasFault = false;
   for (let start = 0; start < people.length; start += directoryLimits.peopleAtOnce) {
     const some = people.slice(start, start + directoryLimits.peopleAtOnce);
@@ -41,7 +41,7 @@ async function placeOrFault(
   parts: MailboxOfUserParts,
   person: DirectoryUser,
   wanted: string,
-): Promise<MailPlace | 'undecided' | 'fault' | undefined> {
+): Promise<MailDestination | 'undecided' | 'fault' | undefined> {
   try {
     const place = await placeOf(parts, person, wanted);
     const why = 'it is a contact without an address in another domain, and no mailbox has its address';
@@ -58,7 +58,7 @@ async function placeOf(
   parts: MailboxOfUserParts,
   person: DirectoryUser,
   wanted: string,
-): Promise<MailPlace | 'undecided' | undefined> {
+): Promise<MailDestination | 'undecided' | undefined> {
   const { login, target, addresses } = person;
   const isOutside = (address: string | undefined): boolean =>
     address !== undefined && !parts.acceptedDomains.some((domain) => canonicalDomain(domain) === domainOf(address));
@@ -73,7 +73,10 @@ async function placeOf(
 }
 
 /** A contact that stands for somebody here. One step only: contacts may name one another. */
-async function placeOfTarget(parts: MailboxOfUserParts, address: string): Promise<MailPlace | 'undecided' | undefined> {
+async function placeOfTarget(
+  parts: MailboxOfUserParts,
+  address: string,
+): Promise<MailDestination | 'undecided' | undefined> {
   const known = parts.recall?.(address);
   if (known !== undefined) return known;
   const found = await parts.people.resolve(address);

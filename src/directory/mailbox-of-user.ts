@@ -13,8 +13,8 @@ import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
-import { isAnothers, ownerNow } from './address-reassignment.ts';
-import { type LimitedDomains, roomInDomain } from './domain-capacity.ts';
+import { belongsToAnother, ownerNow } from './address-reassignment.ts';
+import { domainCapacity, type LimitedDomains } from './domain-capacity.ts';
 import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-requests.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
@@ -58,7 +58,9 @@ export async function mailboxOfUser(
   if (found === 'undecided') return found;
   if (found === 'not-kept') return mailboxByAddress(parts, person, { addresses, wanted });
   const holders = await withoutFormerOwners(parts, person, found.holders);
-  const taken = new Set(holders.filter((each) => isAnothers(each, person.identity)).map(({ address }) => address));
+  const taken = new Set(
+    holders.filter((each) => belongsToAnother(each, person.identity)).map(({ address }) => address),
+  );
   const his = { addresses: addresses.filter((address) => !taken.has(address)), wanted };
   if (found.own !== undefined) return underHisName(parts, person, { ...found, own: found.own, holders });
   // His own may be in the storage group that is silent. Mail is taken through a failover all the same.
@@ -87,7 +89,9 @@ async function withoutFormerOwners(
   const left: FoundHolder[] = [];
   for (const holder of holders) {
     const isLost =
-      identity !== undefined && isAnothers(holder, identity) && (await ownerNow(people, holder.address)) === identity;
+      identity !== undefined &&
+      belongsToAnother(holder, identity) &&
+      (await ownerNow(people, holder.address)) === identity;
     if (!isLost || !(await changeIdentity('release', holder, holder.identity ?? ''))) left.push(holder);
   }
   return left;
@@ -104,7 +108,7 @@ async function underHisName(
   if (!isWhole || address === undefined || holders.some((holder) => holder.identity === identity)) return own;
   if ((await ownerNow(parts.people, address)) !== identity) return own;
   const renamed = { finder: own.finder, address };
-  const within = await roomInDomain(parts, renamed);
+  const within = await domainCapacity(parts, renamed);
   if (within === 'undecided') return own;
   const rename = () => changeIdentity('rename', renamed, identity, within);
   return (await whileClaimed(parts.finders, renamed, rename)) === true ? renamed : own;
@@ -204,14 +208,14 @@ async function makeMailbox(
   address: string,
   displayName: string,
 ): Promise<FoundMailbox | 'undecided'> {
-  const place = await placeOfNew(parts, address);
+  const place = await chooseStorageGroup(parts, address);
   if (place === 'undecided') return place;
   if (place.isMade) return place.mailbox;
   const { finder } = place.mailbox;
   const copy = finder.active();
   if (copy === undefined) return 'undecided';
   const name = displayName.slice(0, directoryLimits.maxDisplayNameCharacters);
-  const within = await roomInDomain(parts, { finder, address });
+  const within = await domainCapacity(parts, { finder, address });
   if (within === 'undecided') return within;
   return whileClaimed(parts.finders, place.mailbox, async () => {
     try {
@@ -253,7 +257,7 @@ async function whileClaimed<T>(
  * Chooses the storage group of a new mailbox. All front ends must reach the same choice. `isMade`: another front end
  * has created the mailbox meanwhile. The host logs why it cannot choose.
  */
-async function placeOfNew(
+async function chooseStorageGroup(
   { finders, place }: KnownGroups,
   address: string,
 ): Promise<{ readonly mailbox: FoundMailbox; readonly isMade: boolean } | 'undecided'> {

@@ -282,7 +282,7 @@ test('recipients: a copy of the first release, which does not know the question:
     mode: 'sync',
     rpc,
     takingEverything: new Set<string>(),
-    further: async () => rpc,
+    openChannel: async () => rpc,
   } as const;
   const finder = { active: () => copy };
   assert.equal(await new QuotaCheck(clock).ask(finder, 'anna@example.com', 1), undefined);

@@ -35,7 +35,7 @@ import type { LimitedDomains } from './domain-capacity.ts';
 import { locateGuids } from './guid-locator.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
-import { placesOfPeople } from './mail-to-directory-users.ts';
+import { destinationsOfUsers } from './mail-to-directory-users.ts';
 import { QuotaCheck } from './quota-check.ts';
 import { decodeDirectory, encodeDirectory } from './recipient-cache.ts';
 import type { DirectoryUser, UserDirectory } from './user-directory.ts';
@@ -87,13 +87,13 @@ export class RecipientDirectory {
   readonly #options: RecipientDirectoryOptions;
   /** Changes in place, for those who are in the middle of asking. */
   readonly #finders: CopyFinder[];
-  readonly #room: QuotaCheck;
+  readonly #quota: QuotaCheck;
   readonly #watch: AddressWatch | undefined;
   readonly #postmaster: ConfiguredPostmaster;
   /** By address. */
   readonly #makingPostmaster = new SingleFlight<string, boolean>();
   #openLookups = 0;
-  #resting: Promise<void> | undefined;
+  #pause: Promise<void> | undefined;
   #saving: Promise<void> | undefined;
   #unsaved = false;
   #closed = false;
@@ -103,7 +103,7 @@ export class RecipientDirectory {
     this.#finders = [...options.finders];
     this.#watch = options.people?.ownerOf && new AddressWatch(options.people, options.clock);
     this.#postmaster = new ConfiguredPostmaster(options.postmaster ?? (() => undefined), this.#finders);
-    this.#room = new QuotaCheck(options.clock);
+    this.#quota = new QuotaCheck(options.clock);
   }
 
   /** Reads the remembered list; from then on the list follows the active copies. */
@@ -145,7 +145,7 @@ export class RecipientDirectory {
     // Whoever of a group has no room is owed the message.
     if (response.outcome !== 'known' || response.others !== undefined || response.isOutgoing) return response;
     const finder = this.#finderOf(response.storageGroup);
-    const problem = finder && (await this.#room.ask(finder, response.address, sizeBytes));
+    const problem = finder && (await this.#quota.ask(finder, response.address, sizeBytes));
     return problem ? { outcome: OUTCOMES[problem] } : response;
   }
 
@@ -163,11 +163,11 @@ export class RecipientDirectory {
     const ask = async (): Promise<RecipientLookup> => {
       const found = await this.#find(recipient);
       const here = this.#watch !== undefined && (await this.#isGone(found)) ? await this.#find(recipient) : found;
-      return isSettled(here) ? here : ((await this.#findPeople(recipient)) ?? here);
+      return isSettled(here) ? here : ((await this.#findInUserDirectory(recipient)) ?? here);
     };
     const response = await askAllGroups(this.#groups, ask, ({ outcome }) => outcome === 'unknown');
     if (response === 'undecided') return { outcome: response };
-    if (response.outcome === 'unknown') this.#rest();
+    if (response.outcome === 'unknown') this.#pauseLookups();
     return response;
   }
 
@@ -211,10 +211,10 @@ export class RecipientDirectory {
    * `catchUp` anyway, so he waits before that, and shares the confirmations with all who come meanwhile. However many
    * strangers there are, a storage group is then asked once in each pause.
    */
-  #rest(): void {
+  #pauseLookups(): void {
     if (this.#options.catchUp === undefined) return;
-    this.#resting ??= sleep(this.#options.clock, directoryLimits.catchUpPauseMs).then(() => {
-      this.#resting = undefined;
+    this.#pause ??= sleep(this.#options.clock, directoryLimits.catchUpPauseMs).then(() => {
+      this.#pause = undefined;
     });
   }
 
@@ -261,7 +261,7 @@ export class RecipientDirectory {
   }
 
   /** Undefined: a directory of people knows nobody of that name either. */
-  async #findPeople(recipient: string): Promise<RecipientLookup | undefined> {
+  async #findInUserDirectory(recipient: string): Promise<RecipientLookup | undefined> {
     const { people } = this.#options;
     if (people === undefined) return undefined;
     if (this.#openLookups >= directoryLimits.maxOpenLookups) return { outcome: 'undecided' };
@@ -292,7 +292,7 @@ export class RecipientDirectory {
     const { acceptedDomains, domainLimits } = this.#options;
     const recall = (address: string): FoundMailbox | undefined => this.#recall(address);
     const parts = { purpose: 'mail', people, ...this.#groups, acceptedDomains, domainLimits, recall } as const;
-    const places = await placesOfPeople(parts, members, wanted);
+    const places = await destinationsOfUsers(parts, members, wanted);
     if (places === 'undecided') return { outcome: places };
     if (places.length > maxRecipientsAt(this.#options.formatLevel?.() ?? 1)) {
       people.tell?.(wanted, `a group of ${places.length} people needs format level 7. Run Set-ClusterVersion.`);
@@ -312,7 +312,7 @@ export class RecipientDirectory {
   async #lookUpNew(names: readonly string[], postmaster: string | undefined): Promise<RecipientLookup> {
     const isForPostmaster = postmaster !== undefined;
     const { lookupWaitMs, postmasterWaitMs } = directoryLimits;
-    if (this.#resting !== undefined) await this.#resting;
+    if (this.#pause !== undefined) await this.#pause;
     const found = await this.#lookUp(this.#finders, names, isForPostmaster ? postmasterWaitMs : lookupWaitMs);
     if (typeof found === 'object') return known(found);
     return found === 'unknown' && isForPostmaster ? this.#newPostmaster(postmaster) : { outcome: found };

@@ -6,7 +6,7 @@ import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
-import { askWhereItMayBe } from './locator.ts';
+import { queryCandidates } from './locator.ts';
 
 export type SendAsResponse = 'allowed' | 'denied' | 'undecided';
 
@@ -25,7 +25,7 @@ export async function askForSendAs(
   const user = login.guid === undefined ? own && (await askOne(own, login.address)) : { guid: login.guid };
   if (user === undefined) return 'undecided';
   for (const name of names) {
-    const owners = await askWhereItMayBe(finders, [name], (finder) => askOne(finder, name), Boolean);
+    const owners = await queryCandidates(finders, [name], (finder) => askOne(finder, name), Boolean);
     const owner = owners.find((each) => each);
     if (owner) return user?.guid === owner.guid || owner.senders.includes(user?.guid ?? '') ? 'allowed' : 'denied';
     if (owners.includes(undefined)) return 'undecided';

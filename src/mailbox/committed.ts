@@ -56,12 +56,12 @@ export interface Served {
   readonly site?: MailSite | undefined;
 }
 
-export type CopyResponse = MethodHandler<Served>;
+export type CopyHandler = MethodHandler<Served>;
 
 export function committed<Q, A>(
   method: Method<Q, A>,
   carryOut: (store: CopyStore, request: Q, served: Served) => NoInfer<A> | Promise<NoInfer<A>>,
-): CopyResponse {
+): CopyHandler {
   return handler(method, async (request, served: Served) => {
     const response = await carryOut(served.store, request, served);
     await served.store.settled();

@@ -15,14 +15,14 @@ import { Rpc } from '../base/wire/rpc.ts';
 import { type CopyState, copyNotices, loginSeenSchema } from '../copy-api/copy-protocol.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { piecesFrom } from '../copy-api/message-pieces.ts';
-import { PlaceClaims } from '../copy-api/placement-claims.ts';
+import { PlacementClaims } from '../copy-api/placement-claims.ts';
 import { placementMethods } from '../copy-api/placement-methods.ts';
 import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/transit/delivery.ts';
 import { readAnnouncement } from '../mail/transit/large-delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import { noTracking, type Track } from '../mail/transit/tracking.ts';
 import type { Destination } from '../store/delivery/plan-delivery.ts';
-import { type CopyResponse, type CopyStore, committed, type Served } from './committed.ts';
+import { type CopyHandler, type CopyStore, committed, type Served } from './committed.ts';
 import { accessHandlers } from './handlers/access-handlers.ts';
 import { reviewHandlers } from './handlers/access-review-handlers.ts';
 import { deletedItemHandlers } from './handlers/deleted-item-handlers.ts';
@@ -36,12 +36,12 @@ import { moveHandlers } from './handlers/move-handlers.ts';
 import { outboxHandlers } from './handlers/outbox-handlers.ts';
 import { ownerHandler } from './handlers/owner-handlers.ts';
 import { placementHandlers } from './handlers/placement-handlers.ts';
-import { pinnedAnswer, recipientHandlers } from './handlers/recipient-handlers.ts';
+import { pinnedHandler, recipientHandlers } from './handlers/recipient-handlers.ts';
 import { referenceHandlers } from './handlers/reference-handlers.ts';
 import { ruleHandlers } from './handlers/rule-handlers.ts';
 import { settingsHandlers } from './handlers/settings-handlers.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
-import { renewalAnswer, returnHandler } from './returned-mail.ts';
+import { renewalHandler, returnHandler } from './returned-mail.ts';
 import { trackDelivery } from './tracked-mail.ts';
 
 export interface CopyServiceOptions {
@@ -55,8 +55,8 @@ export interface CopyServiceOptions {
   readonly site?: MailSite | undefined;
 }
 
-export const copyAnswers: readonly CopyResponse[] = [
-  handler(mailMethods.deliver, (body, served: Served) => take(served, decodeDelivery(body))),
+export const copyHandlers: readonly CopyHandler[] = [
+  handler(mailMethods.deliver, (body, served: Served) => handleDelivery(served, decodeDelivery(body))),
   ...mailHandlers,
   ...recipientHandlers,
   ...listingHandlers,
@@ -68,12 +68,12 @@ export const copyAnswers: readonly CopyResponse[] = [
   ...ruleHandlers,
   ...deletedItemHandlers,
   ownerHandler([...recipientHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
-  pinnedAnswer([...recipientHandlers, ...groupHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
+  pinnedHandler([...recipientHandlers, ...groupHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
   ...mergeHandlers,
   ...importHandlers,
   exportHandler,
   returnHandler,
-  renewalAnswer,
+  renewalHandler,
   ...moveHandlers,
   ...outboxHandlers,
   ...settingsHandlers,
@@ -92,14 +92,14 @@ export class CopyService {
   readonly #clients = new Set<Rpc>();
   /** Those of them that are told of changed addresses. */
   readonly #followers = new WeakSet<Rpc>();
-  readonly #claims: PlaceClaims;
+  readonly #claims: PlacementClaims;
   #store: CopyStore | undefined;
   #outgoing: OutgoingWork | undefined;
   #state: CopyState;
 
   constructor(options: CopyServiceOptions) {
     this.#options = options;
-    this.#claims = new PlaceClaims(options.clock);
+    this.#claims = new PlacementClaims(options.clock);
     const { storageGroup, host } = options;
     this.#state = { storageGroup, host, active: false, epoch: 0, lossy: false, mode: 'sync' };
   }
@@ -117,7 +117,7 @@ export class CopyService {
   serve(channel: Channel): void {
     const { clock, gate } = this.#options;
     const announce = handler(mailMethods.announce, (body, served: Served) =>
-      take(
+      handleDelivery(
         served,
         readAnnouncement(body, (sizeBytes) => piecesFrom(rpc, sizeBytes)),
       ),
@@ -130,7 +130,7 @@ export class CopyService {
     const rpc: Rpc = new Rpc(channel, {
       clock,
       handlers: {
-        ...handlersOf([...copyAnswers, announce, follow, claim, this.#room(() => rpc)], gate, (caller) =>
+        ...handlersOf([...copyHandlers, announce, follow, claim, this.#room(() => rpc)], gate, (caller) =>
           this.#served(caller),
         ),
         // Also while it is passive.
@@ -197,7 +197,7 @@ export class CopyService {
   }
 
   /** That there is room promises nothing, so it waits for nothing; a refusal is an answer like others. */
-  #room(caller: () => Rpc): CopyResponse {
+  #room(caller: () => Rpc): CopyHandler {
     const onChange = (): void => caller().notify(copyNotices.roomChanged, Buffer.alloc(0));
     return handler(mailMethods.room, async ({ address, sizeBytes }, { store }: Served) => {
       const takesEverything = store.recipients.takesEverything(address, onChange);
@@ -209,7 +209,7 @@ export class CopyService {
   }
 }
 
-async function take({ store, track, site }: Served, delivery: Delivery): Promise<Buffer> {
+async function handleDelivery({ store, track, site }: Served, delivery: Delivery): Promise<Buffer> {
   let destinations: readonly Destination[] = [];
   const onPlanned = (planned: readonly Destination[]): void => {
     destinations = planned;

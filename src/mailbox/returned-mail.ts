@@ -72,7 +72,7 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
   };
 }
 
-export const renewalAnswer = committed(messageMethods.renewUidValidity, async (store, { address, folderName }) => {
+export const renewalHandler = committed(messageMethods.renewUidValidity, async (store, { address, folderName }) => {
   const mailbox = store.recipients.withGuid(address) ?? store.mailboxByAddress(address);
   const folder = mailbox && store.folderByName(mailbox.id, folderName);
   if (folder !== undefined) await store.renewUidValidity(folder.id);

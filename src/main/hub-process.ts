@@ -33,7 +33,7 @@ import { takeFolder } from '../processes/common/exclusive-folder.ts';
 import { endWithService, type RoleHandlers } from '../processes/common/lifeline.ts';
 import { localSettings, readPostmaster } from '../processes/common/local-settings.ts';
 import { HubQueues, type QueueLog } from '../processes/hub/hub-queues.ts';
-import { RestingLogDevice } from '../processes/hub/idle-log-device.ts';
+import { IdleLogDevice } from '../processes/hub/idle-log-device.ts';
 import { QueueScrub } from '../processes/hub/queue-scrub.ts';
 import { readDerivedKey } from '../service/security/heartbeat-key.ts';
 import { gateBy } from '../service/security/host-callers.ts';
@@ -43,7 +43,7 @@ import {
   defaultTransportSettings,
   type TransportSettings,
 } from '../settings/transport-settings.ts';
-import { type ModeFile, ModeMemory } from '../transport/commit-mode-cache.ts';
+import { CommitModeCache, type ModeFile } from '../transport/commit-mode-cache.ts';
 import { type Hub, type HubListener, type HubOptions, startHub } from '../transport/hub.ts';
 import { spamFilterLimits } from '../transport/limits.ts';
 import { openQueueLog } from '../transport/queue/queue-log.ts';
@@ -134,7 +134,7 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHand
     },
     onHostsChanged: () => {
       groups.reread();
-      hub.lookOnHubs(otherHubs(config));
+      hub.setOtherHubs(otherHubs(config));
     },
     onAddresses: (addresses) => further.listenAt(addresses),
     onSettings: () => watch.lookNow(),
@@ -236,7 +236,7 @@ function modeFile(path: string): ModeFile {
 
 function queuesOf(dataFolder: string, parts: RoleParts): HubQueues {
   const { groups, logger } = parts;
-  const modes = new ModeMemory({ file: modeFile(hostFiles.modes(dataFolder)), logger });
+  const modes = new CommitModeCache({ file: modeFile(hostFiles.modes(dataFolder)), logger });
   const openLog = (storageGroup: string): Promise<QueueLog> => openQueue(dataFolder, storageGroup, parts);
   return new HubQueues({ groups, openLog, modes, clock: machineClock, logger });
 }
@@ -247,7 +247,7 @@ async function openQueue(dataFolder: string, storageGroup: string, parts: RolePa
   const disk = new FileSystemDisk(root);
   const { log, device } = await openQueueLog({
     disk,
-    openDevice: () => new RestingLogDevice(() => new ThreadLogDevice(root), machineClock),
+    openDevice: () => new IdleLogDevice(() => new ThreadLogDevice(root), machineClock),
     folder: '',
     clock: machineClock,
     random: machineRandom,

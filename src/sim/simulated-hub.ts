@@ -16,7 +16,7 @@ import { CopyFinder } from '../copy-api/copy-finder.ts';
 import type { ChannelPace } from '../copy-api/limits.ts';
 import type { DirectoryCache } from '../directory/recipients.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
-import { type ModeFile, ModeMemory } from '../transport/commit-mode-cache.ts';
+import { CommitModeCache, type ModeFile } from '../transport/commit-mode-cache.ts';
 import { HubCore, type HubStatus } from '../transport/hub-core.ts';
 import type { QueueLimits } from '../transport/limits.ts';
 import type { HeldMessage } from '../transport/reception/received-bytes.ts';
@@ -154,7 +154,7 @@ export class SimulatedHub {
     const log = await this.#openLog(process);
     const finder = new CopyFinder({ network: port, clock, logger, storageGroup, hosts: copies, pace });
     this.#finder = finder;
-    const modes = new ModeMemory({ file: this.#modeFile(), logger });
+    const modes = new CommitModeCache({ file: this.#modeFile(), logger });
     const core = await HubCore.open({
       storageGroups: [{ finder, log, mode: modes.modeOf(finder) }],
       acceptedDomains: [acceptedDomain],

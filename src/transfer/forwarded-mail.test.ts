@@ -104,11 +104,11 @@ test('forwarding: the envelope sender: ours, but never so that SPF vouches for a
 test('forwarding: it fails later: the report finds the sender by the return address, and is not signed', async (t) => {
   const { story, send } = await forwarding(t);
   const address = (await send({}))[0]?.sender ?? '';
-  assert.deepEqual(await story.hub.wayBack(address.toLowerCase()), outgoing(BANK));
+  assert.deepEqual(await story.hub.returnRoute(address.toLowerCase()), outgoing(BANK));
   const long = `${'bounces-'.repeat(10)}@list.test`;
-  assert.deepEqual(await story.hub.wayBack((await send({ sender: long }))[0]?.sender ?? ''), outgoing(long));
+  assert.deepEqual(await story.hub.returnRoute((await send({ sender: long }))[0]?.sender ?? ''), outgoing(long));
   for (const other of [address.replace('notice', 'other'), address.replace('@example', '@elsewhere'), ANNA])
-    assert.equal(await story.hub.wayBack(other), undefined);
+    assert.equal(await story.hub.returnRoute(other), undefined);
   const [report] = await send({ origin: 'outside', sender: '', from: 'postmaster@example.test', to: [outgoing(BANK)] });
   assert.deepEqual([report?.sender, report?.to, report?.isSigned], ['', [BANK], false]);
 });

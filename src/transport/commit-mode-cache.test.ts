@@ -4,7 +4,7 @@ import { silentLogger } from '../base/logger.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
-import { ModeMemory } from './commit-mode-cache.ts';
+import { CommitModeCache } from './commit-mode-cache.ts';
 
 function memoryOver(text: string | undefined) {
   const clock = new ManualClock();
@@ -16,7 +16,7 @@ function memoryOver(text: string | undefined) {
       file.text = changed;
     },
   };
-  const mode = new ModeMemory({ file, logger: silentLogger }).modeOf(copies.finder());
+  const mode = new CommitModeCache({ file, logger: silentLogger }).modeOf(copies.finder());
   return { copies, file, mode };
 }
 
@@ -40,7 +40,7 @@ test('modes: the copy was found before anybody asked for its mode: it is remembe
   copies.activate('node1', new MemoryStore([]));
   const finder = copies.finder();
   await settle();
-  const mode = new ModeMemory({ file, logger: silentLogger }).modeOf(finder);
+  const mode = new CommitModeCache({ file, logger: silentLogger }).modeOf(finder);
   const told = mode();
   copies.crash('node1');
   await settle();

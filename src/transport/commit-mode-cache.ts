@@ -16,7 +16,7 @@ export interface ModeFile {
 
 const MODES: readonly unknown[] = ['sync', 'sync-strict', 'async'] satisfies CommitMode[];
 
-export class ModeMemory {
+export class CommitModeCache {
   readonly #file: ModeFile;
   readonly #logger: Logger;
   readonly #modes: Map<string, CommitMode>;

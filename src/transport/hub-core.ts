@@ -30,7 +30,7 @@ import { HubShadows, type HubsOptions } from './queue/hub-shadows.ts';
 import { OwedReports } from './queue/owed-reports.ts';
 import { type CommitMode, DeliveryQueue, type QueueStatus } from './queue/queue.ts';
 import { Redelivery } from './queue/redelivery.ts';
-import { passOnLeftBehind } from './queue/removed-storage-group.ts';
+import { rerouteRemaining } from './queue/removed-storage-group.ts';
 import {
   Acceptance,
   type AcceptanceOptions,
@@ -45,7 +45,7 @@ import { refusalOfSubmission } from './reception/sending-limit.ts';
 import { Route } from './route.ts';
 import { Clearance } from './sending/clearance.ts';
 import { Departures } from './sending/departures.ts';
-import { SendingOn } from './sending/internal-forwarder.ts';
+import { InternalForwarder } from './sending/internal-forwarder.ts';
 import type { MailSigner } from './sending/mail-signer.ts';
 import { OutgoingSender, type OutgoingTransport } from './sending/outgoing-sender.ts';
 
@@ -105,16 +105,18 @@ export class HubCore {
   readonly #options: HubCoreOptions;
   readonly #directory: RecipientDirectory;
   /** By storage group. */
-  readonly #ways = new Map<string, GroupPipeline>();
+  readonly #pipelines = new Map<string, GroupPipeline>();
   readonly #acceptance: Acceptance;
   readonly #shadows: HubShadows | undefined;
-  readonly #common: Common;
+  readonly #common: SharedParts;
 
   /** Rejects when a queue cannot be read. */
   static async open(options: HubCoreOptions): Promise<HubCore> {
     const core = new HubCore(options);
-    const ways = await Promise.all(options.storageGroups.map((group) => openPipeline(group, options, core.#common)));
-    for (const way of ways) core.#ways.set(way.storageGroup, way);
+    const pipelines = await Promise.all(
+      options.storageGroups.map((group) => openPipeline(group, options, core.#common)),
+    );
+    for (const pipeline of pipelines) core.#pipelines.set(pipeline.storageGroup, pipeline);
     await core.#directory.start();
     core.#shadows?.start();
     return core;
@@ -129,14 +131,14 @@ export class HubCore {
     const reports = new OwedReports({ directory, relay, acceptedDomains, host, track, clock, logger });
     const { routes } = reports;
     const isServed = async (storageGroup: string): Promise<boolean> =>
-      (await this.#ways.get(storageGroup)?.finder.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
-    const sendingOn = new SendingOn({ directory, routes, isServed, clock });
+      (await this.#pipelines.get(storageGroup)?.finder.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
+    const sendingOn = new InternalForwarder({ directory, routes, isServed, clock });
     const returnKey = (): Uint8Array | undefined => (this.knowsOrigins ? options.returnKey : undefined);
     const departures = new Departures({ acceptedDomains, returnKey, clock });
     this.#options = options;
     this.#directory = directory;
     this.#shadows = hubs && new HubShadows({ ...hubs, clock, logger });
-    const finders = () => [...this.#ways.values()].map(({ finder }) => finder);
+    const finders = () => [...this.#pipelines.values()].map(({ finder }) => finder);
     const limits = () => options.settings?.().sendingLimits ?? noSendingLimits;
     const clearance = new Clearance({ finders, limits });
     this.#common = { queues: new Map(), shadows: this.#shadows, reports, sendingOn, departures, clearance, relay };
@@ -151,20 +153,20 @@ export class HubCore {
   async resolve(recipient: string, sizeBytes = 0, mayRelay = false): Promise<RecipientLookup> {
     const response = await this.#directory[mayRelay ? 'resolve' : 'resolveIncoming'](recipient, sizeBytes);
     if (response.outcome === 'unknown' && this.#common.relay.shares(recipient)) {
-      const way = await this.#anyWayOut(recipient);
-      if (typeof way === 'object') return { outcome: 'known', ...way };
-      return way === 'undecided' ? { outcome: way } : response;
+      const route = await this.#anyOutboundRoute(recipient);
+      if (typeof route === 'object') return { outcome: 'known', ...route };
+      return route === 'undecided' ? { outcome: route } : response;
     }
     if (response.outcome !== 'known') return response;
-    const queue = this.#ways.get(response.storageGroup)?.queue;
+    const queue = this.#pipelines.get(response.storageGroup)?.queue;
     return queue?.owesMuchTo(this.#directory.referenceTo(response)) === true ? { outcome: 'full' } : response;
   }
 
   /** May somebody of this storage group send to an address in another domain? */
-  async wayOut(recipient: string, storageGroup: string): Promise<'open' | 'closed' | 'invalid' | 'undecided'> {
-    const way = this.#ways.get(storageGroup);
-    if (way === undefined) return 'undecided';
-    return way.sender === undefined ? 'closed' : checkOutboundRoute(way.finder, recipient);
+  async outboundRoute(recipient: string, storageGroup: string): Promise<'open' | 'closed' | 'invalid' | 'undecided'> {
+    const pipeline = this.#pipelines.get(storageGroup);
+    if (pipeline === undefined) return 'undecided';
+    return pipeline.sender === undefined ? 'closed' : checkOutboundRoute(pipeline.finder, recipient);
   }
 
   get knowsOrigins(): boolean {
@@ -172,23 +174,23 @@ export class HubCore {
   }
 
   /** A report on forwarded mail leaves by the first storage group that can take it. Undefined: no return address. */
-  async wayBack(recipient: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided' | undefined> {
+  async returnRoute(recipient: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided' | undefined> {
     const address = this.#common.departures.senderBehind(recipient);
-    return address === undefined ? undefined : this.#anyWayOut(address);
+    return address === undefined ? undefined : this.#anyOutboundRoute(address);
   }
 
-  async #anyWayOut(address: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided'> {
-    for (const storageGroup of this.#ways.keys()) {
+  async #anyOutboundRoute(address: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided'> {
+    for (const storageGroup of this.#pipelines.keys()) {
       // Only the domain counts: lists and other forwarders have longer names than an address of ours may have.
-      const way = await this.wayOut(postmasterOf(domainOf(address)), storageGroup);
-      if (way !== 'undecided') return way === 'open' ? { address, storageGroup, isOutgoing: true } : way;
+      const route = await this.outboundRoute(postmasterOf(domainOf(address)), storageGroup);
+      if (route !== 'undecided') return route === 'open' ? { address, storageGroup, isOutgoing: true } : route;
     }
     return 'undecided';
   }
 
   /** May this user send from an address that is none of his own? */
   async maySendAs(sender: string, login: LoginAccount): Promise<SendAsResponse> {
-    const finders = [...this.#ways.values()].map(({ finder }) => finder);
+    const finders = [...this.#pipelines.values()].map(({ finder }) => finder);
     await this.#directory.refreshPostmasterFor(sender);
     const response = await askForSendAs(finders, login, this.#directory.namesFor(sender));
     return response === 'denied' && (await this.#getsMailFor(sender, login)) ? 'allowed' : response;
@@ -205,7 +207,7 @@ export class HubCore {
   async accept(message: IncomingMessage): Promise<Verdict> {
     const verdict = await this.#acceptance.accept(this.#withGuids(message));
     const groups = new Set(message.recipients.flatMap((each) => (each.isOutgoing ? each.storageGroup : [])));
-    for (const storageGroup of groups) this.#ways.get(storageGroup)?.sender?.wake();
+    for (const storageGroup of groups) this.#pipelines.get(storageGroup)?.sender?.wake();
     return verdict;
   }
 
@@ -223,7 +225,7 @@ export class HubCore {
     return {
       mailboxes: this.#directory.mailboxCount,
       ...(this.#shadows && { otherHubs: this.#shadows.otherHubs }),
-      queues: [...this.#ways.values()].map(({ storageGroup, queue }) => {
+      queues: [...this.#pipelines.values()].map(({ storageGroup, queue }) => {
         const { status } = queue;
         const exposedMessages = this.#shadows?.exposedIn(queue) ?? status.queuedMessages;
         const exposedDumpsterMessages = this.#shadows?.exposedInDumpster(queue) ?? 0;
@@ -234,35 +236,39 @@ export class HubCore {
 
   /** Takes its mail from now on. Rejects when its queue cannot be read; nothing has changed then. */
   async addStorageGroup(group: HubStorageGroup): Promise<void> {
-    this.#ways.set(group.finder.storageGroup, await openPipeline(group, this.#options, this.#common));
+    this.#pipelines.set(group.finder.storageGroup, await openPipeline(group, this.#options, this.#common));
     this.#directory.addStorageGroup(group.finder);
   }
 
   /** What waits for its former mailboxes goes after them. Afterwards its log may be closed. */
   async removeStorageGroup(storageGroup: string): Promise<void> {
-    const way = this.#ways.get(storageGroup);
-    if (way === undefined) return;
+    const pipeline = this.#pipelines.get(storageGroup);
+    if (pipeline === undefined) return;
     const { queues, reports } = this.#common;
-    this.#directory.removeStorageGroup(way.finder);
-    for (const each of [this.#ways, queues, reports.routes]) each.delete(storageGroup);
+    this.#directory.removeStorageGroup(pipeline.finder);
+    for (const each of [this.#pipelines, queues, reports.routes]) each.delete(storageGroup);
     this.#shadows?.remove(storageGroup);
-    const routeClosed = way.route.close();
-    await way.sender?.close();
-    await way.redelivery.close();
-    await this.#passOnFrom(way);
+    const routeClosed = pipeline.route.close();
+    await pipeline.sender?.close();
+    await pipeline.redelivery.close();
+    await this.#rerouteFrom(pipeline);
     // Replies that waited for a second disk are given now, and more may have come meanwhile.
     await routeClosed;
-    await this.#passOnFrom(way);
-    await way.queue.close();
-    const { queuedMessages } = way.queue.status;
+    await this.#rerouteFrom(pipeline);
+    await pipeline.queue.close();
+    const { queuedMessages } = pipeline.queue.status;
     const { logger } = this.#options;
     if (queuedMessages > 0)
       logger.warn({ storageGroup, queuedMessages }, 'queue: mail stays behind in a removed storage group');
   }
 
-  async #passOnFrom({ storageGroup, queue }: GroupPipeline): Promise<void> {
+  async #rerouteFrom({ storageGroup, queue }: GroupPipeline): Promise<void> {
     try {
-      await passOnLeftBehind({ queue, directory: this.#directory, queueOf: (name) => this.#ways.get(name)?.queue });
+      await rerouteRemaining({
+        queue,
+        directory: this.#directory,
+        queueOf: (name) => this.#pipelines.get(name)?.queue,
+      });
     } catch (error) {
       if (!isProblem(error)) throw error;
       this.#options.logger.warn({ storageGroup, problem: error.code }, 'queue: a message cannot go after its mailbox');
@@ -270,31 +276,35 @@ export class HubCore {
   }
 
   /** Hubs have come or gone. */
-  lookOnHubs(others: readonly string[]): void {
-    this.#shadows?.lookOn(others);
+  setOtherHubs(others: readonly string[]): void {
+    this.#shadows?.setHosts(others);
   }
 
   /** Queues stay for the next start. */
   async close(): Promise<void> {
     this.#shadows?.close();
-    await Promise.all([...this.#ways.values()].map(closePipeline));
+    await Promise.all([...this.#pipelines.values()].map(closePipeline));
     await this.#directory.close();
   }
 }
 
 /** What the storage groups of a hub share. */
-interface Common {
+interface SharedParts {
   /** Of all that are open. */
   readonly queues: Map<string, DeliveryQueue>;
   readonly shadows: HubShadows | undefined;
   readonly reports: OwedReports;
-  readonly sendingOn: SendingOn;
+  readonly sendingOn: InternalForwarder;
   readonly departures: Departures;
   readonly clearance: Clearance;
   readonly relay: InternalRelay;
 }
 
-async function openPipeline(group: HubStorageGroup, options: HubCoreOptions, common: Common): Promise<GroupPipeline> {
+async function openPipeline(
+  group: HubStorageGroup,
+  options: HubCoreOptions,
+  common: SharedParts,
+): Promise<GroupPipeline> {
   const { queues, shadows, reports, ...sending } = common;
   const { clock, onFatal, outgoing: transport, signer, openFile } = options;
   const { finder, log, mode } = group;
@@ -322,8 +332,8 @@ async function openPipeline(group: HubStorageGroup, options: HubCoreOptions, com
   return { storageGroup, queue, redelivery, route, finder, sender };
 }
 
-async function closePipeline(way: GroupPipeline): Promise<void> {
-  await way.sender?.close();
-  await way.redelivery.close();
-  await way.queue.close();
+async function closePipeline(pipeline: GroupPipeline): Promise<void> {
+  await pipeline.sender?.close();
+  await pipeline.redelivery.close();
+  await pipeline.queue.close();
 }

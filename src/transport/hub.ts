@@ -46,7 +46,7 @@ export interface Hub extends Pick<HubCore, 'addStorageGroup' | 'removeStorageGro
   readonly servers: readonly Server[];
   status(): HubStatus;
   /** These are the other hubs from now on. */
-  lookOnHubs(others: readonly string[]): void;
+  setOtherHubs(others: readonly string[]): void;
   /** To whoever begins TLS from now on. */
   showCertificate(certificate: ServerCertificate): void;
   /** New clients are refused, messages that are being accepted get their answers, queues stay for the next start. */
@@ -76,7 +76,7 @@ export async function startHub(options: HubOptions): Promise<Hub> {
       close,
       showCertificate,
       status: () => core.status(),
-      lookOnHubs: (others) => core.lookOnHubs(others),
+      setOtherHubs: (others) => core.setOtherHubs(others),
       addStorageGroup: (group) => core.addStorageGroup(group),
       removeStorageGroup: (storageGroup) => core.removeStorageGroup(storageGroup),
     };
@@ -108,9 +108,9 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
         room,
         memory,
         resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
-        wayOut: (recipient, storageGroup) => core.wayOut(recipient, storageGroup),
+        outboundRoute: (recipient, storageGroup) => core.outboundRoute(recipient, storageGroup),
         maySendAs: (sender, login) => core.maySendAs(sender, login),
-        wayBack: (recipient) => core.wayBack(recipient),
+        returnRoute: (recipient) => core.returnRoute(recipient),
         mayRedirect: () => core.knowsOrigins,
         clientAt,
         accept,

@@ -19,7 +19,7 @@ import { encodedOf } from './queue/queued-message.ts';
 import type { SecondDisk } from './queue/second-disk.ts';
 import type { Reply } from './replies.ts';
 
-export type Taken =
+export type RouteResult =
   | { readonly kind: 'answered'; readonly results: readonly DeliveryResult[] }
   /** In the queue, durably, for all recipients. */
   | { readonly kind: 'queued' }
@@ -28,9 +28,9 @@ export type Taken =
   /** Nobody knows whether it was: no answer may be given (guarantees: no answer means unknown). */
   | { readonly kind: 'unknown' };
 
-const NO_COPY: Taken = { kind: 'not-taken', reason: 'no-copy' };
+const NO_COPY: RouteResult = { kind: 'not-taken', reason: 'no-copy' };
 
-function notQueued({ code }: Problem): Taken {
+function notQueued({ code }: Problem): RouteResult {
   return { kind: 'not-taken', reason: code === 'QueueHung' ? 'queue-hung' : 'queue-full' };
 }
 
@@ -59,7 +59,7 @@ export class Route {
     return this.#options.storageGroup;
   }
 
-  take(delivery: Delivery): Promise<Taken> {
+  take(delivery: Delivery): Promise<RouteResult> {
     const isAsync = this.#options.mode() === 'async';
     return this.#whileOpen(NO_COPY, () => (isAsync ? this.#takeThroughLog(delivery) : this.#takeDirectly(delivery)));
   }
@@ -85,11 +85,11 @@ export class Route {
    * A message that another storage group keeps until it is here: no queue has to. `ownId`: under which the dumpster
    * knows it, which may have the same message for others.
    */
-  takeOver(delivery: Delivery, ownId: Buffer): Promise<Taken> {
+  takeOver(delivery: Delivery, ownId: Buffer): Promise<RouteResult> {
     return this.#whileOpen(NO_COPY, () => this.#takeOver(delivery, ownId));
   }
 
-  async #takeOver(delivery: Delivery, ownId: Buffer): Promise<Taken> {
+  async #takeOver(delivery: Delivery, ownId: Buffer): Promise<RouteResult> {
     const { mode, queue, client } = this.#options;
     const isAsync = mode() === 'async';
     const named = isAsync ? { ...delivery, deliveryId: ownId } : delivery;
@@ -126,7 +126,7 @@ export class Route {
     }
   }
 
-  async #takeDirectly(delivery: Delivery): Promise<Taken> {
+  async #takeDirectly(delivery: Delivery): Promise<RouteResult> {
     const { client, queue, secondDisk, clock } = this.#options;
     const outcome = await client.deliver(parcelOf(delivery));
     if (outcome.kind === 'answered') {
@@ -154,7 +154,7 @@ export class Route {
    * The copy is asked while the log syncs: together they cost the time of the slower one. But not before the log has
    * the message. Until then it may run out of room, and the sender can be told so only while nobody else may have it.
    */
-  async #takeThroughLog(delivery: Delivery): Promise<Taken> {
+  async #takeThroughLog(delivery: Delivery): Promise<RouteResult> {
     const { queue, client, secondDisk, logger } = this.#options;
     const encoded = encodedOf(delivery);
     const message = { deliveryId: delivery.deliveryId, encoded };
@@ -181,7 +181,7 @@ export class Route {
   }
 
   /** The message is durable in the log; what the copy said decides whether it stays there. */
-  async #settle(delivery: Delivery, outcome: DeliveryOutcome): Promise<Taken> {
+  async #settle(delivery: Delivery, outcome: DeliveryOutcome): Promise<RouteResult> {
     const { queue } = this.#options;
     if (outcome.kind === 'unavailable') {
       queue.release(delivery.deliveryId);
@@ -200,14 +200,14 @@ export class Route {
     return outcome;
   }
 
-  #queued(delivery: Delivery, reason = `no copy of ${this.storageGroup} is active`): Taken {
+  #queued(delivery: Delivery, reason = `no copy of ${this.storageGroup} is active`): RouteResult {
     const detail = `queued on the hub: ${reason}`;
     const outcomes = delivery.recipients.map((recipient) => ({ recipient, kind: 'QUEUE', detail }) as const);
     trackOutcomes(this.#options.track ?? noTracking, delivery, outcomes);
     return { kind: 'queued' };
   }
 
-  #refused(delivery: Delivery, problem: string): Taken {
+  #refused(delivery: Delivery, problem: string): RouteResult {
     const { storageGroup, logger } = this.#options;
     logger.error(
       { storageGroup, problem, deliveryId: delivery.deliveryId.toString('hex') },

@@ -26,7 +26,7 @@ import { hashOfAppPassword } from '../../store/recipients/app-password-text.ts';
 import { askAboutAccounts } from '../account-requests.ts';
 import type { LimitedDomains } from '../domain-capacity.ts';
 import { askAllGroups, type KnownGroups } from '../known-groups.ts';
-import { askWhereItMayBe } from '../locator.ts';
+import { queryCandidates } from '../locator.ts';
 import { splitCredential } from '../login-keys.ts';
 import { mailboxOfUser } from '../mailbox-of-user.ts';
 import type { UserDirectory } from '../user-directory.ts';
@@ -373,7 +373,7 @@ export class Authenticator {
   async #find(user: string, userGuid?: string): Promise<LoginMailbox | undefined | 'unavailable'> {
     if (user.length > MAX_USER_CHARACTERS) return undefined;
     const ask = (finder: CopyFinder) => this.#ask(finder, user, userGuid);
-    const responses = await askWhereItMayBe(
+    const responses = await queryCandidates(
       this.#options.finders,
       [user],
       ask,

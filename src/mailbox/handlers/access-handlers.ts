@@ -1,8 +1,8 @@
 /** What the active copy answers about delegates, app passwords and passkeys (copy-api/access-methods.ts). */
 import { accessMethods } from '../../copy-api/access-methods.ts';
-import { type CopyResponse, committed, mailboxAt } from '../committed.ts';
+import { type CopyHandler, committed, mailboxAt } from '../committed.ts';
 
-export const accessHandlers: readonly CopyResponse[] = [
+export const accessHandlers: readonly CopyHandler[] = [
   committed(accessMethods.setShared, (store, { address, isShared }) =>
     store.recipients.access.setShared(mailboxAt(store, address).id, isShared),
   ),

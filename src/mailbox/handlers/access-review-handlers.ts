@@ -8,13 +8,13 @@ import { type AccessEntry, reviewMethods } from '../../copy-api/review-methods.t
 import { isInDomains } from '../../mail/domains.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { ANYONE } from '../../store/mailbox-state.ts';
-import { type CopyResponse, type CopyStore, committed, noMailbox } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, noMailbox } from '../committed.ts';
 import { listed } from './listed-mailboxes.ts';
 import { organisationEntries, ruleEntries, type Scope, scriptEntries } from './script-access.ts';
 
 type OfMailbox = RequestOf<typeof reviewMethods.access>;
 
-export const reviewHandlers: readonly CopyResponse[] = [
+export const reviewHandlers: readonly CopyHandler[] = [
   committed(reviewMethods.access, (store, request) => {
     const mailbox = mailboxIn(store, request) ?? noMailbox(request.guid);
     return {

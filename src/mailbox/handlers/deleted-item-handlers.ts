@@ -3,9 +3,9 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { decodedWords } from '../../mail/message/encoded-word.ts';
 import type { Envelope } from '../../mail/message/envelope.ts';
-import { type CopyResponse, committed, mailboxAt } from '../committed.ts';
+import { type CopyHandler, committed, mailboxAt } from '../committed.ts';
 
-export const deletedItemHandlers: readonly CopyResponse[] = [
+export const deletedItemHandlers: readonly CopyHandler[] = [
   committed(messageMethods.deletedItems, (store, { address, limit }) =>
     store.deletedItems
       .list(mailboxAt(store, address).id, limit)

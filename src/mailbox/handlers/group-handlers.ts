@@ -7,10 +7,10 @@ import { canonicalAddress } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { type CopyResponse, type CopyStore, committed } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed } from '../committed.ts';
 import { shownNames } from './listed-mailboxes.ts';
 
-export const groupHandlers: readonly CopyResponse[] = [
+export const groupHandlers: readonly CopyHandler[] = [
   committed(recipientMethods.groups, async (store) => {
     const groups = [];
     for await (const { mailboxes } of store.recipients.all.among(

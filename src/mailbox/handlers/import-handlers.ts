@@ -2,7 +2,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { importMethods } from '../../copy-api/import-methods.ts';
-import { type CopyResponse, type CopyStore, committed, mailboxAt } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, mailboxAt } from '../committed.ts';
 import { folderFor } from './merge-handlers.ts';
 
 interface NamedFolder {
@@ -10,7 +10,7 @@ interface NamedFolder {
   readonly folderName: string;
 }
 
-export const importHandlers: readonly CopyResponse[] = [
+export const importHandlers: readonly CopyHandler[] = [
   committed(importMethods.folderIds, (store, { address }) => {
     if (store.formatLevel < neededLevel.importedIds)
       throw new Problem('FormatLevelTooLow', 'Cannot keep UIDs: the format level is too low. Run Set-ClusterVersion.');

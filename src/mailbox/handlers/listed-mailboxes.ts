@@ -13,12 +13,12 @@ import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import type { RemovedMailbox } from '../../store/recipients/recipients.ts';
-import { type CopyResponse, type CopyStore, committed, mailboxAt } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, mailboxAt } from '../committed.ts';
 import { mailboxesOfDomains } from './domain-limit-handlers.ts';
 
 type ListedMailbox = ResponseOf<typeof recipientMethods.mailbox>;
 
-export const listingHandlers: readonly CopyResponse[] = [
+export const listingHandlers: readonly CopyHandler[] = [
   committed(recipientMethods.mailboxes, async (store) => {
     return (await pageOf(store, { after: '', limit: Number.POSITIVE_INFINITY, isBrief: false })).mailboxes;
   }),
@@ -26,7 +26,7 @@ export const listingHandlers: readonly CopyResponse[] = [
   committed(recipientMethods.namedMailboxes, (store, { names }) => called(store, names)),
 ];
 
-export const describeAnswer = committed(recipientMethods.mailbox, (store, { address }) =>
+export const describeHandler = committed(recipientMethods.mailbox, (store, { address }) =>
   listed(store, mailboxAt(store, address)),
 );
 

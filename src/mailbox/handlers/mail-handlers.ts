@@ -9,10 +9,10 @@ import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { isRehashOf } from '../../directory/login/imported-credential.ts';
 import { BEFORE_KEYS, joinCredential, splitCredential } from '../../directory/login-keys.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { type CopyResponse, type CopyStore, committed, type Served } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, type Served } from '../committed.ts';
 import { admitRenamed } from './domain-limit-handlers.ts';
 
-export const mailHandlers: readonly CopyResponse[] = [
+export const mailHandlers: readonly CopyHandler[] = [
   committed(mailMethods.resolve, (store, { addresses }) => ({
     known: addresses.map((address) => mailboxCalled(store, address) !== undefined),
   })),

@@ -16,7 +16,7 @@ import { date, sourceFields, uid } from '../../store/database/fact-fields.ts';
 import { UIDL, uidKind } from '../../store/imported/imported-facts.ts';
 import type { WantedIds } from '../../store/imported/imported-mail.ts';
 import type { Folder, MessageSource, NewMessage } from '../../store/mail-store.ts';
-import { type CopyResponse, type CopyStore, committed, mailboxAt } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, mailboxAt } from '../committed.ts';
 
 /** Messages for one folder of a mailbox, which is made when it is not there. */
 export interface MessageImport {
@@ -49,7 +49,7 @@ const importWithIds = b.struct({ ...importFields, ids: b.added(b.list(b.optional
 
 export type MailboxContents = ResponseOf<typeof messageMethods.contents>;
 
-export const mergeHandlers: readonly CopyResponse[] = [
+export const mergeHandlers: readonly CopyHandler[] = [
   committed(messageMethods.contents, contentsOf),
   committed(messageMethods.importMessages, async (store, body) => {
     const { address, folderName, messages, ids } = b.decode(importWithIds, body);

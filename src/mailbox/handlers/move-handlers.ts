@@ -9,7 +9,7 @@ import { MAX_UID } from '../../mail/limits.ts';
 import { contentFields, date, flagFields, sourceFields, uid } from '../../store/database/fact-fields.ts';
 import { importedMessage } from '../../store/imported/imported-facts.ts';
 import type { MovedMessage, MovedMessages } from '../../store/moves/moving-mailbox.ts';
-import { type CopyResponse, committed } from '../committed.ts';
+import { type CopyHandler, committed } from '../committed.ts';
 import { listedAsRemoved } from './listed-mailboxes.ts';
 
 type Place = Checked<typeof placeSchema>;
@@ -27,7 +27,7 @@ const datedFields = { ...pageFields, saveDates: b.added(b.list(b.optional(b.vari
 const datedPage = b.struct(datedFields);
 const page = b.struct({ ...datedFields, imports: b.added(b.list(b.optional(importedMessage, undefined)), []) });
 
-export const moveHandlers: readonly CopyResponse[] = [
+export const moveHandlers: readonly CopyHandler[] = [
   committed(moveMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
   committed(moveMethods.departedMailboxes, (store) =>
     store.departing.all().map((mailbox) => ({ ...listedAsRemoved(store, mailbox), leftFor: mailbox.leftFor })),

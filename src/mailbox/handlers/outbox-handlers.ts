@@ -5,12 +5,12 @@ import { OUTGOING_LEASE_MS, outgoingMethods } from '../../copy-api/outgoing-meth
 import { type AccountState, senderMethods } from '../../copy-api/sender-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { connectorFor } from '../../mail/transit/send-connector.ts';
-import { type CopyResponse, type CopyStore, committed, type Served } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, type Served } from '../committed.ts';
 import { holdQueue } from '../outbox/outgoing-queues.ts';
 import { openAccount } from './mail-handlers.ts';
 import { sendConnectors, signingKeys } from './settings-handlers.ts';
 
-export const outboxHandlers: readonly CopyResponse[] = [
+export const outboxHandlers: readonly CopyHandler[] = [
   committed(outgoingMethods.wayOut, (store, { address }) => ({
     isOpen: store.outbox.isOpen && connectorFor(sendConnectors(store), domainOf(address)) !== undefined,
   })),

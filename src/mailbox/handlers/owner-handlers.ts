@@ -4,7 +4,7 @@ import { encodeBody, handler } from '../../base/wire/method.ts';
 import { asOwner, type Owner, ownerMethods } from '../../copy-api/owner-methods.ts';
 import { isSamePassword } from '../../directory/login/imported-credential.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { type CopyResponse, type CopyStore, committed, mailboxAt, type Served } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, mailboxAt, type Served } from '../committed.ts';
 import { openAccount } from './mail-handlers.ts';
 
 const folderNames = committed(ownerMethods.folderNames, (store, { address }) =>
@@ -12,7 +12,7 @@ const folderNames = committed(ownerMethods.folderNames, (store, { address }) =>
 );
 
 /** `responses`: those for commands. An owner gets the ones that are on his list. */
-export function ownerHandler(responses: readonly CopyResponse[]): CopyResponse {
+export function ownerHandler(responses: readonly CopyHandler[]): CopyHandler {
   const names = new Set(Object.values(ownerMethods).map(({ name }) => name));
   const allowed = [...responses, folderNames].filter(({ method }) => names.has(method.name));
   return handler(asOwner, async ({ owner, method: name, question }, served: Served) => {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
-import { PlaceClaims } from '../../copy-api/placement-claims.ts';
+import { PlacementClaims } from '../../copy-api/placement-claims.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newMessage } from '../../store/testing/store-world.ts';
@@ -33,7 +33,7 @@ test('census: mailboxes by domain in any form, without groups; a removed one tak
 
 test('claims: the first one holds until it is old, or pushed out by too many others', async () => {
   const clock = new ManualClock();
-  const claims = new PlaceClaims(clock);
+  const claims = new PlacementClaims(clock);
   const claim = (address: string, storageGroup: string) => claims.claim([{ address, storageGroup, over: null }])[0];
   assert.deepEqual([claim('anna@a.test', 'First'), claim('Anna@A.test', 'Second')], ['First', 'First']);
   await clock.advance(limits.placeClaimMs);

@@ -4,9 +4,9 @@ import { claimMethods } from '../../copy-api/claim-methods.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { type CopyResponse, type CopyStore, committed } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed } from '../committed.ts';
 
-export const placementHandlers: readonly CopyResponse[] = [
+export const placementHandlers: readonly CopyHandler[] = [
   committed(placementMethods.census, censusOf),
   committed(claimMethods.claim, ({ recipients }, claim) => recipients.claims.claim(claim)),
   committed(claimMethods.release, ({ recipients }, claim) => recipients.claims.release(claim)),

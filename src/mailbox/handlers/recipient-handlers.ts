@@ -18,7 +18,7 @@ import type { Mailbox } from '../../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../../store/mailbox-state.ts';
 import type { MailboxChange } from '../../store/recipients/plan-change.ts';
 import {
-  type CopyResponse,
+  type CopyHandler,
   type CopyStore,
   committed,
   given,
@@ -28,10 +28,10 @@ import {
   type Served,
 } from '../committed.ts';
 import { admit, changeWithin, domainUseHandler } from './domain-limit-handlers.ts';
-import { describeAnswer, listedAsRemoved, shownNames } from './listed-mailboxes.ts';
+import { describeHandler, listedAsRemoved, shownNames } from './listed-mailboxes.ts';
 
-export const recipientHandlers: readonly CopyResponse[] = [
-  describeAnswer,
+export const recipientHandlers: readonly CopyHandler[] = [
+  describeHandler,
   domainUseHandler,
   committed(changeMailbox, async (store, { guid, address, parts }) => {
     const mailbox = resolvedMailbox(store, guid, address);
@@ -119,7 +119,7 @@ export const recipientHandlers: readonly CopyResponse[] = [
 ];
 
 /** `responses`: those that a pinned request may wrap are taken from them. */
-export function pinnedAnswer(responses: readonly CopyResponse[]): CopyResponse {
+export function pinnedHandler(responses: readonly CopyHandler[]): CopyHandler {
   const allowed = responses.filter(({ method }) => PINNED_METHODS.includes(method));
   return handler(pinnedRequest, async ({ guid, method: name, question }, served: Served) => {
     const response = allowed.find(({ method }) => method.name === name);

@@ -1,9 +1,9 @@
 /** The active copy's responses about references between storage groups (copy-api/reference-methods.ts). */
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
-import { type CopyResponse, committed } from '../committed.ts';
+import { type CopyHandler, committed } from '../committed.ts';
 
-export const referenceHandlers: readonly CopyResponse[] = [
+export const referenceHandlers: readonly CopyHandler[] = [
   committed(referenceMethods.find, ({ recipients }, { guids }) =>
     guids.map((guid) => recipients.references.find(guid) ?? null),
   ),

@@ -20,17 +20,9 @@ import { isInSite } from '../../mail/transit/site.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../../store/mailbox-state.ts';
 import type { ChangeSource } from '../../store/notices/notice-text.ts';
-import {
-  type CopyResponse,
-  type CopyStore,
-  committed,
-  given,
-  mailboxAt,
-  noMailbox,
-  type Served,
-} from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, given, mailboxAt, noMailbox, type Served } from '../committed.ts';
 
-export const ruleHandlers: readonly CopyResponse[] = [
+export const ruleHandlers: readonly CopyHandler[] = [
   committed(ruleMethods.scripts, (store, { owner }) => store.scripts.of(idOf(store, owner))),
   committed(ruleMethods.setScript, (store, script, { source }) => setScript(store, script, source)),
   committed(ruleMethods.importScript, (store, script) => setScript(store, script)),

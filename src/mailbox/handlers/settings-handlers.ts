@@ -10,7 +10,7 @@ import type { SendConnector } from '../../mail/transit/send-connector.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { CONNECTOR_SETTING } from '../../store/outbox/organisation-settings.ts';
 import { TIMES_SETTING } from '../../store/outbox/plan-outgoing.ts';
-import { type CopyResponse, type CopyStore, committed } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed } from '../committed.ts';
 
 /** Of the settings that are DKIM keys; domain and selector follow, in lower case. */
 const KEY = 'dkim/';
@@ -54,7 +54,7 @@ function set({ outbox }: CopyStore, name: string, value: object | null): Promise
   return outbox.settings.set(name, value && Buffer.from(JSON.stringify(value)));
 }
 
-export const settingsHandlers: readonly CopyResponse[] = [
+export const settingsHandlers: readonly CopyHandler[] = [
   committed(settingsMethods.sendConnectors, (store) => sendConnectors(store).map(withoutSecrets)),
   committed(settingsMethods.setSendConnector, (store, { name, connector }) => {
     const before = sendConnectors(store).find((each) => each.name.toLowerCase() === name.toLowerCase());

@@ -13,7 +13,7 @@ export function isBacklog(due: number): boolean {
   return due > backlogMessages;
 }
 
-export class OutgoingPace {
+export class BacklogThrottle {
   #yieldsUntilMs = Number.NEGATIVE_INFINITY;
   /** Of that other mail. A busy domain, whose line is now short and now long, does not yield to itself. */
   #domain = '';

@@ -3,22 +3,22 @@
  * reached last time get a part of the places together: an attempt there takes as long as it takes to give up, and the
  * rest of the world must not wait for it. Each of them gets one: when it answers again, the others follow.
  */
-export interface PlaceLimits {
+export interface SlotLimits {
   readonly perDomain: number;
   /** Domains that could not be reached last time, and how many messages may go to them together. */
   readonly slow: readonly string[];
   readonly maxSlow: number;
 }
 
-export class OutgoingPlaces {
-  readonly #limits: PlaceLimits;
+export class DomainSlots {
+  readonly #limits: SlotLimits;
   readonly #slow: ReadonlySet<string>;
   readonly #closed: ReadonlySet<string>;
   readonly #counts = new Map<string, number>();
   #slowCount = 0;
 
   /** `closed`: to these nothing goes. */
-  constructor(limits: PlaceLimits, closed: ReadonlySet<string>) {
+  constructor(limits: SlotLimits, closed: ReadonlySet<string>) {
     this.#limits = limits;
     this.#slow = new Set(limits.slow);
     this.#closed = closed;

@@ -39,8 +39,8 @@ import { printTraceHeader } from '../../mail/transit/trace-header.ts';
 import { type RecipientOutcome, reportOutcomes, type Track, trackOutcomes } from '../../mail/transit/tracking.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { attemptOutcomes, removalOutcomes } from '../tracked-mail.ts';
-import { isBacklog, OutgoingPace } from './backlog-throttle.ts';
-import { OutgoingPlaces, type PlaceLimits } from './domain-slots.ts';
+import { BacklogThrottle, isBacklog } from './backlog-throttle.ts';
+import { DomainSlots, type SlotLimits } from './domain-slots.ts';
 import { HeldMail } from './held-mail.ts';
 import { OutgoingLeases } from './leases.ts';
 import { OutgoingIndex } from './outbox-index.ts';
@@ -65,14 +65,14 @@ export interface TakeRequest {
   readonly holding: readonly number[];
   readonly room: number;
   readonly roomBytes: number;
-  readonly places: PlaceLimits;
+  readonly places: SlotLimits;
 }
 
 export class OutgoingWork {
   readonly #options: OutgoingWorkOptions;
   readonly #leases: OutgoingLeases;
   readonly #index: OutgoingIndex;
-  readonly #pace = new OutgoingPace();
+  readonly #pace = new BacklogThrottle();
   readonly queues: OutgoingQueues;
   readonly held: HeldMail;
 
@@ -96,7 +96,7 @@ export class OutgoingWork {
     await this.#report();
     const { kept, freed } = this.#leases.claim(hub, request.holding);
     for (const id of freed) this.#index.free(id);
-    const places = new OutgoingPlaces(request.places, heldDomains(this.#options.store.outbox));
+    const places = new DomainSlots(request.places, heldDomains(this.#options.store.outbox));
     for (const id of kept) places.take(this.#index.steps.get(id)?.domains ?? []);
     const work: OutgoingWorkItem[] = [];
     let leftBytes = request.roomBytes;

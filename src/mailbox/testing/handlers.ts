@@ -5,13 +5,13 @@ import { handlersOf } from '../../base/wire/method.ts';
 import type { RpcHandler } from '../../base/wire/rpc.ts';
 import { noTracking } from '../../mail/transit/tracking.ts';
 import type { CopyStore } from '../committed.ts';
-import { copyAnswers } from '../copy-service.ts';
+import { copyHandlers } from '../copy-service.ts';
 import { OutgoingWork } from '../outbox/outgoing-work.ts';
 
 export function handlersOver(store: CopyStore): Readonly<Record<string, RpcHandler>> {
   const outgoing = () => new OutgoingWork({ store, clock: realClock, logger: silentLogger, host: 'node1' });
   return handlersOf(
-    copyAnswers,
+    copyHandlers,
     () => undefined,
     (caller) => ({ store, caller, source: 'administrator' as const, track: noTracking, outgoing }),
   );

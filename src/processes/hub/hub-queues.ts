@@ -11,7 +11,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { GroupFinders } from '../../directory/known-groups.ts';
 import { probeDisk } from '../../log/disk-probe.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
-import type { ModeMemory } from '../../transport/commit-mode-cache.ts';
+import type { CommitModeCache } from '../../transport/commit-mode-cache.ts';
 import type { HubCore, HubStorageGroup } from '../../transport/hub-core.ts';
 import type { ScrubbedQueue } from './queue-scrub.ts';
 
@@ -26,7 +26,7 @@ export interface QueueLog extends ScrubbedQueue {
 export interface HubQueuesOptions {
   readonly groups: Pick<GroupFinders, 'finders' | 'follow' | 'catchUp'>;
   readonly openLog: (storageGroup: string) => Promise<QueueLog>;
-  readonly modes: Pick<ModeMemory, 'modeOf'>;
+  readonly modes: Pick<CommitModeCache, 'modeOf'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -7,9 +7,9 @@ import { assert } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { LogDevice } from '../../log/disk.ts';
 
-export const LOG_REST_AFTER_MS = 30_000;
+export const LOG_IDLE_AFTER_MS = 30_000;
 
-export class RestingLogDevice implements LogDevice {
+export class IdleLogDevice implements LogDevice {
   readonly #open: () => LogDevice;
   readonly #clock: Clock;
   #device: LogDevice | undefined;
@@ -62,7 +62,7 @@ export class RestingLogDevice implements LogDevice {
 
   #planRest(): void {
     if (this.#callsUnderWay > 0 || this.#hasFailed || this.#isClosed) return;
-    this.#cancelRest = this.#clock.after(LOG_REST_AFTER_MS, () => {
+    this.#cancelRest = this.#clock.after(LOG_IDLE_AFTER_MS, () => {
       this.#closings = Promise.all([this.#closings, this.#device?.close()]).then(() => undefined);
       this.#device = undefined;
     });

@@ -110,7 +110,7 @@ async function deliverLarge(
 /** Undefined: there is none to be had, and the message goes with all others. */
 async function furtherLine(copy: ActiveCopy, message: RemoteBytes): Promise<Rpc | undefined> {
   try {
-    return await copy.further(pieceHandlers(message));
+    return await copy.openChannel(pieceHandlers(message));
   } catch (error) {
     if (!isProblem(error)) throw error;
     return undefined;

@@ -4,11 +4,11 @@
  */
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { type Reply, refusalOf, replies } from '../replies.ts';
-import type { Route, Taken } from '../route.ts';
-import { MAX_PASSED_ON, movedRecipients, passedOn } from './rerouting.ts';
+import type { Route, RouteResult } from '../route.ts';
+import { MAX_REROUTES, movedRecipients, rerouted } from './rerouting.ts';
 
 /** By address. */
-export type Answers = ReadonlyMap<string, Reply>;
+export type RecipientReplies = ReadonlyMap<string, Reply>;
 
 /** What one storage group gets. */
 export interface Part<R extends Pick<Route, 'take'>> {
@@ -17,23 +17,23 @@ export interface Part<R extends Pick<Route, 'take'>> {
 }
 
 /** `parts`: all of the same message. Undefined when no answer may be given. */
-export async function answersOf<R extends Pick<Route, 'take'>>(
+export async function deliverPart<R extends Pick<Route, 'take'>>(
   { route, delivery }: Part<R>,
   parts: readonly Part<R>[],
   routes: ReadonlyMap<string, R>,
   passed = 0,
-): Promise<Answers | undefined> {
+): Promise<RecipientReplies | undefined> {
   // Without a route the storage group has just come or gone, and the next attempt finds the way.
-  const taken: Taken = (await route?.take(delivery)) ?? { kind: 'not-taken', reason: 'no-copy' };
+  const taken: RouteResult = (await route?.take(delivery)) ?? { kind: 'not-taken', reason: 'no-copy' };
   if (taken.kind === 'unknown') return undefined;
-  const responses = answersTo(taken, delivery);
-  const moved = taken.kind === 'answered' && passed < MAX_PASSED_ON ? movedRecipients(taken.results) : new Map();
+  const responses = repliesTo(taken, delivery);
+  const moved = taken.kind === 'answered' && passed < MAX_REROUTES ? movedRecipients(taken.results) : new Map();
   for (const [storageGroup, recipients] of moved) {
     const next = routes.get(storageGroup);
     const isAlone = parts.every((each) => each.route !== next);
     // With the same id, if it can be: the sender may come again when the hub knows where the mailbox is.
-    const rest = isAlone ? { ...delivery, recipients } : passedOn(delivery, recipients);
-    const further = await answersOf({ route: next, delivery: rest }, parts, routes, passed + 1);
+    const rest = isAlone ? { ...delivery, recipients } : rerouted(delivery, recipients);
+    const further = await deliverPart({ route: next, delivery: rest }, parts, routes, passed + 1);
     if (further === undefined) return undefined;
     for (const [address, reply] of further) responses.set(address, reply);
   }
@@ -44,7 +44,7 @@ export function isSuccess(reply: Reply): boolean {
   return reply.code === 250;
 }
 
-function answersTo(taken: Exclude<Taken, { kind: 'unknown' }>, delivery: Delivery): Map<string, Reply> {
+function repliesTo(taken: Exclude<RouteResult, { kind: 'unknown' }>, delivery: Delivery): Map<string, Reply> {
   const accepted = replies.accepted(delivery.deliveryId);
   if (taken.kind === 'answered') {
     return new Map(

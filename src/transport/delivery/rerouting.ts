@@ -6,7 +6,7 @@ import { sha256 } from '../../base/checksum.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, MAILBOX_MOVED } from '../../mail/transit/delivery.ts';
 
 /** As often as one message goes after a mailbox: more is rather a circle. */
-export const MAX_PASSED_ON = 3;
+export const MAX_REROUTES = 3;
 
 /** By the storage group that has them now. */
 export function movedRecipients(results: readonly DeliveryResult[]): ReadonlyMap<string, readonly string[]> {
@@ -21,7 +21,7 @@ export function movedRecipients(results: readonly DeliveryResult[]): ReadonlyMap
  * The same message for these alone, with an id that follows from the first: the other storage group
  * may get the message for its own people too, and queues know ids.
  */
-export function passedOn(delivery: Delivery, recipients: readonly string[]): Delivery {
+export function rerouted(delivery: Delivery, recipients: readonly string[]): Delivery {
   const deliveryId = sha256(delivery.deliveryId, Buffer.from('passed on')).subarray(0, deliveryLimits.idBytes);
   return { ...delivery, deliveryId, recipients };
 }

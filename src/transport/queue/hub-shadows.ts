@@ -76,12 +76,12 @@ export class HubShadows {
       logger.warn({ from: channel.remoteHost, reason: refusal.message }, 'a channel was refused');
       channel.close(refusal.message);
     });
-    this.#others.lookOn(others);
+    this.#others.setHosts(others);
   }
 
   /** On these other hubs from now on, and on no others. */
-  lookOn(hosts: readonly string[]): void {
-    this.#others.lookOn(hosts);
+  setHosts(hosts: readonly string[]): void {
+    this.#others.setHosts(hosts);
   }
 
   get otherHubs(): { readonly known: number; readonly reached: number } {

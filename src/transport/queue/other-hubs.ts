@@ -58,7 +58,7 @@ export class OtherHubs {
   }
 
   /** These from now on, and no others. */
-  lookOn(hosts: readonly string[]): void {
+  setHosts(hosts: readonly string[]): void {
     const { network, clock, logger } = this.#options;
     for (const [host, link] of this.#links) {
       if (hosts.includes(host)) continue;

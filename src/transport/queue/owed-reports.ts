@@ -63,7 +63,7 @@ export class OwedReports {
   }
 
   /** Of a message that somebody has just refused. */
-  async tell({ queue, finder }: OwingGroup, { deliveryId, delivery }: WaitingMessage): Promise<void> {
+  async sendDue({ queue, finder }: OwingGroup, { deliveryId, delivery }: WaitingMessage): Promise<void> {
     const times = await timesOf(finder);
     const report = queue.reportDue(deliveryId, times);
     if (report === undefined) return;
@@ -77,7 +77,7 @@ export class OwedReports {
     );
     if (!isTold) return;
     trackOutcomes(this.#options.track ?? noTracking, delivery, outcomesOf(report, isReported));
-    await queue.onTold(deliveryId, report);
+    await queue.onReported(deliveryId, report);
   }
 
   /** False: not now. */

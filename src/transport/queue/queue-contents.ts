@@ -18,7 +18,7 @@ import {
   afterAttempt,
   afterLoss,
   isUntouched,
-  type Standing,
+  type MessageStatus,
   stillWaiting,
 } from './recipient-status.ts';
 
@@ -32,7 +32,7 @@ export interface Entry {
   /** Of a parked one: when it is tried again. */
   dueMs: number;
   /** Undefined while all recipients fare alike. */
-  standing: Standing | undefined;
+  standing: MessageStatus | undefined;
   /** Hubs on whose disks the message lies, first the one that delivers it; none: on this one alone. */
   hosts: readonly string[];
   /** While a reply waits for a second disk: resolved when a copy has the message, or nobody is to. */
@@ -221,7 +221,7 @@ export class QueueContents {
     entry.hosts = ALONE;
   }
 
-  stand(entry: Entry, standing: Standing | undefined): void {
+  stand(entry: Entry, standing: MessageStatus | undefined): void {
     this.#owed.add(addressesOwed(entry.standing), -entry.place.sizeBytes);
     entry.standing = standing;
     this.#owed.add(addressesOwed(standing), entry.place.sizeBytes);

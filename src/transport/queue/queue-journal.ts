@@ -20,8 +20,8 @@ import {
   messageStands,
   queueRecordKinds,
 } from './queue-records.ts';
-import { type EncodedMessage, sizeOfEncoded, whileTheDiskReads } from './queued-message.ts';
-import type { Standing } from './recipient-status.ts';
+import { type EncodedMessage, noYield, sizeOfEncoded } from './queued-message.ts';
+import type { MessageStatus } from './recipient-status.ts';
 
 export interface QueueJournalOptions {
   /** Its caller's to close, after the queue. */
@@ -140,7 +140,7 @@ export class QueueJournal {
     return this.#append(queueRecordKinds.messageConfirmed, encode(messageConfirmed, confirmation));
   }
 
-  standing(deliveryId: Buffer, standing: Standing, hosts: readonly string[]): number {
+  standing(deliveryId: Buffer, standing: MessageStatus, hosts: readonly string[]): number {
     return this.#append(queueRecordKinds.messageStands, encode(messageStands, { deliveryId, standing, hosts }));
   }
 
@@ -193,7 +193,7 @@ export class QueueJournal {
 
   async #read(message: MessageInPieces): Promise<EncodedMessage> {
     const pieces = piecesInOrder(message.sizeBytes, () => this.#followPieces(message));
-    return message.sizeBytes > this.#options.limits.readWholeBytes ? pieces : wholeOf(pieces, whileTheDiskReads);
+    return message.sizeBytes > this.#options.limits.readWholeBytes ? pieces : wholeOf(pieces, noYield);
   }
 
   /** A message that waits for long is moved forward, and its old files go. That may happen while it is read. */

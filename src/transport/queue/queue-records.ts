@@ -9,7 +9,7 @@
  */
 import * as b from '../../base/binary.ts';
 import { DELIVERY_HEAD_BYTES, deliveryLimits } from '../../mail/transit/delivery.ts';
-import type { Standing } from './recipient-status.ts';
+import type { MessageStatus } from './recipient-status.ts';
 
 export const queueRecordKinds = {
   /** No payload: a log begins with a record. */
@@ -42,7 +42,7 @@ export type MessageInPieces = b.ValueOf<typeof messageInPieces>;
 
 export interface MessageStands {
   readonly deliveryId: Buffer;
-  readonly standing: Standing;
+  readonly standing: MessageStatus;
   /** Hubs on whose disks the message lies, first the one that delivers it; none: on this one alone. */
   readonly hosts: readonly string[];
 }

@@ -9,7 +9,7 @@ import type { QueueLimits } from '../limits.ts';
 import { type Entry, idOf, keyOf, type QueueContents } from './queue-contents.ts';
 import type { QueueJournal } from './queue-journal.ts';
 import { type EncodedMessage, type Envelope, envelopeOf, type QueuedMessage, sizeOfEncoded } from './queued-message.ts';
-import { firstStanding } from './recipient-status.ts';
+import { initialStatus } from './recipient-status.ts';
 
 export interface QueueShadowsOptions {
   /** The name of this hub. */
@@ -66,7 +66,7 @@ export class QueueShadows {
     const entry = contents.get(deliveryId);
     if (entry === undefined || entry.phase === 'shadow') return false;
     contents.lie(entry, [host, keeper]);
-    const standing = entry.standing ?? firstStanding(recipients, acceptedMs);
+    const standing = entry.standing ?? initialStatus(recipients, acceptedMs);
     journal.note(() => journal.standing(deliveryId, standing, entry.hosts));
     return entry.phase !== 'retained';
   }
@@ -134,7 +134,7 @@ export class QueueShadows {
         const entry = contents.enter(append(), 'waiting');
         contents.lie(entry, [owner, host]);
         // Without this record it is ours after a restart, which costs an attempt.
-        journal.note(() => journal.standing(deliveryId, firstStanding(recipients, acceptedMs), entry.hosts));
+        journal.note(() => journal.standing(deliveryId, initialStatus(recipients, acceptedMs), entry.hosts));
       });
     }
     await journal.durable();

@@ -37,13 +37,13 @@ import {
   afterAttempt,
   afterReport,
   deliveriesFor,
-  firstStanding,
+  initialStatus,
+  type MessageStatus,
   type Outcome,
   type OwedReport,
   outcomeOf,
   pauseAfter,
   reportDue,
-  type Standing,
   stillWaiting,
 } from './recipient-status.ts';
 import { SharedDumpster } from './shared-dumpster.ts';
@@ -170,7 +170,7 @@ export class DeliveryQueue {
   async owe(delivery: Delivery, outcomes: readonly Outcome[]): Promise<void> {
     const { deliveryId, recipients, acceptedMs } = delivery;
     await this.#enter(deliveryId, encodedInPieces(delivery), 'delivering', (entry) =>
-      this.#settle(deliveryId, entry, firstStanding(recipients, acceptedMs), outcomes),
+      this.#settle(deliveryId, entry, initialStatus(recipients, acceptedMs), outcomes),
     );
     await this.#journal.durable();
   }
@@ -220,7 +220,7 @@ export class DeliveryQueue {
     if (epoch < this.#cleanSinceEpoch) return this.release(deliveryId);
     const outcomes = results.map((result) => outcomeOf(result, this.#options.mode() === 'async' ? epoch : 0));
     const addresses = results.map(({ recipient }) => recipient);
-    const before = entry.standing ?? firstStanding(addresses, entry.acceptedMs);
+    const before = entry.standing ?? initialStatus(addresses, entry.acceptedMs);
     if (stillWaiting(afterAttempt(before, outcomes, 0)).length === 0) return this.confirm(deliveryId, epoch);
     this.#settle(deliveryId, entry, before, outcomes);
     await this.#journal.durable();
@@ -236,7 +236,7 @@ export class DeliveryQueue {
   }
 
   /** He has heard it, or nobody is to. Resolves when that is durable. */
-  async onTold(deliveryId: Buffer, report: OwedReport): Promise<void> {
+  async onReported(deliveryId: Buffer, report: OwedReport): Promise<void> {
     const entry = this.#contents.queued(deliveryId);
     if (entry?.standing === undefined) return;
     const standing = afterReport(entry.standing, report);
@@ -260,7 +260,7 @@ export class DeliveryQueue {
   async narrow({ deliveryId, recipients, acceptedMs }: Delivery): Promise<void> {
     const entry = this.#contents.queued(deliveryId);
     if (entry === undefined) return;
-    const standing = firstStanding(recipients, acceptedMs);
+    const standing = initialStatus(recipients, acceptedMs);
     const lsn = this.#journal.standing(deliveryId, standing, entry.hosts);
     this.#contents.stand(entry, standing);
     await this.#journal.durable(lsn);
@@ -356,7 +356,7 @@ export class DeliveryQueue {
     );
   }
 
-  #settle(deliveryId: Buffer, entry: Entry, before: Standing, outcomes: readonly Outcome[]): void {
+  #settle(deliveryId: Buffer, entry: Entry, before: MessageStatus, outcomes: readonly Outcome[]): void {
     const standing = afterAttempt(before, outcomes, this.#options.clock.wallMs());
     // Others do not know who has it. What comes from the dumpster they deliver themselves, and find out.
     if (entry.epoch === 0) this.#contents.lieAlone(deliveryId, entry);
@@ -427,7 +427,7 @@ export class DeliveryQueue {
         // With hosts, one in which all wait would be taken to say no more than where the message lies.
         if (standing !== undefined) this.#journal.standing(deliveryId, standing, []);
         if (hosts.length > 0)
-          this.#journal.standing(deliveryId, standing ?? firstStanding(recipients, acceptedMs), hosts);
+          this.#journal.standing(deliveryId, standing ?? initialStatus(recipients, acceptedMs), hosts);
         if (phase === 'retained') this.#journal.confirmation({ deliveryId, epoch, retained: true });
       });
       return await this.#journal.durable();

@@ -26,7 +26,7 @@ export type Envelope = Pick<Delivery, 'deliveryId' | 'recipients' | 'acceptedMs'
 const FIRST_BYTES = 128 * KIB;
 
 /** Who reads pieces from the log need not give way: others have their turn while he waits for each. */
-export const whileTheDiskReads: YieldTurn = () => Promise.resolve();
+export const noYield: YieldTurn = () => Promise.resolve();
 
 export function sizeOfEncoded(encoded: EncodedMessage): number {
   return Buffer.isBuffer(encoded) ? encoded.length : encoded.sizeBytes;
@@ -42,7 +42,7 @@ export async function deliveryOf(encoded: EncodedMessage): Promise<Delivery> {
   if (Buffer.isBuffer(encoded)) return decodeDelivery(encoded);
   const { sizeBytes, ...delivery } = await beginningOf(encoded, FIRST_BYTES);
   const message = partOf(encoded, encoded.sizeBytes - sizeBytes, encoded.sizeBytes);
-  return { ...delivery, coming: await asRemoteBytes(message, whileTheDiskReads) };
+  return { ...delivery, coming: await asRemoteBytes(message, noYield) };
 }
 
 /** A short one is copied, a large one is not. */

@@ -9,37 +9,37 @@ import { QuotaCheck } from '../../directory/quota-check.ts';
 import { redeliveryLimits } from '../limits.ts';
 import type { DeliveryQueue } from './queue.ts';
 
-export interface RoomForOwedOptions {
+export interface QuotaPollerOptions {
   readonly queue: Pick<DeliveryQueue, 'owed' | 'unparkFor'>;
   readonly finder: CopyFinder;
   readonly clock: Clock;
 }
 
-export class RoomForOwed {
-  readonly #options: RoomForOwedOptions;
-  readonly #question: QuotaCheck;
+export class QuotaPoller {
+  readonly #options: QuotaPollerOptions;
+  readonly #quota: QuotaCheck;
   /** By mailbox: when its mail was last tried for this reason. If it was refused all the same, we do not insist. */
   readonly #triedMs = new Map<string, number>();
-  #isLooking = false;
+  #isPolling = false;
 
-  constructor(options: RoomForOwedOptions) {
+  constructor(options: QuotaPollerOptions) {
     this.#options = options;
-    this.#question = new QuotaCheck(options.clock);
+    this.#quota = new QuotaCheck(options.clock);
   }
 
-  async look(): Promise<void> {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+  async poll(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
     this.#forget();
     const owed = [...this.#options.queue.owed()].filter(([address]) => !this.#triedMs.has(address));
     for (const [address, sizeBytes] of owed.slice(0, redeliveryLimits.maxRoomQuestions))
-      await this.#lookAt(address, sizeBytes);
-    this.#isLooking = false;
+      await this.#check(address, sizeBytes);
+    this.#isPolling = false;
   }
 
-  async #lookAt(address: string, sizeBytes: number): Promise<void> {
+  async #check(address: string, sizeBytes: number): Promise<void> {
     const { queue, finder, clock } = this.#options;
-    if ((await this.#question.ask(finder, address, sizeBytes)) !== null) return;
+    if ((await this.#quota.ask(finder, address, sizeBytes)) !== null) return;
     this.#triedMs.set(address, clock.monotonicMs());
     queue.unparkFor(address);
   }

@@ -16,17 +16,17 @@ import { redeliveryLimits } from '../limits.ts';
 import { isPermanent, type Reply, refusalOf } from '../replies.ts';
 import type { Envelope } from './queued-message.ts';
 
-export interface Standing {
+export interface MessageStatus {
   /** Attempts that somebody refused. */
   readonly refusals: number;
   /** When the next attempt is due, by the wall clock. */
   readonly nextAttemptMs: number;
   /** Until when it is tried, as its sender was told, by the wall clock; 0: he was told nothing. */
   readonly expiresMs: number;
-  readonly recipients: readonly RecipientStanding[];
+  readonly recipients: readonly RecipientStatus[];
 }
 
-export interface RecipientStanding {
+export interface RecipientStatus {
   readonly address: string;
   /** The time of acceptance that attempts for this recipient carry. */
   readonly acceptedMs: number;
@@ -58,17 +58,17 @@ export function outcomeOf(result: DeliveryResult, epoch: number): Outcome {
 const WAITING: RecipientState = { kind: 'waiting' };
 
 /** Of a message whose recipients have fared alike until now. */
-export function firstStanding(addresses: readonly string[], acceptedMs: number): Standing {
+export function initialStatus(addresses: readonly string[], acceptedMs: number): MessageStatus {
   const recipients = addresses.map((address) => ({ address, acceptedMs, state: WAITING }));
   return { refusals: 0, nextAttemptMs: 0, expiresMs: 0, recipients };
 }
 
 /** It says no more than the message itself. */
-export function isUntouched({ refusals, recipients }: Standing): boolean {
+export function isUntouched({ refusals, recipients }: MessageStatus): boolean {
   return refusals === 0 && recipients.every(({ state }) => state.kind === 'waiting');
 }
 
-export function afterAttempt(standing: Standing, outcomes: readonly Outcome[], nowMs: number): Standing {
+export function afterAttempt(standing: MessageStatus, outcomes: readonly Outcome[], nowMs: number): MessageStatus {
   const states = new Map(outcomes.map(({ address, state }) => [address, state]));
   const recipients = standing.recipients.map((recipient) => {
     const state = states.get(recipient.address);
@@ -96,7 +96,7 @@ export function pauseAfter(refusals: number): number {
 }
 
 /** A takeover to `epoch` may have lost what earlier epochs had. */
-export function afterLoss(standing: Standing, epoch: number): Standing {
+export function afterLoss(standing: MessageStatus, epoch: number): MessageStatus {
   const recipients = standing.recipients.map((recipient) => {
     const { state } = recipient;
     const isLost = state.kind === 'delivered' && state.epoch > 0 && state.epoch < epoch;
@@ -105,11 +105,11 @@ export function afterLoss(standing: Standing, epoch: number): Standing {
   return { ...standing, recipients };
 }
 
-export function stillWaiting({ recipients }: Standing): readonly RecipientStanding[] {
+export function stillWaiting({ recipients }: MessageStatus): readonly RecipientStatus[] {
   return recipients.filter(({ state }) => state.kind !== 'delivered');
 }
 
-export function addressesOwed(standing: Standing | undefined): readonly string[] {
+export function addressesOwed(standing: MessageStatus | undefined): readonly string[] {
   return standing?.recipients.filter(({ state }) => state.kind === 'refused').map(({ address }) => address) ?? [];
 }
 
@@ -119,12 +119,12 @@ export interface OwedReport {
   readonly messageId: Buffer;
   readonly acceptedMs: number;
   readonly times: SendingTimes;
-  readonly recipients: readonly RecipientStanding[];
+  readonly recipients: readonly RecipientStatus[];
 }
 
 /** `facts`: of the message. A mailbox that is gone is a failure at once, a full one only after the time for it. */
 export function reportDue(
-  { refusals, expiresMs, recipients }: Standing,
+  { refusals, expiresMs, recipients }: MessageStatus,
   facts: Pick<OwedReport, 'messageId' | 'acceptedMs' | 'times'>,
   nowMs: number,
 ): OwedReport | undefined {
@@ -141,7 +141,10 @@ export function reportDue(
 }
 
 /** Whom it says to have failed is owed nothing any more. */
-export function afterReport(standing: Standing, { kind, acceptedMs, times, recipients }: OwedReport): Standing {
+export function afterReport(
+  standing: MessageStatus,
+  { kind, acceptedMs, times, recipients }: OwedReport,
+): MessageStatus {
   if (kind === 'delayed') return { ...standing, expiresMs: acceptedMs + times.expiresAfterMs };
   const settled = new Set(recipients.map(({ address }) => address));
   const outcomes = standing.recipients
@@ -151,7 +154,7 @@ export function afterReport(standing: Standing, { kind, acceptedMs, times, recip
 }
 
 /** The deliveries that a message comes to now: one for all who wait since the same time. */
-export function deliveriesFor(message: Envelope, standing: Standing | undefined): readonly Envelope[] {
+export function deliveriesFor(message: Envelope, standing: MessageStatus | undefined): readonly Envelope[] {
   if (standing === undefined) return [message];
   const groups = Map.groupBy(stillWaiting(standing), ({ acceptedMs }) => acceptedMs);
   return [...groups].map(([acceptedMs, recipients]) => ({

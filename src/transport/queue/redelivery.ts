@@ -12,12 +12,12 @@ import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { type DeliveryResult, sizeOf } from '../../mail/transit/delivery.ts';
 import { encodedInPieces, parcelOf } from '../../mail/transit/large-delivery.ts';
 import { attemptDelivery, changeOrDelay } from '../delivery/delivery-attempt.ts';
-import { movedRecipients, passedOn } from '../delivery/rerouting.ts';
+import { movedRecipients, rerouted } from '../delivery/rerouting.ts';
 import { deliveryClientLimits, redeliveryLimits } from '../limits.ts';
 import type { OwedReports } from './owed-reports.ts';
 import type { DeliveryQueue } from './queue.ts';
 import type { WaitingMessage } from './queued-message.ts';
-import { RoomForOwed } from './quota-poller.ts';
+import { QuotaPoller } from './quota-poller.ts';
 
 export interface RedeliveryOptions {
   readonly queue: DeliveryQueue;
@@ -31,7 +31,7 @@ export interface RedeliveryOptions {
 
 export class Redelivery {
   readonly #options: RedeliveryOptions;
-  readonly #room: RoomForOwed;
+  readonly #quotaPoller: QuotaPoller;
   readonly #undo: () => void;
   readonly #running: Promise<void>;
   readonly #stop = Promise.withResolvers<undefined>();
@@ -41,9 +41,9 @@ export class Redelivery {
 
   constructor(options: RedeliveryOptions) {
     this.#options = options;
-    this.#room = new RoomForOwed(options);
-    this.#undo = options.finder.onChange((active) => this.#greet(active));
-    this.#greet(options.finder.active());
+    this.#quotaPoller = new QuotaPoller(options);
+    this.#undo = options.finder.onChange((active) => this.#onActive(active));
+    this.#onActive(options.finder.active());
     this.#unparkLater();
     this.#running = this.#run();
   }
@@ -57,7 +57,7 @@ export class Redelivery {
     await this.#running;
   }
 
-  #greet(active: ActiveCopy | undefined): void {
+  #onActive(active: ActiveCopy | undefined): void {
     if (active === undefined) return;
     this.#options.queue.onActive(active.epoch, active.lossy);
     this.#options.queue.unpark('all');
@@ -66,7 +66,7 @@ export class Redelivery {
   #unparkLater(): void {
     this.#cancelUnpark = this.#options.clock.after(redeliveryLimits.parkedLookMs, () => {
       this.#options.queue.unpark('due');
-      void this.#room.look();
+      void this.#quotaPoller.poll();
       this.#unparkLater();
     });
   }
@@ -126,11 +126,11 @@ export class Redelivery {
   }
 
   /** What goes after a mailbox is in the other queue before it leaves this one. */
-  async #passOn(message: WaitingMessage, results: readonly DeliveryResult[]): Promise<readonly DeliveryResult[]> {
+  async #reroute(message: WaitingMessage, results: readonly DeliveryResult[]): Promise<readonly DeliveryResult[]> {
     const { queueOf, logger } = this.#options;
     const passed = new Set<string>();
     for (const [storageGroup, recipients] of movedRecipients(results)) {
-      const rest = passedOn(message.delivery, recipients);
+      const rest = rerouted(message.delivery, recipients);
       try {
         const queue = queueOf?.(storageGroup);
         await queue?.add({ deliveryId: rest.deliveryId, encoded: encodedInPieces(rest) }, 'waiting');
@@ -153,13 +153,13 @@ export class Redelivery {
     const attempt = await attemptDelivery({ finder, clock, limits: deliveryClientLimits }, copy, parcel);
     if (attempt.kind === 'unknown') return false;
     const isAnswered = attempt.kind === 'answered';
-    const results = isAnswered ? await this.#passOn(message, attempt.results) : refusedByAll(message, attempt.problem);
+    const results = isAnswered ? await this.#reroute(message, attempt.results) : refusedByAll(message, attempt.problem);
     await queue.answered(message.deliveryId, results, copy.epoch);
     const refusals = results.flatMap((result) => (result.outcome === 'refused' ? [result.code] : []));
     if (refusals.length === 0) logger.info({ deliveryId }, 'queue: delivered');
     else {
       logger.warn({ deliveryId, refusals }, 'queue: not taken by every recipient, kept for the others');
-      await reports.tell({ queue, finder }, message);
+      await reports.sendDue({ queue, finder }, message);
     }
     return true;
   }

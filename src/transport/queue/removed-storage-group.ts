@@ -5,10 +5,10 @@
 import type { RecipientDirectory } from '../../directory/recipients.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { encodedInPieces } from '../../mail/transit/large-delivery.ts';
-import { passedOn } from '../delivery/rerouting.ts';
+import { rerouted } from '../delivery/rerouting.ts';
 import type { DeliveryQueue } from './queue.ts';
 
-export interface LeftBehindOptions {
+export interface RerouteOptions {
   /** Of the storage group that is gone. Nobody else works on it any more. */
   readonly queue: DeliveryQueue;
   readonly directory: Pick<RecipientDirectory, 'locateAll'>;
@@ -16,7 +16,7 @@ export interface LeftBehindOptions {
 }
 
 /** What nobody takes stays in the queue. Problem('LogDamaged' | 'QueueFull'), and those of the logs. */
-export async function passOnLeftBehind(options: LeftBehindOptions): Promise<void> {
+export async function rerouteRemaining(options: RerouteOptions): Promise<void> {
   const { queue } = options;
   queue.unpark('all');
   for (const host of queue.shadows.hosts) queue.shadows.takeOver(host);
@@ -29,7 +29,7 @@ export async function passOnLeftBehind(options: LeftBehindOptions): Promise<void
 }
 
 /** True when it is durable in other queues for all its recipients. */
-async function passOn(delivery: Delivery, { directory, queueOf }: LeftBehindOptions): Promise<boolean> {
+async function passOn(delivery: Delivery, { directory, queueOf }: RerouteOptions): Promise<boolean> {
   if (delivery.isOutgoing === true) return false;
   const byQueue = new Map<DeliveryQueue | undefined, string[]>();
   const responses = await directory.locateAll(delivery.recipients);
@@ -40,7 +40,7 @@ async function passOn(delivery: Delivery, { directory, queueOf }: LeftBehindOpti
   }
   for (const [queue, recipients] of byQueue) {
     // The same on every hub that has the message, so it arrives once.
-    const rest = passedOn(delivery, recipients);
+    const rest = rerouted(delivery, recipients);
     await queue?.add({ deliveryId: rest.deliveryId, encoded: encodedInPieces(rest) }, 'waiting');
   }
   return !byQueue.has(undefined);

@@ -10,7 +10,7 @@
 import { type Entry, idOf, type QueueContents } from './queue-contents.ts';
 import type { QueueJournal } from './queue-journal.ts';
 import { type EncodedMessage, envelopeOf, type QueuedMessage } from './queued-message.ts';
-import { firstStanding } from './recipient-status.ts';
+import { initialStatus } from './recipient-status.ts';
 
 export interface SharedDumpsterOptions {
   /** The name of this hub. */
@@ -85,7 +85,7 @@ export class SharedDumpster {
         const entry = contents.enter(append(), 'waiting');
         contents.lie(entry, [owner, host]);
         // Without these records it is ours after a restart, which costs an attempt.
-        journal.note(() => journal.standing(deliveryId, firstStanding(recipients, acceptedMs), entry.hosts));
+        journal.note(() => journal.standing(deliveryId, initialStatus(recipients, acceptedMs), entry.hosts));
         retain(deliveryId, entry, epoch);
       });
     await journal.durable();

@@ -16,7 +16,7 @@ import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
-import { type Answers, answersOf, isSuccess, type Part } from '../delivery/recipient-replies.ts';
+import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 import type { DeliveryIds } from './delivery-id.ts';
@@ -71,7 +71,7 @@ export class Acceptance {
 
   async accept(message: IncomingMessage): Promise<Verdict> {
     const { ids, clock } = this.#options;
-    const found = await this.#lookThrough(message);
+    const found = await this.#parse(message);
     if (found === undefined) return { kind: 'answer', replies: message.recipients.map(() => replies.memory) };
     const { sender, trace, bytes } = message;
     const { structure, coming, content } = found;
@@ -81,7 +81,7 @@ export class Acceptance {
     const { deliveryId, isRetry } = ids.idOf(sending);
     const { acceptedMs = clock.wallMs() } = message;
     const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
-    let responses: Answers | undefined;
+    let responses: RecipientReplies | undefined;
     try {
       responses = await this.#take(message, whole);
     } finally {
@@ -89,13 +89,13 @@ export class Acceptance {
       if (isAnswered !== true) ids.onUnanswered(sending, deliveryId);
     }
     if (responses === undefined) return { kind: 'no-answer' };
-    const told = message.recipients.map(({ address }) => responses.get(address) ?? replies.internal);
-    this.#log(whole, told);
-    return { kind: 'answer', replies: told };
+    const replied = message.recipients.map(({ address }) => responses.get(address) ?? replies.internal);
+    this.#log(whole, replied);
+    return { kind: 'answer', replies: replied };
   }
 
   /** Undefined when its file cannot be read. */
-  async #lookThrough({ bytes, rest, addedBytes = 0 }: IncomingMessage): Promise<Findings | undefined> {
+  async #parse({ bytes, rest, addedBytes = 0 }: IncomingMessage): Promise<Findings | undefined> {
     const yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
     try {
       const pieces = rest && piecesOf(bytes, rest);
@@ -110,7 +110,7 @@ export class Acceptance {
   }
 
   /** Undefined when no answer may be given. */
-  async #take(message: IncomingMessage, whole: Delivery): Promise<Answers | undefined> {
+  async #take(message: IncomingMessage, whole: Delivery): Promise<RecipientReplies | undefined> {
     const refusal = message.login && (await this.#options.refusalOf?.(message, whole));
     if (refusal !== undefined) return new Map(whole.recipients.map((address) => [address, refusal]));
     const { outgoing = [], incoming = [] } = Object.groupBy(message.recipients, (recipient) =>
@@ -118,12 +118,12 @@ export class Acceptance {
     );
     const leaving = outgoing.length === 0 ? [] : this.#partsOf(outgoing, outgoingOf(whole));
     const parts = [...this.#partsOf(incoming, whole), ...leaving];
-    const all = await Promise.all(parts.map((part) => answersOf(part, parts, this.#options.routes)));
+    const all = await Promise.all(parts.map((part) => deliverPart(part, parts, this.#options.routes)));
     if (!all.every((responses) => responses !== undefined)) return undefined;
     const responses = new Map(all.flatMap((each) => [...each]));
     const successes = [...responses.values()].filter(isSuccess).length;
     const isMixed = successes > 0 && successes < responses.size;
-    return isMixed && message.hasOneReply ? oweTheRest(parts, responses, whole.deliveryId) : responses;
+    return isMixed && message.hasOneReply ? queueForRefused(parts, responses, whole.deliveryId) : responses;
   }
 
   #partsOf(all: readonly AcceptedRecipient[], whole: Delivery): readonly Part<Route>[] {
@@ -166,11 +166,11 @@ function outgoingOf(whole: Delivery): Delivery {
  * to those who have it again and again, for days, and end with the report that nobody got it. So it
  * is a success, and the hub goes on trying.
  */
-async function oweTheRest(
+async function queueForRefused(
   parts: readonly Part<Route>[],
-  responses: Answers,
+  responses: RecipientReplies,
   deliveryId: Buffer,
-): Promise<Answers | undefined> {
+): Promise<RecipientReplies | undefined> {
   const kept = parts.map(async ({ route, delivery }) => {
     const recipients = delivery.recipients.filter((address) => !isSuccess(responses.get(address) ?? replies.internal));
     return recipients.length === 0 || route?.owe({ ...delivery, recipients }, responses);

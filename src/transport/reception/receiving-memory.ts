@@ -84,7 +84,7 @@ export class ReceivingMemory {
     const times = this.#coming.get(message);
     if (times !== undefined) times.heardMs = this.#clock.monotonicMs();
     while (this.#bytes + bytes > this.#limits.maxReceivingBytes) {
-      const slow = this.#whoGivesWay();
+      const slow = this.#nextToEvict();
       if (slow === undefined) return false;
       this.#coming.delete(slow);
       slow.evict();
@@ -93,7 +93,7 @@ export class ReceivingMemory {
     return true;
   }
 
-  #whoGivesWay(): SlowMessage | undefined {
+  #nextToEvict(): SlowMessage | undefined {
     const nowMs = this.#clock.monotonicMs();
     const { silenceMs, patienceMs } = this.#limits;
     for (const [message, { heardMs }] of this.#coming) if (nowMs - heardMs >= silenceMs) return message;

@@ -9,18 +9,18 @@ import type { SpamFilter } from './spam-filter.ts';
 
 export type ReceptionKind = 'smtp' | 'lmtp' | 'submission';
 
-type WayOut = 'open' | keyof typeof replies.wayOut;
+type OutboundRoute = 'open' | keyof typeof replies.wayOut;
 
 /** What the reception wants from the rest of the hub. */
 export interface ReceptionPorts {
   /** `sizeBytes`: as the client declared it, or 0. */
   resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientLookup>;
   /** For an address in another domain: may somebody of this storage group send there? */
-  wayOut(recipient: string, storageGroup: string): Promise<WayOut>;
+  outboundRoute(recipient: string, storageGroup: string): Promise<OutboundRoute>;
   /** For an address that is none of the user's own. */
   maySendAs(sender: string, login: Login): Promise<'allowed' | keyof typeof replies.sendAs>;
   /** For a return address of forwarded mail: who gets the report, or why nobody can. Undefined for all others. */
-  wayBack(recipient: string): Promise<AcceptedRecipient | Exclude<WayOut, 'open'> | undefined>;
+  returnRoute(recipient: string): Promise<AcceptedRecipient | Exclude<OutboundRoute, 'open'> | undefined>;
   /** False while a hub of an earlier version may send the message: it would sign a redirect as its author's. */
   mayRedirect(): boolean;
   /** Changes in place. */

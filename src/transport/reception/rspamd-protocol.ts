@@ -6,7 +6,7 @@ import { spamFilterLimits } from '../limits.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
 import type { ClientName, SpamSession } from './spam-filter.ts';
 
-export interface Question {
+export interface CheckRequest {
   readonly message: Pick<ReceivedMessage, 'sender' | 'clientAddress' | 'clientName'>;
   readonly recipients: readonly string[];
   readonly session: SpamSession;
@@ -15,7 +15,7 @@ export interface Question {
   readonly hostName: string;
 }
 
-export function headersOf({ message, recipients, session, client, hostName }: Question): Record<string, string> {
+export function headersOf({ message, recipients, session, client, hostName }: CheckRequest): Record<string, string> {
   const address = plainAddress(message.clientAddress);
   // It takes an address in brackets for no name, which costs points. Our own trouble with DNS is to cost nobody any.
   const noName = client.kind === 'none' ? `[${address}]` : 'unknown';

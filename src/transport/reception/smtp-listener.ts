@@ -239,7 +239,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
 
   /** Or why not. Who has not logged in sends to nobody but our recipients. */
   async #resolve(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
-    const back = await this.#ports.wayBack(recipient);
+    const back = await this.#ports.returnRoute(recipient);
     if (typeof back === 'string') return replies.wayOut[back];
     if (back !== undefined) return senderOf(session) === '' ? [back] : replies.onlyReports;
     const storageGroup = loginOf(session)?.storageGroup;
@@ -249,7 +249,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
       return [first, ...others];
     }
     if (response.outcome !== 'not-local' || storageGroup === undefined) return replies.recipient[response.outcome];
-    const way = await this.#ports.wayOut(recipient, storageGroup);
+    const way = await this.#ports.outboundRoute(recipient, storageGroup);
     return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.wayOut[way];
   }
 
@@ -271,9 +271,9 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const { bytes, rest } = message;
     const reception = { ...this.#receptionOf(session), bytes, sizeBytes: piecesOf(bytes, rest).sizeBytes, ...found };
     const all = verdict.kind === 'answer' ? verdict.replies : undefined;
-    const told = all && rcpts.map((first, index) => combine(all.slice(first, rcpts[index + 1])));
-    trackReception(this.#ports.track ?? noTracking, reception, this.#namesOf(session), told);
-    return told === undefined || !this.isLmtp ? verdict : { kind: 'answer', replies: told };
+    const replied = all && rcpts.map((first, index) => combine(all.slice(first, rcpts[index + 1])));
+    trackReception(this.#ports.track ?? noTracking, reception, this.#namesOf(session), replied);
+    return replied === undefined || !this.isLmtp ? verdict : { kind: 'answer', replies: replied };
   }
 
   /** Of a message that has no Received field yet. */

@@ -134,7 +134,7 @@ export class SmtpSession extends SMTPConnection {
     if (code === 250) this.#cork();
     super.send(code, data, isOurs ? false : context);
     if (code !== 250) this.#uncork();
-    if (code >= 500 && ++this.#errors >= this.#host.maxErrorsOf(this.session)) this.#say(replies.tooManyErrors);
+    if (code >= 500 && ++this.#errors >= this.#host.maxErrorsOf(this.session)) this.#reply(replies.tooManyErrors);
   }
 
   /**
@@ -222,13 +222,13 @@ export class SmtpSession extends SMTPConnection {
       })
       .catch((error: unknown) => {
         this.#host.eventLog.error({ error: messageOf(error) }, 'reception: internal error');
-        this.#say(replies.internal);
+        this.#reply(replies.internal);
       })
       .finally(callback);
   }
 
   #enter(login: Login | Reply): void {
-    if ('code' in login) return this.#say(login);
+    if ('code' in login) return this.#reply(login);
     this.session.user = login;
     this.session.transmissionType = this._transmissionType();
     this.send(235, 'Authentication successful');
@@ -236,7 +236,7 @@ export class SmtpSession extends SMTPConnection {
 
   override handler_DATA(_command: Buffer, callback: () => void): void {
     if (this.session.envelope.rcptTo.length === 0) {
-      this.#say(replies.noRecipients);
+      this.#reply(replies.noRecipients);
       return callback();
     }
     if (this._parser === false) return callback();
@@ -312,7 +312,7 @@ export class SmtpSession extends SMTPConnection {
     const readOn = this.#readOn;
     this.#reader = undefined;
     this.#readOn = undefined;
-    for (const reply of this.#host.isLmtp ? verdict.replies : [combine(verdict.replies)]) this.#say(reply);
+    for (const reply of this.#host.isLmtp ? verdict.replies : [combine(verdict.replies)]) this.#reply(reply);
     this.#commands = 0;
     this._transactionCounter++;
     this._unrecognizedCommands = 0;
@@ -320,20 +320,20 @@ export class SmtpSession extends SMTPConnection {
     readOn?.();
   }
 
-  #say(reply: Reply): void {
+  #reply(reply: Reply): void {
     this.send(reply.code, reply.text);
   }
 
   /** Nothing that the client has sent behind this is looked at. */
   #end(reply: Reply): void {
     if (this._closing || this._closed) return;
-    this.#say(reply);
+    this.#reply(reply);
     this.close();
   }
 
   /** One for each recipient where the client waits for as many (RFC 2033 4.2). */
   #endForAll(reply: Reply): void {
-    if (this.#host.isLmtp) for (const each of this.#forAll(reply).slice(1)) this.#say(each);
+    if (this.#host.isLmtp) for (const each of this.#forAll(reply).slice(1)) this.#reply(each);
     this.#end(reply);
   }
 }

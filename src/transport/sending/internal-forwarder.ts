@@ -20,12 +20,12 @@ import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
-import { type Answers, answersOf, isSuccess, type Part } from '../delivery/recipient-replies.ts';
+import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
 import type { HeldMessage } from '../reception/received-bytes.ts';
 import { isPermanent, type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 
-export interface SendingOnOptions {
+export interface InternalForwarderOptions {
   readonly directory: Pick<RecipientDirectory, 'locateAll' | 'namesFor'>;
   /** By storage group. */
   readonly routes: ReadonlyMap<string, Route>;
@@ -45,10 +45,10 @@ interface Located {
 
 const NO_MAILBOX = resultOf('', replies.recipient.unknown).reply;
 
-export class SendingOn {
-  readonly #options: SendingOnOptions;
+export class InternalForwarder {
+  readonly #options: InternalForwarderOptions;
 
-  constructor(options: SendingOnOptions) {
+  constructor(options: InternalForwarderOptions) {
     this.#options = options;
   }
 
@@ -137,7 +137,11 @@ export class SendingOn {
     };
   }
 
-  async #deliver(whole: Delivery, { messageId }: MailToDirectoryUsers, located: readonly Located[]): Promise<Answers> {
+  async #deliver(
+    whole: Delivery,
+    { messageId }: MailToDirectoryUsers,
+    located: readonly Located[],
+  ): Promise<RecipientReplies> {
     const ownId = Buffer.from(messageId, 'hex').subarray(0, deliveryLimits.idBytes);
     const routes = new Map(
       [...this.#options.routes].map(([name, route]) => [
@@ -152,13 +156,13 @@ export class SendingOn {
         return { route: routes.get(name), delivery: { ...whole, recipients } };
       },
     );
-    const responses = await Promise.all(parts.map((part) => answersOf(part, parts, routes)));
+    const responses = await Promise.all(parts.map((part) => deliverPart(part, parts, routes)));
     return new Map(responses.flatMap((each) => [...(each ?? [])]));
   }
 }
 
 /** None while one of its mailboxes has not answered: then the message is still owed, and comes again. */
-function resultsOf({ address, mailboxes }: Located, responses: Answers): readonly AttemptResult[] {
+function resultsOf({ address, mailboxes }: Located, responses: RecipientReplies): readonly AttemptResult[] {
   const own = mailboxes.map((mailbox) => responses.get(mailbox.address));
   if (own.includes(undefined)) return [];
   const refusals = own.filter((reply) => reply !== undefined && !isSuccess(reply));

@@ -9,13 +9,13 @@ import { LineFlaws } from '../../mail/transit/line-flaws.ts';
 import { outgoingSenderLimits } from '../limits.ts';
 import { type HeldMessage, ReceivedBytes } from '../reception/received-bytes.ts';
 
-export interface LeavingBytes extends HeldMessage {
+export interface OutgoingBytes extends HeldMessage {
   /** `isAscii`: it is known that all of the message is. */
   readonly rest?: (Pieces & { readonly isAscii: boolean }) | undefined;
   readonly hasLongLine?: boolean;
 }
 
-export class LeavingMessage {
+export class OutgoingContent {
   readonly #received: ReceivedBytes;
   readonly #isLarge: boolean;
   readonly #flaws = new LineFlaws();
@@ -34,7 +34,7 @@ export class LeavingMessage {
   }
 
   /** Once, when all has come. Good until `release`. Problems as of TempFile. */
-  async bytes(): Promise<LeavingBytes> {
+  async bytes(): Promise<OutgoingBytes> {
     const { bytes, rest } = await this.#received.message(outgoingSenderLimits.firstBytes);
     const { hasEightBit, hasLongLine } = this.#flaws;
     return { bytes, rest: rest && { ...rest, isAscii: !hasEightBit }, hasLongLine };

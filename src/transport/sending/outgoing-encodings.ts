@@ -8,24 +8,24 @@ import { piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import { wireMessage } from '../../mail/transit/wire-message.ts';
-import { type LeavingBytes, LeavingMessage } from './outgoing-content.ts';
+import { type OutgoingBytes, OutgoingContent } from './outgoing-content.ts';
 import type { OutgoingJob, SignedBytes } from './outgoing-sender.ts';
 
-export interface LeavingFormsOptions {
-  readonly contents: LeavingBytes;
+export interface OutgoingEncodingsOptions {
+  readonly contents: OutgoingBytes;
   readonly isWrittenHere: boolean;
-  readonly sign: (contents: LeavingBytes) => Promise<Buffer | undefined>;
+  readonly sign: (contents: OutgoingBytes) => Promise<Buffer | undefined>;
   readonly openFile: OpenTempFile;
   readonly clock: Clock;
 }
 
-export class LeavingForms {
-  readonly #options: LeavingFormsOptions;
-  readonly #made: LeavingMessage[] = [];
+export class OutgoingEncodings {
+  readonly #options: OutgoingEncodingsOptions;
+  readonly #made: OutgoingContent[] = [];
   #usual: Promise<SignedBytes | string> | undefined;
   #inSevenBits: Promise<SignedBytes | string> | undefined;
 
-  constructor(options: LeavingFormsOptions) {
+  constructor(options: OutgoingEncodingsOptions) {
     this.#options = options;
   }
 
@@ -48,14 +48,14 @@ export class LeavingForms {
     for (const message of this.#made) message.release();
   }
 
-  async #signed(contents: LeavingBytes): Promise<SignedBytes> {
+  async #signed(contents: OutgoingBytes): Promise<SignedBytes> {
     return { ...contents, signatures: await this.#options.sign(contents) };
   }
 
   async #mended(isSevenBit: boolean): Promise<SignedBytes | string> {
     const { contents, openFile, clock } = this.#options;
     const pieces = piecesOf(contents.bytes, contents.rest);
-    const message = new LeavingMessage(pieces.sizeBytes, openFile);
+    const message = new OutgoingContent(pieces.sizeBytes, openFile);
     this.#made.push(message);
     try {
       // A copy of each, because the message frees what it is given.

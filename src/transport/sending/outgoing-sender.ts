@@ -25,14 +25,14 @@ import type { InternalRelay } from '../reception/internal-relay.ts';
 import { replies } from '../replies.ts';
 import type { Clearance } from './clearance.ts';
 import type { Departures, Envelope } from './departures.ts';
-import type { SendingOn } from './internal-forwarder.ts';
+import type { InternalForwarder } from './internal-forwarder.ts';
 import type { MailSigner } from './mail-signer.ts';
-import { type LeavingBytes, LeavingMessage } from './outgoing-content.ts';
-import { LeavingForms } from './outgoing-encodings.ts';
+import { type OutgoingBytes, OutgoingContent } from './outgoing-content.ts';
+import { OutgoingEncodings } from './outgoing-encodings.ts';
 import { ResultBatches } from './result-batches.ts';
 import { SlowDomains } from './slow-domains.ts';
 
-export interface SignedBytes extends LeavingBytes {
+export interface SignedBytes extends OutgoingBytes {
   /** Fields that stand before the message. */
   readonly signatures?: Buffer | undefined;
 }
@@ -68,7 +68,7 @@ export interface OutgoingSenderOptions {
   readonly finder: CopyFinder;
   readonly transport: OutgoingTransport;
   /** For people of other storage groups. */
-  readonly sendingOn?: SendingOn | undefined;
+  readonly sendingOn?: InternalForwarder | undefined;
   readonly departures: Departures;
   readonly clearance?: Clearance | undefined;
   /** For people of our domains who are on another server. */
@@ -89,7 +89,7 @@ interface SendingSettings {
 
 /** What all envelopes of one message share. */
 interface Sending {
-  readonly forms: LeavingForms;
+  readonly forms: OutgoingEncodings;
   readonly batches: ResultBatches;
   readonly connectors: readonly SendConnector[];
 }
@@ -205,8 +205,9 @@ export class OutgoingSender {
 
   async #sendOn({ arrival, ...item }: OutgoingWorkItem): Promise<void> {
     if (arrival === undefined) return;
-    const message = new LeavingMessage(item.sizeBytes, this.#options.openFile);
-    const read = (): Promise<LeavingBytes | string | undefined> => this.#contents(item.id, message, { asItCame: true });
+    const message = new OutgoingContent(item.sizeBytes, this.#options.openFile);
+    const read = (): Promise<OutgoingBytes | string | undefined> =>
+      this.#contents(item.id, message, { asItCame: true });
     try {
       await this.#tell(item.id, (await this.#options.sendingOn?.send({ ...item, arrival }, read)) ?? []);
     } finally {
@@ -218,7 +219,7 @@ export class OutgoingSender {
     const verdict = item.checks && (await this.#options.clearance?.check(this.#options.finder, item));
     if (verdict === 'held') return;
     if (verdict === 'over-limit') return this.#tell(item.id, item.recipients.map(overLimit));
-    const message = new LeavingMessage(item.sizeBytes, this.#options.openFile);
+    const message = new OutgoingContent(item.sizeBytes, this.#options.openFile);
     try {
       const contents = await this.#contents(item.id, message);
       if (typeof contents === 'string') await this.#tell(item.id, deferAll(item.recipients, contents));
@@ -230,16 +231,16 @@ export class OutgoingSender {
 
   async #sendAll(
     item: OutgoingWorkItem,
-    contents: LeavingBytes,
+    contents: OutgoingBytes,
     { connectors, signingKeys = [] }: SendingSettings,
   ): Promise<void> {
     const { departures, relay, signer, openFile, clock } = this.#options;
     const { isSigned, isWrittenHere, withheld, ...leaving } = await departures.of(item, contents.bytes);
     const { envelopes, looping } = relay?.marked(leaving.envelopes, contents.bytes) ?? { ...leaving, looping: [] };
     await this.#tell(item.id, [...withheld.map(notForwarded), ...looping]);
-    const sign = async ({ bytes, rest }: LeavingBytes): Promise<Buffer | undefined> =>
+    const sign = async ({ bytes, rest }: OutgoingBytes): Promise<Buffer | undefined> =>
       isSigned ? signer?.sign(bytes, signingKeys, rest) : undefined;
-    const forms = new LeavingForms({ contents, isWrittenHere, sign, openFile, clock });
+    const forms = new OutgoingEncodings({ contents, isWrittenHere, sign, openFile, clock });
     const batches = new ResultBatches(item.recipients.length, (results) => this.#tell(item.id, results), clock);
     this.#batches.add(batches);
     try {
@@ -284,9 +285,9 @@ export class OutgoingSender {
    */
   async #contents(
     id: number,
-    message: LeavingMessage,
+    message: OutgoingContent,
     form: { readonly asItCame?: true } = {},
-  ): Promise<LeavingBytes | string | undefined> {
+  ): Promise<OutgoingBytes | string | undefined> {
     const { finder } = this.#options;
     let asked: ActiveCopy | undefined;
     try {

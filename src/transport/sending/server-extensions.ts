@@ -8,7 +8,7 @@ import { domainToASCII } from 'node:url';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { deferAll, type OutgoingJob, type SignedBytes } from './outgoing-sender.ts';
 
-export interface Announced {
+export interface ServerExtensions {
   readonly takesEightBit: boolean;
   readonly takesUtf8Addresses: boolean;
   readonly maxBytes: number;
@@ -19,7 +19,7 @@ const NO_EIGHT_BIT = '554 5.6.3 The next server takes no 8-bit text (8BITMIME), 
 
 /** `fitted`: what can be offered to it, perhaps for nobody. `unfit`: the others, each with the reason. */
 export async function fitTo(
-  { takesEightBit, takesUtf8Addresses, maxBytes }: Announced,
+  { takesEightBit, takesUtf8Addresses, maxBytes }: ServerExtensions,
   job: OutgoingJob,
 ): Promise<{ readonly fitted: OutgoingJob; readonly unfit: readonly AttemptResult[] }> {
   const forNobody = (unfit: readonly AttemptResult[]) => ({ fitted: { ...job, recipients: [] }, unfit });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import type { SendTarget } from './mail-exchangers.ts';
-import { askInTurn, inTurn, type Turn } from './server-fallback.ts';
+import { fallbackOrder, type ServerResult, tryServers } from './server-fallback.ts';
 
 function server(host: string, count = 1, prefix = '192.0.2.'): readonly SendTarget[] {
   return Array.from({ length: count }, (_, index) => ({ host, address: `${prefix}${index}`, port: 25 }));
@@ -12,12 +12,12 @@ function all(recipients: readonly string[], outcome: AttemptResult['outcome']): 
   return recipients.map((address) => ({ address, outcome, reply: outcome }));
 }
 
-const DOWN: Turn = { kind: 'unreached', reason: 'down' };
-const LACKING: Turn = { kind: 'answered', results: [], unfit: all(['bo'], 'refused') };
+const DOWN: ServerResult = { kind: 'unreached', reason: 'down' };
+const LACKING: ServerResult = { kind: 'answered', results: [], unfit: all(['bo'], 'refused') };
 
-async function outcomeOf(targets: readonly SendTarget[], turns: readonly Turn[]): Promise<string | undefined> {
+async function outcomeOf(targets: readonly SendTarget[], turns: readonly ServerResult[]): Promise<string | undefined> {
   const left = [...turns];
-  return (await askInTurn(targets, { recipients: ['bo'], ask: async () => left.shift() ?? DOWN }))[0]?.outcome;
+  return (await tryServers(targets, { recipients: ['bo'], ask: async () => left.shift() ?? DOWN }))[0]?.outcome;
 }
 
 test('server turns: however many servers and addresses: each server is asked, in the order of preference', () => {
@@ -27,14 +27,14 @@ test('server turns: however many servers and addresses: each server is asked, in
     [20, 8],
   ] as const) {
     const hosts = Array.from({ length: servers }, (_, index) => `mx${index}`);
-    const asked = inTurn(hosts.flatMap((host) => server(host, addresses)));
+    const asked = fallbackOrder(hosts.flatMap((host) => server(host, addresses)));
     assert.deepEqual([...new Set(asked.map(({ host }) => host))], hosts);
     assert.equal(asked.length, Math.min(20, servers * addresses));
   }
 });
 
 test('server turns: a server with both families of addresses: one of each before the next server', () => {
-  const asked = inTurn([...server('a', 3), ...server('a', 3, '2001:db8::'), ...server('b')]);
+  const asked = fallbackOrder([...server('a', 3), ...server('a', 3, '2001:db8::'), ...server('b')]);
   const first = asked.slice(0, 3).map(({ host, address }) => `${host} ${address}`);
   assert.deepEqual(first, ['a 192.0.2.0', 'a 2001:db8::0', 'b 192.0.2.0']);
 });
@@ -42,7 +42,7 @@ test('server turns: a server with both families of addresses: one of each before
 test('server turns: some are put off: only they go on, and the others are told of first', async () => {
   const events: string[] = [];
   const first = [...all(['bo'], 'delivered'), ...all(['cy'], 'deferred'), ...all(['di'], 'refused')];
-  const results = await askInTurn([...server('a'), ...server('b')], {
+  const results = await tryServers([...server('a'), ...server('b')], {
     recipients: ['bo', 'cy', 'di'],
     ask: async ({ host }, recipients) => {
       events.push(`${host}: ${recipients.join()}`);
@@ -56,11 +56,11 @@ test('server turns: some are put off: only they go on, and the others are told o
 
 test('server turns: a server that puts everybody off: it is not asked at all of its addresses', async () => {
   let asked = 0;
-  const ask = async (): Promise<Turn> => {
+  const ask = async (): Promise<ServerResult> => {
     asked += 1;
     return { kind: 'answered', results: all(['bo'], 'deferred') };
   };
-  await askInTurn(server('a', 8), { recipients: ['bo'], ask });
+  await tryServers(server('a', 8), { recipients: ['bo'], ask });
   assert.equal(asked, 2);
 });
 
@@ -74,7 +74,7 @@ test('server turns: a server lacks what the mail needs: it is returned only when
 
 test('server turns: 120 recipients, and the second transaction fails: nobody gets the message twice', async () => {
   const recipients = Array.from({ length: 120 }, (_, index) => `r${index}`);
-  const failures: readonly [(batch: readonly string[]) => Turn, string, number][] = [
+  const failures: readonly [(batch: readonly string[]) => ServerResult, string, number][] = [
     [() => DOWN, 'a50 told50 a50 b50 told50 b20', 120],
     [(batch) => ({ kind: 'answered', results: all(batch, 'deferred') }), 'a50 told50 a50 a20 told20 b50', 120],
     [(batch) => ({ kind: 'unanswered', results: all(batch, 'deferred') }), 'a50 told50 a50 told50 a20', 70],
@@ -82,7 +82,7 @@ test('server turns: 120 recipients, and the second transaction fails: nobody get
   ];
   for (const [fail, expected, delivered] of failures) {
     const events: string[] = [];
-    const results = await askInTurn([...server('a'), ...server('b')], {
+    const results = await tryServers([...server('a'), ...server('b')], {
       recipients,
       ask: async ({ host }, batch) =>
         events.push(host + batch.length) === 3 ? fail(batch) : { kind: 'answered', results: all(batch, 'delivered') },
@@ -95,6 +95,6 @@ test('server turns: 120 recipients, and the second transaction fails: nobody get
 
 test('server turns: "too many recipients" for every one of them: they wait for the next attempt', async () => {
   const results = [{ address: 'bo', outcome: 'deferred', reply: '452 4.5.3 Too many recipients' }] as const;
-  const delivered: Turn = { kind: 'answered', results: all(['bo'], 'delivered') };
+  const delivered: ServerResult = { kind: 'answered', results: all(['bo'], 'delivered') };
   assert.equal(await outcomeOf(server('a'), [{ kind: 'answered', results }, delivered]), 'deferred');
 });

@@ -13,7 +13,7 @@ import type { SendTarget } from './mail-exchangers.ts';
 import { cutReply } from './outgoing-sender.ts';
 
 /** What came of one server at one address. */
-export type Turn =
+export type ServerResult =
   /** `unfit`: those whose mail needs what it has not announced. They were not offered to it. */
   | { readonly kind: 'answered'; readonly results: readonly AttemptResult[]; readonly unfit?: readonly AttemptResult[] }
   /** The whole message has left, and nobody knows whether it was taken: the next server might make two of it. */
@@ -24,13 +24,13 @@ export type Turn =
 
 export interface Attempt {
   readonly recipients: readonly string[];
-  readonly ask: (target: SendTarget, recipients: readonly string[]) => Promise<Turn>;
+  readonly ask: (target: SendTarget, recipients: readonly string[]) => Promise<ServerResult>;
   /** Hears what is final before further transactions begin, which may take minutes. */
   readonly onSettled?: ((results: readonly AttemptResult[]) => Promise<void>) | undefined;
 }
 
 /** `targets`: the most preferred first. Two addresses of each server, of both families; then the rest. */
-export function inTurn(targets: readonly SendTarget[]): readonly SendTarget[] {
+export function fallbackOrder(targets: readonly SendTarget[]): readonly SendTarget[] {
   const servers = [...Map.groupBy(targets, serverOf).values()].map(alternating);
   const { maxTargets, turnsPerServer } = smtpSenderLimits;
   const first = servers.length * turnsPerServer > maxTargets ? 1 : turnsPerServer;
@@ -39,10 +39,10 @@ export function inTurn(targets: readonly SendTarget[]): readonly SendTarget[] {
 }
 
 /** A result for each recipient; only the final ones when the message has become another hub's. */
-export async function askInTurn(targets: readonly SendTarget[], attempt: Attempt): Promise<readonly AttemptResult[]> {
+export async function tryServers(targets: readonly SendTarget[], attempt: Attempt): Promise<readonly AttemptResult[]> {
   const standing = new Standing(attempt.recipients);
   let untold: readonly AttemptResult[] = [];
-  for (const target of inTurn(targets)) {
+  for (const target of fallbackOrder(targets)) {
     if (standing.hasHadItsSay(target)) continue;
     const batches = new Batches(standing.open);
     for (let batch = batches.next(); batch.length > 0; batch = batches.next()) {
@@ -117,7 +117,11 @@ class Standing {
   }
 
   /** Gives those who are settled by it. `isLast`: the server has now been offered every recipient. */
-  note(target: SendTarget, turn: Exclude<Turn, { kind: 'not-mine' }>, isLast: boolean): readonly AttemptResult[] {
+  note(
+    target: SendTarget,
+    turn: Exclude<ServerResult, { kind: 'not-mine' }>,
+    isLast: boolean,
+  ): readonly AttemptResult[] {
     const server = serverOf(target);
     if (turn.kind === 'unreached') {
       this.#unreached.set(server, `4.4.1 ${target.host} (${target.address}:${target.port}): ${turn.reason}`);

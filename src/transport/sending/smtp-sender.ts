@@ -18,10 +18,10 @@ import { ConnectionPool } from './connection-pool.ts';
 import { type AddressLookup, ofIpVersion, smartHostTargets } from './ip-version.ts';
 import type { Exchangers, MailExchangers, MailServerPolicies, SendTarget } from './mail-exchangers.ts';
 import { cutReply, deferAll, type OutgoingJob, type OutgoingTransport } from './outgoing-sender.ts';
-import { type Announced, fitTo, hasEightBit, onTheWire, sizeOnTheWire } from './server-extensions.ts';
-import { askInTurn, isOverRecipientLimit, type Turn } from './server-fallback.ts';
+import { fitTo, hasEightBit, onTheWire, type ServerExtensions, sizeOnTheWire } from './server-extensions.ts';
+import { isOverRecipientLimit, type ServerResult, tryServers } from './server-fallback.ts';
 import { openSession, type SessionOptions, type SmtpError, type SmtpSession } from './smtp-session.ts';
-import { UnreachedServers } from './unreachable-servers.ts';
+import { UnreachableServers } from './unreachable-servers.ts';
 
 export interface SmtpSenderOptions extends SessionOptions {
   readonly exchangers: MailExchangers;
@@ -38,26 +38,26 @@ export interface SmtpSenderOptions extends SessionOptions {
 
 /** `session`: it is still open, and can carry another message. */
 interface Exchange {
-  readonly turn: Turn;
+  readonly turn: ServerResult;
   readonly session?: SmtpSession | undefined;
 }
 
 /** The client itself refuses: an address that none would take. */
 const REFUSED_HERE = 'EENVELOPE';
 const REFUSED_HERE_CODE = 550;
-const NOT_MINE: Turn = { kind: 'not-mine' };
+const NOT_MINE: ServerResult = { kind: 'not-mine' };
 
 export class SmtpSender implements OutgoingTransport {
   readonly #options: SmtpSenderOptions;
   readonly #pool: ConnectionPool<SmtpSession>;
   readonly #tokens: AccessTokens | undefined;
-  readonly #unreached: UnreachedServers;
+  readonly #unreached: UnreachableServers;
 
   constructor(options: SmtpSenderOptions) {
     this.#options = options;
     this.#pool = new ConnectionPool(options.clock);
     this.#tokens = options.requestToken && new AccessTokens(options.requestToken, options.clock);
-    this.#unreached = new UnreachedServers(options.clock);
+    this.#unreached = new UnreachableServers(options.clock);
   }
 
   async send(job: OutgoingJob): Promise<readonly AttemptResult[]> {
@@ -66,7 +66,7 @@ export class SmtpSender implements OutgoingTransport {
       const { kind: outcome, reply } = exchangers;
       return job.recipients.map((address) => ({ address, outcome, reply: cutReply(reply) }));
     }
-    const ask = async (target: SendTarget, recipients: readonly string[]): Promise<Turn> => {
+    const ask = async (target: SendTarget, recipients: readonly string[]): Promise<ServerResult> => {
       const turn = await this.#sendTo(target, { ...job, recipients });
       if (turn.kind === 'unreached') {
         const reason = `${target.host} (${target.address}:${target.port}): ${turn.reason}`;
@@ -74,7 +74,7 @@ export class SmtpSender implements OutgoingTransport {
       }
       return turn;
     };
-    return askInTurn(exchangers.targets, { recipients: job.recipients, ask, onSettled: job.onSettled });
+    return tryServers(exchangers.targets, { recipients: job.recipients, ask, onSettled: job.onSettled });
   }
 
   tryAgain(): void {
@@ -100,7 +100,7 @@ export class SmtpSender implements OutgoingTransport {
     return { kind: 'found', targets: allowed.map((target) => ({ ...target, mustProveName: true })) };
   }
 
-  async #sendTo(target: SendTarget, job: OutgoingJob): Promise<Turn> {
+  async #sendTo(target: SendTarget, job: OutgoingJob): Promise<ServerResult> {
     const { connector, connectors = [connector] } = job;
     // What an administrator has changed since, a login or TLS, is not true of a connection from before.
     const key = JSON.stringify([target, connector]);
@@ -147,7 +147,7 @@ export class SmtpSender implements OutgoingTransport {
   }
 
   /** After a failure the connection is closed. */
-  async #transmit(connection: SMTPConnection, job: OutgoingJob): Promise<Turn> {
+  async #transmit(connection: SMTPConnection, job: OutgoingJob): Promise<ServerResult> {
     const progress = { isWhole: false };
     const cancel = this.#options.clock.after(smtpSenderLimits.transactionMs, () => connection.close());
     try {
@@ -167,7 +167,7 @@ export class SmtpSender implements OutgoingTransport {
 }
 
 /** The server may have closed the connection while it was idle, or take only so many messages or recipients on one. */
-function isSpent(turn: Turn): boolean {
+function isSpent(turn: ServerResult): boolean {
   if (turn.kind !== 'answered') return turn.kind === 'unreached';
   return (
     turn.results.length > 0 && turn.results.every(({ reply }) => reply.startsWith('421') || isOverRecipientLimit(reply))
@@ -175,7 +175,7 @@ function isSpent(turn: Turn): boolean {
 }
 
 /** nodemailer has no public word for it. Without these notes of its own it would send neither parameter. */
-function announcedBy(connection: SMTPConnection): Announced {
+function announcedBy(connection: SMTPConnection): ServerExtensions {
   const notes = connection as unknown as { _supportedExtensions: readonly string[]; _maxAllowedSize: number };
   return {
     takesEightBit: notes._supportedExtensions.includes('8BITMIME'),

@@ -13,7 +13,7 @@ interface Failures {
   readonly untilMs: number;
 }
 
-export class UnreachedServers {
+export class UnreachableServers {
   readonly #clock: Clock;
   /** The one that failed last comes last. */
   readonly #failures = new BoundedMap<string, Failures>(smtpSenderLimits.maxUnreached);

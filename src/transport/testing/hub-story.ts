@@ -177,7 +177,7 @@ export class HubStory {
 
   /** It hears of no copy any more, and still speaks with other hubs. */
   cutFromCopies(): void {
-    this.#parts.finder.lookOn([]);
+    this.#parts.finder.setHosts([]);
   }
 
   /** Lets everything come to rest that waits for nothing but other parts; no timer of interest falls due. */

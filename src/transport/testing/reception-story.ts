@@ -63,9 +63,9 @@ export class ReceptionStory {
         this.asked.push(recipient);
         return resolve(recipient);
       },
-      wayOut: async (recipient) => (recipient.endsWith('@outside.test') ? 'open' : 'closed'),
+      outboundRoute: async (recipient) => (recipient.endsWith('@outside.test') ? 'open' : 'closed'),
       maySendAs: async (sender) => (sender.startsWith('sales@') ? 'allowed' : 'denied'),
-      wayBack: async (recipient) =>
+      returnRoute: async (recipient) =>
         recipient.startsWith('SRS0=') ? { ...KNOWN, address: 'bo@outside.test', isOutgoing: true } : undefined,
       mayRedirect: () => this.mayRedirect,
       acceptedDomains: ['example.com', 'mail.customer.test', 'bücher.test'],

@@ -5,7 +5,7 @@ import { ManualClock } from '../../../base/testing/manual-clock.ts';
 import { resumeCopy } from '../../../cluster/register/configuration-changes.ts';
 import { parseRegisterDocument, type RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { PlacedCluster } from '../../../cluster/testing/placed-cluster.ts';
-import { PlaceClaims } from '../../../copy-api/placement-claims.ts';
+import { PlacementClaims } from '../../../copy-api/placement-claims.ts';
 import { domainOf } from '../../../mail/transit/outgoing.ts';
 import type { CopyReport } from '../../context.ts';
 import { execute } from '../../registry.ts';
@@ -17,7 +17,7 @@ export class PlacingCluster extends FakeCluster {
   readonly addresses = new Map<string, string[]>();
   /** What a seed waits for, or fails with. */
   seed: (host: string) => Promise<void> = async () => undefined;
-  readonly #claims = new PlaceClaims(this.clock);
+  readonly #claims = new PlacementClaims(this.clock);
   #document: RegisterDocument;
 
   /** `groups`: the copies of each, among n0 to n3. */
