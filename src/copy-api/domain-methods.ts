@@ -68,7 +68,7 @@ export function mustFit(cannot: string, domain: string, limits: DomainLimits, us
   if (growth.mailboxes > 0 && use.mailboxes + growth.mailboxes > mailboxes)
     throw refusal(`may have ${mailboxes} mailboxes, and has ${use.mailboxes}`, 'Remove one');
   if (spaceBytes === undefined || growth.spaceBytes <= 0) return;
-  if (growth.spaceBytes >= UNLIMITED) throw refusal('has a limit of space', 'Give the mailbox a quota');
+  if (growth.spaceBytes >= UNLIMITED) throw refusal('has a storage limit', 'Give the mailbox a quota');
   const leftBytes = Math.max(0, spaceBytes - use.spaceBytes);
   if (growth.spaceBytes <= leftBytes) return;
   const [left, needed] = [Math.floor(leftBytes / MIB), Math.ceil(growth.spaceBytes / MIB)];

@@ -145,7 +145,7 @@ function anothers({ id, identity }: DirectoryUser, address: string): Problem {
       : 'Test-LdapDirectory shows who has the address.';
   return temporaryProblem(
     'DirectoryAmbiguous',
-    `Cannot give ${id} the mailbox ${address}: it is another person's. ${next}`,
+    `Cannot give ${id} the mailbox ${address}: it belongs to another user. ${next}`,
   );
 }
 
@@ -195,7 +195,7 @@ async function mustBeHis(
   if (owner?.kind === 'person' && owner.person.id === person.id) return;
   throw temporaryProblem(
     'DirectoryAmbiguous',
-    `Cannot say whose mailbox ${address} is: ${person.id} has the address, and so has another entry of the directory. Take it from one of them.`,
+    `Cannot determine whose mailbox ${address} is: ${person.id} has the address, and so has another entry of the directory. Remove it from one of them.`,
   );
 }
 

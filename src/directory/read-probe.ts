@@ -13,7 +13,7 @@ const QUESTION = { address: 'probe@holdfast.invalid' };
 
 /** Why it cannot be read within `limitMs`; null: it was. */
 export async function probeRead(finder: CopyFinder | undefined, limitMs: number): Promise<string | null> {
-  if (finder === undefined) return 'it has not heard of the storage group yet';
+  if (finder === undefined) return 'it does not know the storage group yet';
   const active = await finder.whenActive(limitMs / 2);
   if (active === undefined) return 'it does not find the active copy';
   try {

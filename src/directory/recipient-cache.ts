@@ -46,8 +46,5 @@ export function cachedAmong(
 }
 
 function damaged(): Problem {
-  return new Problem(
-    'CacheDamaged',
-    'Cannot use the remembered list of recipients: it is damaged. It will be rebuilt.',
-  );
+  return new Problem('CacheDamaged', 'Cannot use the recipient cache: it is damaged. It will be rebuilt.');
 }

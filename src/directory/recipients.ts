@@ -295,7 +295,7 @@ export class RecipientDirectory {
     const places = await destinationsOfUsers(parts, members, wanted);
     if (places === 'undecided') return { outcome: places };
     if (places.length > maxRecipientsAt(this.#options.formatLevel?.() ?? 1)) {
-      people.tell?.(wanted, `a group of ${places.length} people needs format level 7. Run Set-ClusterVersion.`);
+      people.tell?.(wanted, `a group of ${places.length} members needs format level 7. Run Set-ClusterVersion.`);
       return { outcome: 'undecided' };
     }
     for (const place of places) if (!place.isOutgoing && this.#recall(place.address) === undefined) this.#add(place);
@@ -397,7 +397,7 @@ export class RecipientDirectory {
       for (const [storageGroup, addresses] of remembered) this.#finderOf(storageGroup)?.addresses.remember(addresses);
     } catch (error) {
       // The list is a convenience: without it, mail for unknown recipients is put off until a copy answers.
-      this.#options.logger.warn({ error: messageOf(error) }, 'directory: the remembered list is of no use');
+      this.#options.logger.warn({ error: messageOf(error) }, 'directory: the recipient cache cannot be used');
     }
   }
 
@@ -421,7 +421,7 @@ export class RecipientDirectory {
       try {
         await this.#options.cache.save(encodeDirectory(lists));
       } catch (error) {
-        this.#options.logger.warn({ error: messageOf(error) }, 'directory: the list cannot be saved');
+        this.#options.logger.warn({ error: messageOf(error) }, 'directory: the recipient cache cannot be saved');
         return;
       }
     }

@@ -78,7 +78,7 @@ export function mailboxAt(store: CopyStore, address: string): Mailbox {
   const mailbox = store.recipients.withGuid(address);
   if (mailbox !== undefined) return mailbox;
   const state = 'it was removed, or moved to another storage group. If it was moved, run the command again';
-  throw new Problem('MailboxNotFound', `Cannot go on with mailbox ${address}: ${state}.`);
+  throw new Problem('MailboxNotFound', `Cannot continue with mailbox ${address}: ${state}.`);
 }
 
 export function noMailbox(wanted: string): never {

@@ -83,7 +83,7 @@ export const returnHandler = committed(messageMethods.returnMessage, async (stor
   const { address, folderName, messages } = decode(messageImport, body.subarray(deliveryLimits.idBytes));
   const [message] = messages;
   if (message === undefined || messages.length > 1)
-    throw new Problem('Malformed', 'Cannot bring back mail: an id is of one message');
+    throw new Problem('Malformed', 'Cannot bring back mail: the request must contain exactly one message');
   if (!address.includes('@') && store.recipients.withGuid(address) === undefined)
     throw new Problem('MailboxGone', 'Cannot bring back mail: its mailbox is not in this storage group.');
   const folder = await folderFor(store, mailboxAt(store, address).id, folderName);

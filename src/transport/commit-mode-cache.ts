@@ -43,7 +43,7 @@ export class CommitModeCache {
       const text = this.#file.load();
       return text === undefined ? {} : parseModes(JSON.parse(text));
     } catch (error) {
-      this.#logger.warn({ reason: messageOf(error) }, 'the remembered modes cannot be read');
+      this.#logger.warn({ reason: messageOf(error) }, 'the saved commit modes cannot be read');
       return {};
     }
   }
@@ -55,7 +55,7 @@ export class CommitModeCache {
       this.#file.save(`${JSON.stringify(Object.fromEntries(this.#modes))}\n`);
     } catch (error) {
       // It is a help for the next start, not a promise.
-      this.#logger.warn({ reason: messageOf(error) }, 'the modes cannot be remembered');
+      this.#logger.warn({ reason: messageOf(error) }, 'the commit modes cannot be saved');
     }
   }
 }
@@ -63,6 +63,6 @@ export class CommitModeCache {
 function parseModes(value: unknown): Record<string, CommitMode> {
   const isRecord = typeof value === 'object' && value !== null && !Array.isArray(value);
   if (!isRecord || !Object.values(value).every((mode) => MODES.includes(mode)))
-    throw new Problem('Malformed', 'Cannot use the remembered modes: they are not a list of modes');
+    throw new Problem('Malformed', 'Cannot use the saved commit modes: the file has the wrong format');
   return value as Record<string, CommitMode>;
 }

@@ -271,7 +271,10 @@ export class HubCore {
       });
     } catch (error) {
       if (!isProblem(error)) throw error;
-      this.#options.logger.warn({ storageGroup, problem: error.code }, 'queue: a message cannot go after its mailbox');
+      this.#options.logger.warn(
+        { storageGroup, problem: error.code },
+        'queue: cannot reroute a message to a moved mailbox',
+      );
     }
   }
 

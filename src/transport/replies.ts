@@ -17,7 +17,7 @@ function reply(code: number, text: string): Reply {
 
 const mailboxFull = reply(452, '4.2.2 The mailbox is full');
 const tooManyRecipients = reply(452, '4.5.3 Too many recipients');
-const mailboxTooSmall = reply(552, '5.2.2 The mailbox may not hold so large a message');
+const mailboxTooSmall = reply(552, '5.2.2 The message is larger than the mailbox quota');
 
 export const replies = {
   /** The id lets an administrator find the message in every log. */
@@ -25,10 +25,10 @@ export const replies = {
   internal: reply(451, '4.3.0 Internal error, try again later'),
   refused: reply(550, '5.2.0 The mailbox does not take this message'),
   notTaken: {
-    'no-copy': reply(451, '4.4.0 No storage can take the message now, try again later'),
-    'queue-hung': reply(451, '4.3.0 The disk of the queue does not answer, try another server or again later'),
+    'no-copy': reply(451, '4.4.0 No mailbox database is available, try again later'),
+    'queue-hung': reply(451, '4.3.0 The queue disk is not responding, try another server or try again later'),
     'queue-full': reply(452, '4.3.1 The queue is full, try again later'),
-    refused: reply(451, '4.3.0 The storage did not take the message, try again later'),
+    refused: reply(451, '4.3.0 The mailbox database did not accept the message, try again later'),
   },
   /** By the store's code for a recipient. */
   refusals: {
@@ -39,7 +39,7 @@ export const replies = {
     /** Alone it would be taken. */
     TooManyAtOnce: tooManyRecipients,
     MessageTooLarge: reply(552, '5.3.4 The message is too large'),
-    OutboxFull: reply(452, '4.3.1 Too much mail for other domains waits already, try again later'),
+    OutboxFull: reply(452, '4.3.1 The outgoing queue is full, try again later'),
   } as Readonly<Record<string, Reply>>,
   recipient: {
     unknown: reply(550, '5.1.1 No such mailbox here'),
@@ -50,17 +50,17 @@ export const replies = {
   },
   /** To other domains, after a login. */
   wayOut: {
-    closed: reply(550, '5.7.1 No mail leaves for this domain: an administrator opens the way with New-SendConnector'),
-    invalid: reply(550, '5.1.2 Mail goes to names of domains only'),
-    undecided: reply(451, '4.4.3 The storage does not answer, try again later'),
+    closed: reply(550, '5.7.1 No route to this domain: an administrator can add one with New-SendConnector'),
+    invalid: reply(550, '5.1.2 The recipient address must have a valid domain name'),
+    undecided: reply(451, '4.4.3 The mailbox database is not responding, try again later'),
   },
   /** By what a spam filter says. `reason`, `name`: its words, as one line of ASCII. */
   spam: {
-    refused: (reason?: string) => reply(550, `5.7.1 The message was taken for spam${reason ? `: ${reason}` : ''}`),
+    refused: (reason?: string) => reply(550, `5.7.1 The message was classified as spam${reason ? `: ${reason}` : ''}`),
     virus: (name: string) => reply(550, `5.7.1 The message has a virus: ${name}`),
-    later: (reason = 'try again later') => reply(451, `4.7.1 The message is not taken now: ${reason}`),
+    later: (reason = 'try again later') => reply(451, `4.7.1 The message was deferred: ${reason}`),
     discarded: reply(250, '2.0.0 OK'),
-    notForwarded: reply(550, '5.7.1 The message was taken for spam, and is not forwarded'),
+    notForwarded: reply(550, '5.7.1 The message was classified as spam, and is not forwarded'),
     unfiltered: reply(451, '4.7.0 The spam filter does not answer, try again later'),
     unscanned: reply(451, '4.7.0 The message cannot be scanned for viruses now, try again later'),
   },
@@ -70,23 +70,23 @@ export const replies = {
   tooLarge: reply(552, '5.3.4 The message is too large'),
   headerTooLarge: reply(552, '5.3.4 The header of the message is too large'),
   loop: reply(554, '5.4.6 Mail loop: too many Received fields'),
-  returned: reply(554, '5.4.6 Mail loop: it was delivered here before, and came back'),
-  notOneFrom: reply(554, '5.6.0 A submitted message has exactly one From field'),
+  returned: reply(554, '5.4.6 Mail loop: the message was already delivered here'),
+  notOneFrom: reply(554, '5.6.0 A submitted message must have exactly one From field'),
   memory: reply(452, '4.3.1 Too many messages are being received, try again later'),
   tooManyRecipients,
   noRecipients: reply(503, '5.5.1 RCPT first'),
   /** To an address that is none of those who logged in: in the envelope, and in the message itself. */
   sendAs: {
-    denied: reply(553, '5.7.1 You may send as yourself only: an administrator allows more with Add-ADPermission'),
-    undecided: reply(451, '4.4.3 The storage does not answer, try again later'),
+    denied: reply(553, '5.7.1 You may send as yourself only: an administrator can allow more with Add-ADPermission'),
+    undecided: reply(451, '4.4.3 The mailbox database is not responding, try again later'),
   },
   authorNotLogin: reply(
     550,
-    '5.7.1 You may write only your own addresses into From, Sender and Resent-From, also as a name: an administrator allows more with Add-ADPermission',
+    '5.7.1 From, Sender and Resent-From may contain only your own addresses, including in display names: an administrator can allow more with Add-ADPermission',
   ),
   tooManyAuthors: reply(554, '5.6.0 From, Sender or Resent-From is too long, or has too many addresses'),
   noRedirectYet: reply(550, '5.7.1 Mail cannot be redirected until an administrator has run Set-ClusterVersion'),
-  onlyReports: reply(550, '5.7.1 This address takes delivery reports only, from the null sender'),
+  onlyReports: reply(550, '5.7.1 This address accepts only delivery reports, from the null sender'),
   loginFirst: reply(530, '5.7.0 Log in first'),
   loginWrong: reply(535, '5.7.8 Wrong user or password'),
   loginUnavailable: reply(454, '4.7.0 Logins cannot be checked now, try again later'),
@@ -98,10 +98,10 @@ export const replies = {
   badLine: reply(500, '5.5.2 CR or NUL in a command, goodbye'),
   sendingLimit: {
     later: reply(451, '4.7.1 This account has reached its limit of recipients in other domains, try again later'),
-    'too-many': reply(550, '5.5.3 More recipients in other domains than an account may have: send to fewer at once'),
+    'too-many': reply(550, '5.5.3 More external recipients than this account is allowed: send to fewer at once'),
   },
   accountChanged: reply(421, '4.7.0 The account has changed, log in again'),
-  closing: reply(421, '4.3.2 The service is closing'),
+  closing: reply(421, '4.3.2 The service is shutting down'),
 };
 
 /** A refusal that no waiting helps against. What an earlier version does not know by its code may pass. */

@@ -117,7 +117,7 @@ export class Route {
     const deliveryId = sha256(delivery.deliveryId).subarray(0, deliveryLimits.idBytes);
     try {
       await this.#options.queue.owe({ ...delivery, deliveryId }, outcomes);
-      this.#queued(delivery, 'the mailbox has refused it for now');
+      this.#queued(delivery, 'the mailbox has temporarily refused it');
       return true;
     } catch (error) {
       if (!isProblem(error)) throw error;

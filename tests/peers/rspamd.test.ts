@@ -94,7 +94,7 @@ test('rspamd: each of its actions: followed and counted; what nobody gets is log
     ['X-Points: 5', /^No, score=5\.0 /],
     ['X-Points: 7', /^Yes, score=7\.0 /],
     ['X-Points: 9', /^Yes, score=9\.0 /],
-    ['X-Points: 16', /^550 5\.7\.1 The message was taken for spam$/],
+    ['X-Points: 16', /^550 5\.7\.1 The message was classified as spam$/],
     ['X-Action: soft reject', /^451 4\.7\.1 /],
     ['X-Action: quarantine', /^Yes, /],
     ['X-Action: discard', /^250 /],

@@ -250,7 +250,7 @@ test('restore-cluster: a drill at an earlier time, on one machine of a plan: has
   const now = await goOn(client, 5);
   assert.ok(now.uid > seen.uid && now.modseq > seen.modseq);
   assert.deepEqual(readIdentity(join(to, 'alone', 'tls-clients')), certificate);
-  assert.match(await answerToOutgoing(cluster, '127.0.8.1', basePort), /^550 5\.7\.1 No mail leaves/);
+  assert.match(await answerToOutgoing(cluster, '127.0.8.1', basePort), /^550 5\.7\.1 No route to this domain/);
   assert.equal((await cluster.cmdlet('Get-Archive'))[0]?.['Status'], 'Disabled');
   assert.deepEqual(readdirSync(from).sort(), readdirSync(leftBehind).sort());
 });

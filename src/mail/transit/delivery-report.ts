@@ -37,7 +37,7 @@ const LINE_BREAKS = /[\p{Cc}\u2028\u2029]+/gu;
 /** RFC 3463, as it stands behind the code of a reply. */
 const ENHANCED = /^(?:\d{3}[ -])?([245]\.\d{1,3}\.\d{1,3})(?= |$)/;
 const CODES = /^(?:\d{3}(?:[ -]|$))?(?:[245]\.\d{1,3}\.\d{1,3}(?= |$))?/;
-const PASSED_ON = 'Mail for this address is passed on to another one, which has not taken it';
+const PASSED_ON = 'Mail for this address is forwarded to another address, which did not accept it';
 
 /**
  * As the sender wrote them, each once: who is behind a group or a forwarding is none of his business. Other servers
@@ -94,12 +94,12 @@ function explanation({ message, report }: ReportFacts): readonly string[] {
   const span = hours < 48 ? `${hours} hours` : `${Math.round(hours / 24)} days`;
   const words =
     report.kind === 'failed'
-      ? ['Your message was not delivered to:', '', ...recipients, 'Nothing more will be tried.']
+      ? ['Your message was not delivered to:', '', ...recipients, 'No further attempts will be made.']
       : [
           'Your message could not be delivered yet to:',
           '',
           ...recipients,
-          `Delivery is tried again for ${span} from when you sent it. You need not do anything.`,
+          `Delivery will be retried for ${span} from when you sent it. You do not need to do anything.`,
         ];
   return [...words, `The message was sent on ${formatMessageDate(message.acceptedMs)}. Its header is attached.`, ''];
 }

@@ -122,7 +122,7 @@ export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
 function mailboxCalled(store: CopyStore, address: string): Mailbox | undefined {
   const mailbox = store.mailboxByAddress(address);
   if (mailbox !== undefined || !store.recipients.isExpected(address)) return mailbox;
-  throw temporaryProblem('Busy', `Cannot say who ${address} is: the mailbox is just being moved here.`);
+  throw temporaryProblem('Busy', `Cannot look up ${address}: the mailbox is being moved here.`);
 }
 
 /** Of the list in its order: the same list has the same digest on every copy, because it follows from the log. */

@@ -43,7 +43,7 @@ export const outboxHandlers: readonly CopyHandler[] = [
     const id = await work.queues.idOf(messageId);
     const piece = id === undefined ? undefined : work.piece(id, from);
     if (piece !== undefined) return piece;
-    throw new Problem('MessageNotFound', `Cannot read message ${messageId}: it does not wait any more.`);
+    throw new Problem('MessageNotFound', `Cannot read message ${messageId}: it is no longer queued.`);
   }),
   committed(outgoingMethods.change, async (_, { action, ...selection }, { outgoing }) => {
     const { queues, held } = outgoing();

@@ -21,7 +21,7 @@ export function ownerHandler(responses: readonly CopyHandler[]): CopyHandler {
     const mailbox = mailboxOf(served.store, owner);
     if (mailbox === undefined) {
       await served.store.settled();
-      throw new Problem('Unauthorized', 'Cannot go on: the account has changed. Log in again.');
+      throw new Problem('Unauthorized', 'Cannot continue: the account has changed. Log in again.');
     }
     const { method, carryOut } = response;
     const own = method.question.decode(encodeBody({ ...question, address: mailbox.address }));

@@ -168,7 +168,7 @@ function recordDomainIds(
 
 function checkAddress(address: string): void {
   if (parseAddress(address) === undefined)
-    throw new Problem('AddressInvalid', `Cannot create a mailbox: ${JSON.stringify(address)} is no address`);
+    throw new Problem('AddressInvalid', `Cannot create a mailbox: ${JSON.stringify(address)} is not a valid address`);
 }
 
 function idOrAll(store: CopyStore, address: string | null): number {

@@ -102,7 +102,7 @@ function checkForwarding({ store, site }: Served, mailbox: Mailbox, { to }: Simp
   };
   if (to.length === 0) refuse('no address is given');
   for (const address of to) {
-    if (parseAddress(address) === undefined) refuse(`${shown(address)} is no mail address`);
+    if (parseAddress(address) === undefined) refuse(`${shown(address)} is not a valid mail address`);
     if (store.mailboxByAddress(address)?.id === mailbox.id) refuse(`${shown(address)} is this mailbox`);
     if (isInSite(address, mailbox.address, site)) continue;
     if (!store.scripts.redirectsOutside(mailbox.id))

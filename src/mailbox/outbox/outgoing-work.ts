@@ -255,7 +255,7 @@ export class OutgoingWork {
     const text = store.outbox.contents(id)?.trace ?? '';
     const trace = decodeTrace(text);
     if (!departureOf(trace, message.sender).isReported) {
-      logger.info({ messageId: message.id, kind: report.kind }, 'outgoing: no report goes to a sender that is made up');
+      logger.info({ messageId: message.id, kind: report.kind }, 'outgoing: no report is sent to a forged sender');
       return true;
     }
     const domain = this.#reportingDomain(trace, message, report);

@@ -31,7 +31,7 @@ export class DnsMailExchangers implements MailExchangers {
     const name = domainToASCII(domain);
     // A literal would let anybody who may send look at the ports of machines inside.
     if (name === '' || isIP(domain.replace(/^\[|\]$/g, '')) !== 0 || domain.startsWith('['))
-      return { kind: 'refused', reply: '5.1.2 Mail goes to names of domains only' };
+      return { kind: 'refused', reply: '5.1.2 The recipient address must have a valid domain name' };
     try {
       return await this.#find(name);
     } catch (error) {

@@ -112,7 +112,7 @@ export class HubQueues {
       queue = await openLog(finder.storageGroup);
       await hub.addStorageGroup({ finder, log: queue.log, mode: modes.modeOf(finder) });
       this.#open.set(finder, queue);
-      logger.info({ storageGroup: finder.storageGroup }, 'the hub takes mail for one more storage group');
+      logger.info({ storageGroup: finder.storageGroup }, 'the hub accepts mail for a new storage group');
     } catch (error) {
       const again = (): void => this.#enqueue(finder, () => this.#add(hub, finder));
       this.#retries.set(finder, clock.after(OPEN_AGAIN_MS, again));

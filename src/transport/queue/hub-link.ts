@@ -61,7 +61,7 @@ export class HubLink {
   async ask(method: string, body: Frame, moreBytes = 0): Promise<Buffer> {
     const rpc = this.#rpc;
     if (rpc === undefined)
-      throw temporaryProblem('Unreachable', `Cannot ask ${this.host} to ${method}: it is not there`);
+      throw temporaryProblem('Unreachable', `Cannot ask ${this.host} to ${method}: it is not connected`);
     try {
       return await rpc.ask(
         method,
@@ -87,7 +87,7 @@ export class HubLink {
 
   #piece(request: Buffer): Promise<Buffer> {
     if (this.#offered !== undefined) return answerPieceQuestion(request, this.#offered.read);
-    throw new Problem('NotOffered', `Cannot give ${this.host} a piece of a message: none is on its way there`);
+    throw new Problem('NotOffered', `Cannot give ${this.host} a piece of a message: no transfer is in progress`);
   }
 
   notify(method: string, body: Frame): void {
@@ -114,7 +114,8 @@ export class HubLink {
       this.#rpc = rpc;
       void this.#greet(rpc);
     } catch (error) {
-      if (!isProblem(error)) logger.error({ hub: this.host, error: messageOf(error) }, 'queue: cannot call a hub');
+      if (!isProblem(error))
+        logger.error({ hub: this.host, error: messageOf(error) }, 'queue: cannot connect to a hub');
       this.#connectLater();
     }
   }
@@ -128,7 +129,8 @@ export class HubLink {
       this.#backoffMs = shadowLimits.reconnectMinMs;
       logger.info({ hub: this.host }, 'queue: another hub can keep what waits here');
     } catch (error) {
-      if (!isProblem(error)) logger.error({ hub: this.host, error: messageOf(error) }, 'queue: cannot greet a hub');
+      if (!isProblem(error))
+        logger.error({ hub: this.host, error: messageOf(error) }, 'queue: the handshake with a hub failed');
       this.#lost(rpc, messageOf(error));
     }
   }

@@ -71,10 +71,7 @@ export class OwedReports {
     const isTold = !isReported || (await this.#send(finder, reportOn(delivery, report, this.#options)));
     const facts = { deliveryId: deliveryId.toString('hex'), kind: report.kind };
     const outcome = isTold ? 'queue: its sender was told' : 'queue: its sender could not be told';
-    this.#options.logger.info(
-      facts,
-      isReported ? outcome : 'queue: no report goes to a sender that is none, or made up',
-    );
+    this.#options.logger.info(facts, isReported ? outcome : 'queue: no report is sent to a null or forged sender');
     if (!isTold) return;
     trackOutcomes(this.#options.track ?? noTracking, delivery, outcomesOf(report, isReported));
     await queue.onReported(deliveryId, report);

@@ -150,7 +150,7 @@ export class QueueJournal {
       append();
     } catch (error) {
       if (!isProblem(error)) throw error;
-      this.#options.logger.warn({ problem: error.code }, 'queue: what became of a message was not recorded');
+      this.#options.logger.warn({ problem: error.code }, 'queue: the outcome of a delivery was not recorded');
     }
   }
 

@@ -352,7 +352,7 @@ export class DeliveryQueue {
     if (queuedBytes + sizeBytes <= maxQueuedBytes && queuedMessages < maxQueuedMessages) return;
     throw temporaryProblem(
       'QueueFull',
-      `Cannot queue a message: ${queuedMessages} messages wait already. Bring a copy back.`,
+      `Cannot queue a message: ${queuedMessages} messages are already queued. Activate a copy.`,
     );
   }
 
@@ -395,7 +395,7 @@ export class DeliveryQueue {
     this.#tidying = this.#removeFiles()
       .catch((error: unknown) => {
         // An append that failed says the rest. Files that stay too long do no harm.
-        this.#options.logger.warn({ error: messageOf(error) }, 'queue: old log files stay');
+        this.#options.logger.warn({ error: messageOf(error) }, 'queue: old log files cannot be removed');
       })
       .finally(() => {
         this.#tidying = undefined;

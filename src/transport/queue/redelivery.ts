@@ -137,7 +137,7 @@ export class Redelivery {
         if (queue !== undefined) for (const recipient of recipients) passed.add(recipient);
       } catch (error) {
         if (!isProblem(error)) throw error;
-        logger.warn({ storageGroup, problem: error.code }, 'queue: a message cannot go after its mailbox');
+        logger.warn({ storageGroup, problem: error.code }, 'queue: cannot reroute a message to a moved mailbox');
       }
     }
     return results.map((result) =>

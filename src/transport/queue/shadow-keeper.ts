@@ -59,7 +59,7 @@ export class ShadowKeeper {
       } catch (error) {
         // One of the two hears of a change first.
         if (isProblem(error, 'StorageGroupUnknown')) return;
-        logger.warn({ hub: from, reason: messageOf(error) }, 'queue: a hub said what cannot be');
+        logger.warn({ hub: from, reason: messageOf(error) }, 'queue: a hub sent an invalid request');
         channel.close(messageOf(error));
       }
     };

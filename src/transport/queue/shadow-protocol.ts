@@ -77,6 +77,6 @@ export function decodeIds(bytes: Buffer): readonly Buffer[] {
   const { idBytes } = deliveryLimits;
   const count = bytes.length / idBytes;
   if (!Number.isInteger(count) || count > shadowLimits.maxIds)
-    throw new Problem('Malformed', `Cannot read ids of messages: ${bytes.length} bytes are no list of them`);
+    throw new Problem('Malformed', `Cannot read message ids: ${bytes.length} bytes are not a valid list`);
   return Array.from({ length: count }, (_, at) => bytes.subarray(at * idBytes, (at + 1) * idBytes));
 }

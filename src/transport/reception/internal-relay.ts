@@ -24,7 +24,7 @@ export interface InternalRelayOptions {
 
 const FIELD = 'X-Holdfast-Relayed-For';
 const NAMES = new FieldNames([FIELD.toLowerCase()]);
-const LOOP = '554 5.4.6 Nobody has this address: the other server of its domain has sent the message back';
+const LOOP = '554 5.4.6 Unknown recipient: the other server for this domain has sent the message back';
 
 export class InternalRelay {
   readonly #options: InternalRelayOptions;

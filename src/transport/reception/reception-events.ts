@@ -40,7 +40,7 @@ export function trackReception(
 }
 
 function outcomeOf(reply: Reply | undefined, isDiscarded: boolean): Omit<RecipientOutcome, 'recipient'> {
-  if (reply === undefined) return { kind: 'DEFER', detail: 'closed without a reply: the client sends it again' };
+  if (reply === undefined) return { kind: 'DEFER', detail: 'closed without a reply: the client will retry' };
   const detail = `${reply.code} ${reply.text}`;
   if (reply.code !== 250) return { kind: reply.code < 500 ? 'DEFER' : 'REJECT', detail };
   return isDiscarded ? { kind: 'REJECT', detail: `discarded after ${detail}` } : { kind: 'RECEIVE', detail };

@@ -70,7 +70,7 @@ export class RspamdFilter implements SpamFilter {
     const logger = this.#options.logger.child(about);
     const client = await clientNames(clientAddress);
     const found = await this.#ask(url, headersOf({ message, recipients, session, client, hostName: hostName() }), body);
-    const then = defers ? 'its sender is to come again' : 'it comes in';
+    const then = defers ? 'it is deferred' : 'it is accepted';
     if (typeof found === 'string') {
       this.#miss('fault', found);
       logger.warn({ url, reason: found }, `spam filter: no verdict on a message: ${then}`);
@@ -161,7 +161,7 @@ export class RspamdFilter implements SpamFilter {
     if (virus !== undefined) this.#viruses += 1;
     const facts = { action, result, score, reason, virus };
     if (virus !== undefined) logger.warn(facts, 'spam filter: a message has a virus');
-    else if (!RESULTS.has(action)) logger.warn(facts, 'spam filter: an action of its own means nothing here');
+    else if (!RESULTS.has(action)) logger.warn(facts, 'spam filter: a custom action is ignored');
     else if (result !== 'clean' && result !== 'junk') logger.info(facts, `spam filter: a message is ${result}`);
     const reply = replyTo(result, found);
     if (reply !== undefined) return { kind: 'stopped', reply };

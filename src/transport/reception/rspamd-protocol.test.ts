@@ -8,7 +8,7 @@ const read = (response: object) =>
 test('rspamd: an answer that is no verdict: says what it is', () => {
   assert.throws(() => readFinding({ status: 503, text: 'busy\r\n' }), /it answers 503 busy$/);
   for (const text of ['', 'no json', 'null', '{"action":1}'])
-    assert.throws(() => readFinding({ status: 200, text }), /not that of rspamd/);
+    assert.throws(() => readFinding({ status: 200, text }), /not in the format of rspamd/);
 });
 
 test('rspamd: no score at which it rejects: a verdict all the same', () => {

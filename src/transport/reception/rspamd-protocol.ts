@@ -92,7 +92,7 @@ const SCANNER_SAYS = /virus found: "(.*)"$/;
 export function readFinding({ status, text }: PostResponse): Finding {
   if (status !== 200) throw new Error(`it answers ${status} ${plainLine(text)}`.trim());
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), answerSchema), text);
-  if (!parsed.success) throw new Error('its answer is not that of rspamd');
+  if (!parsed.success) throw new Error('its response is not in the format of rspamd');
   const { action, score, required_score: required, subject, messages, groups, symbols } = parsed.output;
   const reason = messages.smtp_message === undefined ? undefined : plainLine(messages.smtp_message);
   const scans = 'antivirus' in groups ? Object.entries(symbols) : [];

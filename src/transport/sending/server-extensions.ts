@@ -14,8 +14,9 @@ export interface ServerExtensions {
   readonly maxBytes: number;
 }
 
-const NO_UTF8 = '553 5.6.7 The next server takes no address with letters beyond ASCII (SMTPUTF8)';
-const NO_EIGHT_BIT = '554 5.6.3 The next server takes no 8-bit text (8BITMIME), and this message cannot be converted';
+const NO_UTF8 = '553 5.6.7 The next server does not accept non-ASCII addresses (SMTPUTF8)';
+const NO_EIGHT_BIT =
+  '554 5.6.3 The next server does not accept 8-bit text (8BITMIME), and this message cannot be converted';
 
 /** `fitted`: what can be offered to it, perhaps for nobody. `unfit`: the others, each with the reason. */
 export async function fitTo(
@@ -30,7 +31,9 @@ export async function fitTo(
   if (typeof form === 'string') return forNobody(deferAll(job.recipients, form));
   if (!takesEightBit && hasEightBit(form)) return forNobody(refuseAll(job.recipients, NO_EIGHT_BIT));
   if (sizeOnTheWire(form) > maxBytes)
-    return forNobody(refuseAll(job.recipients, `552 5.3.4 The next server takes no message above ${maxBytes} bytes`));
+    return forNobody(
+      refuseAll(job.recipients, `552 5.3.4 The next server does not accept messages above ${maxBytes} bytes`),
+    );
   const { signatures, bytes, rest } = form;
   const others = job.recipients.filter((address) => !fits(address));
   return { fitted: { ...job, signatures, bytes, rest, recipients }, unfit: refuseAll(others, NO_UTF8) };

@@ -107,7 +107,7 @@ export class SmtpSender implements OutgoingTransport {
     const isDirect = connector.smartHosts.length === 0;
     const limit = isDirect ? Number.POSITIVE_INFINITY : connectionShare(connectors, target, this.#options.rank?.());
     const slot = await this.#pool.acquire({ server: isDirect ? key : serverOf(target), key, limit });
-    if (slot === undefined) return { kind: 'unreached', reason: 'the connections that it allows stay busy' };
+    if (slot === undefined) return { kind: 'unreached', reason: 'all allowed connections to it are busy' };
     let exchange: Exchange | undefined;
     try {
       // The wait for the slot may have been long.

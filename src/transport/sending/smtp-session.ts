@@ -143,7 +143,9 @@ function open(opening: Opening, options: SessionOptions): Promise<SmtpSession> {
       const secrets = token === undefined ? [] : [saslResponse(connector.user ?? '', token.value), token.value];
       reject(Object.assign(new Error(withoutSecrets(messageOf(error), secrets)), error, code));
     };
-    cancel = clock.after(smtpSenderLimits.openingMs, () => fail(new Error('it does not get ready for a message')));
+    cancel = clock.after(smtpSenderLimits.openingMs, () =>
+      fail(new Error('it did not become ready for a message in time')),
+    );
     // It stays: whatever happens to the connection later, its transaction or the next one meets.
     connection.on('error', fail);
     connection.connect((error) => {
