@@ -1,7 +1,7 @@
 /**
- * Where is the active copy of a storage group? The finder holds a channel to every copy and believes the highest epoch
- * that says it is active: two copies may both say so for a moment, and the one with the lower epoch is fenced off by
- * the copies themselves, so following it costs a refused question and never a wrong answer.
+ * Finds the active copy of a storage group. It keeps a channel to every copy and follows the active one with the
+ * highest epoch. Two copies may briefly both claim to be active. The older one is fenced, so following it costs a
+ * refused request, never a wrong response.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -18,12 +18,9 @@ export interface ActiveCopy {
   readonly lossy: boolean;
   readonly mode: CopyState['mode'];
   readonly rpc: Rpc;
-  /** Addresses of which it has said that no message is refused to them. */
+  /** Addresses for which the copy has reported that no limit applies. */
   readonly takingEverything: ReadonlySet<string>;
-  /**
-   * One more channel, which is the caller's: behind a message of 50 MB everything else would wait. `handlers`: for what
-   * the copy asks.
-   */
+  /** Opens a channel that the caller owns, for a large message. `handlers` serve the copy's requests. */
   openChannel(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc>;
 }
 
@@ -58,7 +55,6 @@ export class CopyFinder {
     this.setHosts(options.hosts);
   }
 
-  /** On these hosts from now on, and on no other. */
   setHosts(hosts: readonly string[]): void {
     for (const [host, peer] of this.#peers) {
       if (hosts.includes(host)) continue;
@@ -73,7 +69,7 @@ export class CopyFinder {
     return this.#active;
   }
 
-  /** Followed from the first time that somebody wants them. */
+  /** The list is followed from its first use on. */
   get addresses(): MailboxList {
     this.#addresses ??= new MailboxList(this, this.#options);
     return this.#addresses;
@@ -101,7 +97,7 @@ export class CopyFinder {
     };
   }
 
-  /** `listener` hears of logins at other front ends. One has it. */
+  /** Sets the one listener for logins at other front ends. */
   onLoginSeen(listener: (body: Buffer) => void): void {
     this.#onLoginSeen = listener;
   }
@@ -133,7 +129,7 @@ export class CopyFinder {
     this.#active = next;
     const { storageGroup, logger } = this.#options;
     logger.info({ storageGroup, host: next?.host ?? null, epoch: next?.epoch ?? null }, 'active copy changed');
-    // One that is added by another hears of the next change.
+    // A listener that is added during this loop gets only the next change.
     const listeners = [...this.#listeners];
     for (const listener of listeners) listener(next);
   }

@@ -1,6 +1,6 @@
 /**
- * One channel to one copy, kept up: connected again after every loss, with a bounded backoff, and asked for a sign of
- * life while it is up. A cut network does not close a channel, it only falls silent; the ping is what notices.
+ * Maintains one channel to one copy, reconnecting with bounded backoff. A network partition does not close a channel,
+ * so pings detect it.
  */
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -47,10 +47,7 @@ export class CopyPeer {
     return this.#rpc === undefined || this.#state === undefined ? undefined : { rpc: this.#rpc, state: this.#state };
   }
 
-  /**
-   * One more channel to the copy, for what would hold up everything else on this one. Whoever asked for it closes it.
-   * `handlers`: for what the copy asks.
-   */
+  /** Opens a channel that the caller must close, for a large message. `handlers` serve the copy's requests. */
   async openChannel(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc> {
     const { network, endpoint, clock } = this.#options;
     const channel = await network.connect(endpoint, directoryLimits.connectTimeoutMs);

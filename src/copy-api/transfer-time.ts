@@ -1,7 +1,6 @@
 /**
- * How much longer than usual an answer may take, because the line between two hosts is slow: what was sent before a
- * question arrives before it. A message of 50 MB takes 4 s on a line of 100 Mbit/s. Whoever gave such a line up after 2
- * s would send the message again, and again.
+ * The extra timeout for a slow link, on which a request waits behind the bytes sent before it. 50 MB take 4 s at 100
+ * Mbit/s; with a fixed timeout of 2 s such a message would be resent for ever.
  */
 import type { Rpc } from '../base/wire/rpc.ts';
 import { directoryLimits } from './limits.ts';

@@ -1,4 +1,4 @@
-/** A question of a hub or a front end to the active copy, where no answer is an answer too. */
+/** Sends a request to the active copy, for callers that can continue without a response. */
 import { isProblem } from '../base/problem.ts';
 import { call, type Method } from '../base/wire/method.ts';
 import type { CopyFinder } from './copy-finder.ts';

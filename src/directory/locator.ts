@@ -1,10 +1,8 @@
 /**
- * From an address to its storage group. The storage groups are the truth, and each front end keeps their lists current
- * by their changes (copy-api/mailbox-list.ts). So the map needs no home, and whoever is on it is asked for in his own
- * storage group alone: one that hangs or is away holds up only what may be its own.
+ * Finds the storage group of an address. Each front end follows the groups' address lists (copy-api/mailbox-list.ts). A
+ * listed address is looked up only in its own group, so a group that hangs delays no other's mail.
  *
- * That a name is on no list is not enough to refuse it for good: a cut channel only falls silent. So the lists are
- * confirmed first, by one question that all who wait share.
+ * A partitioned channel just falls silent, so the lists are confirmed by a shared request before a permanent refusal.
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';

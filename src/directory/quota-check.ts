@@ -1,9 +1,7 @@
 /**
- * Has a mailbox room for a message? Asked at RCPT, where a sender can be told about each recipient. The active copy
- * alone knows, and mail must not wait for it: without an answer in time the recipient is accepted, and what does not
- * fit later is found out by the delivery.
- *
- * Of a mailbox without limits it is asked once. The copy says so, and takes its word back before it answers a change.
+ * Checks at RCPT whether a message fits into a mailbox. Only the active copy knows, and mail must not wait for it:
+ * after a timeout the recipient is accepted, and the delivery enforces the quota. A mailbox without limits is checked
+ * once; the copy revokes that result before it confirms a change.
  */
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';

@@ -1,13 +1,10 @@
 /**
- * Whose mail do we take? Asked at every RCPT, and it must be answered while no copy is active too, or a failover would
- * refuse mail. So the list of all addresses is remembered, in memory and in a small file, and a recipient on it is
- * accepted without asking (locator.ts). An address is never refused for good on the word of a list that may be old
- * (RFC 5321 3.3: 550 makes the sender give up).
+ * Resolves the recipient of each RCPT. This must work while no copy is active, or a failover would refuse mail. So the
+ * address lists are cached in memory and in a file, and a listed recipient is accepted without a request (locator.ts).
+ * A list that may be stale never causes a permanent refusal (RFC 5321 3.3).
  *
- * Several mailboxes may be meant by one address (recipient-names.ts). The first that the lists know is taken. Only a
- * copy that does not tell its changes is asked whether a preferred one has been made since.
- *
- * What no mailbox takes may be an alias or a group of a directory of people, or somebody there who has no mailbox yet.
+ * An address can match several mailboxes (recipient-names.ts), and the first listed one is taken. Only copies that do
+ * not push their changes are asked for a better match. Other addresses are looked up in the user directory.
  */
 
 import { SingleFlight } from '../base/async/single-flight.ts';
@@ -85,7 +82,7 @@ export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' |
 
 export class RecipientDirectory {
   readonly #options: RecipientDirectoryOptions;
-  /** Changes in place, for those who are in the middle of asking. */
+  /** Changes in place, so that lookups in progress see the change. */
   readonly #finders: CopyFinder[];
   readonly #quota: QuotaCheck;
   readonly #watch: AddressWatch | undefined;
@@ -120,7 +117,6 @@ export class RecipientDirectory {
     this.#save();
   }
 
-  /** One that it has. */
   removeStorageGroup(finder: CopyFinder): void {
     this.#finders.splice(this.#finders.indexOf(finder), 1);
     this.#save();
@@ -142,7 +138,7 @@ export class RecipientDirectory {
    */
   async resolve(recipient: string, sizeBytes = 0): Promise<RecipientLookup> {
     const response = await this.locate(recipient);
-    // Whoever of a group has no room is owed the message.
+    // Mail for a group member with a full mailbox is queued, so groups need no quota check.
     if (response.outcome !== 'known' || response.others !== undefined || response.isOutgoing) return response;
     const finder = this.#finderOf(response.storageGroup);
     const problem = finder && (await this.#quota.ask(finder, response.address, sizeBytes));
@@ -157,7 +153,7 @@ export class RecipientDirectory {
     return (await catchUp()) ? this.resolve(recipient, sizeBytes) : { outcome: 'undecided' };
   }
 
-  /** The same, whether there is room or not. */
+  /** As `resolve`, without the quota check. */
   async locate(recipient: string): Promise<RecipientLookup> {
     if (!(await this.refreshPostmasterFor(recipient))) return { outcome: 'undecided' };
     const ask = async (): Promise<RecipientLookup> => {
@@ -207,9 +203,8 @@ export class RecipientDirectory {
   }
 
   /**
-   * A name that is on no list makes every storage group confirm its own. The next stranger would wait for the pause of
-   * `catchUp` anyway, so he waits before that, and shares the confirmations with all who come meanwhile. However many
-   * strangers there are, a storage group is then asked once in each pause.
+   * Throttles lookups of unknown names, each of which makes every storage group confirm its list. They would wait for
+   * the pause of `catchUp` anyway, so they wait first and share one confirmation per pause.
    */
   #pauseLookups(): void {
     if (this.#options.catchUp === undefined) return;
@@ -380,7 +375,7 @@ export class RecipientDirectory {
     this.#correct(finder, { added: [address], removed: [] });
   }
 
-  /** By an answer. A copy that tells its changes has told this one before, and may have told a later one. */
+  /** Applies a response to the list, unless the copy pushes its changes: the list may then be newer already. */
   #correct({ addresses }: CopyFinder, change: { added: string[]; removed: string[] }): void {
     if (!addresses.isFollowed) addresses.change(change);
   }
@@ -428,7 +423,7 @@ export class RecipientDirectory {
   }
 }
 
-/** Nobody can say more about it than the mailboxes here. A catch-all takes only what nobody else does. */
+/** Whether the user directory need not be asked. It takes precedence over a catch-all. */
 function isSettled(response: RecipientLookup): boolean {
   if (response.outcome === 'known') return !isCatchAll(response.address);
   return response.outcome === 'not-local';

@@ -1,4 +1,4 @@
-/** The rule of the mail service: no answer leaves before what it rests on is committed, and the lease still held. */
+/** The commit rule: a response is sent only after the data behind it is committed, and while the lease is held. */
 import * as v from 'valibot';
 import { Problem } from '../base/problem.ts';
 import { handler, type Method, type MethodHandler } from '../base/wire/method.ts';
@@ -10,7 +10,7 @@ import type { Mailbox, MailStore } from '../store/mail-store.ts';
 import type { ChangeSource } from '../store/notices/notice-text.ts';
 import type { OutgoingWork } from './outbox/outgoing-work.ts';
 
-/** Of a mounted storage group, what mail from outside and administrators touch. */
+/** The part of the store that the handlers use. */
 export type CopyStore = Pick<
   MailStore,
   | 'settled'
@@ -46,7 +46,7 @@ export type CopyStore = Pick<
 /** What an active copy answers from. */
 export interface Served {
   readonly store: CopyStore;
-  /** Begun by the first who asks for it: nothing is read for it where no hub sends mail. */
+  /** Created on first use, so the outbox is not read where no hub sends mail. */
   readonly outgoing: () => OutgoingWork;
   /** The host that asks. */
   readonly caller: string;
@@ -69,10 +69,7 @@ export function committed<Q, A>(
   });
 }
 
-/**
- * Or group. A long job gives the GUID in place of the address, which may change hands meanwhile.
- * Problem('MailboxNotFound')
- */
+/** Also finds groups. Long jobs pass a GUID, since an address may be reassigned. Problem('MailboxNotFound') */
 export function mailboxAt(store: CopyStore, address: string): Mailbox {
   if (!v.is(mailboxGuid, address)) return store.mailboxByAddress(address) ?? noMailbox(address);
   const mailbox = store.recipients.withGuid(address);
@@ -98,7 +95,7 @@ export function resolvedMailbox(store: CopyStore, guid: string, address: string)
   );
 }
 
-/** Without what was left out. */
+/** Drops the undefined fields. */
 export function given<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
 }

@@ -1,8 +1,7 @@
 /**
- * The copy's side of the mail service: deliveries, addresses, credentials. It answers while the copy is active, and
- * only after what the answer rests on is committed and the lease was still held (`settled`); every other time the
- * caller hears NotActive and looks elsewhere. Who serves is pushed to every client at once: a failover must not wait
- * for anybody's polling.
+ * The copy's side of the mail service: deliveries, addresses, credentials. An active copy responds under the commit
+ * rule (committed.ts); a passive one returns NotActive. State changes are pushed to all clients at once, so that a
+ * failover does not wait for polling.
  */
 
 import type { Clock } from '../base/clock.ts';
@@ -196,7 +195,7 @@ export class CopyService {
     return { store, caller, source: 'administrator', outgoing, site, track };
   }
 
-  /** That there is room promises nothing, so it waits for nothing; a refusal is an answer like others. */
+  /** Free space is no promise, so that response does not wait for a commit. A refusal does. */
   #room(caller: () => Rpc): CopyHandler {
     const onChange = (): void => caller().notify(copyNotices.roomChanged, Buffer.alloc(0));
     return handler(mailMethods.room, async ({ address, sizeBytes }, { store }: Served) => {
@@ -223,7 +222,7 @@ async function handleDelivery({ store, track, site }: Served, delivery: Delivery
     return encodeDeliveryResults(results);
   } catch (cause) {
     if (!isProblem(cause, 'NotActive')) throw cause;
-    // The record may be in the log, and the next active copy may have it: that is not what NotActive says.
+    // NotActive would mean "not delivered", but the record may be in the log of the next active copy.
     const message = 'Cannot confirm the delivery: this copy stopped serving. Ask the active copy.';
     throw new Problem('OutcomeUnknown', message, { temporary: true, cause });
   }

@@ -1,6 +1,6 @@
 /**
- * The hub behind its sockets: whose mail it takes, and for each storage group a way to the active copy with the queue
- * that stands in while no copy can answer. It runs unchanged in a simulated world; what speaks SMTP is in hub.ts.
+ * The hub without its sockets: recipient lookup and acceptance, and for each storage group a route to the active copy,
+ * with a queue for times when no copy responds. It runs unchanged in the simulator; hub.ts adds SMTP.
  */
 
 import { neededLevel } from '../base/format-levels.ts';
@@ -50,14 +50,13 @@ import type { MailSigner } from './sending/mail-signer.ts';
 import { OutgoingSender, type OutgoingTransport } from './sending/outgoing-sender.ts';
 
 export interface HubStorageGroup {
-  /** Finder, log and disk stay the caller's: he closes them after the hub. */
+  /** The caller owns the finder and the log, and closes them after the hub. */
   readonly finder: CopyFinder;
   readonly log: TransactionLog;
   readonly mode: () => CommitMode;
 }
 
 export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders' | 'cache'> {
-  /** To begin with. */
   readonly storageGroups: readonly HubStorageGroup[];
   readonly directoryCache: DirectoryCache;
   readonly random: Random;
@@ -73,9 +72,9 @@ export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders
   readonly onFatal: (error: Error) => void;
   /** Where they differ from limits.ts. */
   readonly limits?: Partial<typeof deliveryClientLimits & typeof queueLimits>;
-  /** Asked again and again: they may change. Absent: the defaults. */
+  /** Read at each use. Absent: the defaults. */
   readonly settings?: () => TransportSettings;
-  /** So that what waits here is on a second hub's disk. Absent: one disk counts. */
+  /** The other hubs, which keep shadows of queued mail. Absent: one disk is enough. */
   readonly hubs?: HubsOptions;
 }
 
@@ -85,7 +84,7 @@ export interface HubStatus {
   readonly otherHubs?: { readonly known: number; readonly reached: number };
   readonly queues: readonly ({
     readonly storageGroup: string;
-    /** Messages that are answered for and lie on no other disk within reach. */
+    /** Acknowledged messages that are on no other reachable disk. */
     readonly exposedMessages: number;
     /** The same of those in the dumpster. */
     readonly exposedDumpsterMessages: number;
@@ -162,7 +161,7 @@ export class HubCore {
     return queue?.owesMuchTo(this.#directory.referenceTo(response)) === true ? { outcome: 'full' } : response;
   }
 
-  /** May somebody of this storage group send to an address in another domain? */
+  /** Whether users of this storage group may send to this external address. */
   async outboundRoute(recipient: string, storageGroup: string): Promise<'open' | 'closed' | 'invalid' | 'undecided'> {
     const pipeline = this.#pipelines.get(storageGroup);
     if (pipeline === undefined) return 'undecided';
@@ -188,7 +187,7 @@ export class HubCore {
     return 'undecided';
   }
 
-  /** May this user send from an address that is none of his own? */
+  /** Whether the user may send from another address than the account's own. */
   async maySendAs(sender: string, login: LoginAccount): Promise<SendAsResponse> {
     const finders = [...this.#pipelines.values()].map(({ finder }) => finder);
     await this.#directory.refreshPostmasterFor(sender);
@@ -196,7 +195,7 @@ export class HubCore {
     return response === 'denied' && (await this.#getsMailFor(sender, login)) ? 'allowed' : response;
   }
 
-  /** By an alias that a directory of people gives him. */
+  /** Whether the address is the user's alias in the user directory. */
   async #getsMailFor(sender: string, { address, others = [], storageGroup }: LoginAccount): Promise<boolean> {
     const response = await this.#directory.locate(sender);
     if (response.outcome !== 'known' || response.others !== undefined || response.storageGroup !== storageGroup)
@@ -240,7 +239,7 @@ export class HubCore {
     this.#directory.addStorageGroup(group.finder);
   }
 
-  /** What waits for its former mailboxes goes after them. Afterwards its log may be closed. */
+  /** Reroutes the queued mail to where its mailboxes are now. Afterwards the log may be closed. */
   async removeStorageGroup(storageGroup: string): Promise<void> {
     const pipeline = this.#pipelines.get(storageGroup);
     if (pipeline === undefined) return;
@@ -278,7 +277,6 @@ export class HubCore {
     }
   }
 
-  /** Hubs have come or gone. */
   setOtherHubs(others: readonly string[]): void {
     this.#shadows?.setHosts(others);
   }
@@ -291,9 +289,7 @@ export class HubCore {
   }
 }
 
-/** What the storage groups of a hub share. */
 interface SharedParts {
-  /** Of all that are open. */
   readonly queues: Map<string, DeliveryQueue>;
   readonly shadows: HubShadows | undefined;
   readonly reports: OwedReports;

@@ -1,4 +1,4 @@
-/** The hub put together: its inner parts, and the ports that mail comes in by. */
+/** Assembles the hub from its core and its listeners. */
 import type { Server } from 'node:net';
 import { ConnectionLimiter, type ConnectionLimits } from '../base/wire/connection-limiter.ts';
 import { defaultSmtpConnections, defaultTransportSettings } from '../settings/transport-settings.ts';
@@ -31,7 +31,7 @@ export interface HubOptions extends HubCoreOptions {
   readonly login: ReceptionPorts['login'];
   readonly checks?: ReceptionPorts['checks'];
   readonly spamFilter?: ReceptionPorts['spamFilter'];
-  /** Of each message: what its sender hears, and how long after its last byte. */
+  /** Reports each verdict, with the time since the message's last byte. */
   readonly onAnswered?: (verdict: Verdict, elapsedMs: number) => void;
   /** Asked at each connection; absent: as by default. */
   readonly connections?: () => ConnectionLimits;
@@ -45,9 +45,8 @@ export interface Hub extends Pick<HubCore, 'addStorageGroup' | 'removeStorageGro
   /** In the same order. They take clients from other sockets too, as connections. */
   readonly servers: readonly Server[];
   status(): HubStatus;
-  /** These are the other hubs from now on. */
   setOtherHubs(others: readonly string[]): void;
-  /** To whoever begins TLS from now on. */
+  /** Applies to new TLS handshakes. */
   showCertificate(certificate: ServerCertificate): void;
   /** New clients are refused, messages that are being accepted get their answers, queues stay for the next start. */
   close(): Promise<void>;

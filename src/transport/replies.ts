@@ -1,7 +1,6 @@
 /**
- * Everything the hub says that is not the library's own: reply code, enhanced status code (RFC 3463) and a text that
- * repeats nothing of what the client sent, so that no attacker can put words into our mouth. Only a recipient's script
- * gives words of its own.
+ * The hub's own SMTP replies, with enhanced status codes (RFC 3463). The texts never echo the client's input, so an
+ * attacker cannot choose them. Only a recipient's script and the spam filter supply text of their own.
  */
 import { REJECTED } from '../mail/transit/delivery.ts';
 
@@ -64,7 +63,7 @@ export const replies = {
     unfiltered: reply(451, '4.7.0 The spam filter does not answer, try again later'),
     unscanned: reply(451, '4.7.0 The message cannot be scanned for viruses now, try again later'),
   },
-  /** Nobody has it, some for reasons that may pass. */
+  /** No recipient has the message, and some of the errors are temporary. */
   mixed: reply(451, '4.3.0 Not all recipients were reached, try again later'),
   unclean: reply(550, '5.6.11 Bare CR, bare LF or NUL in the message'),
   tooLarge: reply(552, '5.3.4 The message is too large'),
@@ -104,7 +103,7 @@ export const replies = {
   closing: reply(421, '4.3.2 The service is shutting down'),
 };
 
-/** A refusal that no waiting helps against. What an earlier version does not know by its code may pass. */
+/** The generic refusal is stored in queues, and is not permanent: it may stand for a code of a later version. */
 export function isPermanent({ code, text }: Reply): boolean {
   return code >= 500 && text !== replies.refused.text;
 }

@@ -25,7 +25,7 @@ export type RouteResult =
   | { readonly kind: 'queued' }
   /** Certainly not taken. */
   | { readonly kind: 'not-taken'; readonly reason: 'no-copy' | 'queue-full' | 'queue-hung' | 'refused' }
-  /** Nobody knows whether it was: no answer may be given (guarantees: no answer means unknown). */
+  /** The outcome is unknown, so the client must get no reply. */
   | { readonly kind: 'unknown' };
 
 const NO_COPY: RouteResult = { kind: 'not-taken', reason: 'no-copy' };
@@ -64,7 +64,7 @@ export class Route {
     return this.#whileOpen(NO_COPY, () => (isAsync ? this.#takeThroughLog(delivery) : this.#takeDirectly(delivery)));
   }
 
-  /** Its storage group is gone. Resolves when nobody writes into the queue by this way any more. */
+  /** For a removed storage group. Resolves when this route no longer writes to the queue. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled(this.#underWay);
@@ -82,8 +82,8 @@ export class Route {
   }
 
   /**
-   * A message that another storage group keeps until it is here: no queue has to. `ownId`: under which the dumpster
-   * knows it, which may have the same message for others.
+   * Delivers a message that another storage group's outbox keeps until it has arrived, so it needs no queue. `ownId` is
+   * its id in the dumpster, which may hold the same message for other recipients.
    */
   takeOver(delivery: Delivery, ownId: Buffer): Promise<RouteResult> {
     return this.#whileOpen(NO_COPY, () => this.#takeOver(delivery, ownId));
@@ -101,8 +101,8 @@ export class Route {
   }
 
   /**
-   * Others have the message, and these recipients did not take it: it is kept for them, whatever the mode, because no
-   * reply could tell the sender the truth about both. False: it could not be kept, and no answer may be given.
+   * Queues a message, in any mode, for recipients that refused it while others took it, because one reply cannot report
+   * both. False: it could not be queued, and the client must get no reply.
    */
   owe(delivery: Delivery, replies: ReadonlyMap<string, Reply>): Promise<boolean> {
     return this.#whileOpen(false, () => this.#owe(delivery, replies));
@@ -151,8 +151,8 @@ export class Route {
   }
 
   /**
-   * The copy is asked while the log syncs: together they cost the time of the slower one. But not before the log has
-   * the message. Until then it may run out of room, and the sender can be told so only while nobody else may have it.
+   * Delivers while the log syncs, so the two cost the time of the slower one. Delivery starts only after the append:
+   * the log may be full, and the client can get that error only while no copy can have the message.
    */
   async #takeThroughLog(delivery: Delivery): Promise<RouteResult> {
     const { queue, client, secondDisk, logger } = this.#options;

@@ -1,4 +1,4 @@
-/** What the active copy answers to hubs and front ends while they serve (copy-api/mail-methods.ts). */
+/** Handles the requests of hubs and front ends (copy-api/mail-methods.ts). */
 
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
@@ -67,7 +67,7 @@ export const mailHandlers: readonly CopyHandler[] = [
   })),
 ];
 
-/** It takes many turns. Whoever follows the changes meanwhile, and applies them to it, has the present list. */
+/** Yields many times. A client that applies the changes pushed meanwhile ends up with the current list. */
 export async function listAddresses({ recipients }: CopyStore, known: { readonly digest: string }) {
   const addresses: string[] = [];
   for await (const { mailboxes } of recipients.all.byId(0, directoryLimits.namesATurn))
@@ -76,7 +76,7 @@ export async function listAddresses({ recipients }: CopyStore, known: { readonly
   return { digest, addresses: digest === known.digest ? null : addresses };
 }
 
-/** What an earlier version does not know is left out where it says nothing: that could not read the answer. */
+/** Omits new fields that have their default value, because an earlier version could not decode them. */
 function credentialOf({ recipients, outbox }: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
   const { id, guid, address, credential } = mailbox;
   const { generation, lockedMs } = recipients.account(id);
@@ -100,7 +100,7 @@ function credentialOf({ recipients, outbox }: CopyStore, mailbox: Mailbox, userG
 
 type OpenAccount = ResponseOf<typeof mailMethods.accounts>['accounts'][number];
 
-/** The owner's password and lock are nothing to a delegate: the mailbox of somebody who has left is locked. */
+/** The owner's password and lock do not affect a delegate: the mailbox of a former user is locked. */
 function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string): OpenAccount {
   const mailbox = store.mailboxById(mailboxId);
   const isOpen = mailbox !== undefined && store.recipients.access.isDelegate(mailboxId, userGuid);
@@ -118,7 +118,7 @@ export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
   return { guid: mailbox.guid, phc, generation, appPasswords };
 }
 
-/** Problem('Busy') for one that will be here in a moment: nobody must hear that it is not there. */
+/** Problem('Busy') for a mailbox that is being moved here, which must not be reported as unknown. */
 function mailboxCalled(store: CopyStore, address: string): Mailbox | undefined {
   const mailbox = store.mailboxByAddress(address);
   if (mailbox !== undefined || !store.recipients.isExpected(address)) return mailbox;

@@ -1,8 +1,7 @@
 /**
- * One attempt to hand one message to one copy. It ends in one of three ways, and the difference is what keeps mail:
- * the copy answered (then it is so); the copy itself refuses the whole message (an error of content or of ours: trying
- * again the same way does not help); or nobody knows (no answer, wrong copy): then the same id goes to whoever is
- * active next, and whatever had happened before is found out by the store.
+ * One attempt to deliver one message to one copy. The copy responds with a result for each recipient; or it refuses the
+ * whole message, and a retry would not help; or the outcome is unknown (no response, wrong copy). In the last case the
+ * same id goes to the next active copy, whose store detects a duplicate.
  */
 
 import type { YieldTurn } from '../../base/async/turns.ts';
@@ -30,9 +29,7 @@ export type Attempt =
   /** `asked`: the copy may have taken the message without our hearing of it. */
   | { readonly kind: 'unknown'; readonly asked: boolean };
 
-/**
- * After these the copy is not there, not active, or has trouble with its disk: it has said nothing about the message.
- */
+/** These errors mean that the copy is unreachable, passive or has a disk problem. They say nothing of the message. */
 const NOT_THERE = new Set([
   'NotActive',
   'OutcomeUnknown',
@@ -46,7 +43,7 @@ const NOT_THERE = new Set([
   'DatabaseDamaged',
 ]);
 
-/** And after these it has certainly not touched it. */
+/** After these errors the copy certainly does not have the message. */
 const NOT_ASKED = new Set(['NotActive', 'Busy', 'LogBusy', 'DiskFull']);
 
 export interface AttemptOptions {
@@ -55,7 +52,7 @@ export interface AttemptOptions {
   readonly limits: Pick<DeliveryClientLimits, 'attemptTimeoutMs' | 'largeMessageBytes'>;
 }
 
-/** Never rejects for the world's errors. Gives up at once when another copy becomes active. */
+/** Never rejects with a Problem. Gives up at once when another copy becomes active. */
 export async function attemptDelivery(
   { finder, clock, limits }: AttemptOptions,
   copy: ActiveCopy,
@@ -85,7 +82,7 @@ export async function attemptDelivery(
   }
 }
 
-/** On a channel of its own: small mail and questions pass it there. The copy asks for its pieces. */
+/** Uses a separate channel, so that small messages and requests do not wait. The copy pulls the pieces. */
 async function deliverLarge(
   copy: ActiveCopy,
   parcel: Parcel,
@@ -107,7 +104,7 @@ async function deliverLarge(
   }
 }
 
-/** Undefined: there is none to be had, and the message goes with all others. */
+/** Undefined if no channel can be opened. The message then uses the shared one. */
 async function furtherLine(copy: ActiveCopy, message: RemoteBytes): Promise<Rpc | undefined> {
   try {
     return await copy.openChannel(pieceHandlers(message));

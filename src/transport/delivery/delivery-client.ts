@@ -1,7 +1,6 @@
 /**
- * Hands a message to the active copy of its storage group, wherever that is while it tries. Every attempt carries the
- * same delivery id, so trying once more is always safe. It gives up when no copy has taken the message for
- * `waitForActiveMs`: the caller then has a queue, or says so to the client.
+ * Delivers a message to the active copy of its storage group, following failovers. Every attempt carries the same
+ * delivery id, so a retry is always safe. After `waitForActiveMs` it gives up, and the caller queues or defers.
  */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
@@ -25,7 +24,7 @@ export interface DeliveryClientOptions {
 export class DeliveryClient {
   readonly #options: DeliveryClientOptions;
   readonly #semaphore: Semaphore;
-  /** A message of 50 MB is alone in its semaphore, and everybody's small ones would wait until it is through. */
+  /** Large messages have their own semaphore: one of 50 MB fills it, and would block all small ones. */
   readonly #semaphoreOfLarge: Semaphore;
 
   constructor(options: DeliveryClientOptions) {
@@ -44,18 +43,14 @@ export class DeliveryClient {
   async #deliver(parcel: Parcel): Promise<DeliveryOutcome> {
     const { finder, clock, limits } = this.#options;
     let asked = false;
-    /**
-     * Counted from the moment when there was no copy that could take it, not from
-     * the start: a slow commit is no failure.
-     */
+    /** Counted from when no copy could take the message, not from the start: a slow commit is no failure. */
     let giveUpMs: number | undefined;
     for (;;) {
       const copy: ActiveCopy | undefined = finder.active();
       if (copy !== undefined) {
         const attempt = await attemptDelivery(this.#options, copy, parcel);
         if (attempt.kind === 'answered') return attempt;
-        // A copy may refuse what the one before it has taken: without its other copy
-        // it takes nothing, and looks at no id.
+        // An earlier copy may have taken it: a copy that lacks its peer refuses without checking the id.
         if (attempt.kind === 'refused') return asked ? { kind: 'unavailable', asked } : attempt;
         asked ||= attempt.asked;
       }

@@ -1,7 +1,4 @@
-/**
- * What each recipient of a message hears whom one storage group has, or had: the message goes after a mailbox that has
- * moved to another one since.
- */
+/** Delivers one storage group's part of a message, follows moved mailboxes, and maps the results to SMTP replies. */
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { type Reply, refusalOf, replies } from '../replies.ts';
 import type { Route, RouteResult } from '../route.ts';
@@ -16,7 +13,7 @@ export interface Part<R extends Pick<Route, 'take'>> {
   readonly delivery: Delivery;
 }
 
-/** `parts`: all of the same message. Undefined when no answer may be given. */
+/** `parts`: all parts of the same message. Undefined if the outcome is unknown. */
 export async function deliverPart<R extends Pick<Route, 'take'>>(
   { route, delivery }: Part<R>,
   parts: readonly Part<R>[],
@@ -31,7 +28,7 @@ export async function deliverPart<R extends Pick<Route, 'take'>>(
   for (const [storageGroup, recipients] of moved) {
     const next = routes.get(storageGroup);
     const isAlone = parts.every((each) => each.route !== next);
-    // With the same id, if it can be: the sender may come again when the hub knows where the mailbox is.
+    // Keep the id if possible: the client may retry once the hub knows the mailbox's new location.
     const rest = isAlone ? { ...delivery, recipients } : rerouted(delivery, recipients);
     const further = await deliverPart({ route: next, delivery: rest }, parts, routes, passed + 1);
     if (further === undefined) return undefined;

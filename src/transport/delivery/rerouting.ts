@@ -1,11 +1,11 @@
 /**
- * A mailbox may have gone to another storage group since its mail was routed. Its former one says which, and the
- * message goes after it. It is asked first, always: it knows what the mailbox has got there.
+ * Reroutes mail for a mailbox that has moved. The former storage group is always tried first, because it knows which
+ * messages the mailbox already got there. It responds with the name of the new one.
  */
 import { sha256 } from '../../base/checksum.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, MAILBOX_MOVED } from '../../mail/transit/delivery.ts';
 
-/** As often as one message goes after a mailbox: more is rather a circle. */
+/** More reroutes of one message indicate a loop. */
 export const MAX_REROUTES = 3;
 
 /** By the storage group that has them now. */
@@ -17,10 +17,7 @@ export function movedRecipients(results: readonly DeliveryResult[]): ReadonlyMap
   return new Map([...groups].map(([storageGroup, each]) => [storageGroup, each.map(({ recipient }) => recipient)]));
 }
 
-/**
- * The same message for these alone, with an id that follows from the first: the other storage group
- * may get the message for its own people too, and queues know ids.
- */
+/** Derives a new id: the target may also get the message for its own recipients, and queues deduplicate by id. */
 export function rerouted(delivery: Delivery, recipients: readonly string[]): Delivery {
   const deliveryId = sha256(delivery.deliveryId, Buffer.from('passed on')).subarray(0, deliveryLimits.idBytes);
   return { ...delivery, deliveryId, recipients };

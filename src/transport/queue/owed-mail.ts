@@ -1,7 +1,6 @@
 /**
- * What the hub owes to single mailboxes: bytes of messages that it has answered for and that the
- * mailbox refused. Whoever is owed much counts as full (recipients hear so at RCPT), or one mailbox
- * with a little room left could fill the queue.
+ * Counts, per mailbox, the bytes of acknowledged mail that it has refused. Above a limit the mailbox counts as full at
+ * RCPT. Otherwise one nearly full mailbox could fill the queue.
  */
 
 import { canonicalAddress } from '../../mail/address.ts';

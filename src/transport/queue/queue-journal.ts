@@ -1,4 +1,4 @@
-/** The log of a queue as the queue uses it: its records in and out, and one word to its owner when it has failed. */
+/** Writes and reads the records of a queue's log, and notifies the owner when the log has failed. */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
 import { decode, encode } from '../../base/binary.ts';
@@ -144,7 +144,7 @@ export class QueueJournal {
     return this.#append(queueRecordKinds.messageStands, encode(messageStands, { deliveryId, standing, hosts }));
   }
 
-  /** For what nobody waits for: if it is lost, there is one more attempt, which the copy recognises by its id. */
+  /** For records that no caller awaits. Losing one costs another attempt, which the copy recognises by its id. */
   note(append: () => number): void {
     try {
       append();
@@ -154,7 +154,7 @@ export class QueueJournal {
     }
   }
 
-  /** A sender who is refused tries the next hub; one who waits does so for minutes. Problem('QueueHung') */
+  /** A refused sender tries the next hub, whereas a stalled one waits for minutes. Problem('QueueHung') */
   refuseWhileHung(): void {
     const { clock, limits } = this.#options;
     const { durableLsn, sinceMs } = this.#awaited;

@@ -74,10 +74,7 @@ async function openWhole(options: QueueLogOptions): Promise<OpenedQueueLog | und
   }
 }
 
-/**
- * Undefined: something else is wrong. What the disk does not give is damaged,
- * too; one that takes nothing stops the rest.
- */
+/** Undefined for other errors. A read error counts as damage; a disk that refuses writes stops the later steps. */
 function damageOf(error: unknown): object | undefined {
   if (error instanceof LogDamaged) {
     const { file, fromByte, toByte, evidence } = error.damage;

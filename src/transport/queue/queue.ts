@@ -58,12 +58,11 @@ export interface QueueOptions extends QueueJournalOptions {
   /** Of the dumpster, as they are set now. Absent: as in `limits`. */
   readonly settings?: () => TransportSettings;
   readonly mode: () => CommitMode;
-  /** The name of this one, where others may keep what is here. */
+  /** This hub's name, if other hubs may keep shadows. */
   readonly host?: string;
 }
 
 export class DeliveryQueue {
-  /** What lies on the disks of two hubs. */
   readonly shadows: QueueShadows;
   readonly dumpster: SharedDumpster;
   readonly #options: QueueOptions;
@@ -115,7 +114,7 @@ export class DeliveryQueue {
     return this.#contents.get(deliveryId) !== undefined || this.#coming.has(keyOf(deliveryId));
   }
 
-  /** So much that the mailbox counts as full. */
+  /** Whether so much refused mail is queued for the mailbox that it counts as full. */
   owesMuchTo(address: string): boolean {
     return this.#contents.owedTo(address) >= this.#options.limits.maxOwedBytes;
   }
@@ -138,11 +137,11 @@ export class DeliveryQueue {
 
   /** Resolves when a message that is being added stands in the log, durable or not, or never will. */
   async whenEntered(deliveryId: Buffer): Promise<void> {
-    // Why not is told by `add`.
+    // `add` reports the error.
     await Promise.allSettled([this.#coming.get(keyOf(deliveryId))]);
   }
 
-  /** Unless it is here. Undefined: it is done. `onEntered` comes before anybody else sees it. */
+  /** Appends the message unless the queue has it. Undefined: already done. `onEntered` runs before others see it. */
   #enter(
     deliveryId: Buffer,
     encoded: EncodedMessage,
@@ -163,9 +162,8 @@ export class DeliveryQueue {
   }
 
   /**
-   * Others have the message, its sender hears a success, and these recipients refused it: it is kept for them. Resolves
-   * when that is durable. It is never too much: nobody is left who could be told so. What one mailbox is owed has a
-   * bound at RCPT (`owesMuchTo`).
+   * Queues an acknowledged message for the recipients that refused it, and resolves when that is durable. No size limit
+   * applies, since the sender cannot be told any more. RCPT bounds it per mailbox (`owesMuchTo`).
    */
   async owe(delivery: Delivery, outcomes: readonly Outcome[]): Promise<void> {
     const { deliveryId, recipients, acceptedMs } = delivery;
@@ -175,7 +173,7 @@ export class DeliveryQueue {
     await this.#journal.durable();
   }
 
-  /** The caller could not deliver it: now the loop does. */
+  /** Hands a message that the caller could not deliver to the redelivery loop. */
   release(deliveryId: Buffer): void {
     const entry = this.#contents.queued(deliveryId);
     if (entry === undefined) return;
@@ -202,7 +200,7 @@ export class DeliveryQueue {
   #retain(deliveryId: Buffer, entry: Entry, epoch: number): void {
     this.#journal.note(() => this.#journal.confirmation({ deliveryId, epoch, retained: true }));
     this.#contents.retain(deliveryId, entry, epoch);
-    // Another hub's word may be older than the last takeover.
+    // Another hub's confirmation may be older than the last failover.
     if (epoch < this.#cleanSinceEpoch) {
       this.#contents.lose(this.#cleanSinceEpoch, [[keyOf(deliveryId), entry]]);
       this.#waiting.resolve();
@@ -226,7 +224,7 @@ export class DeliveryQueue {
     await this.#journal.durable();
   }
 
-  /** What the sender of a message is to hear now of those who have refused it. */
+  /** The delay notification or bounce that is due for the recipients that refused the message. */
   reportDue(deliveryId: Buffer, times: SendingTimes): OwedReport | undefined {
     const entry = this.#contents.queued(deliveryId);
     // From the dumpster: everybody has had it, and a takeover has lost it.
@@ -235,7 +233,7 @@ export class DeliveryQueue {
     return reportDue(entry.standing, facts, this.#options.clock.wallMs());
   }
 
-  /** He has heard it, or nobody is to. Resolves when that is durable. */
+  /** Records that the report was sent or is not needed. Resolves when that is durable. */
   async onReported(deliveryId: Buffer, report: OwedReport): Promise<void> {
     const entry = this.#contents.queued(deliveryId);
     if (entry?.standing === undefined) return;
@@ -266,7 +264,6 @@ export class DeliveryQueue {
     await this.#journal.durable(lsn);
   }
 
-  /** Those that are due, or all. */
   unpark(which: 'due' | 'all'): void {
     const nowMs = this.#options.clock.monotonicMs();
     for (const entry of this.#contents.all()) {
@@ -340,7 +337,7 @@ export class DeliveryQueue {
     }
   }
 
-  /** Waits for what it had begun; wakes who waits for work. */
+  /** Wakes the redelivery loop and waits for the cleanup in progress. */
   async close(): Promise<void> {
     this.#waiting.resolve();
     while (this.#tidying !== undefined) await this.#tidying;
@@ -358,7 +355,7 @@ export class DeliveryQueue {
 
   #settle(deliveryId: Buffer, entry: Entry, before: MessageStatus, outcomes: readonly Outcome[]): void {
     const standing = afterAttempt(before, outcomes, this.#options.clock.wallMs());
-    // Others do not know who has it. What comes from the dumpster they deliver themselves, and find out.
+    // Other hubs lack the per-recipient status. They redeliver dumpster mail themselves, and learn it so.
     if (entry.epoch === 0) this.#contents.lieAlone(deliveryId, entry);
     this.#journal.note(() => this.#journal.standing(deliveryId, standing, entry.hosts));
     this.#contents.stand(entry, standing);

@@ -25,7 +25,7 @@ export type Envelope = Pick<Delivery, 'deliveryId' | 'recipients' | 'acceptedMs'
 /** Of a large message: more than a report to its sender shows of its header. */
 const FIRST_BYTES = 128 * KIB;
 
-/** Who reads pieces from the log need not give way: others have their turn while he waits for each. */
+/** A reader of the log need not yield: it already waits for the disk between pieces. */
 export const noYield: YieldTurn = () => Promise.resolve();
 
 export function sizeOfEncoded(encoded: EncodedMessage): number {

@@ -1,7 +1,6 @@
 /**
- * Notices when a full mailbox has room again. What it is owed may be large, so that is sent again
- * after longer and longer pauses only. The question whether there is room is small: it is asked all
- * the time, and the mail then comes at once.
+ * Polls full mailboxes for free space. Their queued mail may be large, so it is retried with growing pauses. A quota
+ * request is small, so it is sent often, and the mail follows as soon as it fits.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';

@@ -1,11 +1,10 @@
 /**
- * How a queued message stands with each of its recipients. While all of them fare alike, the message
- * itself says enough; from the moment when one has it and another has not, there is a standing, and
- * only those are tried again who still wait.
+ * The per-recipient status of a queued message. It exists only once the recipients' outcomes differ, and only those
+ * that still wait are retried.
  *
- * A storage group forgets delivery ids after some days, and a full mailbox may stay full for longer. A refusal is a
- * certain end, though: what comes some hours after it is another delivery, with a time of its own and an id that
- * follows from it. So an id is never older than the time within which copies know it.
+ * A storage group forgets delivery ids after some days, and a mailbox may stay full for longer. A refusal is a definite
+ * outcome, so an attempt some hours later gets a new time and an id derived from it. An id is thus never older than the
+ * time for which copies remember it.
  */
 import { backoffMs } from '../../base/async/retry.ts';
 import { ByteWriter } from '../../base/bytes.ts';

@@ -1,7 +1,6 @@
 /**
- * The queue's own loop: as soon as there is an active copy, what waits goes to it, in the order
- * of its coming, a bounded number at a time. A round that the copy's end cuts short is begun
- * again at the next copy; the ids make that safe.
+ * The queue's delivery loop. It sends queued messages to the active copy in arrival order, with bounded concurrency. A
+ * round that a failover interrupts starts again at the next copy; the delivery ids make that safe.
  */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
@@ -125,7 +124,7 @@ export class Redelivery {
     }
   }
 
-  /** What goes after a mailbox is in the other queue before it leaves this one. */
+  /** Mail for a moved mailbox is durable in the other queue before it leaves this one. */
   async #reroute(message: WaitingMessage, results: readonly DeliveryResult[]): Promise<readonly DeliveryResult[]> {
     const { queueOf, logger } = this.#options;
     const passed = new Set<string>();
@@ -145,7 +144,7 @@ export class Redelivery {
     );
   }
 
-  /** True when the copy has said something about this message. */
+  /** False if the outcome is unknown. */
   async #deliver(copy: ActiveCopy, message: WaitingMessage): Promise<boolean> {
     const { queue, finder, clock, logger, reports } = this.#options;
     const deliveryId = message.deliveryId.toString('hex');

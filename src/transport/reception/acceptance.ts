@@ -1,7 +1,6 @@
 /**
- * One message on its way from a client to an answer: looked through once, given its id, handed to the storage groups of
- * its recipients, answered for each recipient. What is stored is exactly what is given; what a Received field would say
- * travels beside it.
+ * Accepts one message: parses it, assigns its delivery id, hands it to the storage groups of its recipients, and
+ * returns a reply for each. The bytes are stored unchanged; the Received field travels beside them in the trace.
  */
 
 import { createHash } from 'node:crypto';
@@ -26,7 +25,6 @@ import type { HeldMessage } from './received-bytes.ts';
 export type AcceptedRecipient = RecipientMailbox;
 
 export interface IncomingMessage extends HeldMessage {
-  /** Whoever has submitted it. */
   readonly login?:
     | { readonly address: string; readonly storageGroup: string; readonly guid?: string | undefined }
     | undefined;
@@ -35,16 +33,16 @@ export interface IncomingMessage extends HeldMessage {
   readonly trace: string;
   /** Absent: now. */
   readonly acceptedMs?: number;
-  /** So many at its beginning were added here: they do not tell it from the same message sent again. */
+  /** The length of the fields that the hub prepended. Retry detection ignores them. */
   readonly addedBytes?: number | undefined;
-  /** Of SMTP: it speaks for all recipients. LMTP has one for each. */
+  /** True if one reply covers several recipients: in SMTP, or for a group in LMTP. */
   readonly hasOneReply: boolean;
 }
 
 export type Verdict =
   /** One reply for each recipient, in their order. */
   | { readonly kind: 'answer'; readonly replies: readonly Reply[] }
-  /** Nobody knows whether the message was taken: the connection ends without a word. */
+  /** The outcome is unknown, so the connection is closed without a reply. */
   | { readonly kind: 'no-answer' };
 
 export interface AcceptanceOptions {
@@ -58,7 +56,7 @@ export interface AcceptanceOptions {
 }
 
 interface Findings extends Pick<Delivery, 'structure' | 'coming'> {
-  /** What tells it from other messages: itself, or the digest of one that is not in memory. */
+  /** Identifies the content: the message itself, or its digest if it is not in memory. */
   readonly content: Buffer;
 }
 
@@ -109,7 +107,7 @@ export class Acceptance {
     }
   }
 
-  /** Undefined when no answer may be given. */
+  /** Undefined if the outcome is unknown. */
   async #take(message: IncomingMessage, whole: Delivery): Promise<RecipientReplies | undefined> {
     const refusal = message.login && (await this.#options.refusalOf?.(message, whole));
     if (refusal !== undefined) return new Map(whole.recipients.map((address) => [address, refusal]));
@@ -155,16 +153,15 @@ async function sumsOf(pieces: Pieces, addedBytes: number, yieldTurn: YieldTurn):
   return { coming: { ...pieces, crc32: checksum }, content: digest.digest() };
 }
 
-/** With an id of its own: the same storage group may get the message for a mailbox too, and its queue knows ids. */
+/** Needs its own id: the same storage group may also get the message for a mailbox, and queues deduplicate by id. */
 function outgoingOf(whole: Delivery): Delivery {
   const deliveryId = sha256(whole.deliveryId, Buffer.from('outgoing')).subarray(0, deliveryLimits.idBytes);
   return { ...whole, deliveryId, isOutgoing: true };
 }
 
 /**
- * Some have the message and some refused it, and one reply speaks for all. A refusal would bring it
- * to those who have it again and again, for days, and end with the report that nobody got it. So it
- * is a success, and the hub goes on trying.
+ * Handles a partial success that gets a single reply. An error would make the sender retry for days, duplicating the
+ * message for the recipients that have it. So the hub replies with success and queues it for the others.
  */
 async function queueForRefused(
   parts: readonly Part<Route>[],

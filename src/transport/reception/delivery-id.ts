@@ -1,12 +1,11 @@
 /**
- * Two sendings of the same bytes: a retry, or twice the same message? SMTP cannot say (RFC 1047). A device that writes
- * the same alarm again means it, and a message too many does less harm than one that was answered and dropped. So each
- * sending has an id of its own. One exception is certain: the hub itself ended the connection without a word, because
- * it did not know what had become of the message. Then the next sending of the same is a retry; it gets the id of the
- * first, and the store takes it once. That is known of each recipient: of several, one may be refused at the next RCPT.
+ * Assigns delivery ids. SMTP cannot tell a retry from a second identical message (RFC 1047), and a duplicate does less
+ * harm than a dropped message, so each transmission gets a new id. The exception is a message whose outcome was
+ * unknown, so that the hub closed the connection without a reply: the next identical one gets the same id, and the
+ * store takes it once. This is tracked per recipient, since one may be refused at the next RCPT.
  *
- * Rejected: to guess from what the client does whether it has read the reply. Who hangs up right behind the 250 proves
- * nothing, and who hangs up before it may be a device that never waits for replies.
+ * Rejected: guessing whether the client has read the reply. A disconnect right after the 250 proves nothing, and one
+ * before it may come from a device that never waits for replies.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { ByteWriter } from '../../base/bytes.ts';
@@ -42,7 +41,7 @@ export class DeliveryIds {
   /** An unanswered sending gives its id to one other for each recipient: `isRetry`. */
   idOf(sending: Sending): { readonly deliveryId: Buffer; readonly isRetry: boolean } {
     this.#forget();
-    // Who reads 50 MB of a message for a fingerprint has a reason: on most days there is none.
+    // The fingerprint reads the whole message, so it is skipped in the usual case of an empty map.
     const keys = this.#unanswered.size === 0 ? [] : keysOf(sending);
     const earlier = keys.map((key) => this.#unanswered.get(key)?.deliveryId);
     const [first] = earlier;
@@ -52,7 +51,7 @@ export class DeliveryIds {
     return { deliveryId: first, isRetry: true };
   }
 
-  /** Its client was told nothing, and will be told nothing; or a retry of it was put off, and there will be another. */
+  /** Records a message that got no reply, or whose retry was deferred. The client will send it again. */
   onUnanswered(sending: Sending, deliveryId: Buffer): void {
     for (const key of keysOf(sending)) this.#unanswered.set(key, { deliveryId, sinceMs: this.#clock.monotonicMs() });
     this.#forget();

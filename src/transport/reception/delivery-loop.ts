@@ -1,6 +1,6 @@
 /**
- * Mail that was delivered here and comes back to the same people, because somebody outside sends it on in a circle. The
- * field that a delivery puts in front tells it at the first round; the count of Received fields would at the hundredth.
+ * Detects mail that was delivered here and is forwarded back to the same recipients. The Delivered-To field reveals
+ * such a loop in its first round; the count of Received fields would take a hundred.
  */
 import { KIB } from '../../base/units.ts';
 import { canonicalAddress } from '../../mail/address.ts';
@@ -10,7 +10,7 @@ import { headerText, parseHeader } from '../../mail/message/header.ts';
 const FIELD = 'Delivered-To:';
 const LOOKED_AT_BYTES = 64 * KIB;
 
-/** One who has not had it yet gets it, and the others once more: one reply is for all. */
+/** If one recipient is new, all get the message, because one reply covers them all. */
 export function wasDeliveredToAll(message: Buffer, recipients: readonly string[]): boolean {
   const beginning = message.subarray(0, LOOKED_AT_BYTES);
   if (recipients.length === 0 || !beginning.includes(FIELD)) return false;

@@ -1,11 +1,9 @@
 /**
- * Reads one message off a connection: to its end, whatever is wrong with it, so that what the client says
- * next is understood as commands and nothing else is. Only a client that goes far beyond the size limit, or
- * hardly sends anything, is not heard out.
+ * Reads one message from a connection. It reads to the end even if the message is invalid, so that content is never
+ * taken for commands. It gives up only if the client far exceeds the size limit or sends too slowly.
  *
- * A large message on a slow line takes hours, and that is right: RFC 5321 4.5.3.2 limits the wait
- * for each piece and not the whole. Silence ends the connection (idleTimeoutMs); the least pace is
- * for clients that send a byte now and then.
+ * A large message on a slow link may take hours: RFC 5321 4.5.3.2 limits the wait for each block, not the total.
+ * Silence ends the connection (idleTimeoutMs), and the minimum rate stops clients that trickle bytes.
  */
 
 import { BYTES_PER_TURN } from '../../base/async/turns.ts';
@@ -24,7 +22,7 @@ import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
  * their writes. It is less than one chunk of Node's, which each connection may hold anyway.
  */
 export const SHORT_MESSAGE_BYTES = 32 * KIB;
-/** Of a message that has a file. */
+/** The write size once a message has a file. */
 const STORED_AT_ONCE_BYTES = 128 * KIB;
 /** Of a large message so much is in memory behind its header. */
 const BEHIND_HEADER_BYTES = 1_024;
@@ -38,7 +36,7 @@ export interface WholeMessage extends HeldMessage {
 export type ReadMessage =
   | WholeMessage
   | { readonly kind: 'unclean' | 'too-large' | 'no-memory' }
-  /** The client is gone, or goes on and on, or comes too slowly: it is not heard out. */
+  /** The message was not read to its end. */
   | { readonly kind: 'gone' | 'endless' | 'too-slow' };
 
 export interface MessageReaderOptions {
@@ -78,7 +76,7 @@ export class MessageReader implements SlowMessage {
     return this.#result.promise;
   }
 
-  /** The chunk is nobody else's from now on. With a promise, which never rejects, the next one waits for that. */
+  /** Takes ownership of the chunk. If it returns a promise, which never rejects, the next chunk must wait for it. */
   add(chunk: Buffer): Promise<void> | undefined {
     if (this.#isOver || chunk.length === 0) return undefined;
     const { limits } = this.#options;
@@ -88,12 +86,11 @@ export class MessageReader implements SlowMessage {
     return this.#storing;
   }
 
-  /** That was all. It need not wait for the last chunk's promise. */
+  /** Marks the end of the message. The caller need not wait for the last chunk's promise. */
   finish(): void {
     if (!this.#isOver) this.#end(this.#whole());
   }
 
-  /** The client is gone. */
   abandon(): void {
     this.#end({ kind: 'gone' });
   }
@@ -113,7 +110,7 @@ export class MessageReader implements SlowMessage {
     this.release();
   }
 
-  /** What comes first counts: nothing changes a message any more that is here as a whole and still being joined. */
+  /** The first result wins, so nothing changes a complete message that is still being assembled. */
   #end(result: ReadMessage | Promise<ReadMessage>): void {
     this.#isOver = true;
     this.#cancelPace?.();

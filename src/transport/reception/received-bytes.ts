@@ -1,6 +1,6 @@
 /**
- * What has come of a message. A short one stays in memory. A long one goes to a file, so that a sender who is slow, or
- * has stopped in the middle, holds no memory; a large one is delivered from there, piece by piece.
+ * The received part of a message. A short message stays in memory. A long one is spooled to a file, so that a slow or
+ * stalled sender holds no memory, and a large one is delivered from there in pieces.
  */
 import { assert } from '../../base/assert.ts';
 import { discard } from '../../base/discard.ts';
@@ -34,7 +34,7 @@ export class ReceivedBytes {
     return this.#inMemoryBytes;
   }
 
-  /** The chunk is nobody else's from now on. */
+  /** Takes ownership of the chunk. */
   add(chunk: Buffer): void {
     this.#chunks.push(chunk);
     this.#sizeBytes += chunk.length;
@@ -67,7 +67,7 @@ export class ReceivedBytes {
 
   #joined(): Buffer {
     assert(!this.#isCleared && this.#inMemoryBytes === this.#sizeBytes, 'What is in no file is in memory');
-    // Kept until the reply, they would grow old, and old garbage is the dear one.
+    // Chunks kept until the reply would reach V8's old generation, where garbage is expensive.
     const chunks = this.#chunks.splice(0);
     const [first] = chunks;
     // The message may be kept for long, and must not hold much more memory than it is.
@@ -77,7 +77,6 @@ export class ReceivedBytes {
     return joined;
   }
 
-  /** Nothing is added any more. */
   clear(): void {
     this.#isCleared = true;
     this.#chunks = [];

@@ -1,7 +1,6 @@
 /**
- * Bytes of messages that are being received or delivered, over all connections: a bound for what strangers make us
- * hold, in memory and in files. A message may come slowly, for hours, while there is room. When there is none, whoever
- * has fallen silent gives way, and then whoever has taken longest.
+ * Bounds the bytes that all connections hold for messages in progress, in memory and in files. A message may take hours
+ * while there is capacity. Otherwise silent senders are evicted first, then the oldest transfer.
  */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
@@ -19,7 +18,6 @@ type MemoryLimits = Pick<
   'maxReceivingBytes' | 'maxInMemoryBytes' | 'maxWholeBytes' | 'patienceMs' | 'silenceMs'
 >;
 
-/** Since when a message comes, and when some of it came last. */
 interface Times {
   readonly sinceMs: number;
   heardMs: number;
@@ -27,7 +25,7 @@ interface Times {
 
 export class ReceivingMemory {
   readonly reading: ReadScheduler;
-  /** A line of its own: each recipient of a message would stand behind all long messages once more. */
+  /** A separate queue: otherwise each RCPT would wait behind all long messages again. */
   readonly commands: ReadScheduler;
   readonly #clock: Clock;
   readonly #limits: MemoryLimits;
@@ -46,7 +44,6 @@ export class ReceivingMemory {
     this.#whole = new Semaphore(Number.POSITIVE_INFINITY, limits.maxWholeBytes);
   }
 
-  /** What comes now belongs into a file. */
   get isCrowded(): boolean {
     return this.inMemoryBytes > this.#limits.maxInMemoryBytes;
   }

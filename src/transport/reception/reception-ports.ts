@@ -11,15 +11,14 @@ export type ReceptionKind = 'smtp' | 'lmtp' | 'submission';
 
 type OutboundRoute = 'open' | keyof typeof replies.wayOut;
 
-/** What the reception wants from the rest of the hub. */
 export interface ReceptionPorts {
   /** `sizeBytes`: as the client declared it, or 0. */
   resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientLookup>;
-  /** For an address in another domain: may somebody of this storage group send there? */
+  /** Whether users of this storage group may send to this external address. */
   outboundRoute(recipient: string, storageGroup: string): Promise<OutboundRoute>;
   /** For an address that is none of the user's own. */
   maySendAs(sender: string, login: Login): Promise<'allowed' | keyof typeof replies.sendAs>;
-  /** For a return address of forwarded mail: who gets the report, or why nobody can. Undefined for all others. */
+  /** Resolves the SRS return address of forwarded mail to the original sender. Undefined for other addresses. */
   returnRoute(recipient: string): Promise<AcceptedRecipient | Exclude<OutboundRoute, 'open'> | undefined>;
   /** False while a hub of an earlier version may send the message: it would sign a redirect as its author's. */
   mayRedirect(): boolean;
@@ -27,7 +26,7 @@ export interface ReceptionPorts {
   readonly acceptedDomains: readonly string[];
   clientAt(address: string): KnownClient;
   accept(message: IncomingMessage): Promise<Verdict>;
-  /** Absent: nobody looks who a message is really from. */
+  /** Absent: senders are not authenticated. */
   readonly checks?: SenderChecks | undefined;
   readonly spamFilter?: SpamFilter | undefined;
   readonly login: LoginPort;
@@ -45,12 +44,12 @@ export interface LoginAccount {
 export type Login = LoginAccount & { readonly others: readonly string[] };
 type LoginMailbox = LoginAccount & { readonly mailboxId: number };
 
-/** `delegate`: who has logged in, where the name was that of another one's mailbox too. */
+/** `delegate`: the user who logged in, if the login name also selected another user's mailbox. */
 export type LoginOutcome =
   | (LoginMailbox & { readonly outcome: 'ok'; readonly delegate?: LoginMailbox | undefined })
   | { readonly outcome: 'wrong' | 'unavailable' };
 
-/** A login in several steps, in which no password is sent. What is said in it is without its base64. */
+/** A challenge-response login. Its messages are not base64-encoded here. */
 export interface LoginExchange {
   next(message: string): Promise<{ readonly outcome: 'challenge'; readonly message: string } | LoginOutcome>;
 }
@@ -62,7 +61,6 @@ export interface LoginPort {
     password: string;
     remoteAddress: string;
   }): Promise<LoginOutcome>;
-  /** Absent: never. */
   readonly scram?: { isOffered(): boolean; begin(remoteAddress: string): LoginExchange } | undefined;
   /** Calls `end` when the account of this very outcome has changed. Returns the undo. */
   readonly watch?: ((login: LoginOutcome, end: () => void) => () => void) | undefined;

@@ -1,4 +1,4 @@
-/** Looks who a message from outside is really from. The port is the hub's; who asks DNS implements it. */
+/** The port for sender authentication (SPF, DKIM, DMARC) of incoming mail. */
 import type { HeldMessage } from './received-bytes.ts';
 
 export interface ReceivedMessage extends HeldMessage {
@@ -7,7 +7,7 @@ export interface ReceivedMessage extends HeldMessage {
   readonly clientAddress: string;
   /** As it has said in EHLO. */
   readonly clientName: string;
-  /** Somebody has logged in: nobody else needs to vouch for him. */
+  /** The client has logged in, so its sender needs no authentication. */
   readonly isSubmitted: boolean;
 }
 

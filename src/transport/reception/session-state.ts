@@ -1,4 +1,4 @@
-/** What the library's session object knows of a client and of its transaction. */
+/** The state of a client session: what the library's session object holds, and what the listener adds. */
 import type { SMTPServerSession } from 'smtp-server';
 import type { AcceptedRecipient } from './acceptance.ts';
 import type { Login, LoginOutcome } from './reception-ports.ts';
@@ -19,9 +19,9 @@ export interface SessionState {
   /** The connection is closing; a client that goes on sending gets nothing through. */
   hasLostAccount?: true;
   releaseAccount?: (() => void) | undefined;
-  /** By each RCPT of the transaction that was accepted; `name`: as it was given. A group gives several to one. */
+  /** The accepted recipients of the transaction. `name` is the RCPT address; a group expands to several. */
   recipients: (AcceptedRecipient & { readonly name: string })[];
-  /** For each accepted RCPT: its first recipient. */
+  /** For each accepted RCPT, the index of its first recipient. */
   rcpts: number[];
 }
 

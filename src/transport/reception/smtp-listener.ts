@@ -1,12 +1,7 @@
 /**
- * One listening port of the reception. What the three kinds have in common is the session; what differs is who may talk
- * and for whom:
- *
- *   smtp        25: anybody, for our recipients
- *   lmtp        24: the same, with a reply for each; what our own mail servers bring is not checked again
- *   submission 587: our users after a login, as themselves; to other domains where a send connector opens the way
- *
- * Submission has a second port, 465, whose clients begin with TLS (RFC 8314 3.3).
+ * One listening port. Port 25 (smtp) takes mail for our recipients from any client. Port 24 (lmtp) does the same with a
+ * reply for each recipient, and does not check mail from our own servers again. Ports 587 and 465 (submission; 465 with
+ * implicit TLS, RFC 8314 3.3) take mail from logged-in users, also for other domains.
  */
 import type net from 'node:net';
 import {
@@ -50,7 +45,7 @@ export interface SmtpListenerOptions extends CheckOptions {
   readonly implicitTls: boolean;
   /** Absent: as `hostName`. */
   readonly greetsAs?: (() => string) | undefined;
-  /** Of the cluster. Absent: the first one. */
+  /** The cluster's format level. Default: 1. */
   readonly formatLevel?: (() => number) | undefined;
   readonly track?: Track | undefined;
   readonly certificate: ServerCertificate;
@@ -62,7 +57,7 @@ export interface SmtpListenerOptions extends CheckOptions {
   readonly logger: Logger;
 }
 
-/** Of the library's commands, those that are not for us. */
+/** Commands of the library that are always disabled. */
 const NEVER = ['XCLIENT', 'XFORWARD', 'WIZ', 'SHELL', 'KILL'];
 
 /**
@@ -72,7 +67,7 @@ const NEVER = ['XCLIENT', 'XFORWARD', 'WIZ', 'SHELL', 'KILL'];
 const LOGIN_METHODS = ['LOGIN', 'PLAIN'];
 const SCRAM = 'SCRAM-SHA-256';
 
-/** Shutdown: so long a message that is being accepted may take to get its answer. */
+/** How long a shutdown waits for the replies to messages in progress. */
 const CLOSE_TIMEOUT_MS = 2_000;
 
 export class SmtpListener extends SMTPServer implements SessionHost {
@@ -115,7 +110,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     });
   }
 
-  /** Idle clients are told at once, a message that is being accepted gets its answer, within a bound. */
+  /** Disconnects idle clients at once. A message in progress gets its reply, up to CLOSE_TIMEOUT_MS. */
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.close(resolve));
     for (const connection of this.connections) {
@@ -142,7 +137,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     if (kind === 'submission' && !allowPlaintextLogin) session.disabledCommands = [...NEVER, 'AUTH'];
     let sameAddress = 0;
     for (const connection of this.connections) if (connection.remoteAddress === session.remoteAddress) sameAddress += 1;
-    // This one is among them.
+    // The count includes this connection.
     const hasRoom =
       isOwnLmtp(this.#ports, session) || this.#ports.room.hasRoomFrom(session.remoteAddress, sameAddress - 1);
     callback(hasRoom ? undefined : errorOf(replies.tooManyFromAddress));
@@ -182,7 +177,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     if (outcome.outcome === 'ok') {
       this.#watchAccount(outcome, session);
       this.#stateOf(session).outcome = outcome;
-      // Full access is no right to send: a delegate sends as himself, and as others by Send As.
+      // Full access is no right to send: delegates use their own address, and others only by Send As.
       const { address, storageGroup, others = [], guid } = outcome.delegate ?? outcome;
       return { address, storageGroup, others, guid };
     }
@@ -237,7 +232,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     );
   }
 
-  /** Or why not. Who has not logged in sends to nobody but our recipients. */
+  /** Returns a reply if the recipient is refused. Only logged-in clients may send to other domains. */
   async #resolve(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
     const back = await this.#ports.returnRoute(recipient);
     if (typeof back === 'string') return replies.wayOut[back];
@@ -276,13 +271,13 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     return replied === undefined || !this.isLmtp ? verdict : { kind: 'answer', replies: replied };
   }
 
-  /** Of a message that has no Received field yet. */
+  /** The tracking data of a message that has no Received field yet. */
   #receptionOf(session: SMTPServerSession): Reception {
     const who = { client: session.remoteAddress, login: loginOf(session)?.address, sender: senderOf(session) };
     return { ...who, acceptedMs: this.clock.wallMs(), trace: `${session.id} ${session.transaction}` };
   }
 
-  /** Of each accepted RCPT. */
+  /** The address of each accepted RCPT, as the client wrote it. */
   #namesOf(session: SMTPServerSession): readonly string[] {
     const { recipients, rcpts } = this.#stateOf(session);
     return rcpts.map((first) => recipients[first]?.name ?? '');
@@ -322,7 +317,7 @@ function libraryOptions(options: SmtpListenerOptions): SMTPServerOptions {
     allowInsecureAuth: options.allowPlaintextLogin,
     disableReverseLookup: true,
     logger: false,
-    // Asked at each connection: those that are at their handshake count as well.
+    // Read at each connection. Connections in their TLS handshake count too.
     get maxClients() {
       return options.room.maxConnections;
     },

@@ -34,7 +34,7 @@ const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
  */
 const ENDING_COMMAND = /^(?:BDAT|GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|CONNECT|TRACE|PRI|HOST:)(?: |$)/i;
 
-/** As scanners call themselves. The library takes none. */
+/** Scanners use such senders. The library would refuse them. */
 const SENDER_WITHOUT_DOMAIN = /^MAIL FROM:<([^<>@]+)>/i;
 
 const refusalsOfUnread = {
@@ -45,13 +45,12 @@ const refusalsOfUnread = {
   'no-memory': replies.memory,
 };
 
-/** As far as a refused MAIL or RCPT names them. */
 export interface RefusedCommand {
   readonly sender?: string;
   readonly recipient?: string;
 }
 
-/** What a session wants from the port it came in by. */
+/** What a session needs from its listener. */
 export interface SessionHost {
   readonly limits: ReceptionLimits;
   readonly memory: ReceivingMemory;
@@ -61,28 +60,26 @@ export interface SessionHost {
   readonly isLmtp: boolean;
   /** 5xx replies on one connection. */
   maxErrorsOf(session: SMTPServerSession): number;
-  /**
-   * RCPTs of the transaction that were answered 250, repeated ones too: the library's envelope has each address once.
-   */
+  /** Counts repeated RCPTs too, whereas the library's envelope has each address once. */
   acceptedRecipients(session: SMTPServerSession): number;
-  /** Of MAIL, of RCPT, or of a message that was not read whole. */
+  /** Reports a refused MAIL or RCPT, or a message that was not read completely. */
   onRefused(session: SMTPServerSession, reply: Reply, command?: RefusedCommand): void;
   /** The message is gone when this has resolved. */
   accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict>;
   /** undefined: the library knows this method, or nobody does. */
   beginExchange(method: string, session: SMTPServerSession): LoginExchange | undefined;
-  /** Who he is, or what he hears. */
+  /** Returns the account, or the reply that refuses the login. */
   afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply;
 }
 
 type ParsedAddress = ReturnType<SMTPConnection['_parseAddressCommand']>;
 type Parser = Exclude<SMTPConnection['_parser'], false>;
 
-/** After a chunk with more lines that begin with a dot, others have their turn. */
+/** The session yields after a chunk with more dot-stuffed lines than this. */
 const DOTS_A_TURN = 500;
 /**
- * So many commands for one message stand in no line. Further ones share a turn with those of all other connections: the
- * library would give a hundred to each of them.
+ * This many commands per message run at once. Further ones share a budget per event-loop turn with all other
+ * connections: the library would run a hundred for each of them.
  */
 const FREE_COMMANDS = 8;
 /** A command and the system call for its reply are about as much work as so many bytes of a message. */
@@ -95,7 +92,7 @@ export class SmtpSession extends SMTPConnection {
   #errors = 0;
   /** Since its last message. */
   #commands = 0;
-  /** Corked: what it was told waits for the end of this turn. */
+  /** The socket whose replies are held until the end of this event-loop turn. */
   #corked: SMTPConnection['_socket'] | undefined;
 
   /** From MAIL or RCPT to its reply, which may be the library's own. */
@@ -174,10 +171,7 @@ export class SmtpSession extends SMTPConnection {
     return parsed;
   }
 
-  /**
-   * The library writes xn-- domains in Unicode. Of recipients we keep what was sent:
-   * two mailboxes may differ in nothing else.
-   */
+  /** The library decodes xn-- domains. Recipients stay as sent: two mailboxes may differ only in that. */
   #parseAddress(name: string, line: string): ParsedAddress {
     const [, bare] = SENDER_WITHOUT_DOMAIN.exec(line) ?? [];
     if (bare !== undefined) {
@@ -302,7 +296,7 @@ export class SmtpSession extends SMTPConnection {
     return Array.from({ length: this.#host.acceptedRecipients(this.session) }, () => reply);
   }
 
-  /** Then the next transaction may begin. */
+  /** Sends the reply to DATA and resets the session for the next transaction. */
   #answer(verdict: Verdict): void {
     if (this._parser === false) return; // the client is gone
     if (verdict.kind === 'no-answer') {
@@ -324,7 +318,7 @@ export class SmtpSession extends SMTPConnection {
     this.send(reply.code, reply.text);
   }
 
-  /** Nothing that the client has sent behind this is looked at. */
+  /** Replies and closes the connection. Pipelined input is ignored. */
   #end(reply: Reply): void {
     if (this._closing || this._closed) return;
     this.#reply(reply);
@@ -338,7 +332,7 @@ export class SmtpSession extends SMTPConnection {
   }
 }
 
-/** One reply for several recipients. Either all have the message, or the hub answers for it, or nobody has it. */
+/** One reply for several recipients. Acceptance has already turned a partial success into a full one. */
 export function combine(all: readonly Reply[]): Reply {
   const [first = replies.internal] = all;
   const isSame = all.every(({ code }) => code === first.code || (code >= 500 && first.code >= 500));

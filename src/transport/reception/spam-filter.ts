@@ -1,11 +1,11 @@
-/** Judges mail from outside. The port is the hub's; who asks a filter implements it. */
+/** The port for the spam filter, which judges mail from outside. */
 import type { Reply } from '../replies.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
 
 export type SpamVerdict =
   /** `status`: as in mail/transit/spam-status.ts. `subject`: in place of the one that it has. */
   | { readonly kind: 'judged'; readonly status: string; readonly subject?: string | undefined }
-  /** Nobody gets it. Its sender hears that it is refused, that he is to come again, or that all is well. */
+  /** The message is not delivered. The reply rejects it, defers it or pretends success. */
   | { readonly kind: 'stopped'; readonly reply: Reply }
   /** There is no filter, or it does not answer. */
   | { readonly kind: 'unknown' };

@@ -19,7 +19,7 @@ export interface Authorship {
   readonly needsSender?: boolean;
 }
 
-/** Or why it is refused. */
+/** Returns a reply if the message is refused. */
 export async function originOfSubmitted(
   authors: Authors | 'not-one-from' | 'too-many',
   ports: ReceptionPorts,
