@@ -109,5 +109,5 @@ function order(
 }
 
 function isDoneAlready({ code, message }: Problem): boolean {
-  return code === 'VotesSame' || (code === 'CannotAdmit' && message.includes('Nothing is to be done'));
+  return code === 'VotesSame' || (code === 'CannotAdmit' && message.includes('it already has one'));
 }
