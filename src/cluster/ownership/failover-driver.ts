@@ -183,7 +183,7 @@ export class FailoverDriver {
 
   async #fence(resource: CopyResource, epoch: number): Promise<boolean> {
     const deadlineMs = this.#clock.monotonicMs() + this.#timing.registerTimeoutMs;
-    let reason = 'the copy knows a higher epoch, or could not store this one';
+    let reason = 'the copy has seen a higher epoch, or could not store this one';
     try {
       if (await withDeadline(this.#clock, deadlineMs, 'fence the copy', resource.control.fence(epoch))) return true;
     } catch (error) {

@@ -87,7 +87,7 @@ async function findBase(source: BackupSource, place: BackupPlace): Promise<Backu
     throw noIncremental(source, `the last backup ends at ${formatLsn(base.endLsn)}, after the end of this copy`);
   }
   if (base.endLsn < source.firstReadableLsn) {
-    throw noIncremental(source, `the log behind ${formatLsn(base.endLsn)} is no longer on this copy`);
+    throw noIncremental(source, `the log after ${formatLsn(base.endLsn)} is no longer on this copy`);
   }
   const chain = base.endLsn === source.firstReadableLsn ? base.endChain : await source.reader.chainAt(base.endLsn);
   if (chain !== base.endChain) throw noIncremental(source, 'this log has another history than the last backup');
@@ -190,7 +190,7 @@ async function copyLog(source: BackupSource, place: BackupPlace, id: string, sta
   // A record of the base's end is in the first file unless that file begins right behind it.
   const { endLsn, endChain } = items;
   if (endLsn < startLsn)
-    throw new Problem('LogTruncated', `Cannot back up the log behind ${formatLsn(startLsn)}: it ends`);
+    throw new Problem('LogTruncated', `Cannot back up the log after ${formatLsn(startLsn)}: it ends`);
   return { files, endLsn, endChain };
 }
 

@@ -49,7 +49,7 @@ export class CopyDefragmentation {
     if (this.#progress !== null) {
       throw temporaryProblem(
         'AlreadyRunning',
-        `Cannot defragment ${storageGroup}: it is already running, ${this.#progress}.`,
+        `Cannot defragment ${storageGroup}: a defragmentation is already running, ${this.#progress}.`,
       );
     }
     const tell = (line: string): void => {
