@@ -126,7 +126,7 @@ export class FailoverDriver {
     return taken && { ...taken, calledMs };
   }
 
-  /** Returns the peers that did not respond (C16), or undefined if only manual activation may use this copy. */
+  /** Returns the peers that did not respond (C16), or undefined if the comparison failed or forbids activation. */
   async #compare(
     resource: CopyResource,
     seen: RegisterDocument,

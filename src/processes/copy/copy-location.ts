@@ -1,6 +1,6 @@
 /**
- * Checks the location of an additional copy on this host. It must be on another disk that only this host can see, its
- * folder must be new or empty, and its port, if it needs one, must be free.
+ * Prepares the location of a new copy on this host. Its folder must be new or empty and, except for shared storage, on
+ * a disk of this host. Its port, if it needs one, must be free.
  */
 import {
   existsSync,

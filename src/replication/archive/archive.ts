@@ -2,7 +2,7 @@
  * A folder of an archive, seen through its key: what is put there is sealed, what is fetched is checked.
  *
  *   HISTORY/                 what one cluster has written; a restored cluster begins another one
- *   HISTORY/streams/STREAM/  one storage group's log and bases (stream-names.ts)
+ *   HISTORY/streams/STREAM/  one storage group's log and bases (stream.ts)
  *
  * docs/internals/formats.md has the whole layout.
  */

@@ -21,6 +21,7 @@ export interface CopyRole {
   readonly committedLsn: number;
   /** The active copy's commit point; undefined while this copy is not following it. */
   readonly activeLsn: number | undefined;
+  /** The epoch of the active copy that reported `activeLsn`. */
   readonly activeEpoch?: number;
   /** On an active copy: the epoch of the last failover that the register records as a loss. */
   readonly lossEpoch?: number | undefined;

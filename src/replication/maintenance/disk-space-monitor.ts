@@ -16,6 +16,7 @@ import { replicationLimits } from '../limits.ts';
 export interface WatchedFiles {
   readonly isOpen: boolean;
   readonly epochs: Pick<EpochFile, 'tryAgain'>;
+  /** Must only be read while `isOpen`. */
   readonly log: Pick<TransactionLog, 'isDiskFull' | 'checkFreeSpace'>;
 }
 

@@ -38,7 +38,10 @@ export interface FollowedCopy {
   /** Ends the log at `commonLsn` and quarantines the rest. Problem('Diverged') if the database is beyond that point. */
   continueFrom(end: SharedEnd): Promise<void>;
   startFile(header: Buffer): void;
-  /** Checks and queues frames, returning the last LSN. `onApplied` may free the buffer. Problem('LogMismatch') */
+  /**
+   * Checks and queues whole record frames, and returns the last LSN. `onApplied` reports that the buffer is no longer
+   * needed, but is not always called. Problem('LogMismatch')
+   */
   appendFrames(frames: Buffer, onApplied: () => void): number;
   durable(lsn: number): Promise<void>;
   /** Applies what is durable here up to `committedLsn`, in slices; resolves when it has. */

@@ -1,7 +1,7 @@
 /**
  * Both sides of seeding in a copy: an active copy provides snapshots and holds the log after them, and a passive copy
- * is reseeded. Records that only its old log has are quarantined: after a forced activation they may exist nowhere
- * else.
+ * is reseeded. Records that only its old log has are quarantined, never deleted: after a forced activation they may
+ * exist nowhere else.
  */
 
 import { Problem } from '../../base/problem.ts';
