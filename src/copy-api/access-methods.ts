@@ -1,14 +1,11 @@
-/**
- * What the active copy is asked about who gets into a mailbox without its password
- * (store/recipients/mailbox-access.ts). Commands ask, and so may a front end for somebody who has logged in.
- */
+/** Requests about delegates, app passwords and passkeys (store/recipients/mailbox-access.ts). */
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, text } from '../base/wire/schemas.ts';
 import { byCommands, mailboxGuid } from './copy-protocol.ts';
 import { directoryLimits as limits } from './limits.ts';
 
-/** The store has the bound that people hear of. */
+/** The store enforces the limit that users see. */
 const name = text(limits.maxDisplayNameCharacters);
 const appPassword = { name: v.string(), createdMs: count };
 /** WebAuthn allows an id of 1,023 bytes, and an RSA key of 4,096 bits has some 530. Both are in base64url. */

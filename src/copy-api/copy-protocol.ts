@@ -1,7 +1,6 @@
 /**
- * How a storage group's copies are reached. Every host with a copy has one endpoint for it; the first frame on a
- * channel names the service that the channel is for, so that the copy's process needs one port. Whoever reaches that
- * port reaches all mail and every password behind it, so each service and each method names the roles that need it.
+ * How a storage group's copies are reached. Each copy has one endpoint, and the first frame of a channel names the
+ * service. That port exposes all mail and every password, so each service and method names the roles that may call it.
  */
 
 import * as v from 'valibot';
@@ -54,7 +53,7 @@ export function decodeHello(frame: Uint8Array): CopyHello {
 
 export const mailboxGuid = v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/));
 
-/** Who calls a method of the mail service, and how long he waits. */
+/** The roles that may call a method of the mail service, and their timeout. */
 export const byHubs = { callers: ['hub'], timeoutMs: 3_000 } as const;
 export const byFrontEnds = { callers: ['hub', 'access'], timeoutMs: 3_000 } as const;
 /** Front ends call some of these too. A command waits longer (service/commands/command-context.ts). */

@@ -1,7 +1,7 @@
 /**
- * A domain's limits hold over all storage groups, and each copy knows its own mailboxes only. So whoever wants a change
- * asks the others what they have, and sends that with the change. The copy counts its own part and decides
- * (mailbox/handlers/domain-limit-handlers.ts). Commands and the directory both come this way.
+ * A domain's limits span all storage groups, but a copy knows only its own mailboxes. So the caller (a command or the
+ * directory) collects the others' usage and sends it with the change. The copy adds its own part and decides
+ * (mailbox/handlers/domain-limit-handlers.ts).
  */
 
 import * as v from 'valibot';

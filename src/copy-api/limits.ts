@@ -45,7 +45,7 @@ export const directoryLimits = {
   roomPauseMs: 5_000,
   /** Mail for postmaster waits for a takeover, until the mailbox is there for the first time. */
   postmasterWaitMs: 10_000,
-  /** Who submits mail for another domain waits for a takeover. */
+  /** A submission for another domain waits this long for a failover. */
   wayOutWaitMs: 10_000,
   /** Of the list of a copy that does not tell its changes. */
   refreshIntervalMs: 5_000,

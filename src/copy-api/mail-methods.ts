@@ -1,4 +1,4 @@
-/** What hubs and front ends ask the active copy while they serve: deliveries, recipients, logins and accounts. */
+/** Requests of hubs and front ends to the active copy: deliveries, recipients, logins and accounts. */
 
 import * as v from 'valibot';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
@@ -89,7 +89,7 @@ export const mailMethods = {
       ),
     }),
   }),
-  /** Whether everybody who has a password has keys for SCRAM, and nobody an app password, which has none. */
+  /** Whether every user with a password has SCRAM keys, and none has an app password, which has no keys. */
   loginKeys: defineMethod('login-keys', {
     ...byFrontEnds,
     level: 6,
@@ -106,7 +106,7 @@ export const mailMethods = {
     level: 8,
     question: v.strictObject({ address, phc: credential }),
   }),
-  /** How those stand that have sessions. */
+  /** The state of the accounts that have sessions. */
   accounts: defineMethod('accounts', {
     ...byFrontEnds,
     level: 7,

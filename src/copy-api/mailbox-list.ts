@@ -1,6 +1,6 @@
 /**
- * The addresses of one storage group, found in every form. They are fetched from each copy that becomes active, which
- * then tells every change. A copy of an earlier version tells nothing, and is asked again and again.
+ * A front end's copy of one storage group's address list. It is fetched from each copy that becomes active, which then
+ * pushes every change. A copy of an earlier version pushes nothing, and is polled.
  */
 
 import { Coalescer } from '../base/async/coalescer.ts';
@@ -65,7 +65,7 @@ export class MailboxList {
     return this.#addresses?.size ?? 0;
   }
 
-  /** Undefined: nothing was ever heard. */
+  /** Undefined if no list has ever been received. */
   all(): readonly string[] | undefined {
     return this.#addresses?.values().map(addressIn).toArray();
   }

@@ -1,4 +1,4 @@
-/** What is asked of the active copy about the messages of a mailbox: deleted items, restores, imports and exports. */
+/** Requests about the messages of a mailbox: deleted items, restores, imports and exports. */
 import * as v from 'valibot';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';

@@ -4,7 +4,7 @@ import type { Rpc, RpcHandler } from '../base/wire/rpc.ts';
 import type { RemoteBytes } from '../mail/transit/delivery.ts';
 import { directoryLimits } from './limits.ts';
 
-/** The one question that a copy asks, of whoever has announced a message on this channel. */
+/** A copy's only request. It goes to the host that announced a message on this channel. */
 const MESSAGE_PIECE = 'message-piece';
 
 export function pieceQuestion(offset: number, length: number): Buffer {
@@ -17,7 +17,7 @@ export function answerPieceQuestion(request: Buffer, read: RemoteBytes['read']):
   return read(offset, reader.varint());
 }
 
-/** Of who has the message. */
+/** The side that holds the message. */
 export function pieceHandlers({ read }: Pick<RemoteBytes, 'read'>): Readonly<Record<string, RpcHandler>> {
   return { [MESSAGE_PIECE]: (request) => answerPieceQuestion(request, read) };
 }

@@ -1,6 +1,6 @@
 /**
- * A mailbox on its way from one storage group to another (transfer/mailbox-moves.ts): what the active copies of both
- * are asked. An answer of the one is the question to the other, so that the host between them only passes on.
+ * Requests to the source and target of a mailbox move (transfer/mailbox-moves.ts). A response of one is the request to
+ * the other, so the host between them only relays.
  */
 import * as v from 'valibot';
 import { neededLevel } from '../base/format-levels.ts';

@@ -1,4 +1,4 @@
-/** What hubs and administrators ask the active copy about mail that leaves. */
+/** Requests of hubs and administrators about outgoing mail. */
 
 import * as v from 'valibot';
 import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';

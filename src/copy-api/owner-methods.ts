@@ -1,7 +1,6 @@
 /**
- * What a front end asks for somebody who manages his own mailbox. Commands name a mailbox by its address, but a
- * session lasts, and an address can change hands meanwhile. So its questions are wrapped in `asOwner`: the copy checks
- * that the login still holds, and fills in the address itself. No question can reach another mailbox.
+ * Self-service requests. Commands name a mailbox by its address, which can be reassigned during a session. So these
+ * requests are wrapped in `asOwner`: the copy checks that the login is still valid, and fills in the address itself.
  */
 import * as v from 'valibot';
 import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';
@@ -16,7 +15,7 @@ import { ruleMethods } from './rule-methods.ts';
 /** What a login has rested on. */
 const ownerSchema = v.strictObject({
   guid: mailboxGuid,
-  /** Null: a directory of people has his password. */
+  /** Null: the user directory checks the password. */
   phc: v.nullable(text(limits.maxCredentialCharacters)),
   /** Its id, where it was one. */
   passkey: v.optional(v.string()),

@@ -1,9 +1,7 @@
 /**
- * Two hubs, or a command and its repetition, may make the same mailbox at once. Each has measured for itself, so they
- * could choose different storage groups, and the address would have two owners. So all tell their choice to one active
- * copy, and take the first that it has heard. Then they meet in one storage group, where the second finds it made.
- *
- * A claim only has to last until the mailbox is there, so it is kept in memory and not logged.
+ * Keeps concurrent creators of one mailbox (two hubs, or a command and its retry) from choosing different storage
+ * groups. All send their choice to one active copy and use the first that it received, so the second creator finds the
+ * mailbox there. A claim is needed only until the mailbox exists, so it is kept in memory and not logged.
  */
 import { BoundedMap } from '../base/bounded-map.ts';
 import type { Clock } from '../base/clock.ts';

@@ -1,4 +1,4 @@
-/** What commands ask the active copy about mailboxes and groups: what they are, and what is set for them. */
+/** Requests by which commands read and change mailboxes and groups. */
 
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';

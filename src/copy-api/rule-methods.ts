@@ -1,4 +1,4 @@
-/** What is asked of the active copy about Sieve scripts, and about the absence note and simple rules among them. */
+/** Requests about Sieve scripts, including automatic replies and simple rules. */
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, text } from '../base/wire/schemas.ts';

@@ -1,6 +1,6 @@
 /**
- * Requests about the account that is responsible for outgoing mail: whether it is locked, and whether its limits have
- * room. Mail can leave from any storage group, but only the account's own one knows this, so a hub asks it by GUID.
+ * Requests about the lock and the sending limits of the account that is responsible for outgoing mail. Mail can leave
+ * from any storage group, but only the account's own knows these, so a hub queries it by GUID.
  */
 import * as v from 'valibot';
 import { neededLevel } from '../base/format-levels.ts';

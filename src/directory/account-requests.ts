@@ -1,4 +1,4 @@
-/** What front ends ask the active copy about the accounts that have sessions. */
+/** Requests for the state of the accounts that have sessions on a front end. */
 import { call, type RequestOf, type ResponseOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';

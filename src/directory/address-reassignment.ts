@@ -1,6 +1,6 @@
 /**
- * An address that the directory has given to somebody else is taken from the mailbox of whoever had it. Only on what
- * the directory says at this moment: two hosts that remember different owners would take it from each other in turn.
+ * Removes an address from a mailbox when the directory has given it to another user. Only a fresh directory response
+ * counts: two hosts that cached different owners would keep taking the address from each other.
  */
 import { withTimeout } from '../base/async/timeout.ts';
 import type { Clock } from '../base/clock.ts';

@@ -1,7 +1,7 @@
 /**
- * Binds the mailboxes that exist to their people in the directory, also of those who neither log in nor get mail: it
- * must be done before an address changes hands. A mailbox that somebody has read, and whose addresses nobody has any
- * more, is that of a leaver. It is bound to nobody, so that no newcomer inherits it.
+ * Binds existing mailboxes to their directory users, including idle ones, before an address can be reassigned. A
+ * mailbox that has been read, and whose addresses no user has, is bound to no user, so that a new one cannot inherit
+ * it.
  */
 import { isProblem } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';

@@ -1,11 +1,9 @@
 /**
- * What a directory of people has said, so that mail and logins go on while it is away. An answer is good for a minute
- * without asking: after a takeover everybody comes back at once. Later the directory is asked again, and only when it
- * does not answer the old answer counts.
+ * Caches the user directory, so that mail and logins continue while it is down. A response is fresh for a minute, which
+ * absorbs the reconnects after a failover. An older one is used only if the directory does not respond.
  *
- * Of a password a keyed hash is kept, whose key never leaves this process. One that the directory has refused is
- * remembered as well: it counts them, and a telephone that tries last month's password every second would lock its
- * owner out.
+ * Passwords are cached as keyed hashes whose key never leaves this process. Refused ones are cached too: otherwise a
+ * phone that retries an old password every second would lock its owner out of the directory.
  */
 
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
@@ -97,7 +95,7 @@ export class CachedUserDirectory implements UserDirectory {
     if (known !== undefined && this.#isFresh(known)) return known.answer;
     try {
       const person = await this.#directory.findEnabled?.(names);
-      // Names that somebody only guesses must not push out those of people.
+      // Guessed names must not evict those of real users.
       if (person === undefined) this.#enabled.delete(key);
       else this.#enabled.set(key, person, 1);
       return person;
@@ -112,7 +110,7 @@ export class CachedUserDirectory implements UserDirectory {
   }
 }
 
-/** Bounded by people and by time; what was heard longest ago goes first. */
+/** Bounded by users and by time. The oldest response is evicted first. */
 class Memory<T> {
   readonly #clock: Clock;
   readonly #entries = new BoundedMap<string, Remembered<T>>(directoryLimits.maxPeopleKept, {

@@ -1,7 +1,4 @@
-/**
- * How the directory of people is reached. Every storage group has it among the organisation's settings, so a front end
- * needs nothing but one active copy to learn it.
- */
+/** Fetches the settings of the user directory. Every storage group has them, so one active copy is enough. */
 import type { ResponseOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { settingsMethods } from '../copy-api/settings-methods.ts';

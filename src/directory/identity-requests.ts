@@ -1,4 +1,4 @@
-/** What hubs and front ends ask the active copies about whose a mailbox is (store/recipients/identities.ts). */
+/** Requests about which directory user a mailbox belongs to (store/recipients/identities.ts). */
 import { isProblem } from '../base/problem.ts';
 import { call, type RequestOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';

@@ -1,7 +1,6 @@
 /**
- * Storage groups come and go while a front end runs, and it hears of that a moment later. Who is found needs no more
- * than his own storage group. But "there is nobody of that name" is a word about all of them, and a sender gives up on
- * it (RFC 5321 3.3). So it is said only after the front end has made sure that it knew them all.
+ * Tracks the storage groups, of which a front end learns with a delay. "No such recipient" is a statement about all of
+ * them, and makes the sender give up (RFC 5321 3.3), so the front end first confirms that it knew them all.
  */
 import { Coalescer } from '../base/async/coalescer.ts';
 import { type Clock, sleep } from '../base/clock.ts';
@@ -69,7 +68,7 @@ export class GroupFinders implements KnownGroups {
     this.reread();
   }
 
-  /** `listener` hears of those that are there, and of every change from now on. */
+  /** Notifies `listener` of the current storage groups, and of every later change. */
   follow(listener: GroupListener): void {
     this.#listeners.push(listener);
     for (const finder of this.finders) listener.onAdded(finder);

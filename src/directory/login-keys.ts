@@ -1,7 +1,4 @@
-/**
- * Keys for logins in which no password is sent (directory/login/scram.ts). They stand behind the password's hash, in
- * the same field: so they are the mailbox's like its password, and go with it wherever that goes.
- */
+/** SCRAM keys (login/scram.ts) are stored in the same field as the password hash, so they always move with it. */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
@@ -9,7 +6,7 @@ import { tryActive } from '../copy-api/try-active.ts';
 export interface Credential {
   /** The hash of the password. */
   readonly phc: string;
-  /** Absent: he can log in by his password only. */
+  /** Absent: the user can log in only by password. */
   readonly keys?: string | undefined;
 }
 
@@ -25,7 +22,7 @@ export function joinCredential({ phc, keys }: Credential): string {
   return keys === undefined ? phc : `${phc}${BEFORE_KEYS}${keys}`;
 }
 
-/** Whether everybody who has a password has them. False also while one copy cannot say it. */
+/** Whether every user with a password has keys. False also while a copy does not respond. */
 export async function askWhetherKeysAreComplete(finders: readonly CopyFinder[]): Promise<boolean> {
   const responses = await Promise.all(finders.map((finder) => tryActive(finder, mailMethods.loginKeys, undefined)));
   return responses.every((response) => response?.isComplete);

@@ -1,6 +1,6 @@
 /**
- * Where the mail of people in a directory goes. A mailbox that somebody has comes first. A new one is made only for
- * whoever can log in to it; the mail of contacts, and of people of other domains, leaves by the outbox.
+ * Routes mail for directory users. An existing mailbox comes first, and a new one is created only for a user who can
+ * log in. Mail for contacts and for users of other domains goes to the outbox.
  */
 import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';

@@ -1,8 +1,7 @@
 /**
- * The mailbox of somebody whom a directory of people knows. It is the one that is bound to his identity, whatever he is
- * called by now. Else it is the first one that has any of his addresses and is not another person's, and is bound to
- * him from then on. Whoever has none gets one, with his first mail or his first login. It has no password of its own:
- * the directory goes on checking that. Below format level 7 nothing is bound, and addresses alone decide.
+ * Finds the mailbox of a directory user: the one bound to the user's identity, or else the first that has one of the
+ * addresses and no other owner, which is then bound. Otherwise the first mail or login creates one, without a local
+ * password. Below format level 7 nothing is bound, and addresses alone decide.
  */
 import { sha256 } from '../base/checksum.ts';
 import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
@@ -22,7 +21,7 @@ import type { DirectoryUser, UserDirectory } from './user-directory.ts';
 
 export interface MailboxOfUserParts extends KnownGroups, LimitedDomains {
   readonly purpose: 'mail' | 'login';
-  /** He reads his mail somewhere else: he gets no new mailbox. */
+  /** The user reads mail elsewhere, and gets no new mailbox. */
   readonly isElsewhere?: boolean;
   readonly people: UserDirectory;
   readonly acceptedDomains: readonly string[];
@@ -47,7 +46,7 @@ export async function mailboxOfUser(
   const isNew = (response: Holders | 'not-kept') =>
     response !== 'not-kept' && response.isWhole && response.own === undefined;
   const ask = async () => {
-    // Nearly everybody has his mailbox under his name.
+    // Nearly every mailbox has its user's primary address.
     const listed = listing(parts.finders, addresses);
     const near = listed.length < parts.finders.length ? await askForHolders(listed, request, waitMs) : 'not-kept';
     const isHis = near !== 'not-kept' && near.own !== undefined && near.holders.some(isBoundToHim);
@@ -63,7 +62,7 @@ export async function mailboxOfUser(
   );
   const his = { addresses: addresses.filter((address) => !taken.has(address)), wanted };
   if (found.own !== undefined) return underHisName(parts, person, { ...found, own: found.own, holders });
-  // His own may be in the storage group that is silent. Mail is taken through a failover all the same.
+  // The user's mailbox may be in the storage group that does not respond. Mail is still accepted during a failover.
   if (!found.isWhole) return recalled(parts, his.addresses) ?? 'undecided';
   if (his.addresses.length === 0) throw anothers(person, addresses[0] ?? '');
   return bindFirst(
@@ -75,7 +74,7 @@ export async function mailboxOfUser(
 }
 
 interface Names {
-  /** His, in domains of ours; at least one. */
+  /** The user's addresses in our domains; at least one. */
   readonly addresses: readonly string[];
   readonly wanted: string;
 }
@@ -97,7 +96,7 @@ async function withoutFormerOwners(
   return left;
 }
 
-/** A mailbox that has none of his addresses any more gets the first one that is free. */
+/** A mailbox that has none of its user's addresses any more gets the first free one. */
 async function underHisName(
   parts: MailboxOfUserParts,
   person: DirectoryUser,
@@ -114,7 +113,7 @@ async function underHisName(
   return (await whileClaimed(parts.finders, renamed, rename)) === true ? renamed : own;
 }
 
-/** Of somebody who has no mailbox bound to him. `holder`: the first that has one of his addresses. */
+/** For a user without a bound mailbox. `holder`: the first mailbox with one of the user's addresses. */
 async function bindFirst(
   parts: MailboxOfUserParts,
   person: DirectoryUser,

@@ -1,7 +1,4 @@
-/**
- * May mail leave for this address? The active copy knows the send connectors. A takeover is waited for: who submits
- * mail is a person with a mail program, and a refusal is a window that he has to close.
- */
+/** Checks whether a send connector covers an address. It waits for a failover, since a user would see the error. */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { outgoingMethods } from '../copy-api/outgoing-methods.ts';
@@ -12,7 +9,7 @@ export async function checkOutboundRoute(
   finder: CopyFinder,
   address: string,
 ): Promise<'open' | 'closed' | 'invalid' | 'undecided'> {
-  // A literal would let anybody who may send look at the ports of machines inside.
+  // An address literal would let senders probe the ports of internal machines.
   const domain = parseAddress(address)?.domain;
   if (domain === undefined || domain.startsWith('[')) return 'invalid';
   // An earlier version sends nothing.

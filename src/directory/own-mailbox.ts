@@ -1,4 +1,4 @@
-/** The mailbox of somebody who has logged in to manage it, as a front end reaches it (copy-api/owner-methods.ts). */
+/** A front end's access to the mailbox of a self-service user (copy-api/owner-methods.ts). */
 import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { call, type Method, type Peer } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';

@@ -1,7 +1,6 @@
 /**
- * A read as a client's is done, to see whether it can be: through this front end's channel to the active copy, in its
- * database, and behind its commit point and its lease. It asks for a mailbox that is not there, which every version of
- * a copy answers, and which leaves nothing in any log.
+ * Tests the path of a client's read: the channel to the active copy, its database, commit point and lease. It requests
+ * a mailbox that does not exist, which every version handles and which logs nothing.
  */
 import { isProblem } from '../base/problem.ts';
 import { call } from '../base/wire/method.ts';

@@ -44,10 +44,10 @@ export interface DirectoryCache {
 }
 
 export interface RecipientMailbox {
-  /** Of the mailbox that takes the mail, as its copy has it. */
+  /** The address of the mailbox, as its copy stores it. */
   readonly address: string;
   readonly storageGroup: string;
-  /** Of a contact in a directory of people: the address is in another domain, and the mail goes to the outbox. */
+  /** Set for a contact in the user directory: the address is external, and the mail goes to the outbox. */
   readonly isOutgoing?: true;
 }
 
@@ -66,12 +66,12 @@ export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' |
   readonly acceptedDomains: readonly string[];
   /** Between a name and its tag; '' where there are no tags. */
   readonly tagSeparator?: string | undefined;
-  /** Who takes mail for postmaster, if an administrator has named somebody. */
+  /** The postmaster that an administrator has configured, if any. */
   readonly postmaster?: (() => PostmasterSetting | undefined) | undefined;
   readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
   /** Asked for whom no mailbox takes mail. */
   readonly people?: UserDirectory | undefined;
-  /** Of the cluster, asked again and again. Absent: the first one. */
+  /** The cluster's current format level. Default: 1. */
   readonly formatLevel?: (() => number) | undefined;
   /** One for each storage group that there is to begin with. */
   readonly finders: readonly CopyFinder[];
@@ -222,7 +222,7 @@ export class RecipientDirectory {
     return await this.#postmaster.refresh();
   }
 
-  /** Of mailboxes, in their order: the first that exists takes the mail for this address. None: it is not ours. */
+  /** The candidate mailboxes for this address; the first that exists takes the mail. Empty for other domains. */
   namesFor(recipient: string): readonly string[] {
     const parsed = parseAddress(this.#withDomain(recipient));
     return parsed !== undefined && this.#isOurs(canonicalDomain(parsed.domain)) ? this.#namesOf(parsed) : [];
@@ -245,7 +245,7 @@ export class RecipientDirectory {
     return known(typeof preferred === 'object' ? preferred : remembered);
   }
 
-  /** Has the directory of people given the address of this mailbox to somebody else? */
+  /** Whether the user directory has reassigned this mailbox's address. */
   async #isGone(response: RecipientLookup): Promise<boolean> {
     if (response.outcome !== 'known' || isCatchAll(response.address)) return false;
     const { address, storageGroup } = response;
@@ -303,7 +303,7 @@ export class RecipientDirectory {
     return this.#options.acceptedDomains.some((each) => canonicalDomain(each) === domain);
   }
 
-  /** Of names that are not on the list. */
+  /** Looks up names that are on no list. */
   async #lookUpNew(names: readonly string[], postmaster: string | undefined): Promise<RecipientLookup> {
     const isForPostmaster = postmaster !== undefined;
     const { lookupWaitMs, postmasterWaitMs } = directoryLimits;

@@ -1,7 +1,4 @@
-/**
- * Who may send as whom. Everybody may use his own addresses; whose address somebody else may use, an administrator has
- * said of that mailbox or group.
- */
+/** Checks the Send As right, which an administrator grants on a mailbox or group. */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
@@ -35,7 +32,7 @@ export async function askForSendAs(
 
 /** Null: it has no such mailbox. Undefined: nobody can say now. */
 async function askOne(finder: CopyFinder, address: string) {
-  // An earlier version lets nobody send as somebody else.
+  // An earlier version has no Send As.
   const patience = { waitMs: directoryLimits.wayOutWaitMs, ofEarlier: { found: null } };
   return (await tryActive(finder, recipientMethods.senders, { address }, patience))?.found;
 }

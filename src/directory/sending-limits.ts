@@ -1,6 +1,6 @@
 /**
- * Limits of recipients in other domains. The account's storage group counts, in its log: so the count is one for all
- * hubs and outlasts a takeover. The limits are the register's, and come with the hub's question.
+ * Enforces the limits on external recipients. The account's storage group counts in its log, so all hubs share the
+ * count and it survives a failover. The limits come from the register, with the hub's request.
  */
 import type { RequestOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';

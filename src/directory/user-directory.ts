@@ -1,21 +1,20 @@
 /**
- * The port behind which an organisation's people are kept by somebody else, such as an LDAP server. Mailboxes are ours:
- * what a mailbox takes or lets in by itself is never asked here. The directory says whom any other address means, and
- * whether a password is right that no mailbox has.
+ * The port for an external user directory, such as LDAP. It resolves addresses and checks passwords only where no
+ * mailbox does so itself.
  */
 
-/** Whoever gets mail: into a mailbox here, or somewhere else. */
+/** A recipient in the directory, with a mailbox here or elsewhere. */
 export interface DirectoryUser {
-  /** The name of his entry. */
+  /** The name of the directory entry. */
   readonly id: string;
-  /** The same through every change of name and address, and never somebody else's. Absent: none is shown. */
+  /** Stable across changes of name and address, and never reused. Absent: the directory shows none. */
   readonly identity?: string | undefined;
   /** At least one; the primary one comes first. */
   readonly addresses: readonly string[];
   readonly displayName: string;
   /** `never`: a contact. `unnamed`: without a user name, like the cards of an address book. Absent: an account. */
   readonly login?: 'never' | 'unnamed' | undefined;
-  /** Where his mail is to go, if the directory says so. */
+  /** The external target address, if the directory has one. */
   readonly target?: string | undefined;
 }
 
@@ -29,7 +28,7 @@ export interface LeftOut {
 
 export interface FoundGroup {
   readonly kind: 'group';
-  /** Everybody in it, those of groups in it included, each once. */
+  /** All members, including those of nested groups, each once. */
   readonly members: readonly DirectoryUser[];
   readonly leftOut?: readonly LeftOut[];
 }
@@ -64,6 +63,6 @@ export interface UserDirectory {
   findEnabled?(names: LoginNames): Promise<DirectoryUser | undefined>;
   /** The entry that has the address at this moment, and never a remembered one. Undefined: there is none. */
   ownerOf?(address: string): Promise<AddressOwner | undefined>;
-  /** For the administrator: mail to `address` does not reach everybody whom the directory means. */
+  /** Warns the administrator that mail to `address` does not reach all its recipients. */
   tell?(address: string, fault: string): void;
 }

@@ -112,7 +112,7 @@ export class CopyService {
     return [...new Set([...this.#clients].map((client) => client.channel.remoteHost))].sort();
   }
 
-  /** Takes over a channel whose hello named the mail service; the client hears the state at once. */
+  /** Serves a channel whose hello named the mail service. The client gets the state at once. */
   serve(channel: Channel): void {
     const { clock, gate } = this.#options;
     const announce = handler(mailMethods.announce, (body, served: Served) =>

@@ -1,7 +1,6 @@
 /**
- * Mail that goes back from a copy's quarantine through the copy that is active: both ends. A
- * delivery is a delivery like any other. What a session had added goes to its folder, which is made
- * if it is not there, with its flags and date.
+ * Both ends of returning quarantined mail through the active copy. A delivery is simply delivered again. An appended
+ * message goes to its folder, which is created if needed, with its flags and date.
  */
 import { decode } from '../base/binary.ts';
 import type { Clock } from '../base/clock.ts';

@@ -1,7 +1,6 @@
 /**
- * How each storage group commits, as its active copy last told this hub, kept through restarts: a hub that comes back
- * while no copy answers must know whether it may queue. What was never told is taken for the strictest: nothing is
- * queued on a promise that nobody made.
+ * Saves each storage group's commit mode, so that a hub that restarts while no copy responds knows whether it may
+ * queue. An unknown mode counts as the strictest.
  */
 import type { Logger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';

@@ -58,12 +58,12 @@ export const deliveryClientLimits = {
 export type DeliveryClientLimits = typeof deliveryClientLimits;
 
 export const queueLimits = {
-  /** Its disk has synced nothing for so long while somebody waits; then clients hear 451 4.3.0. */
+  /** After the disk has synced nothing for this long while a caller waits, clients get 451 4.3.0. */
   hangMs: 5_000,
-  /** Unconfirmed messages of one storage group; then clients hear 452 4.3.1. */
+  /** Unconfirmed messages of one storage group. Beyond that, clients get 452 4.3.1. */
   maxQueuedBytes: GIB,
   maxQueuedMessages: 200_000,
-  /** Of messages that one mailbox refused after they were answered for; then recipients hear that it is full. */
+  /** Acknowledged mail that one mailbox has refused. Beyond that, RCPT reports it as full. */
   maxOwedBytes: 50 * MIB,
   ...defaultTransportSettings,
   /** Log files that may stand beyond what the messages in them need, before an old message is moved forward. */
@@ -146,7 +146,7 @@ export const outgoingSenderLimits = {
   firstBytes: 256 * KIB,
   /** So often a message goes to the other server of a shared domain, when it is not known for whom it went. */
   maxRelayRounds: 2,
-  /** Who closes waits so long for answers: without them a message would be sent again. */
+  /** How long a shutdown waits for replies: without them a message would be sent again. */
   closeMs: 3_000,
   /** Of what another server has answered. */
   maxReplyCharacters: 500,

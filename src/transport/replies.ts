@@ -108,7 +108,7 @@ export function isPermanent({ code, text }: Reply): boolean {
   return code >= 500 && text !== replies.refused.text;
 }
 
-/** Of the store's answer for a recipient. */
+/** Maps the store's refusal for one recipient to a reply. */
 export function refusalOf({ code, message }: { readonly code: string; readonly message: string }): Reply {
   if (code === REJECTED) return reply(550, `5.7.1 ${message || 'The recipient has rejected the message'}`);
   return replies.refusals[code] ?? replies.refused;

@@ -1,7 +1,6 @@
 /**
- * A session holds an account, not a password that was once right. The front end asks each storage group every second
- * whether any account has changed, and only then about those that have sessions here. It asks rather than being told,
- * so that nothing is missed over a takeover or a broken connection. While nobody can say, sessions go on.
+ * Ends sessions whose account has changed. The front end polls each storage group every second for any change, and only
+ * then for its sessions' accounts. Polling misses nothing over a failover. Without a response, sessions continue.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -29,9 +28,9 @@ export interface HeldAccount {
   readonly phc: string | null;
   /** The hash of the app password, if it was one. */
   readonly appPassword?: string | undefined;
-  /** The mailbox is not his own: what is held is the full access of the one with this GUID. */
+  /** For a delegate's session: the GUID of the user whose full access is watched. */
   readonly userGuid?: string | undefined;
-  /** Whether that directory still lets him in. A Problem when it cannot say. */
+  /** Whether that directory still admits the user. Rejects with a Problem if it does not respond. */
   readonly isStillKnown?: (() => Promise<boolean>) | undefined;
 }
 

@@ -1,15 +1,10 @@
 /**
- * Who logs in? The active copy keeps the hash, this process does the work of checking against it. Hashing is slow on
- * purpose, and that makes it a weapon against us: so few run at a time and few wait (hash-scheduler.ts). A wrong one
- * waits, the longer the more wrong ones came from its address. An unknown user costs the same as a known one.
+ * Authenticates logins. The active copy stores the hash, and this process checks the password. Hashing is slow, so it
+ * is rationed (hash-scheduler.ts), and failures delay their address. An unknown user costs the same as a known one.
  *
- * Whoever has no password here may have one in a directory of people (directory/user-directory.ts), which then checks
- * it. A password that stands here is never tried there.
- *
- * A password that was right is recognised without hashing (known-logins.ts). An app password stands in for either kind,
- * and only while its owner could log in with that.
- *
- * Who has proved who he is may open another mailbox than his own, if he has full access to it (login-names.ts).
+ * A user without a local password may have one in the user directory; a local one is never tried there. A correct
+ * password is then recognised without hashing (known-logins.ts). An app password replaces either kind, but only while
+ * its owner could log in. A user with full access may open another mailbox (login-names.ts).
  */
 
 import { present } from '../../base/assert.ts';
@@ -56,7 +51,7 @@ interface NamedMailbox {
 /** It names the mailbox that is opened. */
 interface AcceptedLogin extends NamedMailbox {
   readonly outcome: 'ok';
-  /** Who has logged in, where that is not its owner. He may read and change its mail, and nothing of its account. */
+  /** The user who logged in, if not the owner. A delegate may change the mail, but not the account. */
   readonly delegate?: NamedMailbox | undefined;
   /** The name of the app password, where it was one. */
   readonly appPassword?: string | undefined;
@@ -86,7 +81,7 @@ export interface LoginRequest extends TypedNames {
 export const authenticationLimits = {
   /** Hashes being computed: each takes one of the four threads of libuv's pool for about 60 ms. */
   maxConcurrentHashes: 2,
-  /** Two at once would take both processors of a small machine, for somebody who may only guess. */
+  /** Two at once would give a possible attacker both processors of a small machine. */
   maxFirstHashes: 1,
   /** Passwords that a directory of people is checking. */
   maxDirectoryChecks: 8,
@@ -103,7 +98,7 @@ const MAX_USER_CHARACTERS = 512;
 export interface AuthenticatorOptions extends KnownGroups, Pick<ImportedLoginsOptions, 'checkImported'> {
   /** Of users who type their name without one. */
   readonly mainDomain?: string | undefined;
-  /** Absent: everybody has his password here. */
+  /** Absent: all passwords are local. */
   readonly people?: LimitedDomains & {
     readonly directory: UserDirectory;
     readonly acceptedDomains: readonly string[];
@@ -141,7 +136,7 @@ export class Authenticator {
   readonly #options: AuthenticatorOptions;
   readonly #delays: FailureDelays;
   readonly #known: KnownLogins;
-  /** Of one person's programs that come at the same time, one has the password checked. */
+  /** Concurrent logins of one user share one password check. */
   readonly #checks = new SingleFlight<string, Checked>();
   readonly #passwords: PasswordCheck;
   readonly #imported: ImportedLogins;
@@ -149,7 +144,7 @@ export class Authenticator {
   /** Beside the results, which travel through code that has no business with hashes. */
   readonly #held = new WeakMap<LoginResult, readonly HeldAccount[]>();
   readonly #addresses = new WeakMap<LoginResult, OwnAddresses>();
-  /** Of their own: a directory that hangs must not hold up whoever does not need it. */
+  /** A separate scheduler: a directory that hangs must not delay local logins. */
   readonly #directoryTurns = new HashScheduler({
     ...authenticationLimits,
     maxConcurrentHashes: authenticationLimits.maxDirectoryChecks,
@@ -307,7 +302,7 @@ export class Authenticator {
     return mailbox === 'unavailable' ? mailbox : byAppPassword(mailbox, request);
   }
 
-  /** Without a password it only asks whether he is enabled. */
+  /** Without a password it only checks that the user is enabled. */
   async #askDirectory(
     { user, password, remoteAddress }: Omit<LoginRequest, 'password'> & { readonly password?: string },
     address: string,
@@ -330,7 +325,7 @@ export class Authenticator {
       if (place === 'unknown') return undefined;
       const mailbox = place === 'undecided' ? 'unavailable' : await this.#ask(place.finder, place.address);
       if (typeof mailbox !== 'object') return mailbox;
-      // By another name he would get in with a password that does not count here.
+      // Under another name the user would get in with a password that does not count here.
       if (mailbox.phc !== null) return undefined;
       const isStillKnown = async (): Promise<boolean> => {
         const again = await ask();

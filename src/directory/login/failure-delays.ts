@@ -1,6 +1,6 @@
 /**
- * Wrong logins make their address wait: 100 ms, doubled each time, to a bound. Addresses of IPv6 count by their /64,
- * which one person has to himself. The memory is bounded; the oldest are forgotten first.
+ * Delays an address after failed logins: 100 ms, doubled each time, up to a bound. IPv6 addresses count by their /64,
+ * which is what one subscriber has. The table is bounded, and evicts the oldest entries.
  */
 
 import { backoffMs } from '../../base/async/retry.ts';

@@ -1,8 +1,7 @@
 /**
- * Who may have a password checked now. Checking is slow on purpose, so few run at a time and the others wait.
- * The addresses take turns: somebody who guesses passwords delays himself, and a right login from elsewhere by
- * one check at most for each other address. Once a guess was wrong, his others run one at a time: so he cannot take
- * both processors of a small machine.
+ * Schedules password checks, which are slow on purpose. Few run at a time, round-robin by address, so an attacker
+ * delays other logins by at most one check per address. After a failure an address runs one check at a time, so that it
+ * cannot occupy both processors of a small machine.
  */
 import { networkOf } from './failure-delays.ts';
 
@@ -72,7 +71,7 @@ export class HashScheduler {
     return new Promise((begin) => line.waiting.push(begin));
   }
 
-  /** Whoever has had a turn waits behind all others for the next one. */
+  /** An address that was served goes to the end of the queue. */
   #letIn(): void {
     for (const [network, line] of this.#lines) {
       const begin = this.#mayRun(line) ? line.waiting.shift() : undefined;

@@ -1,9 +1,7 @@
 /**
- * Passwords that were right are recognised for hours without hashing, as long as the stored hash is the same: after a
- * takeover everybody comes back at once, and would otherwise wait for a hash each. Many come to another front end than
- * before, so the front ends tell each other, by way of the copy that serves. What they tell is a keyed hash of password
- * and stored hash together: a changed password makes it worthless at once, and only the cluster's own hosts have the
- * key. It is kept in memory alone.
+ * Recognises correct passwords for hours without hashing, because all clients reconnect at once after a failover. Many
+ * then reach another front end, so front ends share entries through the active copy. An entry is a keyed hash of the
+ * password and the stored hash: a password change voids it. Only the cluster has the key, and nothing goes to disk.
  */
 
 import { createHmac, timingSafeEqual } from 'node:crypto';

@@ -1,7 +1,6 @@
 /**
- * Who logs in, and which mailbox he wants. SASL has a field for each (RFC 4422 3.4.1), but few mail programs have: so
- * one name may hold both, as in `anna@example.org/info@example.org`. A slash may stand in a local part and never in a
- * domain, so the first one behind the @ divides, and no address is taken for two names.
+ * Splits a login name into user and mailbox. SASL has a field for each (RFC 4422 3.4.1), but few clients do, so one
+ * name may hold both: `anna@example.org/info@example.org`. A domain has no slash, so the first one after the @ divides.
  */
 import { parseAddress } from '../../mail/address.ts';
 
@@ -14,7 +13,7 @@ export interface TypedNames {
 export interface SplitNames {
   /** Whose password it is. */
   readonly user: string;
-  /** Undefined: his own. */
+  /** Undefined: the user's own. */
   readonly mailbox: string | undefined;
 }
 

@@ -7,7 +7,7 @@ import { authenticationLimits } from './authentication.ts';
 
 export type PasskeyOwner = NonNullable<ResponseOf<typeof accessMethods.passkeyOwner>>;
 
-/** As soon as one storage group has him: one that is away holds up only what may be its own. */
+/** Resolves as soon as one storage group has the owner, so a group that is down delays no other. */
 export async function findPasskeyOwner(
   finders: readonly CopyFinder[],
   guid: string,

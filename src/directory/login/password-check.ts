@@ -1,7 +1,4 @@
-/**
- * Holds passwords against their stored hashes, in turns. A name that nobody has costs as much time as a wrong password:
- * then a hash is checked whose password nobody knows.
- */
+/** Checks passwords against stored hashes. An unknown user takes as long, because a dummy hash is checked. */
 import type { Random } from '../../base/random.ts';
 import { HashScheduler, type HashTurnLimits } from './hash-scheduler.ts';
 import { hashPassword, verifyPassword } from './password-hash.ts';

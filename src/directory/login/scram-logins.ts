@@ -1,10 +1,9 @@
 /**
- * Logins by SCRAM-SHA-256: when they are offered, what is kept for them, and how one goes.
+ * SCRAM-SHA-256 logins. A client picks the strongest method and does not fall back, so SCRAM is offered only when all
+ * users have keys, and never beside app passwords or a directory that checks passwords itself.
  *
- * A client takes the strongest method that is announced, and has no second try. So it is announced only when everybody
- * has his keys, and never beside a directory that checks passwords itself, nor beside app passwords, which have none.
- * Keys can be made only from a password: when it is set, or at the next login with it. Where the method is not wanted
- * any more, they are taken away at the next one: from stolen keys a password is guessed faster than from its hash.
+ * Keys are derived when a password is set, or at its next login. If SCRAM is turned off, the next login removes them: a
+ * password is guessed faster from stolen keys than from its hash.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -29,7 +28,7 @@ import {
 } from './scram.ts';
 
 export const scramLimits = {
-  /** The copies are asked so often whether everybody has his keys. */
+  /** How often the copies are polled for whether all users have keys. */
   askEveryMs: 10_000,
   /** Keys are made behind the logins' back, one after the other. Who finds no place gets them next time. */
   maxConcurrentHashes: 1,
@@ -64,7 +63,7 @@ export interface ScramLoginsOptions {
   readonly find: (user: string) => Promise<FoundLogin | undefined | 'unavailable'>;
   /** The same for every spelling of a name. */
   readonly canonical: (user: string) => string;
-  /** Resolves when whoever was wrong has waited. */
+  /** Resolves after the delay for a failed login. */
   readonly refuse: (remoteAddress: string) => Promise<LoginResult>;
   /** For the keys of those whom nobody knows. */
   readonly secret: Buffer;
@@ -104,7 +103,7 @@ export class ScramLogins {
     return new ScramExchange(this.#options, remoteAddress);
   }
 
-  /** His password was right. Nobody waits for what comes of it. */
+  /** Called after a correct password. The login does not wait for it. */
   noteLogin(login: Login, password: string): void {
     if ((login.keys !== undefined) === this.#options.isWanted() || this.#underWay.has(login.phc)) return;
     this.#underWay.add(login.phc);

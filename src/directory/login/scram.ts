@@ -1,9 +1,6 @@
 /**
- * SCRAM-SHA-256 (RFC 5802, RFC 7677): a login in which the password itself is never sent. The server keeps keys that
- * were made from it, and both sides prove to each other that they have it. Words alone: whoever calls knows the keys.
- *
- * Without channel binding: it protects against a certificate that a client has wrongly believed, and few clients know
- * it.
+ * The messages and keys of SCRAM-SHA-256 (RFC 5802, RFC 7677), in which the password is never sent. There is no channel
+ * binding: it protects against a wrongly trusted certificate, and few clients support it.
  */
 import { createHash, createHmac, pbkdf2, timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
@@ -36,7 +33,7 @@ export function newSalt(random: Random): Buffer {
   return random.bytes(SALT_BYTES);
 }
 
-/** Of somebody who has none: the same salt each time, as of everybody, and keys that no password has. */
+/** Dummy keys for a user without any: a stable salt, like a real one, and keys that match no password. */
 export function strangersKeys(user: string, secret: Buffer): ScramKeys {
   const of = (what: string): Buffer => hmac(secret, `${what} ${user}`);
   return {
@@ -67,7 +64,7 @@ export function parseScramKeys(text: string): ScramKeys | undefined {
 /** What a client begins with. */
 export interface ClientFirst {
   readonly user: string;
-  /** Whom he wants to act as; '' for himself. */
+  /** The authorization identity; '' for the user's own. */
   readonly authorizationId: string;
   readonly nonce: string;
   /** Of GSS-API; it comes again, in base64. */

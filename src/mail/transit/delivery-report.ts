@@ -1,9 +1,6 @@
 /**
- * Tells a sender what has become of his mail: a report that people can read and programs understand (RFC 3464, in a
- * multipart/report of RFC 6522), with the header of the message that it is about. It comes from nobody, so that nothing
- * answers it.
- *
- * Much of it was said by strangers: whatever they said stays on its line.
+ * Prints a bounce or delay notification (RFC 3464, RFC 6522) with the original header. It has the null sender, so that
+ * nothing replies to it. Text from other servers cannot break out of its line.
  */
 
 import { domainToASCII } from 'node:url';

@@ -22,7 +22,7 @@ export interface Delivery {
   /** encodeTrace: what its fields say that stand before the message, and never in it. */
   readonly trace: string;
   readonly bytes: Buffer;
-  /** Of a large message: then `bytes` is its beginning. */
+  /** Set for a large message. `bytes` is then only its beginning. */
   readonly coming?: RemoteBytes | undefined;
   /** encodeStructure(parseMessage(bytes)), made by the hub. */
   readonly structure: Buffer;
@@ -35,7 +35,6 @@ export interface RemoteBytes extends Pieces {
   readonly crc32: number;
 }
 
-/** Of the whole message. */
 export function sizeOf({ bytes, coming }: Pick<Delivery, 'bytes' | 'coming'>): number {
   return coming?.sizeBytes ?? bytes.length;
 }
@@ -138,7 +137,7 @@ export function decodeAnnouncedDelivery(encoded: Uint8Array): Delivery & { reado
 /** Of encodeDelivery's bytes, as many as deliveryHeadOf reads. */
 export const DELIVERY_HEAD_BYTES = 1 + deliveryLimits.idBytes + 8;
 
-/** For whoever only needs to know which message it is. Problem('Malformed') */
+/** Decodes only the id and the time. Problem('Malformed') */
 export function deliveryHeadOf(encoded: Uint8Array): Pick<Delivery, 'deliveryId' | 'acceptedMs'> {
   const { deliveryId, acceptedMs } = b.decodeStart(head, encoded);
   return { deliveryId, acceptedMs };

@@ -1,6 +1,6 @@
 /**
- * A large message on its way into mailboxes. What is said about it goes ahead, with its first bytes, and whoever takes
- * it asks for the rest piece by piece: so no more of it is under way than is being written.
+ * Delivers a large message in pieces. The envelope and the first bytes go ahead, and the receiver pulls the rest, so no
+ * more is in flight than is being written.
  */
 
 import type { YieldTurn } from '../../base/async/turns.ts';

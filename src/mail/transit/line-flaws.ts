@@ -1,4 +1,4 @@
-/** What of some bytes SMTP may not be able to carry. They may be cut anywhere. */
+/** Detects bytes and lines that SMTP may be unable to carry, in input that is cut anywhere. */
 import { isAscii } from 'node:buffer';
 import { MAX_LINE_BYTES } from '../limits.ts';
 

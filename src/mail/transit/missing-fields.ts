@@ -1,7 +1,4 @@
-/**
- * What a message must have, and scanners and scripts leave out: many servers take none without it, and some mail
- * programs show it as of 1970. A mail server that people submit to adds it (RFC 6409 8).
- */
+/** Adds the Date and Message-ID that scanners and scripts omit (RFC 6409 8). Many servers refuse mail without them. */
 
 import { domainToASCII } from 'node:url';
 import type { Steps } from '../../base/async/turns.ts';

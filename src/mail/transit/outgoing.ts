@@ -45,7 +45,7 @@ export interface OutgoingRecipient {
   readonly nextAttemptMs: number;
   /** What the other server said last, or why it could not be asked; '' before the first attempt. */
   readonly lastReply: string;
-  /** What his sender was told of him. */
+  /** What the sender has been told about this recipient. */
   readonly told: 'nothing' | 'delayed' | 'failed';
   /** It has failed because no mailbox or group answers to it any more (fallbacks.ts). */
   readonly isGone?: true;

@@ -1,12 +1,10 @@
 /**
- * Whose mailbox takes the mail for an address? Most often the one of that name. `anna+shop@` is Anna, who gave a shop
- * an address of its own (RFC 5233 calls it a detail), unless somebody really has that name. And mail for postmaster is
- * always somebody's (RFC 5321 4.5.1): of the mailbox of that name, else of whom the administrator has named, else of
- * the postmaster of another of our domains; in the main one the mailbox is made when there is none. What nobody else
- * takes goes to whoever has the address `*@` that domain (a catch-all). The answer is a list, and the first mailbox on
- * it that exists takes the mail.
+ * Lists the mailboxes that may take mail for an address; the first that exists does. The exact name comes first, then
+ * the name without its tag (`anna+shop@`, RFC 5233), and last the catch-all `*@`.
  *
- * Postmaster mail holds complaints and reports about a domain's users, so it never goes to another customer.
+ * Postmaster always exists (RFC 5321 4.5.1): the mailbox of that name, the configured one, or the postmaster of another
+ * of our domains, created in the main one if needed. Its mail concerns a domain's users, so it never goes to another
+ * customer.
  */
 import { type Address, canonicalAddress, canonicalDomain, formatAddress } from '../address.ts';
 import { areSeparated, type DomainAdministrators, isCustomers } from '../customers.ts';

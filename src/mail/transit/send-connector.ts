@@ -1,8 +1,6 @@
 /**
- * Which way mail takes to another domain: through a server that takes it on (a smarthost), or straight to the servers
- * that the domain names in DNS. An administrator says so with send connectors; without one nothing leaves.
- *
- * Of several connectors the one with the most exact address space counts, as in Exchange.
+ * Send connectors route outgoing mail through a smarthost or by DNS. Without one, no mail leaves. The connector with
+ * the most specific address space wins, as in Exchange.
  */
 import { canonicalDomain } from '../address.ts';
 

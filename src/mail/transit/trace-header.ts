@@ -1,9 +1,6 @@
 /**
- * The fields that a delivery puts in front of a message (RFC 5321 4.4): who sent it, to which address, what was found
- * out about the sender, what a spam filter says, how it came here.
- *
- * Much of what stands in them was said by strangers, so no value can end its line or reach into another field. Lines
- * are folded where a value has a space, and a reader who unfolds them gets the value back as it was.
+ * The fields that a delivery prepends to a message (RFC 5321 4.4). Their values are untrusted, so none can end its line
+ * or reach into another field. Lines are folded at spaces, so unfolding restores the value.
  */
 import { MAX_TRACE_FIELD_BYTES, MAX_TRACE_HEADER_BYTES, MAX_TRACE_WORD_BYTES } from '../limits.ts';
 
@@ -13,7 +10,7 @@ export interface TraceField {
 }
 
 export interface TracedDelivery {
-  /** Of the envelope; '' for the null sender. */
+  /** The envelope sender; '' for the null sender. */
   readonly sender: string;
   /** As the envelope named it, with its tag. */
   readonly recipient: string;

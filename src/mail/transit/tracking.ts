@@ -27,7 +27,7 @@ export const QUEUED_OUT = 'queued for another domain';
 export interface TrackingEvent {
   readonly id: string;
   readonly kind: (typeof trackingKinds)[number];
-  /** Of the envelope; '' is the null sender. */
+  /** The envelope sender; '' for the null sender. */
   readonly sender: string;
   readonly recipients: readonly string[];
   /** An SMTP reply, ours or another server's, or a reason. */
@@ -38,7 +38,7 @@ export interface TrackingEvent {
   readonly messageId?: string | undefined;
   readonly client?: string | undefined;
   readonly login?: string | undefined;
-  /** Of the spam filter, and of SPF, DKIM and DMARC. */
+  /** The results of the spam filter, SPF, DKIM and DMARC. */
   readonly verdict?: string | undefined;
   readonly sizeBytes?: number | undefined;
 }

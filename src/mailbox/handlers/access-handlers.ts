@@ -1,4 +1,4 @@
-/** What the active copy answers about delegates, app passwords and passkeys (copy-api/access-methods.ts). */
+/** Handles the requests about delegates, app passwords and passkeys (copy-api/access-methods.ts). */
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import { type CopyHandler, committed, mailboxAt } from '../committed.ts';
 

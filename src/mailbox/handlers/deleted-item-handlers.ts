@@ -1,4 +1,4 @@
-/** What the active copy answers to commands about the deleted items of a mailbox. */
+/** Handles the requests about the deleted items of a mailbox. */
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { decodedWords } from '../../mail/message/encoded-word.ts';

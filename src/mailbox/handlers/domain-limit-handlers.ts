@@ -1,7 +1,7 @@
 /**
- * The changes by which a domain with limits grows (copy-api/domain-methods.ts). They go one after the other here, so
- * that two of them do not take the same last place. In a domain with a limit of space every mailbox has a quota of its
- * own: one that followed its storage group would grow with Set-MailboxDatabase or a move, unasked.
+ * Handles changes that make a limited domain grow (copy-api/domain-methods.ts), one at a time, so that two cannot take
+ * the same capacity. Under a storage limit every mailbox has its own quota: an inherited one would grow unchecked with
+ * Set-MailboxDatabase or a move.
  */
 import { BoundedMutex } from '../../base/async/mutex.ts';
 import {
@@ -70,7 +70,7 @@ export function admit<T>(store: CopyStore, { address, room, ...own }: Newcomer, 
   const { domain, limits } = room;
   const quotaBytes = own.quotaBytes ?? limits.defaultQuotaBytes;
   return inTurn(store, room, async (use) => {
-    // Two hubs make the mailbox of one person at once: the second must hear that it is there.
+    // If two hubs create the same mailbox at once, the second must learn that it exists.
     const isThere = store.mailboxByAddress(address) !== undefined && own.quotaBytes === undefined;
     const growth = { mailboxes: 1, spaceBytes: Math.max(quotaBytes ?? UNLIMITED, own.usedBytes ?? 0) };
     if (!isThere) mustFit(`Cannot use ${address}`, domain, limits, use, growth);

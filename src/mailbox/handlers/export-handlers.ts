@@ -1,6 +1,5 @@
 /**
- * Messages of a mailbox with all that is known of them, page by page, for who writes them to files. Only hosts that
- * have copies get them: they hold all mail anyway.
+ * Serves messages with their metadata page by page, for exports. Only hosts with copies may call: they hold all mail.
  */
 
 import * as b from '../../base/binary.ts';

@@ -1,4 +1,4 @@
-/** What the active copy answers to commands about groups (copy-api/recipient-methods.ts). */
+/** Handles the requests about groups (copy-api/recipient-methods.ts). */
 
 import { Problem } from '../../base/problem.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
@@ -45,7 +45,7 @@ export const groupHandlers: readonly CopyHandler[] = [
       return guid === undefined ? addresses.has(canonicalAddress(addressIn(reference))) : guids.has(guid);
     };
     const here = members.flatMap((each) => store.mailboxByAddress(addressIn(each)) ?? []);
-    // Which aliases somebody of another domain has is not told.
+    // The aliases of a member in another domain are not disclosed.
     const known = here.filter(
       ({ address }) => isInDomains(domains, address) || addresses.has(canonicalAddress(address)),
     );

@@ -125,7 +125,7 @@ function mailboxCalled(store: CopyStore, address: string): Mailbox | undefined {
   throw temporaryProblem('Busy', `Cannot look up ${address}: the mailbox is being moved here.`);
 }
 
-/** Of the list in its order: the same list has the same digest on every copy, because it follows from the log. */
+/** The list's order follows from the log, so its digest is the same on every copy. */
 function digestOf(addresses: readonly string[]): string {
   return sha256(Buffer.from(addresses.join('\n'))).toString('base64url');
 }

@@ -1,7 +1,6 @@
 /**
- * What a restore asks of the active copy: which messages a mailbox holds, and to take some of a backup in. They come in
- * as a client's APPEND would bring them, by ordinary records, so they reach every copy and count for the limits; those
- * that were delivered once bring along by whom and from where.
+ * Handles a restore's requests to list and add messages. They are added like an APPEND, so they are replicated and
+ * count towards the quota. Messages that were once delivered keep their trace.
  */
 
 import * as b from '../../base/binary.ts';

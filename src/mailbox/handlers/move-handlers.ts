@@ -1,7 +1,4 @@
-/**
- * What the active copies answer about a mailbox on its way from one storage group to another
- * (copy-api/move-methods.ts), and the pages in which its messages travel.
- */
+/** Handles the requests of a mailbox move (copy-api/move-methods.ts), and encodes its pages of messages. */
 import * as b from '../../base/binary.ts';
 import { type Checked, decodeBody } from '../../base/wire/method.ts';
 import { moveMethods, placeSchema } from '../../copy-api/move-methods.ts';

@@ -1,4 +1,4 @@
-/** What the active copy answers about mail that leaves: to hubs, which send it, and to administrators. */
+/** Handles the requests of hubs and administrators about outgoing mail. */
 import { Problem } from '../../base/problem.ts';
 import { handler } from '../../base/wire/method.ts';
 import { OUTGOING_LEASE_MS, outgoingMethods } from '../../copy-api/outgoing-methods.ts';

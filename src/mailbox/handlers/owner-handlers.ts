@@ -1,4 +1,4 @@
-/** What the active copy answers for the owner of a mailbox (copy-api/owner-methods.ts). */
+/** Handles the self-service requests of a mailbox's owner (copy-api/owner-methods.ts). */
 import { Problem } from '../../base/problem.ts';
 import { encodeBody, handler } from '../../base/wire/method.ts';
 import { asOwner, type Owner, ownerMethods } from '../../copy-api/owner-methods.ts';
@@ -11,7 +11,7 @@ const folderNames = committed(ownerMethods.folderNames, (store, { address }) =>
   store.folders(mailboxAt(store, address).id).map(({ name }) => name),
 );
 
-/** `responses`: those for commands. An owner gets the ones that are on his list. */
+/** `responses`: the handlers for commands. An owner may call only those in `ownerMethods`. */
 export function ownerHandler(responses: readonly CopyHandler[]): CopyHandler {
   const names = new Set(Object.values(ownerMethods).map(({ name }) => name));
   const allowed = [...responses, folderNames].filter(({ method }) => names.has(method.name));

@@ -1,4 +1,4 @@
-/** What the active copy answers to those who choose a place or claim an address. */
+/** Handles the requests for placement and address claims. */
 import type { ResponseOf } from '../../base/wire/method.ts';
 import { claimMethods } from '../../copy-api/claim-methods.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';

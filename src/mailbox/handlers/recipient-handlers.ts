@@ -1,4 +1,4 @@
-/** What the active copy answers to commands about its mailboxes (copy-api/recipient-methods.ts). */
+/** Handles the requests about mailboxes (copy-api/recipient-methods.ts). */
 
 import { Problem } from '../../base/problem.ts';
 import { encodeBody, handler } from '../../base/wire/method.ts';

@@ -1,4 +1,4 @@
-/** What the active copy answers about Sieve scripts (copy-api/rule-methods.ts). */
+/** Handles the requests about Sieve scripts (copy-api/rule-methods.ts). */
 
 import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';

@@ -1,8 +1,6 @@
 /**
- * A backlog yields to other mail. At full speed it takes all processor time that there is, and every step of a message
- * that somebody has just sent waits for a batch of it. So while such mail leaves, a backlog goes behind it, in small
- * steps, and on credit. Time gives credit, and so does each message that comes: a fixed rate alone could stay below
- * what comes in.
+ * Throttles a backlog while fresh mail is being sent, which would otherwise wait for a batch at every step. The backlog
+ * runs in small steps on credit, earned by time and by each new message: a fixed rate could stay below the inflow.
  */
 import { directoryLimits } from '../../copy-api/limits.ts';
 

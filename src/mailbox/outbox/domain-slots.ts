@@ -1,7 +1,6 @@
 /**
- * To which domains a hub may send more just now. A domain gets a few messages at a time, and all that could not be
- * reached last time get a part of the places together: an attempt there takes as long as it takes to give up, and the
- * rest of the world must not wait for it. Each of them gets one: when it answers again, the others follow.
+ * Limits a hub's concurrent messages per domain. Domains that were unreachable get one slot each from a shared part, so
+ * that their timeouts do not delay other mail. Once such a domain responds, it gets its usual number again.
  */
 export interface SlotLimits {
   readonly perDomain: number;

@@ -1,10 +1,7 @@
 /**
- * Who sends what: no two hubs ever send the same message at once, and what a dead hub was busy with comes back. A hub
- * says again and again what it holds, and so long it is the only one; it stops before the last byte when it could not
- * say so in time.
- *
- * Leases are not in the log. After a takeover nobody knows who holds what: what was there before then waits for one
- * lease, in which its holder will have claimed it.
+ * Leases keep two hubs from sending the same message, and release the work of a dead hub. A hub renews its leases, and
+ * stops before the last byte if it could not. Leases are not logged: after a failover, older messages wait for one
+ * lease period, in which their holders claim them again.
  */
 import type { Clock } from '../../base/clock.ts';
 import { OUTGOING_LEASE_MS } from '../../copy-api/outgoing-methods.ts';
@@ -47,7 +44,7 @@ export class OutgoingLeases {
     return this.formerlyUntilMs(id) <= nowMs && (this.#leases.get(id)?.untilMs ?? 0) <= nowMs;
   }
 
-  /** Until then somebody may hold it who got it from the copy that served before. */
+  /** Until then a hub may hold a lease from the previous active copy. */
   formerlyUntilMs(id: number): number {
     return id <= this.#former.id ? this.#former.untilMs : 0;
   }

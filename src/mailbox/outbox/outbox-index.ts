@@ -1,12 +1,9 @@
 /**
- * When each message of an outbox is due, and where it goes: what is looked at again and again, in memory. The messages
- * are not, there may be 100,000 of them. After a takeover the outbox is read a part at a time.
+ * An in-memory index of when each outbox message is due, and for which domain. The messages, up to 100,000, stay on
+ * disk, and after a failover they are read in parts. Due messages wait in a queue per domain, served round-robin, so a
+ * hub's request costs only as much as it returns.
  *
- * What is due waits in a line for each domain, and the domains have their turns. So a question of a hub costs as much
- * as it gets, however many messages wait for a domain that does not answer, and however many wait for one that does.
- *
- * What is written down is written by somebody's wall clock, and the next copy may have another one. So nothing waits
- * for longer than the longest pause, counted by the clock that nobody sets.
+ * Stored times come from another host's wall clock, so no wait exceeds the longest pause on the monotonic clock.
  */
 import { TimerQueue } from '../../base/async/timer-queue.ts';
 import type { Clock } from '../../base/clock.ts';

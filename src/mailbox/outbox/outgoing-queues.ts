@@ -1,6 +1,6 @@
 /**
- * Mail that waits, as administrators see it: a queue for each domain. A queue that is held stays so through every
- * takeover; nothing in it is tried, and nothing is returned for it.
+ * Outgoing mail as administrators see it: a queue for each domain. A suspended queue stays so across failovers, and its
+ * mail is neither tried nor bounced.
  */
 
 import { type Clock, sleep } from '../../base/clock.ts';

@@ -1,7 +1,6 @@
 /**
- * The active copy's side of sending: which messages are due, which hub may send them, what its
- * answers mean, and what senders are told. Decisions are those of mail/transit/outgoing.ts; what they come to
- * is in the log before anybody hears of it.
+ * The active copy's side of sending: it leases due messages to hubs, applies their results and notifies senders. The
+ * decisions are in mail/transit/outgoing.ts, and each is logged before it is reported.
  */
 
 import { runToEnd } from '../../base/async/turns.ts';
@@ -177,7 +176,7 @@ export class OutgoingWork {
     return from >= head.length ? body : Buffer.concat([head.subarray(from), body]);
   }
 
-  /** Whoever sent it: an answer of the other side counts, also when another hub is at it by now. */
+  /** The remote server's reply counts even if another hub holds the lease by now. */
   async results(id: number, results: readonly AttemptResult[]): Promise<void> {
     const nowMs = this.#options.clock.wallMs();
     const before = this.#options.store.outbox.message(id);
@@ -281,7 +280,7 @@ export class OutgoingWork {
     const [here] = await store.deliver(delivery, { site: this.#options.site });
     const isElsewhere = here?.outcome === 'refused' && NOT_HERE.has(here.code);
     const [result] = isElsewhere ? await store.outbox.accept(delivery, deliveryId) : [here];
-    // Who rejects reports by a script has had his.
+    // A report that the sender's script rejects counts as delivered.
     if (result?.outcome !== 'refused' || result.code === REJECTED) {
       this.#track(id, message, reportOutcomes(report.kind, addresses));
       return true;

@@ -1,7 +1,6 @@
 /**
- * The logs of a hub's queues, one for each storage group, opened and closed as storage groups come and go. Each has a
- * line of its own: one that is slow to close keeps no other from opening, and one that comes back under the same name
- * finds its folder free.
+ * Opens and closes the queue log of each storage group. Operations are serialised per group, so a slow close delays no
+ * other group, and a group that returns under the same name finds its folder free.
  */
 import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';

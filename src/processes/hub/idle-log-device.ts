@@ -1,7 +1,6 @@
 /**
- * For a log that is seldom written, such as a hub's queue while the copies take every message at once. A writer's
- * thread holds 8 MB, and a hub has a queue for each storage group. So the device is closed after a while without work,
- * and the next call opens another one, which costs that call the start of a thread.
+ * Closes the device of an idle log, and reopens it at the next call, which costs a thread start. A writer thread holds
+ * 8 MB, and a hub has a rarely written queue for each storage group.
  */
 import { assert } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';

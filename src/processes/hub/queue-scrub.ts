@@ -1,7 +1,6 @@
 /**
- * Reads the logs of a hub's queues now and then, as each copy's scrub reads its own: a message that waits there for
- * days has no other place. What is found is told with file and range. There is nobody to mend it from; so the queue is
- * opened again, which keeps what can be read (transport/queue/queue-log.ts).
+ * Periodically reads the queue logs, which may be a message's only location for days, and reports damage with file and
+ * range. There is no source for a repair, so the queue is reopened to rescue the rest (transport/queue/queue-log.ts).
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -1,6 +1,6 @@
 /**
- * The channel to one other hub, kept up while both run: connected again after every loss, with a bounded backoff. It is
- * there for use once `greet` is through. One that is silent for longer than its answer may take is given up.
+ * Maintains the channel to one other hub, reconnecting with bounded backoff. It is usable once `greet` has finished,
+ * and is dropped when a response times out.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -1,6 +1,6 @@
 /**
- * The other hubs, as the one sees them that has taken a message: who keeps its shadow or its place in the
- * dumpster, and who is told when it has arrived. One is enough, and the first one that answers is taken.
+ * The sending side of shadows: it stores a message, or its dumpster entry, on the first other hub that responds, and
+ * notifies that hub of the delivery.
  */
 
 import { Semaphore } from '../../base/async/semaphore.ts';

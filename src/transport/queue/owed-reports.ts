@@ -1,10 +1,7 @@
 /**
- * What the hub has answered for and a mailbox does not take: its sender hears when that takes long, and when it is
- * given up, as with mail to other domains. It is given up only when the report is as safe as any mail. Where nobody can
- * be told, because no mail leaves for the sender's domain, it is kept.
- *
- * A report's id follows from what it says: one that is sent again, by this hub or by another that owes the same, comes
- * once.
+ * Sends delay notifications and bounces for acknowledged mail that a mailbox refuses. A message is dropped only when
+ * its bounce is as safe as any mail, and is kept if there is no route to the sender. A report's id derives from its
+ * content, so a repeat by this hub or another is delivered once.
  */
 
 import { sha256 } from '../../base/checksum.ts';
@@ -62,7 +59,7 @@ export class OwedReports {
     this.#options = options;
   }
 
-  /** Of a message that somebody has just refused. */
+  /** Sends the report that is due, if any, after a recipient has refused the message. */
   async sendDue({ queue, finder }: OwingGroup, { deliveryId, delivery }: WaitingMessage): Promise<void> {
     const times = await timesOf(finder);
     const report = queue.reportDue(deliveryId, times);
@@ -124,7 +121,7 @@ function reportOn(
   const { names, senderGuid } = decodeTrace(trace);
   const shown = recipients.map(({ address, state }): OutgoingRecipient => {
     const lastReply = state.kind === 'refused' ? `${state.reply.code} ${state.reply.text}` : '';
-    // As the sender wrote it: whose mailbox is behind it is none of his business.
+    // The address as the sender wrote it: the mailbox behind it is not disclosed.
     const name = names.get(addressIn(address)) ?? addressIn(address);
     return { address: name, state: 'failed', attempts: 1, nextAttemptMs: 0, lastReply, told: 'nothing' };
   });

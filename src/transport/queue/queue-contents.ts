@@ -1,7 +1,4 @@
-/**
- * What the log of a queue comes to, in memory: where each message stands in it, how far it has come, and how it stands
- * with its recipients where they fare differently. Reading the log again makes the same contents.
- */
+/** The in-memory state of a queue: each message's position in the log, phase and status. Replay rebuilds it. */
 
 import { decode } from '../../base/binary.ts';
 import type { Clock } from '../../base/clock.ts';

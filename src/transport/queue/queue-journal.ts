@@ -29,9 +29,9 @@ export interface QueueJournalOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: Pick<QueueLimits, 'wholeBytes' | 'pieceBytes' | 'readWholeBytes' | 'hangMs'>;
-  /** Of the cluster, as it is now. Absent: the first one. */
+  /** The cluster's current format level. Default: 1. */
   readonly formatLevel?: (() => number) | undefined;
-  /** The log takes nothing any more, for ever: whoever runs the queue begins again from the disk. */
+  /** The log has failed permanently, so the owner must restart from the disk. */
   readonly onLogFailed: (failure: Error) => void;
 }
 
@@ -70,7 +70,7 @@ export class QueueJournal {
   /** One large message after the other: other mail would wait for a piece of each. */
   readonly #large = new Semaphore(1);
   #coming: Omit<MessageInPieces, 'head'> | undefined;
-  /** Since when somebody waits for the log to get beyond this record. */
+  /** Since when a caller has waited for the log to sync beyond this record. */
   #awaited = { durableLsn: -1, sinceMs: 0 };
 
   /** `placeNow`: of a message that is in the queue. */

@@ -1,8 +1,7 @@
 /**
- * What a queue knows of the disks on which its messages lie. A message that is answered for while no copy takes it is
- * on those of two hubs: the one that took it delivers it, and the other one keeps its *shadow*. Whoever is told that it
- * has arrived lets go of it, and a shadow that nobody speaks of any more is delivered too: the store takes each id
- * once, so one attempt too many costs nothing, and one too few would cost a message.
+ * Tracks which hubs hold a queue's messages. A queued message is on two: the hub that accepted it delivers it, and the
+ * other keeps its *shadow* until told of the delivery. An abandoned shadow is delivered too: the store takes each id
+ * once, so an extra attempt costs nothing, and a missing one would lose mail.
  */
 import { temporaryProblem } from '../../base/problem.ts';
 import type { QueueLimits } from '../limits.ts';

@@ -55,7 +55,7 @@ export type CommitMode = 'sync' | 'sync-strict' | 'async';
 
 export interface QueueOptions extends QueueJournalOptions {
   readonly limits: QueueLimits;
-  /** Of the dumpster, as they are set now. Absent: as in `limits`. */
+  /** The dumpster's current settings. Absent: as in `limits`. */
   readonly settings?: () => TransportSettings;
   readonly mode: () => CommitMode;
   /** This hub's name, if other hubs may keep shadows. */
@@ -227,7 +227,7 @@ export class DeliveryQueue {
   /** The delay notification or bounce that is due for the recipients that refused the message. */
   reportDue(deliveryId: Buffer, times: SendingTimes): OwedReport | undefined {
     const entry = this.#contents.queued(deliveryId);
-    // From the dumpster: everybody has had it, and a takeover has lost it.
+    // A redelivery from the dumpster: all recipients had it before a lossy failover.
     if (entry?.standing === undefined || entry.epoch > 0) return undefined;
     const facts = { messageId: deliveryId, acceptedMs: entry.acceptedMs, times };
     return reportDue(entry.standing, facts, this.#options.clock.wallMs());
@@ -244,7 +244,7 @@ export class DeliveryQueue {
     await this.#journal.durable();
   }
 
-  /** The client hears an error: resolves when the message will certainly not come back after a restart. */
+  /** Removes a message whose client gets an error. Resolves when a restart can no longer bring it back. */
   async withdraw(deliveryId: Buffer): Promise<void> {
     const entry = this.#contents.queued(deliveryId);
     if (entry === undefined) return;

@@ -16,11 +16,11 @@ import { isPermanent, type Reply, refusalOf } from '../replies.ts';
 import type { Envelope } from './queued-message.ts';
 
 export interface MessageStatus {
-  /** Attempts that somebody refused. */
+  /** The number of attempts in which a recipient refused the message. */
   readonly refusals: number;
   /** When the next attempt is due, by the wall clock. */
   readonly nextAttemptMs: number;
-  /** Until when it is tried, as its sender was told, by the wall clock; 0: he was told nothing. */
+  /** The wall-clock expiry that the delay notification announced; 0 if none was sent. */
   readonly expiresMs: number;
   readonly recipients: readonly RecipientStatus[];
 }
@@ -36,7 +36,7 @@ export type RecipientState =
   | { readonly kind: 'waiting' }
   /** `epoch`: of the copy that has it, if a takeover may lose that; else 0. */
   | { readonly kind: 'delivered'; readonly epoch: number }
-  /** Owed: the sender has heard a success. `reply`: what it would hear now. */
+  /** Owed: the sender got a success reply. `reply` is the mailbox's last refusal. */
   | { readonly kind: 'refused'; readonly reply: Reply };
 
 /** What became of one attempt for one recipient. */
@@ -56,7 +56,6 @@ export function outcomeOf(result: DeliveryResult, epoch: number): Outcome {
 
 const WAITING: RecipientState = { kind: 'waiting' };
 
-/** Of a message whose recipients have fared alike until now. */
 export function initialStatus(addresses: readonly string[], acceptedMs: number): MessageStatus {
   const recipients = addresses.map((address) => ({ address, acceptedMs, state: WAITING }));
   return { refusals: 0, nextAttemptMs: 0, expiresMs: 0, recipients };
@@ -112,7 +111,7 @@ export function addressesOwed(standing: MessageStatus | undefined): readonly str
   return standing?.recipients.filter(({ state }) => state.kind === 'refused').map(({ address }) => address) ?? [];
 }
 
-/** What the sender of a message is to hear of those who refuse it. */
+/** A delay notification or bounce for the recipients that refuse a message. */
 export interface OwedReport {
   readonly kind: 'delayed' | 'failed';
   readonly messageId: Buffer;

@@ -1,6 +1,6 @@
 /**
- * A storage group is removed when its mailboxes have moved, and a hub that had not heard of either may have answered
- * for mail to them. No copy is left to say where they went (rerouting.ts), so the directory is asked.
+ * Reroutes mail that a hub acknowledged for a storage group that has since been removed. No copy is left to report
+ * where the mailboxes went (rerouting.ts), so the directory is used.
  */
 import type { RecipientDirectory } from '../../directory/recipients.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';

@@ -1,11 +1,9 @@
 /**
- * When a message that stands in the queue may be answered for: as soon as another hub keeps its shadow or a copy has
- * it. Where there is no other hub the reply waits for the copy, because a takeover takes seconds. Only when neither has
- * taken anything for long does one disk count: senders would give up, or send everything again. A cluster that was made
- * with one hub has chosen that disk.
+ * Decides when a queued message may be acknowledged: once another hub keeps its shadow or a copy has it. If no other
+ * hub is reachable, the reply waits for the copy, since a failover takes seconds. One disk is enough only after a long
+ * wait, when senders would give up or resend, or in a cluster with one hub.
  *
- * In async mode a copy's word is not enough, and speed comes first: the reply waits for another hub, and for a second
- * at most. What it has not got by then is brought to it later (other-hubs.ts).
+ * In async mode the reply waits for another hub, for a second at most. Later the message follows (other-hubs.ts).
  */
 import { withTimeout } from '../../base/async/timeout.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -46,7 +44,7 @@ export class SecondDisk {
     this.#untakenSinceMs = undefined;
   }
 
-  /** Of a message in the queue. Never rejects for the world's errors. */
+  /** Resolves when a queued message may be acknowledged. Never rejects with a Problem. */
   async whenSafe(message: QueuedMessage): Promise<void> {
     try {
       await this.#whenSafe(message);
@@ -55,7 +53,7 @@ export class SecondDisk {
     }
   }
 
-  /** Of a message in the queue or the dumpster, in async mode. Never rejects for the world's errors. */
+  /** The same in async mode, for the queue or the dumpster. Never rejects with a Problem. */
   async whenKept(message: QueuedMessage): Promise<void> {
     const { queue, hasOthers, clock } = this.#options;
     if (!hasOthers()) return;

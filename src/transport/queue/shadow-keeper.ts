@@ -1,7 +1,4 @@
-/**
- * The shadows that this hub keeps for others, and what is asked about them. As long as their hub says that it delivers,
- * they only lie here. When a copy takes mail and that hub has been silent for a while, they are delivered from here.
- */
+/** The receiving side of shadows. They are delivered from here once a copy is active and their hub stays silent. */
 import { ByteReader } from '../../base/bytes.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -57,7 +54,7 @@ export class ShadowKeeper {
       try {
         tell(...this.#read(body));
       } catch (error) {
-        // One of the two hears of a change first.
+        // The two hubs learn of a new or removed storage group at different times.
         if (isProblem(error, 'StorageGroupUnknown')) return;
         logger.warn({ hub: from, reason: messageOf(error) }, 'queue: a hub sent an invalid request');
         channel.close(messageOf(error));

@@ -1,11 +1,9 @@
 /**
- * An accepted domain that is shared with another server, while people move from one to the other: mail for an address
- * that nobody has here goes on by a send connector (Exchange's internal relay domain).
+ * Relays mail for unknown addresses of a domain that is shared with another server (Exchange's internal relay domain).
  *
- * The other server may do the same, and then an address that neither has would go to and fro. So what is relayed gets a
- * field, and is not relayed again when it comes back with it. The field names a recipient only where he is the only
- * one, or the others would read of him. Where it names the domain alone, the message may have come back for somebody
- * else, by way of a list, and so it gets a second round.
+ * The other server may do the same, so relayed mail gets a field, and is not relayed again if it returns with it. The
+ * field names the recipient only if there is just one, since the others could read it. If it names only the domain, the
+ * message may have returned for another recipient through a list, and gets a second round.
  */
 import { domainToASCII } from 'node:url';
 import type { RecipientDirectory } from '../../directory/recipients.ts';

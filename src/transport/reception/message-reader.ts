@@ -24,7 +24,7 @@ import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
 export const SHORT_MESSAGE_BYTES = 32 * KIB;
 /** The write size once a message has a file. */
 const STORED_AT_ONCE_BYTES = 128 * KIB;
-/** Of a large message so much is in memory behind its header. */
+/** How much of a large message's body is kept in memory after its header. */
 const BEHIND_HEADER_BYTES = 1_024;
 
 export interface WholeMessage extends HeldMessage {

@@ -10,7 +10,7 @@ import type { OpenTempFile, TempFile } from '../../base/temp-file.ts';
 export interface HeldMessage {
   /** All of it, or the beginning of a large one: its header, as far as that means something, and a little more. */
   readonly bytes: Buffer;
-  /** Of a large one: what follows. It is there until the client has its answer. */
+  /** The remainder of a large message. It is readable until the client has its reply. */
   readonly rest?: Pieces | undefined;
 }
 

@@ -33,7 +33,7 @@ export class ReceivingMemory {
   readonly #coming = new Map<SlowMessage, Times>();
   readonly #whole: Semaphore;
   #bytes = 0;
-  /** Of what comes, and is in no file. */
+  /** Received bytes that are in no file yet. */
   inMemoryBytes = 0;
 
   constructor(clock: Clock, limits: MemoryLimits) {

@@ -22,7 +22,7 @@ export interface Reception extends TrackedMessage {
   readonly results?: string | undefined;
   /** What the spam filter said or did. */
   readonly spam?: string | undefined;
-  /** The client hears a success, and nobody gets the message. */
+  /** The client gets a success reply, but the message is dropped. */
   readonly isDiscarded?: boolean;
 }
 

@@ -1,7 +1,6 @@
 /**
- * Asks rspamd what is to become of a message, and does that. What it would refuse is refused in the session, where the
- * sender hears it. rspamd lets mail pass that it could not scan for viruses, so that is looked for in its answer, and
- * counts like its own silence: the administrator has said whether mail then waits.
+ * Submits a message to rspamd and applies its verdict within the SMTP session. rspamd passes mail that it could not
+ * scan for viruses, so that case is treated like an outage: the settings decide whether the mail is deferred.
  */
 
 import type { Clock } from '../../base/clock.ts';

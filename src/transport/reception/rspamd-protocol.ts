@@ -1,4 +1,4 @@
-/** The words of rspamd's `/checkv2`: what it is told beside a message, and what its answer means. */
+/** Prints requests and parses responses of rspamd's `/checkv2`. */
 import * as v from 'valibot';
 import { plainAddress } from '../../base/wire/address-set.ts';
 import type { PostResponse } from '../../base/wire/http-post.ts';

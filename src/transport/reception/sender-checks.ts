@@ -2,7 +2,7 @@
 import type { HeldMessage } from './received-bytes.ts';
 
 export interface ReceivedMessage extends HeldMessage {
-  /** Of the envelope; '' for the null sender. */
+  /** The envelope sender; '' for the null sender. */
   readonly sender: string;
   readonly clientAddress: string;
   /** As it has said in EHLO. */

@@ -1,7 +1,6 @@
 /**
- * To which servers mail for a domain goes (RFC 5321 5.1): those of its MX records, the most preferred first;
- * without any the domain itself; none at all where the domain says that it takes no mail (RFC 7505). The port
- * is the hub's; who asks DNS implements it.
+ * The port that finds a domain's servers (RFC 5321 5.1): its MX records by preference, the domain itself if it has
+ * none, and no server for a null MX (RFC 7505).
  */
 import type { MailServerPolicy } from '../../mail/transit/mail-server-policy.ts';
 

@@ -1,4 +1,4 @@
-/** Signs mail that leaves. The port is the hub's; who has the keys' mathematics and asks DNS implements it. */
+/** The port for DKIM signatures on outgoing mail. */
 import type { Pieces } from '../../base/pieces.ts';
 import type { SigningKey } from '../../mail/transit/dkim-key.ts';
 

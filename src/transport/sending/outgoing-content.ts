@@ -1,7 +1,4 @@
-/**
- * A message that leaves, while this hub is at it. It is read for its signatures, and once more for each server that is
- * tried. A large one lies in a file meanwhile, so it takes no more memory than a piece.
- */
+/** Holds an outgoing message, which is read for signing and again for each server. A large one is kept in a file. */
 
 import type { Pieces } from '../../base/pieces.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';

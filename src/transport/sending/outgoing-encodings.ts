@@ -1,7 +1,6 @@
 /**
- * The forms in which one message is offered to other servers. Mail that was written here is mended first and signed
- * then, so no server on the way has to break a line, and the signature with it. The form in seven bits is made when the
- * first server without 8BITMIME is met, with a signature of its own. All other mail has one form: as it came.
+ * The encodings in which one message is sent. Mail written here is repaired before it is signed, so that no relay has
+ * to break a line, and the signature with it. The 7-bit form is made and signed on demand. Other mail is unchanged.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import { piecesOf } from '../../base/pieces.ts';

@@ -1,9 +1,6 @@
 /**
- * Sends the mail of one storage group to other domains. The active copy says what is due and who may send it; this hub
- * says again and again what it is busy with, tries, and tells what the other side answered until a copy has heard it. A
- * takeover in the middle changes nothing: the next active copy is asked and told the same.
- *
- * How a message travels is the transport's business. This part runs unchanged in a simulated world.
+ * Sends one storage group's outgoing mail. The hub leases due messages from the active copy, renews the leases, and
+ * reports each result until a copy has it, also across a failover. The transport is a port, so this runs simulated too.
  */
 
 import { withTimeout } from '../../base/async/timeout.ts';

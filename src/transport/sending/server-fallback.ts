@@ -1,10 +1,8 @@
 /**
- * One attempt, as it goes from server to server (RFC 5321 5.1). Whoever is neither delivered nor refused by one is
- * offered to the next, whatever the stage at which he was put off. Every server has its turn before any has a third
- * one, so the many dead addresses of the first do not keep mail from the second.
+ * Takes one attempt from server to server (RFC 5321 5.1). Recipients that one server defers, at any stage, go to the
+ * next. Every server is tried before any gets a third try, so the dead addresses of the first do not block the second.
  *
- * A server gets the recipients in transactions of limited size. What one transaction has settled is passed on before
- * the next begins, so no later failure repeats it.
+ * Recipients go in bounded transactions. Each result is reported before the next begins, so no failure repeats it.
  */
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { serverOf } from '../../mail/transit/send-connector.ts';
@@ -135,7 +133,7 @@ class Standing {
     return settled;
   }
 
-  /** Mail is returned for what servers lack only when all were heard: one that is down may have it. */
+  /** Mail bounces for a missing extension only if all servers responded: one that is down may have it. */
   results(): readonly AttemptResult[] {
     const silence = [...this.#unreached].findLast(([server]) => !this.#answers.has(server))?.[1];
     const reply = cutReply(silence ?? '4.4.1 No server is known for this domain');

@@ -1,7 +1,6 @@
 /**
- * Servers that could not be reached a moment ago. To find that out takes half a minute, and thousands of messages may
- * wait for such a server: those that come next hear at once what the ones before have found out, and wait for their
- * next attempt. One failure alone says little: there are bad moments.
+ * Remembers servers that were just unreachable. Finding that out takes half a minute, and thousands of messages may
+ * wait for one server, so later messages are deferred at once. A single failure is not enough.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
