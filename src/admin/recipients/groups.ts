@@ -7,7 +7,7 @@ import { referenceTo } from '../../mail/transit/recipient-reference.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import type { StorageGroup } from '../objects.ts';
-import { addressesOf, findOne, type ListedMailbox, recipientColumns, recipientRow } from './mailboxes.ts';
+import { addressesOf, findOne, type ListedMailbox, listing, recipientColumns, recipientRow } from './mailboxes.ts';
 
 export interface FoundGroup {
   /** That holds it. */
@@ -15,18 +15,9 @@ export interface FoundGroup {
   readonly mailbox: ListedMailbox & { readonly members: number };
 }
 
-export async function groupsIn(
-  context: AdminContext,
-  storageGroups: readonly StorageGroup[],
-): Promise<readonly FoundGroup[]> {
-  const lists = await Promise.all(
-    storageGroups.map(async (group) => {
-      const response = await context.askActiveCopy(group.name, recipientMethods.groups, undefined);
-      return response.map((mailbox) => ({ group, mailbox }));
-    }),
-  );
-  return lists.flat();
-}
+export const groupsIn = listing<FoundGroup['mailbox']>((context, { name }) =>
+  context.askActiveCopy(name, recipientMethods.groups, undefined),
+);
 
 /** Those of one storage group that have a direct member with one of these addresses or references. */
 export async function groupsWith(

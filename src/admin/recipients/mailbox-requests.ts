@@ -9,7 +9,7 @@ import { domainCapacityFor } from '../hosting/domain-use.ts';
 import type { StorageGroup } from '../objects.ts';
 import type { WantedAddresses } from './claimed-addresses.ts';
 import type { AddressChange } from './email-addresses.ts';
-import { addressesOf, type FoundMailbox, type ListedMailbox } from './mailboxes.ts';
+import { addressesOf, type FoundMailbox, type ListedMailbox, listing } from './mailboxes.ts';
 
 export interface MailboxChange extends AddressChange {
   readonly displayName?: string;
@@ -57,18 +57,9 @@ export interface FoundRemoved {
   readonly mailbox: ListedMailbox & { readonly removedMs: number };
 }
 
-export async function removedMailboxesIn(
-  context: AdminContext,
-  groups: readonly StorageGroup[],
-): Promise<readonly FoundRemoved[]> {
-  const lists = await Promise.all(
-    groups.map(async (group) => {
-      const response = await context.askActiveCopy(group.name, recipientMethods.removedMailboxes, undefined);
-      return response.map((mailbox) => ({ group, mailbox }));
-    }),
-  );
-  return lists.flat();
-}
+export const removedMailboxesIn = listing<FoundRemoved['mailbox']>((context, { name }) =>
+  context.askActiveCopy(name, recipientMethods.removedMailboxes, undefined),
+);
 
 /** How a long job names its mailbox: also by GUID, once every copy accepts that. */
 export async function jobTarget(context: AdminContext, { address, guid }: ListedMailbox) {

@@ -122,9 +122,10 @@ export function mailboxesCalled(names: readonly string[]): ListIn<FoundMailbox> 
   return listing((context, group) => mailboxesAmong(context, group, names));
 }
 
-function listing(
-  list: (context: AdminContext, group: StorageGroup) => Promise<readonly ListedMailbox[]>,
-): ListIn<FoundMailbox> {
+/** Turns a query of one storage group into a query of several, whose results name their storage group. */
+export function listing<M>(
+  list: (context: AdminContext, group: StorageGroup) => Promise<readonly M[]>,
+): ListIn<{ readonly group: StorageGroup; readonly mailbox: M }> {
   return async (context, groups) => {
     const lists = groups.map(async (group) => (await list(context, group)).map((mailbox) => ({ group, mailbox })));
     return (await Promise.all(lists)).flat();

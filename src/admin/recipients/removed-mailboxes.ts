@@ -12,15 +12,11 @@ import { isOfPresentOwner, mustBeOfPresentOwner } from '../hosting/domain-owners
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { withAddresses } from './claimed-addresses.ts';
 import { type FoundRemoved, removedMailboxesIn } from './mailbox-requests.ts';
-import { type FoundMailbox, mailboxesCalled } from './mailboxes.ts';
+import { type FoundMailbox, listing, mailboxesCalled } from './mailboxes.ts';
 
-export async function moveSourcesIn(context: AdminContext, groups: readonly StorageGroup[]) {
-  const lists = groups.map(async (group) => {
-    const response = await noneIfUnknown(context.askActiveCopy(group.name, moveMethods.departedMailboxes, undefined));
-    return response.map((mailbox) => ({ group, mailbox }));
-  });
-  return (await Promise.all(lists)).flat();
-}
+export const moveSourcesIn = listing((context, { name }) =>
+  noneIfUnknown(context.askActiveCopy(name, moveMethods.departedMailboxes, undefined)),
+);
 
 /** The mailboxes that have left their source for `target` and have not arrived, each with its source. */
 export async function unfinishedMovesTo(context: AdminContext, target: StorageGroup): Promise<FoundMailbox[]> {
