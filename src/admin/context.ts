@@ -170,7 +170,7 @@ export interface FrontEndReport {
   readonly traffic?: FrontEndTraffic;
   /** Event loop latency of the front end's process. */
   readonly turns?: TurnTimes;
-  /** Whether it can send alerts when it is chosen as the sender. */
+  /** Whether it has a destination for alerts. */
   readonly sendsAlerts?: boolean;
   /** The alert settings in its holdfast.yaml, without secrets. */
   readonly alertFile?: FileAlertSettings;

@@ -9,7 +9,6 @@ import { count, list, text } from '../base/wire/schemas.ts';
 export const UNLIMITED = Number.MAX_SAFE_INTEGER;
 export const MAX_LISTED_ADDRESSES = 100;
 
-/** What is stored of each kind. */
 interface Stored {
   truth: boolean;
   /** Written as one of two words. */

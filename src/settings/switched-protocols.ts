@@ -30,7 +30,6 @@ export interface SwitchedProtocols {
 }
 export type SwitchedProtocol = keyof SwitchedProtocols;
 
-/** As people call them. */
 export const protocolLabels = { pop: 'POP3', manageSieve: 'ManageSieve', selfService: 'self-service' } as const;
 
 export type SwitchedPorts = { readonly [Name in keyof typeof wellKnownSwitchedPorts]: number };

@@ -122,7 +122,6 @@ export const noSendingLimits: SendingLimits = { recipientsPerHour: 0, recipients
 export const advisedSendingLimits: SendingLimits = { recipientsPerHour: 1_000, recipientsPerDay: 2_500 };
 
 export interface TransportSettings extends ValuesOf<typeof hubSettings> {
-  /** What was set of it. */
   readonly connections?: Partial<ConnectionLimits>;
   /** Absent: nobody has decided yet, and there are none. */
   readonly sendingLimits?: SendingLimits;

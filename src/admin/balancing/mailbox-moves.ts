@@ -46,7 +46,6 @@ export async function moveMailboxes(
   return { moved, failures };
 }
 
-/** Undefined: it has moved. */
 async function failureOf(context: AdminContext, { mailbox, from, to }: MailboxMove): Promise<Problem | undefined> {
   for (let attempt = 1; ; attempt++) {
     try {

@@ -12,7 +12,7 @@ export interface FailoverSummary {
   readonly noticed: string;
   readonly decided: string;
   readonly lost: string;
-  /** Null: the new owner has not said that it serves. */
+  /** Null until the new owner reports that it serves. */
   readonly unservedMs: number | null;
 }
 

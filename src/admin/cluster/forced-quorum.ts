@@ -18,13 +18,12 @@ import { forcedQuorumMethods } from './forced-quorum-methods.ts';
 const CANNOT = 'Cannot force the quorum';
 
 export interface ForcePlan {
-  /** The register from now on. */
   readonly document: RegisterDocument;
   /** The same, to be written. Absent: an interrupted command has written it. */
   readonly forced?: ForcedDocument;
   /** The node that gets the first vote. */
   readonly node: string;
-  /** The surviving hosts that take commands. */
+  /** The surviving hosts that accept commands. */
   readonly hosts: readonly string[];
   /** The votes in the end. */
   readonly places: readonly AcceptorPlace[];

@@ -159,7 +159,6 @@ export function blockedReason(facts: ClusterFacts, group: StorageGroup): string 
   return reasons.join('; ');
 }
 
-/** What each host waits for. */
 function waitReasons(facts: ClusterFacts, { name, record }: StorageGroup): string {
   const reasons = record.copies.map((copy) => {
     const { view = null, waitReason } = reportOf(facts, name, copy) ?? {};

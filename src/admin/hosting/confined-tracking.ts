@@ -9,7 +9,6 @@ import { HIERARCHY_SEPARATOR, isOthers, OTHER_USERS } from '../../mail/mailbox-n
 import { acceptedMsOf, addressedTo, QUEUED_OUT, type TrackingEvent } from '../../mail/transit/tracking.ts';
 import { withoutOthers } from './domain-view.ts';
 
-/** What befalls mail in the outbox. */
 const LEAVING: readonly TrackingEvent['kind'][] = ['SEND', 'DEFER', 'FAIL', 'DSN'];
 
 /** The visible part of one event, judged in isolation, which is what hosts search. Undefined if none is visible. */

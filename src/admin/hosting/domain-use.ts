@@ -38,7 +38,7 @@ export interface CapacityField {
   readonly room?: DomainCapacity;
 }
 
-/** For the mailbox that will have `address` in `group`. */
+/** The capacity for the mailbox that will have `address` in `group`. */
 export async function domainCapacityFor(
   context: AdminContext,
   group: StorageGroup,

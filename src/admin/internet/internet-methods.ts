@@ -13,10 +13,8 @@ const common = { callers: commandHosts, level: 7, timeoutMs: 10_000 };
 const certificateState = v.object({
   name: text,
   names: v.array(text),
-  /** Null: there is none yet. */
   validToMs: v.nullable(v.number()),
   renewMs: v.nullable(v.number()),
-  /** Why the last attempt has failed. */
   fault: v.nullable(text),
 });
 export type CertificateState = Checked<typeof certificateState>;

@@ -15,7 +15,6 @@ export interface PortProbe {
 }
 
 export interface InternetProbes {
-  /** As this host knows them. */
   readonly ports: PublicPorts;
   /** Undefined: the resolvers of the machine. */
   dnsAt(server: string | undefined): DnsLookup;

@@ -19,7 +19,6 @@ export const queueIdentity = name('The destination domain.');
 export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is expected, such as example.org');
 export const messageIdentity = name('The id of the message, as in Get-Message and the logs.');
 
-/** As one storage group is asked. */
 function asking<Q, A>(context: AdminContext, method: Method<Q, A>, request: NoInfer<Q>) {
   return ({ name: storageGroup }: StorageGroup): Promise<A> => context.askActiveCopy(storageGroup, method, request);
 }

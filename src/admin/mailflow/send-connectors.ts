@@ -31,7 +31,6 @@ export type GivenConnector = ShownConnector & { readonly password?: string | nul
 
 const MAX_LIST = 20;
 
-/** The word that takes a setting away. */
 const NONE = 'none';
 
 const host = lineOfText(270);
@@ -61,7 +60,7 @@ export const connectorParameters = z.object({
   Enabled: z.boolean().describe('Whether the connector is enabled.'),
 });
 
-/** In their order of names. */
+/** Sorted by name. */
 export async function listConnectors(context: AdminContext): Promise<readonly ShownConnector[]> {
   const lists = await askOrganisation(context, settingsMethods.sendConnectors);
   const byName = new Map(lists.flat().map((each) => [each.name.toLowerCase(), each]));

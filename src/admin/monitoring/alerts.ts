@@ -6,7 +6,7 @@
 import type { ClusterOverview, HealthIssue } from './cluster-overview.ts';
 
 export const alertLimits = {
-  /** What is over sooner needs nobody: a takeover, a restart. */
+  /** Shorter problems, such as a failover or a restart, raise no alert. */
   lastsMs: 60_000,
   /** Gone for this long it counts as over, so that one that comes and goes is one. */
   overMs: 60_000,
@@ -23,7 +23,7 @@ export interface Alert {
 export interface KnownIssue {
   readonly trouble: HealthIssue;
   readonly sinceMs: number;
-  /** On the clock that only grows. */
+  /** On the monotonic clock. */
   readonly firstMs: number;
   readonly lastMs: number;
   readonly isTold: boolean;
@@ -34,7 +34,7 @@ export interface AlertDecision {
   readonly alerts: readonly Alert[];
 }
 
-/** `nowMs`: on the clock that only grows. */
+/** `nowMs` is on the monotonic clock. */
 export function decideAlerts(known: readonly KnownIssue[], picture: ClusterOverview, nowMs: number): AlertDecision {
   const present = worthTelling(picture);
   const stillKnown = known.map((each) => {
@@ -62,14 +62,13 @@ export function decideAlerts(known: readonly KnownIssue[], picture: ClusterOverv
   };
 }
 
-/** That people are not served is told beside its cause. */
+/** An outage for users is reported in addition to its cause. */
 function worthTelling({ headline, troubles }: ClusterOverview): readonly HealthIssue[] {
   if (headline.level !== 'bad') return troubles;
   const page = 'docs/failures/README.md';
   return [{ title: 'Users cannot reach their mail', next: headline.text, page, details: [], places: [] }, ...troubles];
 }
 
-/** Whether `host` is the one that sends. */
 export function isSender(host: string, { hosts }: Pick<ClusterOverview, 'hosts'>): boolean {
   return hosts.find(({ isReachable, sendsAlerts }) => isReachable && sendsAlerts)?.name === host;
 }

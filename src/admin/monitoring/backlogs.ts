@@ -7,7 +7,7 @@ import type { BacklogOverview } from './cluster-overview.ts';
 export const backlogLimits = {
   /** Less is everyday work, and is not shown: log files, and messages. */
   least: { log: 10, index: 1_000 },
-  /** A look that is older says nothing of today's pace. */
+  /** An older sample says nothing about the current rate. */
   forgottenMs: 90_000,
 };
 

@@ -12,7 +12,6 @@ import type { AcceptorReport, CertificateReport, FrontEndReport } from '../conte
 
 export interface ClusterOverview {
   readonly atMs: number;
-  /** The host that looked. */
   readonly seenBy: string;
   readonly headline: Headline;
   /** Why the register cannot be read. Then nothing is known of servers and storage groups. */
@@ -22,7 +21,6 @@ export interface ClusterOverview {
   readonly hosts: readonly HostOverview[];
   readonly votes: readonly Pick<AcceptorReport, 'name' | 'kind' | 'failure'>[];
   readonly networks: readonly NetworkOverview[];
-  /** The checks of Test-ReplicationHealth. */
   readonly checks: readonly CheckOverview[];
   /** The same for people: what is wrong, once each, the cause before what follows from it. */
   readonly troubles: readonly HealthIssue[];
@@ -56,7 +54,6 @@ export interface Headline {
 
 export interface GroupOverview {
   readonly name: string;
-  /** Another one when it was renamed. */
   readonly shownName: string;
   readonly identity: string;
   readonly mode: string;
@@ -67,7 +64,6 @@ export interface GroupOverview {
   readonly exposedChanges: number | null;
   /** From the active copy, since its activation. */
   readonly commitTimes: CommitTimeFacts | null;
-  /** For other domains, as they wait. */
   readonly outgoingMessages: number | null;
   readonly copies: readonly CopyOverview[];
   /** Null without one, and while no active copy tells of it. */
@@ -99,16 +95,14 @@ export interface CopyOverview {
   readonly replayQueueLength: number | null;
   readonly lastLogMs: number | null;
   readonly freeBytes: number | null;
-  /** Set while a seed runs. */
   readonly seedPercent: number | null;
   readonly seedSecondsLeft: number | null;
   readonly backlogs: readonly BacklogOverview[];
   /** How far one that runs is, in words. */
   readonly defragmentation: string | null;
-  /** Why it is as it is, where that is known. */
   readonly reason: string | null;
   readonly turns: TurnTimes | null;
-  /** What its process was to teach the spam filter. */
+  /** Messages that the copy's process submitted to train the spam filter. */
   readonly lessons?: TrainingCounts | undefined;
 }
 
@@ -116,7 +110,6 @@ export interface HostOverview {
   readonly name: string;
   readonly roles: readonly string[];
   readonly isReachable: boolean;
-  /** Absent: it is in service. */
   readonly maintenance?: { readonly sinceMs: number; readonly comment: string };
   readonly clockAheadMs: number | null;
   readonly freeBytes: number | null;
@@ -124,9 +117,7 @@ export interface HostOverview {
   readonly doors: readonly FrontEndReport[];
   readonly certificates: readonly Pick<CertificateReport, 'shownTo' | 'validToMs'>[];
   readonly software: string | null;
-  /** It has somewhere to send them. */
   readonly sendsAlerts: boolean;
-  /** Its holdfast.yaml has alert settings. */
   readonly hasAlertFile?: boolean;
   /** Reported by the host's service. */
   readonly turns: TurnTimes | null;
@@ -142,7 +133,6 @@ export interface NetworkOverview {
 export interface CheckOverview {
   readonly server: string;
   readonly check: string;
-  /** Null: it has passed. */
   readonly error: string | null;
   /** Those that are at fault, where the check is about storage groups. */
   readonly storageGroups: readonly string[];

@@ -17,11 +17,10 @@ import type { CheckResult } from './replication-checks.ts';
 import { type CheckReports, gatherCheckReports, runChecks } from './run-checks.ts';
 
 export const watchLimits = {
-  /** A picture that is younger is given to the next one who asks. */
+  /** A younger overview is reused. */
   freshMs: 900,
-  /** Checks run again after this. */
   checkIntervalMs: 5_000,
-  /** While one fails: its end is news, too. */
+  /** Shorter, so that a recovery is noticed soon. */
   failedCheckIntervalMs: 2_000,
   /** Older results are not shown: a caller waits for new ones. */
   oldestChecksMs: 12_000,

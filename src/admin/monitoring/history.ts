@@ -20,7 +20,6 @@ const measures = {
   commitMs: 'mean',
   /** In the hubs' queues. */
   waiting: 'most',
-  /** For other domains. */
   outgoing: 'most',
   sessions: 'most',
   /** Log files, of the copy that is furthest behind; standby copies are so on purpose. */
@@ -211,7 +210,7 @@ function countedIn({ hosts }: ClusterOverview): ReadonlyMap<string, Counted> {
   );
 }
 
-/** A process that began again has counted from nothing. */
+/** A restarted process counts from zero. */
 function increase(before: Counted, now: Counted): Counted {
   if (now.replies < before.replies) return now;
   return {

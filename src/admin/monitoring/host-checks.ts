@@ -42,7 +42,6 @@ export function hostChecks(
   });
 }
 
-/** Only with an LDAP directory. */
 function directoryChecks(server: string, frontEnds: readonly FrontEndReport[]): readonly CheckResult[] {
   const heard = frontEnds.flatMap(({ directoryFault }) => (directoryFault === undefined ? [] : [directoryFault]));
   const error = heard.find((fault) => fault !== null) ?? undefined;

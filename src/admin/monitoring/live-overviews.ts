@@ -42,7 +42,7 @@ export class LiveOverviews {
     for (const wake of this.#resting) wake();
   }
 
-  /** The host has looked for a reason of its own. */
+  /** Receives an overview that the host has polled for its own use. */
   saw(picture: ClusterOverview): void {
     if (this.#isLooking) return;
     this.#lookedMs = this.#options.clock.monotonicMs();
@@ -100,7 +100,6 @@ export class LiveOverviews {
     return picture;
   }
 
-  /** When to look next. */
   #plan(picture: ClusterOverview): void {
     const states = statesIn(picture);
     if (states !== this.#lastStates) this.#beWatchful();
@@ -125,7 +124,7 @@ function isBusy({ status, seedPercent, backlogs, defragmentation }: CopyOverview
 
 const moving: ReadonlySet<string> = new Set(['Seeding', 'Resynchronizing', 'Initializing', 'Copying']);
 
-/** What is so, without the numbers, which are always others. */
+/** The states without the numbers, which always change. */
 function statesIn({ headline, groups, hosts, troubles, networks, takeOvers }: ClusterOverview): string {
   return JSON.stringify([
     headline,

@@ -345,7 +345,6 @@ const metrics: readonly Metric[] = [
 
 const REPLY_TIMES = 'holdfast_message_reply_seconds';
 
-/** As they stand in dashboards and rules. */
 export const metricNames: readonly string[] = [
   ...metrics.map(({ name }) => name),
   ...['_bucket', '_sum', '_count'].map((end) => `${REPLY_TIMES}${end}`),
@@ -362,7 +361,7 @@ function headOf(name: string, type: string, help: string): string {
   return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
 }
 
-/** What nobody knows now has no line. */
+/** An unknown value gets no line. */
 function printed(name: string, samples: readonly Sample[]): string {
   return samples
     .map(([labels, value]) => (value === null || value === undefined ? '' : `${name}${labelsOf(labels)} ${value}\n`))

@@ -59,7 +59,6 @@ export function quorumChecks(
   ];
 }
 
-/** Without a witness there is nothing to check. */
 function witnessChecks(asked: string, acceptors: readonly AcceptorReport[]): readonly CheckResult[] {
   return (
     [
@@ -252,7 +251,7 @@ function roomFault(facts: ClusterFacts, group: StorageGroup, host: string): stri
   return lowDiskSpace(freeBytes);
 }
 
-/** Null: the disk does not tell. */
+/** `freeBytes` is null if it is unknown. */
 export function lowDiskSpace(freeBytes: number | null): string | undefined {
   if (freeBytes === null || freeBytes >= adminLimits.lowRoomBytes) return undefined;
   return `the disk is nearly full, ${Math.floor(freeBytes / MIB)} MiB free`;

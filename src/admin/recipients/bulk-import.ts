@@ -13,7 +13,6 @@ import { addressesOf, mailboxNamesIn, selectNamed } from './mailboxes.ts';
 import { ADDRESS_NAMES, addressAmong, addressFault } from './user-list.ts';
 
 export interface OldAccount {
-  /** The address of the local mailbox. */
   readonly address: string;
   /** On the old server; undefined: as the command says. */
   readonly user: string | undefined;

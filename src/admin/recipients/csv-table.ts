@@ -12,7 +12,6 @@ import { type CsvRow, csvRows } from './csv-rows.ts';
 export type ColumnNames<C extends string> = Readonly<Record<C, readonly string[]>>;
 
 export interface TitledCell {
-  /** The column's title, as written. */
   readonly title: string;
   readonly text: string;
 }
@@ -27,7 +26,6 @@ export interface TableRow<C extends string> {
   readonly exact: (column: C) => string;
   /** Cells behind the last column that are not empty. */
   readonly beyond: readonly string[];
-  /** What is wrong with its form. */
   readonly fault: string | undefined;
 }
 
@@ -87,7 +85,6 @@ export function refuseList(action: string, faults: readonly string[]): void {
   );
 }
 
-/** Merges errors that have the same reason in many lines. */
 export function groupByReason(faults: readonly string[]): readonly string[] {
   const byReason = Map.groupBy(faults, (fault) => fault.replace(/^line \d+: /, ''));
   return [...byReason].map(([reason, [first = reason, ...others]]) => {

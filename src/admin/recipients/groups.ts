@@ -10,7 +10,6 @@ import type { StorageGroup } from '../objects.ts';
 import { addressesOf, findOne, type ListedMailbox, listing, recipientColumns, recipientRow } from './mailboxes.ts';
 
 export interface FoundGroup {
-  /** That holds it. */
   readonly group: StorageGroup;
   readonly mailbox: ListedMailbox & { readonly members: number };
 }

@@ -16,7 +16,6 @@ import { fileText, lineOfText, password } from '../schemas.ts';
 
 export type DirectoryResponse = ResponseOf<typeof hostMethods.askDirectory>;
 
-/** The word that takes a setting away. */
 const NONE = 'none';
 const MAX_SERVERS = 5;
 const MAX_WORD_CHARACTERS = 4_000;

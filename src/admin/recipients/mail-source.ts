@@ -12,7 +12,7 @@ const PORTS: Readonly<Record<string, number>> = { 'imaps:': 993, 'imap:': 143 };
 export interface GivenLogin {
   readonly user: string | undefined;
   readonly password: string | undefined;
-  /** In place of the password. */
+  /** An OAuth token, in place of the password. */
   readonly token?: string | undefined;
   readonly acceptsAnyCertificate: boolean;
 }

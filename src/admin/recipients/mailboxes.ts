@@ -23,7 +23,6 @@ import { firstMailboxes, mailboxesAmong } from './mailbox-lists.ts';
 type MailboxLimitsRow = NonNullable<ListedMailbox['quota']>;
 
 export type ListedMailbox = ResponseOf<typeof recipientMethods.createMailbox> & {
-  /** Set for a removed mailbox. */
   readonly removedMs?: number;
 };
 
@@ -60,7 +59,6 @@ export async function mayLogIn(
   return found === null ? undefined : found.phc !== null;
 }
 
-/** As set for the storage group as a whole. */
 export async function defaultLimits(context: AdminContext, group: StorageGroup) {
   return await context.askActiveCopy(group.name, recipientMethods.limits, { address: null });
 }
@@ -112,7 +110,6 @@ type ListIn<T> = (context: AdminContext, groups: readonly StorageGroup[]) => Pro
 /** All of them, with all that is set for them. */
 export const mailboxesIn = listing(async (context, group) => (await firstMailboxes(context, group)).mailboxes);
 
-/** All of them, with their names and addresses only. */
 export const mailboxNamesIn = listing(
   async (context, group) => (await firstMailboxes(context, group, { isBrief: true })).mailboxes,
 );
@@ -184,7 +181,6 @@ export function addressesOf({ address, otherAddresses = [] }: FoundMailbox['mail
   return [address, ...otherAddresses];
 }
 
-/** The columns that mailboxes and groups share. */
 export const recipientColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The mail address.' },
   { name: 'Name', type: 'text', description: 'The display name, or the alias if there is none.' },
@@ -266,7 +262,7 @@ function quotaCells(quota: MailboxLimitsRow | undefined): Row {
   };
 }
 
-/** Exchange's word for where a mailbox stands. */
+/** Exchange's name for a mailbox's quota status. */
 function limitStatus(quota: MailboxLimitsRow): string {
   const { usedBytes, usedMessages, storageBytes, warningBytes, messages } = quota;
   if (usedBytes >= storageBytes || usedMessages >= messages) return 'MailboxDisabled';

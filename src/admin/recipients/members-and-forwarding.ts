@@ -85,7 +85,7 @@ async function ownFirst(context: AdminContext, own: StorageGroup): Promise<reado
   return [own, ...storageGroupsOf(await context.register()).filter(({ name }) => name !== own.name)];
 }
 
-/** Is it an address of another domain? */
+/** Whether it is an address in another domain. */
 export function isOutside(context: AdminContext, identity: string): boolean {
   if (!mailAddress.safeParse(identity).success) return false;
   return !context.acceptedDomains.some((domain) => canonicalDomain(domain) === domainOf(identity));

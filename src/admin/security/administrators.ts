@@ -32,7 +32,6 @@ export const roleNamed: Readonly<Record<ExchangeRole, AdministratorRole>> = {
   ViewOnlyAdmin: 'view',
 };
 
-/** What a role may call: the *Permission* of commands. */
 export const permissionOf: Readonly<Record<AdministratorRole, Permission>> = {
   all: 'Server Administrator',
   people: 'Recipient Administrator',

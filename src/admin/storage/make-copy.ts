@@ -66,7 +66,6 @@ function copyInFolder(group: StorageGroup, { StandbyMachine: machine, CopyLogFol
   return folder !== undefined && group.record.traits?.[copy]?.folder === folder ? copy : undefined;
 }
 
-/** What is asked for, in the words of the commands. */
 export interface CopyRequest extends Pick<SeedParameters, 'MaxBytesPerSecond' | 'DataHostNames'> {
   readonly Identity: string;
   readonly SeedingPostponed: boolean;

@@ -205,7 +205,7 @@ function placeFiles(name: string, copies: readonly string[], { folder, fence }: 
   return [(each) => setFenceCommand(each, name, fence), ...places];
 }
 
-/** Its people send to other domains as all others do. */
+/** Its users must send to other domains like all others. */
 async function adoptSendingSettings(context: AdminContext, to: string): Promise<void> {
   const document = await context.register();
   if (hasHome(document)) return await spreadOrganisation(context);
@@ -263,7 +263,6 @@ function present({ configuration }: AdminContext): StorageGroupList {
 /** It is also the name of a folder on every host. */
 const STORAGE_GROUP_NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} _-]{0,62}[\p{L}\p{M}\p{N}]$|^[\p{L}\p{N}]$/u;
 
-/** For a parameter that gives a name. */
 export function newStorageGroupName(description: string) {
   return nameParameter(description).refine(
     (name) => STORAGE_GROUP_NAME.test(name),

@@ -134,7 +134,7 @@ function mailboxRow(document: RegisterDocument, { mailbox, from, to }: MailboxMo
   };
 }
 
-/** Mailboxes by their way: there may be thousands. */
+/** Mailboxes are grouped by source and target, because there may be thousands. */
 function stepsOf(
   document: RegisterDocument,
   { newGroups, activeMoves, mailboxMoves }: Optimization,

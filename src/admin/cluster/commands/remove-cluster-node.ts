@@ -104,7 +104,6 @@ function votesWithout(
   return votesOfNodes(nodes);
 }
 
-/** The witness that it is votes no more. */
 function withoutHost(next: NextWitness, host: string): NextWitness {
   const isIt = next.witness !== undefined && 'host' in next.witness && next.witness.host === host;
   return isIt ? { witness: undefined, named: undefined } : next;

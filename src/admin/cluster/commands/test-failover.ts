@@ -125,7 +125,6 @@ async function prepareMailbox(
   return { address, password };
 }
 
-/** What the clients noticed while `event` took place. */
 async function measured(
   context: AdminContext,
   drill: Drill,
@@ -194,7 +193,7 @@ function untilServed(context: AdminContext, storageGroup: string): Promise<void>
   });
 }
 
-/** Looks until `check` does not throw any more. */
+/** Polls until `check` no longer throws. */
 async function untilAccepted(context: AdminContext, check: (facts: ClusterFacts) => void): Promise<void> {
   const deadlineMs = Date.now() + SERVED_LIMIT_MS;
   for (;;) {

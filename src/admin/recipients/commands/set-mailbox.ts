@@ -186,7 +186,6 @@ function refuseOwnAddress(forwarding: Forwarding | undefined, names: MailboxChan
     );
 }
 
-/** Undefined if neither forwarding parameter is given. */
 async function givenForwarding(
   context: AdminContext,
   { group, mailbox: { address } }: FoundMailbox,

@@ -36,7 +36,6 @@ interface PasswdEntry {
   readonly isShadow: boolean;
 }
 
-/** Splits the lines into fields, and skips comments. */
 export function passwdEntries(text: string): readonly PasswdEntry[] {
   return text.split(/\r\n|\r|\n/).flatMap((content, index) => {
     const entry = content.trimStart().replace(/^([^:|]*)\|(?=[{$])/, '$1:');

@@ -23,7 +23,7 @@ interface Candidate {
   readonly host: string;
   /** What may be lost, without a full stop. */
   readonly loss: string;
-  /** The active copy gives everything before. */
+  /** The active copy first hands over all its data. */
   readonly isPlanned: boolean;
   /** The copy that owns the storage group and cannot serve it, while its host answers. */
   readonly failedOwner?: string;
