@@ -7,7 +7,7 @@ import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { CONNECTOR } from '../../store/testing/rules-world.ts';
 import { makeMailbox, newDelivery } from '../../store/testing/store-world.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
-import { holdTexts } from './held-messages.ts';
+import { holdTexts } from './outgoing-mail.ts';
 
 const ANNA = 'anna@own.test';
 

@@ -1,7 +1,10 @@
 /** Lists and changes the queued mail for other domains, by requests to the active copies. */
+
 import { Problem } from '../../base/problem.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
+import { type HoldReason, senderMethods } from '../../copy-api/sender-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach, listEach } from '../each-storage-group.ts';
@@ -9,7 +12,6 @@ import { isoTime, quoted, type StorageGroup, storageGroupsOf } from '../objects.
 import { changeOrganisation } from '../organisation.ts';
 import { printSize } from '../quantities.ts';
 import { isDomain, name } from '../schemas.ts';
-import { holdTexts, withHolds } from './held-messages.ts';
 
 type Queue = ResponseOf<typeof outgoingMethods.queues>[number];
 type Message = ResponseOf<typeof outgoingMethods.messages>[number];
@@ -102,6 +104,34 @@ export function messageNotFound(identity: string): Problem {
     'MessageNotFound',
     `Cannot find message ${quoted(identity)}: it is not queued here. Get-Message lists the queue.`,
   );
+}
+
+/** Why a message is held (mailbox/outbox/held-mail.ts). */
+export const holdTexts: Readonly<Record<HoldReason, string>> = {
+  locked: 'The account that sent it is locked.',
+  removed: 'The account that sent it was locked and then removed.',
+  purged: 'The account that sent it was deleted permanently.',
+  unavailable: 'The storage group of the account that sent it does not respond.',
+};
+
+/** Adds the holds that the storage group with the message cannot know, because the account is in another one. */
+async function withHolds(context: AdminContext, messages: readonly Message[]): Promise<readonly Message[]> {
+  const all = [...new Set(messages.flatMap(({ accountsElsewhere = [] }) => accountsElsewhere))];
+  const holds = new Map<string, HoldReason>();
+  for (let from = 0; from < all.length; from += directoryLimits.maxAccountsAtOnce) {
+    const guids = all.slice(from, from + directoryLimits.maxAccountsAtOnce);
+    const { answers, silent } = await askEach(storageGroupsOf(await context.register()), ({ name }) =>
+      context.askActiveCopy(name, senderMethods.states, { guids }),
+    );
+    for (const [index, guid] of guids.entries()) {
+      const [state = silent.length > 0 ? 'unavailable' : 'purged'] = answers.flatMap((states) => states[index] ?? []);
+      if (state !== 'open') holds.set(guid, state);
+    }
+  }
+  return messages.map((message) => {
+    const [hold = message.hold] = (message.accountsElsewhere ?? []).flatMap((guid) => holds.get(guid) ?? []);
+    return { ...message, hold };
+  });
 }
 
 export const queueColumns: readonly Column[] = [
