@@ -149,7 +149,9 @@ async function formCluster({ node1, node2, witness1 }: Machines): Promise<void> 
   assert.match(await node2.type(joinLine('node2#', ofNode)), /Test-Failover has passed/);
   const check = command('node2#', 'Test-ReplicationHealth -Quiet');
   await waitFor('only the DNS records are missing', async () => {
-    const failed = await node2.type(check);
+    // The command exits with 1 once DomainSetup fails.
+    const failed = await node2.type(`${check} || true`);
+    assert.match(failed, /^$|DomainSetup/);
     return !/^\S+ +(?!DomainSetup)\w+ +\*FAILED/m.test(failed) || assert.fail(failed);
   });
 }
