@@ -1,7 +1,7 @@
 /**
- * Moves a copy's files to another folder of its host (service/supervision/copy-move.ts). The register first records the
- * move, so that the copy is not started, and then the new folder. If the command is killed in between, the host ends
- * the move (service/supervision/copy-moves.ts), unless the command is run again first.
+ * Moves a copy's files to another folder of its host (service/supervision/move-copy-files.ts). The register first
+ * records the move, so that the copy is not started, and then the new folder. If the command is killed in between, the
+ * host ends the move (service/supervision/copy-moves.ts), unless the command is run again first.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';

@@ -64,8 +64,7 @@ export class LocalSettingsWriter {
     const { selfService = {}, archive = {}, domainAdministrators = {}, domainLimits = {} } = document;
     const formatLevel = { level: formatLevelOf(document) };
     const settings = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, archive, domainLimits };
-    // Domain administrators come before administrators, so that a restriction to domains applies from the first file
-    // on.
+    // `domainAdministrators` precedes `administrators`, so that a restriction to domains applies from the first write.
     const notes = { ...settings, alertSettings: document.alerts ?? {}, domainAdministrators, administrators };
     for (const name of Object.keys(notes) as (keyof typeof notes)[]) {
       const [path, text] = [hostFiles[name](dataFolder), `${JSON.stringify(notes[name])}\n`];

@@ -20,8 +20,8 @@ interface IdentifiedCommand {
 }
 
 /**
- * The HTTP interface checks the token or session, and adds the caller to the request. A request without a caller comes
- * with the administrator's certificate, which allows every command.
+ * The HTTP interface checks the token or session, and adds the caller to the request. A request without a caller, as
+ * the shell or a join sends it, may run every command: the listener has already authorised its sender.
  */
 export function identifyCaller(body: unknown, sender: CommandSource): IdentifiedCommand {
   if (typeof body !== 'object' || body === null || !('caller' in body)) {

@@ -8,8 +8,8 @@ import type { HandlerParts } from './host-handlers.ts';
 
 /**
  * Activates the copy even if it lacks changes, and resumes it if it was suspended. If another copy on this host is
- * active, that one first hands over all changes. Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed'
- * | 'ArgumentInvalid')
+ * active, that one first hands over all changes.
+ * Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed' | 'ArgumentInvalid')
  */
 export async function activateCopy(parts: HandlerParts, request: RequestOf<typeof storageMethods.activate>) {
   const { config, copies, logger } = parts;

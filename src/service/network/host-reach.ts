@@ -1,4 +1,4 @@
-/** Connects cluster/ownership/reach-watch.ts, which checks that clients can reach this host's copies, to the hosts. */
+/** Runs cluster/ownership/reachability-watch.ts, which checks that clients can reach this host's active copies. */
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { PeriodicTask } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
