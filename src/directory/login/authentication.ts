@@ -136,7 +136,7 @@ export class Authenticator {
   readonly #options: AuthenticatorOptions;
   readonly #delays: FailureDelays;
   readonly #known: KnownLogins;
-  /** Concurrent logins of one user share one password check. */
+  /** Concurrent logins with the same credentials share one password check. */
   readonly #checks = new SingleFlight<string, Checked>();
   readonly #passwords: PasswordCheck;
   readonly #imported: ImportedLogins;
