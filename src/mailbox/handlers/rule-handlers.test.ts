@@ -57,7 +57,7 @@ test('simple rules: what cannot work: is refused when it is set', async () => {
   const refusals = [
     [{ absence: { isOn: true } }, /no text/],
     [{ absence: { fromMs: 2, untilMs: 1 } }, /end before they start/],
-    [to('nobody'), /no mail address/],
+    [to('nobody'), /not a valid mail address/],
     [to(ANNA), /is this mailbox/],
     [to('a@far.test'), /forbidden/],
   ] as const;
