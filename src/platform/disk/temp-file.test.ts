@@ -37,3 +37,11 @@ test('files without a name: a few mebibytes are never synced; beyond that nothin
   };
   assert.deepEqual([await syncsFor(16), await syncsFor(20), await syncsFor(16)], [0, 4, 0]);
 });
+
+test('files without a name: an operation fails and is not awaited: the process has no unhandled rejection', async () => {
+  const file = await namelessFiles(join(folder, 'unawaited'))();
+  await file.close();
+  void file.append([Buffer.from('late')]);
+  await assert.rejects(file.append([Buffer.from('later')]), { name: 'Problem' });
+  await new Promise((resolve) => setImmediate(resolve));
+});

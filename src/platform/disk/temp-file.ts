@@ -65,9 +65,14 @@ function fileOf(handle: FileHandle, all: AllFiles): TempFile {
     syncedBytes = sizeBytes;
   };
   const mutex = new Mutex();
+  // Callers do not await `close`. They get the mutex's own promise, whose rejection never counts as unhandled.
   const inOrder = <T>(work: () => Promise<T>): Promise<T> =>
-    mutex.run(work).catch((error: unknown) => {
-      throw diskProblem(error, ACTION);
+    mutex.run(async () => {
+      try {
+        return await work();
+      } catch (error) {
+        throw diskProblem(error, ACTION);
+      }
     });
   return {
     append: (chunks) =>
