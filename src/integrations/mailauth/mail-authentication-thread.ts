@@ -130,7 +130,7 @@ async function spfOf({ domain, addresses, dnsMs }: SpfJob): Promise<Answer> {
 
 /** A question that is open at that moment, and every later one, ends as if the server had been silent. */
 function resolverUntil(deadlineMs: number): (name: string, type: string) => Promise<string[]> {
-  return (name, type) =>
+  return async (name, type) =>
     withTimeout(machineClock, deadlineMs - performance.now(), dns.resolve(name, type) as Promise<string[]>, () => {
       throw Object.assign(new Error('DNS does not answer in time'), { code: 'ETIMEOUT' });
     });

@@ -179,9 +179,9 @@ export class SecurityKeys {
     const { clock, random } = this.#options;
     const ticket = random.bytes(16).toString('base64url');
     const untilMs = clock.monotonicMs() + limits.answerMs;
-    this.#questions.set(ticket, { kind, name, credential, site, challenge: options.challenge, standsAlone, untilMs });
     const own = [...this.#questions].filter(([, request]) => request.name === name);
-    for (const [oldest] of own.slice(0, -limits.questionsOfName)) this.#questions.delete(oldest);
+    for (const [oldest] of own.toReversed().slice(limits.questionsOfName - 1)) this.#questions.delete(oldest);
+    this.#questions.set(ticket, { kind, name, credential, site, challenge: options.challenge, standsAlone, untilMs });
     return { ticket, options };
   }
 
