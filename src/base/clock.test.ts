@@ -76,11 +76,3 @@ test('manual clock: the wall clock: passes with time and may jump, the monotonic
   assert.equal(clock.monotonicMs(), 10);
   await assert.rejects(clock.advance(-1), AssertionError);
 });
-
-test('deferred: a promise: is settled from outside, once', async () => {
-  const response = Promise.withResolvers<number>();
-  response.resolve(1);
-  response.resolve(2);
-  response.reject(new Error('too late'));
-  assert.equal(await response.promise, 1);
-});

@@ -212,9 +212,9 @@ export class ClientConnection {
     this.#onDrain();
   }
 
-  #accountChanged({ isResumable: isAtRest }: SessionRelay): void {
+  #accountChanged({ isResumable }: SessionRelay): void {
     // In the middle of a response, the client would read this line as part of a message.
-    if (isAtRest) this.#stream.write(this.#options.protocol.farewell('The account has changed, log in again'));
+    if (isResumable) this.#stream.write(this.#options.protocol.farewell('The account has changed, log in again'));
     this.close('the account has changed');
   }
 

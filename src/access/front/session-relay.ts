@@ -158,7 +158,7 @@ export class SessionRelay {
   }
 
   /** Resumes on the next active copy, unless a lossy failover may have dropped what the client has seen. */
-  async #resume(epoch: number, atRest: object, input: readonly Buffer[]): Promise<void> {
+  async #resume(epoch: number, state: object, input: readonly Buffer[]): Promise<void> {
     const { clock, finder, client } = this.#options;
     // Stay paused until the new session responds: a copy that is just dying would lose the client's input.
     client.pause();
@@ -170,7 +170,7 @@ export class SessionRelay {
       // This may be the copy that has just failed, if the failure is not known yet.
       if (copy.epoch <= epoch) await sleep(clock, relayLimits.resumePauseMs);
       const channel = this.#isClosed ? undefined : await this.#open(copy);
-      if (channel !== undefined) return this.#join(channel, copy.epoch, { tag: '*', resume: atRest }, input);
+      if (channel !== undefined) return this.#join(channel, copy.epoch, { tag: '*', resume: state }, input);
       await sleep(clock, relayLimits.resumePauseMs);
     }
     this.close('no copy could go on with the session');
@@ -202,8 +202,8 @@ export class SessionRelay {
     const end = frame.indexOf('\n');
     const line = frame.toString('utf8', this.#options.restMark.length, end === -1 ? frame.length : end);
     // The line is not validated, because a copy of this cluster wrote it.
-    const { heardBytes, invited = 0, ...atRest } = JSON.parse(line) as { heardBytes: number; invited?: number };
-    this.#resumeState = atRest;
+    const { heardBytes, invited = 0, ...state } = JSON.parse(line) as { heardBytes: number; invited?: number };
+    this.#resumeState = state;
     this.#invited = invited;
     this.#replay.acknowledge(heardBytes);
     return frame.subarray(end === -1 ? frame.length : end + 1);

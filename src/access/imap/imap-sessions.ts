@@ -68,7 +68,7 @@ export class ImapSessions implements SessionProtocol {
   readonly front = imapProtocol;
   readonly #options: Omit<ImapSessionsOptions, 'openFile'>;
   readonly #uploads: UploadSpace;
-  readonly #answerMemory = new BufferPool(RESPONSE_BLOCK_BYTES, MAX_FREE_RESPONSE_BLOCKS);
+  readonly #responseMemory = new BufferPool(RESPONSE_BLOCK_BYTES, MAX_FREE_RESPONSE_BLOCKS);
   #serving: Pick<ImapSessionOptions, 'recent' | 'structures'> | undefined;
 
   constructor({ openFile, ...options }: ImapSessionsOptions) {
@@ -98,7 +98,7 @@ export class ImapSessions implements SessionProtocol {
       ...link,
       frontCompresses: link.hello['compresses'] === true,
       uploads: this.#uploads,
-      responseMemory: this.#answerMemory,
+      responseMemory: this.#responseMemory,
     });
     return { session, begun: resume === undefined ? session.start(link.tag) : session.resume(resume, link) };
   }

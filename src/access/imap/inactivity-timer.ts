@@ -8,11 +8,11 @@ export class InactivityTimer {
   #lastActivityMs: number;
   #cancel: Cancel = () => undefined;
 
-  /** Calls `onSilence` after each `limitMs` without a `reset`. */
-  constructor(clock: Clock, limitMs: number, onSilence: () => void) {
+  /** Calls `onTimeout` after each `limitMs` without a `reset`. */
+  constructor(clock: Clock, limitMs: number, onTimeout: () => void) {
     this.#clock = clock;
     this.#limitMs = limitMs;
-    this.#onTimeout = onSilence;
+    this.#onTimeout = onTimeout;
     this.#lastActivityMs = clock.monotonicMs();
     this.#wait(limitMs);
   }

@@ -1,7 +1,7 @@
 /**
  * Work on a file system that may hang. A system call cannot be taken back, and holds one of libuv's threads until it
  * returns. So only a few calls run at a time, and one whose caller has given up keeps its place until it really ends.
- * One that is given up while it waits leaves the line with its bytes, which a `Turnstile` cannot do.
+ * One that is given up while it waits leaves the line with its bytes, which a `Semaphore` cannot do.
  */
 import type { Clock } from '../../base/clock.ts';
 import { FOLDER_SILENCE_MS, MAX_CALLS_OF_FOLDER, MAX_CALLS_OF_PROCESS } from './limits.ts';
