@@ -1,9 +1,7 @@
 /**
- * The two ports through which the log touches storage. They are apart because their users are: a `LogDevice` is the
- * one strict sequence of writes that answers to clients depend on, kept off every thread pool; a `Disk` is all other
- * work on files (recovery, reading, truncation, packs, seeding), which may run beside it.
- *
- * Names are relative paths with '/', inside one root folder that the implementation was given.
+ * The two ports through which the log reaches storage. A `LogDevice` is the strict sequence of writes on which
+ * acknowledgements depend, kept off every thread pool. A `Disk` does all other file work (recovery, reading,
+ * truncation, packs, seeding) and may run concurrently. Names are paths with '/', relative to one root folder.
  */
 import { wholeBlocks } from '../base/file-blocks.ts';
 
@@ -26,10 +24,7 @@ export interface Disk {
   makeFolder(folder: string): Promise<void>;
   /** Cuts or extends (with zeros) to `lengthBytes`, durably. */
   truncate(name: string, lengthBytes: number): Promise<void>;
-  /**
-   * Puts `bytes` at `position` of a file, which is made if it is not there. Durable only after
-   * `sync`, a new name only after `syncFolder`.
-   */
+  /** Creates the file if necessary. The bytes are durable only after `sync`, a new name after `syncFolder`. */
   write(name: string, position: number, bytes: Uint8Array): Promise<void>;
   /** What was written to the file before is durable after. */
   sync(name: string): Promise<void>;
@@ -39,7 +34,7 @@ export interface Disk {
  * The log's writer. Appends and renames are carried out one after the other in the order they were made; `prepare` runs
  * beside them. The first error of any of them is final: that call and every later one reject with the same error,
  * because after a failed fsync nobody knows what is on the disk and a second fsync would lie. Only `prepare` may fail
- * with Problem `DiskFull` and leave the device well: it touches no byte that anybody depends on.
+ * with Problem `DiskFull` and leave the device usable: it touches no acknowledged data.
  */
 export interface LogDevice {
   /**
@@ -52,10 +47,7 @@ export interface LogDevice {
    * (FILE_BLOCK_BYTES). Then fdatasync; resolves when durable. No chunks: only the sync.
    */
   append(name: string, position: number, chunks: Uint8Array[]): Promise<void>;
-  /**
-   * Replaces `to`; durable, with its folder, when it resolves; `lazy`: with the next
-   * one there that is not, or `syncFolder`.
-   */
+  /** Replaces `to`, durably. A `lazy` rename is durable only after the folder's next normal one, or `syncFolder`. */
   rename(from: string, to: string, options?: { readonly lazy: boolean }): Promise<void>;
   /** Waits for the calls made before, then lets go of all files. */
   close(): Promise<void>;

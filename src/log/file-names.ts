@@ -1,12 +1,10 @@
 /**
- * How log files come to their names while records are written to them. A new file is used under the name that it stood
- * ready with: its header says what it is, and a recovery finds it by that (folder.ts). Its final name, or `E00.log`, it
- * gets beside the writing, and one sync of the folder makes the names of all files durable that were begun meanwhile.
- * That sync takes as long as one of a MiB of records; when each new file waited for it, it was half of what they cost.
- * With a pause after each round, files that follow each other quickly share one, and few of them are ever `E00.log`.
+ * Renames log files while they are being written. A new file is used under its prepared name, and recovery finds it by
+ * its header (folder.ts). It gets its final name, or `E00.log`, in the background, and one sync of the folder covers
+ * all files begun meanwhile. That sync takes as long as syncing a MiB of records, and was half the cost of a file when
+ * each one waited for it. A pause after each round lets files share it, and few of them are ever `E00.log`.
  *
- * No rename here ever replaces a file, whatever part of the renames a loss of power keeps: each goes to a name that no
- * file has, and a name is used for another file only when the one before is durably gone from it.
+ * No rename replaces a file, whichever renames survive a power loss: a name is reused only when it is durably free.
  */
 import { withTimeout } from '../base/async/timeout.ts';
 import type { Clock } from '../base/clock.ts';
@@ -51,7 +49,7 @@ export class FileNames {
   #changed = Promise.withResolvers<void>();
   #hasFailed = false;
   #endPause: (() => void) | undefined;
-  /** Somebody waits for all names. */
+  /** `settled` is waiting, so pauses are skipped. */
   #isHurried = false;
 
   constructor(options: FileNamesOptions) {

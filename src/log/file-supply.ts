@@ -1,12 +1,8 @@
 /**
- * The files that stand ready. A next log file exists ahead of time: an append into bytes that exist already syncs
- * several times faster than one that extends its file, and cannot find the disk full. Several are made ahead,
- * beside the writing, because at full speed a file is used up sooner than one is made. Cheapest is one that is
- * there: a log file that nobody needs any more gets another name and is written again, over what it held
- * (record.ts says how that is told apart).
- *
- * Behind them stand two reserve files, for the case that the next file cannot be made: they let a log that is full of
- * promises still write what a clean stop needs.
+ * Keeps log files prepared. An append to existing bytes syncs several times faster than one that extends a file, and
+ * cannot find the disk full. Several are created ahead, because at full speed a file fills faster than one is created.
+ * The cheapest is a truncated file, which is renamed and overwritten (record.ts explains how old records are told
+ * apart). Two reserve files let the log write what a clean stop needs when the disk is full.
  */
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
@@ -27,7 +23,7 @@ export interface FileSupplyOptions {
   folder: string;
   logger: Logger;
   fileSizeBytes: number;
-  /** A file could not be made, and not for want of room: the log has failed. */
+  /** Called when creating a file fails for a reason other than a full disk. The log has then failed. */
   onFailure: () => void;
 }
 
@@ -43,12 +39,11 @@ export class FileSupply {
   readonly #ready: PreparedFile[] = [];
   /** Slots of files that are there, are being made, or were taken and have not got another name yet. */
   readonly #slots = new Set<number>();
-  /** Files that nobody needs are kept up to this number, to be written again. */
+  /** The number of truncated files that are kept for reuse. */
   #maxRecycled = RECYCLED_FILES;
   #takenSinceCheck = 0;
   #making = 0;
   #filling: Promise<void> | undefined;
-  /** Something has changed for those who wait for a file. */
   #changed = Promise.withResolvers<void>();
   /** Which reserve files are there; unknown until the first look. */
   #reserves: Set<number> | undefined;
@@ -92,10 +87,7 @@ export class FileSupply {
     while (this.#filling !== undefined) await this.#filling;
   }
 
-  /**
-   * A file of exactly `sizeBytes`, whose name is the caller's until `release`.
-   * From the reserve if there is no other way.
-   */
+  /** Returns a file of `sizeBytes`, from the reserve if necessary. Its name belongs to the caller until `release`. */
   async take(sizeBytes: number): Promise<PreparedFile> {
     if (sizeBytes !== this.#options.fileSizeBytes) return this.#make(sizeBytes);
     this.#takenSinceCheck += 1;
@@ -115,10 +107,7 @@ export class FileSupply {
     this.#slots.delete(slot);
   }
 
-  /**
-   * At every look at the disk's room. As many files stay as the log has lately needed; with little room no more than
-   * are made ahead. The surplus is deleted.
-   */
+  /** Called at each free-space check. Keeps as many files as were needed lately, or FILES_AHEAD if space is short. */
   async recycle(isRoomy: boolean): Promise<void> {
     const lately = Math.max(
       this.#takenSinceCheck * RECYCLED_FOR_CHECKS,
@@ -130,7 +119,7 @@ export class FileSupply {
     if (surplus.length > 0) await this.#drop(surplus);
   }
 
-  /** Keeps files that nobody needs any more, to write them again; deletes what is too much or has another size. */
+  /** Keeps truncated files for reuse. Deletes the surplus and those of another size. */
   async retire(names: readonly string[]): Promise<void> {
     const { disk, folder, fileSizeBytes } = this.#options;
     const renamed: { readonly file: PreparedFile; readonly sizeBytes: number }[] = [];
@@ -138,7 +127,7 @@ export class FileSupply {
       const slot = this.#freeSlot();
       const file = { slot, name: preparedName(slot), isRecycled: true };
       await disk.rename(this.#path(name), this.#path(file.name));
-      // Not what its header says: nobody may have looked at it since it was cut short.
+      // The header's size is not used: the file may have been shortened unnoticed.
       renamed.push({ file, sizeBytes: (await disk.size(this.#path(file.name))) ?? 0 });
     }
     await disk.syncFolder(folder);

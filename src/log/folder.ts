@@ -1,11 +1,9 @@
 /**
- * What lies in a log's folder, and the first steps of every start: a cut that was begun is finished (divergence.ts),
- * files that were stopped before they had their names get them, and the files that stood ready are dropped: they may
- * hold an older life's records, that must never be taken for news.
+ * Lists a log's folder and does the first steps of every start: files get their final names, and prepared files are
+ * deleted, since they may hold old records that must not be taken for new ones.
  *
- * A file is used before it is named (file-names.ts). So after a stop the end of a log may lie in files that still have
- * the names under which they stood ready, or in one that is called `E00.log` while others follow it. Their headers
- * tell: each names the one before it.
+ * A file is used before it is renamed (file-names.ts). After a stop, the end of the log may therefore be in files with
+ * prepared names, or in files that follow `E00.log`. Each header identifies its predecessor.
  */
 import { isProblem, type Problem } from '../base/problem.ts';
 import { type Disk, joinName } from './disk.ts';
@@ -32,7 +30,7 @@ export interface FolderFile {
 
 export interface ListingOptions {
   readonly onUnreadable?: (name: string, problem: Problem) => void;
-  /** Of closed files whose generations follow each other (header-cache.ts): those are not opened. */
+  /** Cached headers of consecutive closed files (header-cache.ts). Those files are not opened. */
   readonly headers?: readonly LogFileHeader[];
 }
 
@@ -109,8 +107,8 @@ export async function readHeader(disk: Disk, folder: string, name: string): Prom
 }
 
 /**
- * Gives every file of the log its name, as whoever wrote it would have done. The last one is durably named when it
- * resolves and the folder is synced. True: some had not got theirs. `listed`: its files, where the caller has them.
+ * Gives every file of the log its name, as the writer would have done. The last one is durably named when it resolves
+ * and the folder is synced. True: some had not got theirs. `listed`: its files, where the caller has them.
  */
 export async function settleNames(disk: Disk, folder: string, listed?: readonly FolderFile[]): Promise<boolean> {
   const files = listed ?? (await listLogFiles(disk, folder));

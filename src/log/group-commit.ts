@@ -1,19 +1,16 @@
 /**
- * What stands between `append` and `durable`: one queue, one loop. The loop takes everything that waits (up
- * to a file's end), hands it to the device as one write with one fdatasync; when that is done, all who
- * waited for any of it are told. Whatever is appended meanwhile makes the next batch, so that the busier the
- * log is, the more records share one fdatasync.
+ * Makes appended records durable in batches. One loop takes all queued records, up to the end of a file, hands them to
+ * the device as one write with one fdatasync, and then resolves their waiters. Records appended meanwhile form the next
+ * batch, so the busier the log is, the more records share an fdatasync.
  *
- * A batch that is large already is handed over while the one before is under way: then it is not the fdatasync that
- * counts but the bytes, and the device should not wait for this thread between two writes. It does one after the other
- * all the same, so nothing of a batch is on the disk before everything of the one before is durable.
+ * A large batch is handed over while the previous one is still being written, so that the device does not wait for this
+ * thread. The device still works in order: no batch reaches the disk before the previous one is durable.
  *
- * A new file's header leaves together with its first records, into the prepared file, when all records of the old file
- * are durable; they are acknowledged when they are. Names follow beside the writing (file-names.ts): until then a
- * recovery finds the file by its header, under the name that it stood ready with. Only the very first file of a log
- * gets its name before anything in it is acknowledged: no file before it says that it belongs here.
+ * A new file's header is written with its first records, into a prepared file, after the old file is durable. The file
+ * is renamed in the background (file-names.ts); until then recovery finds it by its header. Only the first file of a
+ * log is renamed before its records are acknowledged, because no earlier file links to it.
  *
- * The first error ends the log: nobody who waits, and nobody who comes later, is told of a success.
+ * The first error is final: all current and later waiters are rejected.
  */
 import { present } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
@@ -35,21 +32,20 @@ export interface GroupCommitOptions {
   logger: Logger;
   files: LogFiles;
   fileSizeBytes: number;
-  /** `room` resolves when no more than this waits. */
+  /** `waitForCapacity` resolves when at most this many bytes are queued. */
   lowWaterBytes: number;
   onFailed?: ((failure: Error) => void) | undefined;
 }
 
 type Queued = { file: LogFile; header: Buffer } | { frame: Buffer; lsn: number };
 
-/** Records that leave together. */
 interface Batch {
   readonly frames: Buffer[];
   readonly bytes: number;
   readonly lastLsn: number;
 }
 
-/** Turns of the microtask queue that those who were just told get to append again before the next batch is taken. */
+/** Microtask turns in which the callers that were just resolved can append again before the next batch is taken. */
 const GATHERING_TURNS = 4;
 
 export class GroupCommit {
@@ -60,15 +56,15 @@ export class GroupCommit {
   #target: NamedFile | undefined;
   #sentBytes = 0;
   #sentLsn: number;
-  /** The file holds older records behind its end. */
+  /** The file holds older records after its end. */
   #isRecycled = false;
   #queue: Queued[] = [];
-  /** Appended and not durable; appended and not yet handed to the device. */
+  /** The bytes that are not durable yet, and those of them that have not been handed to the device. */
   #queuedBytes = 0;
   #unsentBytes = 0;
   #queuedFiles = 0;
   #writesUnderWay = 0;
-  /** Resolves when all that was handed to the device is durable and told. */
+  /** Resolves when all batches handed to the device are durable and acknowledged. */
   #written: Promise<void> = Promise.resolve();
   #retriesFullDisk = false;
   #durableLsn: number;
@@ -112,7 +108,7 @@ export class GroupCommit {
     return this.#failure;
   }
 
-  /** Begins with what is done ahead: the next file and the reserve. */
+  /** Starts preparing the next file and the reserve. */
   start(): void {
     this.#wake();
   }
@@ -127,17 +123,16 @@ export class GroupCommit {
     await this.#supply.settled();
   }
 
-  /** A recovery finds this file without any file before it. */
+  /** Whether recovery would find this file without any of its predecessors. */
   isSettled(file: LogFile): boolean {
     return this.#names.isSettled(file);
   }
 
-  /** Takes files that nobody needs any more: durably, they have other names then. */
+  /** Durably renames truncated files, for reuse or deletion. */
   retire(names: readonly string[]): Promise<void> {
     return this.#supply.retire(names);
   }
 
-  /** Whether there is room for files that stand ready to be written again. */
   recycle(isRoomy: boolean): Promise<void> {
     return this.#supply.recycle(isRoomy);
   }
@@ -155,7 +150,7 @@ export class GroupCommit {
     this.#wake();
   }
 
-  /** Problem `DiskFull` if the disk is known to be full and the next file is not there; looks again meanwhile. */
+  /** Problem `DiskFull` if the disk is known to be full and the next file is not there; also starts a new check. */
   requireNextFile(): void {
     if (!this.#supply.full || this.#supply.readyFiles > this.#queuedFiles) return;
     this.checkFreeSpace();
@@ -165,7 +160,7 @@ export class GroupCommit {
     );
   }
 
-  /** Tries to make what could not be made because the disk was full. */
+  /** Retries creating the files that a full disk prevented. */
   checkFreeSpace(): void {
     if (!this.#supply.full) return;
     this.#retriesFullDisk = true;
@@ -200,7 +195,7 @@ export class GroupCommit {
     );
   }
 
-  /** Of what is small, more is worth waiting for: it shares the next fdatasync. */
+  /** A small batch waits for the write in progress, so that more records share the next fdatasync. */
   #mayHandOver(): boolean {
     if (this.#writesUnderWay === 0) return true;
     const isLarge = this.#unsentBytes >= this.#options.fileSizeBytes * AHEAD_PART_OF_FILE;
@@ -224,7 +219,7 @@ export class GroupCommit {
     } while (this.#mayHandOver());
   }
 
-  /** A disk that was full is tried again when somebody was refused because of it, or told to: not with each batch. */
+  /** A full disk is retried only after `checkFreeSpace`, not with each batch. */
   #prepareAhead(): void {
     if (this.#supply.full && !this.#retriesFullDisk) return;
     this.#retriesFullDisk = false;
@@ -248,7 +243,7 @@ export class GroupCommit {
     await this.#names.waitForCapacity();
     const prepared = await this.#supply.take(file.header.sizeBytes);
     this.#queuedFiles -= 1;
-    // What was to come before this file is not written any more.
+    // After a failure the records before this file are never written.
     if (this.#failure !== undefined) return;
     const batch = this.#takeRecords();
     const endBytes = LOG_HEADER_BYTES + batch.bytes;
@@ -292,13 +287,13 @@ export class GroupCommit {
       (error: unknown) => {
         this.#writesUnderWay -= 1;
         this.#fail(error);
-        // It may be refused while what was handed over before is still written.
+        // This write can fail while an earlier one is still in progress.
         return before;
       },
     );
   }
 
-  /** Where older records may stand behind, the end is marked. */
+  /** In a recycled file, a mark separates the new records from the old ones. */
   #withEndMark(file: LogFile, frames: Buffer[], endBytes: number): Buffer[] {
     if (!this.#isRecycled || endBytes + END_MARK_BYTES > file.header.sizeBytes) return frames;
     const last = frames.at(-1);

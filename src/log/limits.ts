@@ -1,9 +1,7 @@
 /** Every bound of the log, in one place. Sizes in bytes. */
 import { KIB, MIB } from '../base/units.ts';
 
-/**
- * Size of a log file unless its folder is opened with another one: Exchange 2007's 1 MB, small enough to ship whole.
- */
+/** The default is Exchange 2007's 1 MB, small enough to ship whole. */
 export const DEFAULT_FILE_SIZE_BYTES = MIB;
 
 /** One record's payload at most: a message of the largest size that transport accepts, with its facts around it. */
@@ -15,7 +13,7 @@ export const MAX_QUEUED_BYTES = 256 * MIB;
 /** One write of the group commit takes whole records up to this size, or one bigger record alone. */
 export const MAX_BATCH_BYTES = 4 * MIB;
 
-/** So much of a file is handed to the device while it still writes; less waits, for others to share its fdatasync. */
+/** A batch of this share of a file is handed over during a write. A smaller one waits, to share an fdatasync. */
 export const AHEAD_PART_OF_FILE = 0.5;
 
 /** Writes handed to the device and not yet durable. */
@@ -36,21 +34,20 @@ export const MAX_UNNAMED_FILES = 16;
 /** Between two rounds of giving files their names, each with two syncs of the folder. */
 export const NAMING_PAUSE_MS = 100;
 
-/** Files that nobody needs any more and that share one sync of the folder. */
+/** Truncated files that share one sync of the folder. */
 export const MAX_RETIRED_AT_ONCE = 128;
 
 /**
- * How many files that nobody needs any more are kept to be written again. They go many at a time, after a
- * checkpoint or a backup: when no more than 32 of those were kept, 40 % of the next ones had to be made,
- * and zeros are as much to write as records.
+ * Truncated files that are kept for reuse. Many are truncated at once, after a checkpoint or a backup. With only 32
+ * kept, 40 % of the next files had to be created, and zeros cost as much to write as records.
  */
 export const RECYCLED_FILES = 96;
 
-/** In a flood of mail more are kept: as many as are used up in so many looks at the disk's room, up to a bound. */
+/** Under heavy load more are kept: as many as are used during this many free-space checks, up to the maximum. */
 export const RECYCLED_FOR_CHECKS = 3;
 export const MAX_RECYCLED_FILES = 512;
 
-/** What is left of that number at the next look, when fewer are used. */
+/** The factor by which that number shrinks at each check, when fewer are used. */
 export const RECYCLED_DECAY = 0.9;
 
 /**

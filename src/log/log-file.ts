@@ -40,9 +40,7 @@ export interface LogFileHeader {
   firstLsn: number;
   /** Where the log ended when this file was started; 0 at the very beginning. */
   previousLsn: number;
-  /**
-   * crc of the last record before this file, of the previous file's header if that file was empty, 0 if there was none.
-   */
+  /** The crc of the previous file's last record, or of its header if it was empty; 0 if there was no file. */
   previousChain: number;
   createdMs: number;
   previousCreatedMs: number;
@@ -68,10 +66,7 @@ export function encodeHeader(fields: Omit<LogFileHeader, 'crc'>): Buffer {
   return bytes;
 }
 
-/**
- * The header at the beginning of `bytes`; `undefined` if there is none that is whole.
- * Problem `LogFormat` if it is newer than us.
- */
+/** Undefined if `bytes` do not begin with a valid header. Problem `LogFormat` if a newer version wrote it. */
 export function decodeHeader(bytes: Buffer): LogFileHeader | undefined {
   if (bytes.length < LOG_HEADER_BYTES) return undefined;
   const head = bytes.subarray(0, LOG_HEADER_BYTES);
@@ -101,7 +96,7 @@ export function decodeHeader(bytes: Buffer): LogFileHeader | undefined {
   return isPlausible(header) ? header : undefined;
 }
 
-/** Our own headers always are; one from the network or the disk is asked before anything relies on it. */
+/** A header from the network or the disk is validated before anything relies on it. */
 function isPlausible(header: LogFileHeader): boolean {
   return (
     header.generation >= 1 &&
@@ -134,7 +129,7 @@ export function closedGeneration(name: string): number | undefined {
   return digits === undefined ? undefined : Number.parseInt(digits, 16);
 }
 
-/** Names of the files that stand ready: `E00tmp.log` is the first, `E00tmp2.log` the second. */
+/** The names of prepared files: `E00tmp.log` is the first, `E00tmp2.log` the second. */
 export function preparedName(slot: number): string {
   return slot === 1 ? 'E00tmp.log' : `E00tmp${slot}.log`;
 }
@@ -163,7 +158,6 @@ export interface LogFile {
   endChain: number;
 }
 
-/** A file without records yet. */
 export function emptyLogFile(header: LogFileHeader, name: string | undefined): LogFile {
   return {
     header,

@@ -1,10 +1,8 @@
 /**
- * The files of an open log, oldest first, as everybody in the process sees them: the group commit moves their ends and
- * names, readers look things up, truncation drops the oldest. The last one is the file that records are appended to; it
- * may not have reached the disk yet.
+ * The files of an open log, oldest first. The group commit updates their ends and names, and truncation drops the
+ * oldest. Records are appended to the last one, which may not have reached the disk yet.
  *
- * Names change under readers: `E00.log` gets its number when it is closed, and a new file becomes `E00.log`. Whoever
- * reads by name waits for `settled`, remembers `nameChanges`, and reads again if it moved meanwhile.
+ * Files are renamed while they are read. A reader waits for `settled`, and reads again if `nameChanges` has changed.
  */
 import { assert } from '../base/assert.ts';
 import { epochOf } from '../base/lsn.ts';

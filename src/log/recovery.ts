@@ -1,18 +1,16 @@
 /**
- * From what lies in the folder after any stop to a log that can be trusted, or to a refusal that says exactly why.
+ * Opens the log after any kind of stop, or refuses with the exact reason.
  *
- * A record that should be there and is not has one of two reasons. It was being written when the machine stopped: a
- * torn tail, nobody was told of it, it is cut away. Or it was durable, perhaps answered, and the disk lost it: damage
- * (S15). The difference is evidence, and any of this is: a file that follows; a later record that names it as durable;
- * a file shorter than it was made; somebody else who knows better.
+ * An incomplete record has one of two causes. Either it was being written when the machine stopped: this torn tail was
+ * never acknowledged and is cut off. Or it was durable and the disk lost it, which is damage (S15). Each of these
+ * proves damage: a following file, a later record that declares it durable, a shortened file, or `knownDurableLsn`.
  *
- * The open file is written once more, whole, and synced. Bytes that a process wrote and never synced may be read back
- * from memory after a restart, and after a failed fsync even a new fsync says nothing about them; only a
- * rewrite does. The same write puts zeros over a torn tail.
+ * The open file is rewritten in full and synced. After a restart, unsynced bytes may be read back from the page cache,
+ * and after a failed fsync only a rewrite makes them durable. The same write zeroes a torn tail.
  *
- * A start need not take longer for a long log: closed files that are old and that nobody has to replay may be left
- * unread (`checks`). Their headers say where they end, and come from a cache (header-cache.ts). Damage in them is found
- * by whoever reads them (log-reader.ts), and by the scrub.
+ * To keep startup independent of the log's length, old closed files that need no replay can be left unread (`checks`).
+ * Their headers say where they end, and come from a cache (header-cache.ts). Readers (log-reader.ts) and the scrub find
+ * any damage in them.
  */
 import type { Logger } from '../base/logger.ts';
 import { formatLsn } from '../base/lsn.ts';
@@ -38,9 +36,8 @@ import { damageBehind, scanRecords, searchBehindGap } from './scan.ts';
 
 /** Which closed files a start reads in full. */
 export interface StartChecks {
-  /** So many of the newest. */
   readonly newestFiles: number;
-  /** And the one that holds this record, with all behind it. */
+  /** The file that holds this record and all later files are read too. */
   readonly fromLsn: number;
 }
 
@@ -58,7 +55,7 @@ export interface RecoveryReport {
   state: 'empty' | 'recovered';
   endLsn: number;
   generation: number;
-  /** Bytes behind the last whole record that were not zero and are now. 0: the log had ended cleanly. */
+  /** The size of the torn tail that was zeroed; 0 if the log ended cleanly. */
   tornBytes: number;
   finishedRename: boolean;
   finishedCut: boolean;
@@ -116,7 +113,7 @@ interface FoundFile {
   header: LogFileHeader;
 }
 
-/** An empty folder is a new log only where the caller says so and nobody remembers records (N16). */
+/** An empty folder is a new log only if the caller allows it and no records are known to have existed (N16). */
 function refuseIfMissing(options: RecoveryOptions): void {
   if (options.ifMissing === 'empty' && (options.knownDurableLsn ?? 0) === 0) return;
   throw new Problem(
@@ -125,7 +122,7 @@ function refuseIfMissing(options: RecoveryOptions): void {
   );
 }
 
-/** A file is given its final header before it gets its name: one without a whole header was whole once. */
+/** A file gets its header before its name, so a named file without a valid header is damaged. */
 function withHeaders(found: FolderFile[]): FoundFile[] {
   return found.map(({ name, generation, header }, index) => {
     if (header !== undefined && (generation === undefined || header.generation === generation)) return { name, header };
@@ -232,7 +229,7 @@ async function readOpenFile(
   return { file, bytes, tornBytes };
 }
 
-/** Throws `LogDamaged` if anything says that records behind the end of `file` were durable once. */
+/** Throws `LogDamaged` if there is evidence that records after the end of `file` were once durable. */
 function refuseDurableGap(options: RecoveryOptions, bytes: Buffer, file: LogFile): void {
   if (bytes.length < file.header.sizeBytes)
     throw damagedBehind(bytes, file, 'the file is shorter than when it was created');
@@ -245,12 +242,12 @@ function refuseDurableGap(options: RecoveryOptions, bytes: Buffer, file: LogFile
     throw damagedBehind(bytes, file, `durable up to ${formatLsn(known)} according to another source`, known);
 }
 
-/** `lastLsn`: where it is known from elsewhere; else up to the next whole record. */
+/** Without `lastLsn`, the damage extends to the next intact record. */
 function damagedBehind(bytes: Buffer, file: LogFile, evidence: string, lastLsn?: number): LogDamaged {
   return new LogDamaged('open the log', damageBehind(bytes, file, evidence, lastLsn));
 }
 
-/** Zeros over what is not a record, and one sync over all that is. */
+/** Zeroes everything after the last record and syncs the whole file. */
 async function rewriteOpenFile(options: RecoveryOptions, file: LogFile, bytes: Buffer): Promise<void> {
   bytes.fill(0, file.endBytes);
   await options.device.append(joinName(options.folder, OPEN_NAME), 0, [bytes]);

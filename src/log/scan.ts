@@ -1,7 +1,6 @@
 /**
- * Walking through the records of one file's bytes, and looking behind the place where the walk ended.
- * The second is what tells a torn tail from damage: a record that stands behind the gap and says that
- * the gap was durable when it was written.
+ * Scans the records of one file, and searches the bytes after the point where the scan stopped. That search tells a
+ * torn tail from damage: a record after the gap may declare that the gap was durable.
  */
 import type { Damage } from './damage.ts';
 import { MAX_EVIDENCE_FACTOR } from './limits.ts';
@@ -16,15 +15,10 @@ import {
   readU64,
 } from './record.ts';
 
-/**
- * Why a walk ended: zeros from here on (`zeros`), the end mark of a file that is written again (`mark`), something else
- * than the next record (`bad`), or the bytes did (`end`).
- */
+/** Why a scan ended: only `zeros` follow, the end `mark` of a recycled file, `bad` bytes, or the file's `end`. */
 export type ScanStop = 'zeros' | 'mark' | 'bad' | 'end';
 
-/**
- * Moves `file`'s end behind the last record of `bytes` (the whole file) that continues it. `visit` gets every record.
- */
+/** Advances `file` over the records in `bytes` (the whole file) that continue it, and calls `visit` for each. */
 export function scanRecords(
   bytes: Buffer,
   file: LogFile,
@@ -46,12 +40,12 @@ function stopAt(bytes: Buffer, { endBytes, endChain, salt }: LogFile): ScanStop 
   return isEndMark(bytes, endBytes, endChain, salt) ? 'mark' : 'bad';
 }
 
-/** Nothing stands behind the end of `file` but what a file that is written again held before. */
+/** Whether only zeros or the old contents of a recycled file follow the end of `file`. */
 export function endsCleanly(bytes: Buffer, file: LogFile): boolean {
   return file.endBytes >= bytes.length || stopAt(bytes, file) !== 'bad';
 }
 
-/** The record, if it is the next one of `file`, whose end moves behind it. */
+/** Returns the record and advances `file`, if the record is the file's next one. */
 export function acceptRecord(file: LogFile, decoded: Decoded): LogRecord | undefined {
   if (decoded.state !== 'record') return undefined;
   const { record } = decoded;
@@ -101,9 +95,7 @@ export function searchBehindGap(bytes: Buffer, file: LogFile): BehindGap {
   return found;
 }
 
-/**
- * The length that the bytes at `position` state, if their LSN is behind `missing` and no further than a file can hold.
- */
+/** The length stated at `position`, if the LSN there is above `missing` and within one file's reach; else 0. */
 function plausibleLength(bytes: Buffer, position: number, missing: number): number {
   const length = bytes.readUInt32LE(position);
   if (length < RECORD_HEAD_BYTES || length > bytes.length - position) return 0;

@@ -1,14 +1,11 @@
 /**
  * The transaction log of one storage group on one host, open for writing.
  *
- * `append` is synchronous: it gives the record its LSN and its place, and everything that must happen in log order
- * (shipping, applying) can go on from there at once. Durability is another matter and another promise: `durable`.
- * Between the two stands the group commit (group-commit.ts): while one write is under way, records gather, and leave
- * together.
+ * `append` is synchronous: it assigns the record's LSN and position, so that shipping and applying can proceed at once,
+ * in log order. `durable` resolves later, when the group commit (group-commit.ts) has written the record.
  *
- * The active copy appends payloads and decides where files end. A passive copy appends frames and
- * file headers exactly as it received them, so that its files are byte for byte the same; whatever
- * does not continue its own chain is refused.
+ * The active copy appends payloads and decides where files end. A passive copy appends frames and file headers exactly
+ * as received, so that its files are identical. It refuses anything that does not continue its chain.
  */
 import { assert, present } from '../base/assert.ts';
 import { Mutex } from '../base/async/mutex.ts';
@@ -47,33 +44,29 @@ export interface LogOptions {
   /** Folder of the log, relative to the root of `disk` and `device`; it exists. */
   folder: string;
   clock: Pick<Clock, 'wallMs'>;
-  /** For a pause between two rounds of giving files their names (file-names.ts). Absent: there is none. */
+  /** Times the pause between two rounds of renaming files (file-names.ts). Without it there is no pause. */
   namingClock?: Clock;
   random: Pick<Random, 'bytes'>;
   logger: Logger;
   /** A multiple of 4096; default 1 MiB. */
   fileSizeBytes?: number;
-  /** What may wait for the disk before `append` refuses with `LogBusy`; default 256 MiB. */
+  /** The bytes that may be queued before `append` refuses with `LogBusy`; default 256 MiB. */
   maxQueuedBytes?: number;
-  /**
-   * A folder without a log: `empty` gives a log that waits for `startEpoch` or
-   * `startFile`; `refuse` is Problem `LogMissing`.
-   */
+  /** For a folder without a log: `empty` waits for `startEpoch` or `startFile`, `refuse` throws `LogMissing`. */
   ifMissing: 'empty' | 'refuse';
-  /** What somebody else knows to have been durable here (the register's hint, a peer): the log must reach it. */
+  /** An LSN that the register or a peer knows to have been durable here. The log must reach it. */
   knownDurableLsn?: number;
   /** Other closed files are known by their headers only, which are kept in a cache. Default: everything is checked. */
   checks?: StartChecks | undefined;
   /**
-   * The last LSN that may have been answered. It limits the evidence written into records (`durableUpTo`): a
-   * record that is durable here but was never answered may be torn away by recovery. With in-sync copies this
-   * must be the commit point: their recovery reads the same evidence, and it must not name what they have not
-   * synced yet. Default: what is durable here.
+   * The last LSN that may have been acknowledged to a client. It caps `durableUpTo` in new records, since recovery may
+   * drop a record that was never acknowledged. With in-sync copies it must be the commit point: their recovery reads
+   * the same field, which must not cover what they have not synced. Default: the local durable LSN.
    */
   committedLsn?: () => number;
-  /** The device has failed and nothing can be written any more. It may happen while nobody waits for this log. */
+  /** Called when the device fails for good. That can happen while no caller waits for this log. */
   onFailed?: ((failure: Error) => void) | undefined;
-  /** Told by readers: the file of this generation does not give what it held. */
+  /** Called when a reader finds a file damaged or unreadable. */
   onUnreadableFile?: UnreadableListener | undefined;
 }
 
@@ -164,15 +157,12 @@ export class TransactionLog {
     return this.#files.first?.header.generation ?? 0;
   }
 
-  /** `readFrom(lsn)` works for this LSN and everything behind it. */
+  /** `readFrom(lsn)` works for this LSN and all later ones. */
   get firstReadableLsn(): number {
     return this.#files.first?.header.previousLsn ?? 0;
   }
 
-  /**
-   * For every epoch with records in the files that are here, oldest first: its
-   * first and last LSN and the last one's crc.
-   */
+  /** One entry for each epoch that has records in the local files, oldest first. */
   get epochEnds(): EpochEnd[] {
     return this.#files.epochEnds();
   }
@@ -192,13 +182,13 @@ export class TransactionLog {
     return known !== undefined && this.fileState(generation) === 'closed' && isFile(bytes, known);
   }
 
-  /** Puts the same file (`isClosedFile`) in the place of a damaged one. Not beside `removeBelow`. */
+  /** Replaces a damaged file with bytes that pass `isClosedFile`. It must not run during `removeBelow`. */
   async replaceClosedFile(generation: number, bytes: Buffer): Promise<void> {
     const known = present(this.#files.byGeneration(generation), 'A file that is here is replaced');
     await replaceClosedFile(this.#options.disk, this.#options.folder, known, bytes);
   }
 
-  /** Reading beside the writing: shipping to a copy that is behind, replay. */
+  /** Reads while the log is being written, for replay and for shipping to a copy that is behind. */
   get reader(): LogReader {
     const { disk, folder, onUnreadableFile } = this.#options;
     return new LogReader(disk, folder, this.#files, onUnreadableFile);
@@ -209,7 +199,6 @@ export class TransactionLog {
     return this.#commit.queuedBytes;
   }
 
-  /** The error that ended this log, if one did. */
   get failure(): Error | undefined {
     return this.#commit.failure;
   }
@@ -219,15 +208,12 @@ export class TransactionLog {
     this.#admit(frameBytes(payloadBytes), this.#openFile(), false);
   }
 
-  /** The next log file could not be made when that was last tried. */
+  /** Whether the last attempt to create the next log file found the disk full. */
   get isDiskFull(): boolean {
     return this.#commit.isDiskFull;
   }
 
-  /**
-   * To be called from time to time. A disk that was full and has room again is noticed by this before anybody is
-   * refused: an active copy that is refused hands its storage group over.
-   */
+  /** Call it periodically, so that freed space is noticed before an append is refused, which causes a failover. */
   checkFreeSpace(): void {
     this.#commit.checkFreeSpace();
   }
@@ -287,8 +273,8 @@ export class TransactionLog {
 
   /**
    * Passive side: goes on in a new file with exactly this header. An empty log takes any header; otherwise Problem
-   * `LogMismatch` unless it continues the chain. Problem `DiskFull`: a passive copy waits for room, its reserve is for
-   * the day when it is active.
+   * `LogMismatch` unless it continues the chain. Problem `DiskFull`: a passive copy waits for free space, and keeps its
+   * reserve for when it is active.
    */
   startFile(headerBytes: Buffer): void {
     const header = decodeHeader(headerBytes);
@@ -308,20 +294,17 @@ export class TransactionLog {
   /** Resolves once everything up to `lsn` is durable here. Rejects when the device failed before. */
   durable(lsn: number): Promise<void> {
     assert(lsn <= this.endLsn, `Nothing has the LSN ${formatLsn(lsn)} yet`);
-    // What lies before the first file, as behind a seed, is none of this log's: no write will ever tell of it.
+    // An LSN before the first file, as after seeding, is not in this log, and no write would ever confirm it.
     const isBefore = lsn <= (this.#files.all[0]?.header.previousLsn ?? 0);
     return this.#commit.durable(isBefore ? 0 : lsn);
   }
 
-  /** Resolves when the queue has room again (at most half full); rejects when the device failed. */
+  /** Resolves when the queue is at most half full. Rejects if the device has failed. */
   waitForCapacity(): Promise<void> {
     return this.#commit.waitForCapacity();
   }
 
-  /**
-   * Calls `listener`, which must not throw, for every file and record from now
-   * on: in log order, before they are durable.
-   */
+  /** Calls `listener` for each new file and record, in log order, before it is durable. It must not throw. */
   onAppended(listener: (item: LogItem) => void): () => void {
     this.#listeners.add(listener);
     return () => {
@@ -343,17 +326,12 @@ export class TransactionLog {
     );
   }
 
-  /**
-   * Files that nobody needs are kept to be written again, many where the disk `isRoomy`; else the surplus is deleted.
-   */
+  /** Adjusts how many truncated files are kept for reuse: many if the disk `isRoomy`. The surplus is deleted. */
   recycle(isRoomy: boolean): Promise<void> {
     return this.#commit.recycle(isRoomy);
   }
 
-  /**
-   * Waits until what was appended is durable (or the device has failed), and lets go.
-   * The device stays open: it is the caller's.
-   */
+  /** Waits until all records are durable or the device has failed. The caller closes the device. */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#commit.stop();
@@ -364,7 +342,7 @@ export class TransactionLog {
     return present(this.#files.open, 'An empty log begins with startEpoch or startFile');
   }
 
-  /** Refuses before anything has changed. `file` is given where a full disk is a reason. */
+  /** Throws before anything has changed. A full disk is a reason only if `file` is given. */
   #admit(size: number, file: LogFile | undefined, evenIfFull: boolean): void {
     assert(!this.#closed, 'This log is closed');
     if (this.#commit.failure !== undefined) {

@@ -1,8 +1,7 @@
 /**
- * Deleting what nobody needs any more, oldest first. The files are not deleted but put among those that stand ready
- * (file-supply.ts), many with one sync of the folder. A stop in between may leave some under their numbers and others
- * not, with holes between them; a recovery finds those too, by their headers, and the run is unbroken again
- * (folder.ts). None is written again or deleted before all of them are durably gone.
+ * Truncates the log, oldest file first. The files are handed to file-supply.ts for reuse, many with one sync of the
+ * folder. A crash may leave only some of them renamed; recovery finds those by their headers (folder.ts), so the
+ * sequence has no gap. No file is overwritten or deleted before all of the batch are durably renamed.
  */
 import { MAX_RETIRED_AT_ONCE } from './limits.ts';
 import { closedName, type LogFile } from './log-file.ts';
@@ -10,9 +9,7 @@ import type { LogFiles } from './log-files.ts';
 
 export interface Truncation {
   files: LogFiles;
-  /** A recovery finds this file without any file before it. */
   isSettled: (file: LogFile) => boolean;
-  /** Takes files for writing them again, or deletes them: durably, they have other names then. */
   retire: (names: readonly string[]) => Promise<void>;
 }
 

@@ -1,10 +1,9 @@
 /**
- * Records become rows: the only code that writes to a storage group's database and packs. It decides nothing, so the
- * same records give the same database on the active copy, on a passive one, and in a rebuild from zero.
+ * Turns records into rows. This is the only code that writes to a storage group's database and packs. It makes no
+ * decisions, so the same records give the same database on the active copy, on a passive one and in a rebuild.
  *
- * A record is applied once: what is at or below the applied LSN is skipped, what does not follow directly is refused.
- * A record that fails half way leaves rows that nobody may see: from then on the applier refuses everything until the
- * database went back to its last commit.
+ * A record at or below the applied LSN is skipped, and one that leaves a gap is refused. A record that fails halfway
+ * leaves inconsistent rows, so the applier then refuses everything until the database is rolled back.
  */
 import { epochOf, formatLsn, numberOf } from '../base/lsn.ts';
 import { messageOf, Problem } from '../base/problem.ts';
@@ -39,11 +38,11 @@ export interface StoredRecord {
   readonly payload: Uint8Array;
 }
 
-/** Returns what sessions are to hear of, if there is anything. */
+/** Returns the events for listeners, if there are any. */
 type Handler<T extends Fact> = ((fact: T, lsn: number) => FolderEvent[]) | ((fact: T, lsn: number) => void);
 type Handlers = { readonly [T in FactType]: Handler<FactOf<T>> };
 
-/** By schema version: what moves existing rows into the tables of that step. */
+/** By schema version: the function that moves existing rows into the migration's new tables. */
 const MIGRATION_FILLS: Readonly<Record<number, (database: Database) => void>> = {
   [SCHEMA_VERSION_WITH_OWN_TABLES]: migrateAnnotations,
   [SCHEMA_VERSION_WITH_GRANTED_RIGHTS]: migrateRights,
@@ -69,7 +68,7 @@ export class Applier {
       ...recipientHandlers(new RecipientWriter(database, queries, PURGED_ROWS)),
       ...accessHandlers((fact) => queries.access.apply(fact)),
       ...movingHandlers(new MovingWriter(database, queries, messages)),
-      // What was begun in several records does not outlive its epoch.
+      // An operation that spans several records does not outlive its epoch.
       EpochStarted: (fact, lsn) => {
         coming.giveUp();
         forgetUndoneCommand(queries.commands, database.tally);
@@ -94,9 +93,8 @@ export class Applier {
   }
 
   /**
-   * What changed, to be told to listeners once the record is in the log's queue; nothing for a record already applied.
-   * Problem('UnknownRecordKind' | 'Malformed' | 'ReplayGap') leave the database as it was. Problem('RecordNotApplied')
-   * is final until `rollback`.
+   * Returns the events to send once the record is queued for the log. Problem('UnknownRecordKind' | 'Malformed' |
+   * 'ReplayGap') leaves the database unchanged. Problem('RecordNotApplied') is final until `rollback`.
    */
   apply(record: StoredRecord): readonly FolderEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
@@ -117,8 +115,8 @@ export class Applier {
   }
 
   /**
-   * For repair alone: a record behind ones that are lost. What it says is done or, when it does not fit, none of it;
-   * the applied LSN stays where it is. Resolves to why not. Counters of packs may be too high after.
+   * For repair only: applies a record that follows lost ones, completely or not at all, and returns the reason for a
+   * failure. The applied LSN does not advance. The counters of packs may be too high afterwards.
    */
   applyBehindHole(record: StoredRecord): string | undefined {
     const { connection, tally } = this.#database;
@@ -138,18 +136,17 @@ export class Applier {
     }
   }
 
-  /** For a failure beside it, such as a commit: the rows may be gone from under the counters. */
+  /** Stops the applier after an outside failure, such as a failed commit: rows and counters may no longer agree. */
   refuse(cause: unknown): void {
     const message = `Cannot apply records: the database was not committed (${messageOf(cause)}). Restart this copy.`;
     this.#failure ??= new Problem('RecordNotApplied', message, { cause });
   }
 
-  /** Why nothing more is applied, or undefined. */
   get failure(): Problem | undefined {
     return this.#failure;
   }
 
-  /** Back to the last commit, database and packs; the log's records from there on may be applied again. */
+  /** Returns database and packs to the last commit. The records after it can then be applied again. */
   rollback(): void {
     this.#database.rollback();
     this.#packs.returnTo(this.#database.tally);
@@ -236,7 +233,7 @@ function importedHandlers(imported: Queries['imported']): Pick<Handlers, Importe
   };
 }
 
-/** `n` starts again at 1 in every epoch; within one, no number is left out. */
+/** Record numbers restart at 1 in every epoch, and have no gaps within one. */
 function checkFollows(applied: number, lsn: number): void {
   if (lsn === applied + 1) return;
   if (numberOf(lsn) === 1 && epochOf(lsn) > epochOf(applied)) return;

@@ -38,7 +38,7 @@ export function createFolder(
   });
 }
 
-/** What was in it is removed first, in slices; the folder itself goes together with the last of them. */
+/** Removes the messages first, in slices. The folder is deleted together with the last slice. */
 export async function deleteFolder(port: ChangePort, { mailboxId, name, once }: FolderRequest): Promise<void> {
   for (let isGone = false; !isGone; ) {
     isGone = await port.change((state) => {
@@ -55,8 +55,8 @@ export async function deleteFolder(port: ChangePort, { mailboxId, name, once }: 
 }
 
 /**
- * An INBOX stays, and its messages move to a new folder (RFC 3501 6.3.5). That is several changes. The first one makes
- * the folder and notes which UIDs are to move, so the next copy can go on.
+ * An INBOX stays, and its messages move to a new folder (RFC 3501 6.3.5), which takes several changes. The first one
+ * creates the folder and records which UIDs are to move, so that the next active copy can continue.
  */
 export async function renameFolder(port: ChangePort, request: RenameRequest): Promise<void> {
   const move = await port.change((state) => {
@@ -69,7 +69,7 @@ export async function renameFolder(port: ChangePort, request: RenameRequest): Pr
   if (move !== undefined) await copyOrMove(port, 'MessagesMoved', move);
 }
 
-/** Returns up to which UID messages are to move, if any are. */
+/** Returns the highest UID to move, if there are messages to move. */
 function begin(port: ChangePort, state: PlanContext, { mailboxId, from, to, once }: RenameRequest): number | undefined {
   refuseDone(state, once);
   const { facts, lastUid } = planRename(state, mailboxId, from, to);

@@ -1,9 +1,9 @@
 /**
- * The end of a database commit, the same on the active and on a passive copy: rows and LSN together, then, when the
- * caller wants it, the write-ahead file carried over, then packs that nobody needs any more.
+ * The last steps of a database commit, on active and passive copies alike: commit the rows together with the LSN,
+ * optionally checkpoint the WAL file, then delete empty packs.
  *
- * SQLite does not sync a commit here (synchronous=NORMAL): after a loss of power the database may stand at an older
- * commit, and the log's files are needed from there on. What was carried over by a complete checkpoint stays.
+ * SQLite does not sync these commits (synchronous=NORMAL). After a power loss the database may be at an older commit,
+ * and the log is needed from there. Only a complete checkpoint makes a commit durable.
  */
 import type { Packs } from './bodies/packs.ts';
 import type { Database } from './database/database.ts';
@@ -11,19 +11,19 @@ import { WAL_KEPT_BYTES } from './limits.ts';
 import type { Queries } from './queries.ts';
 
 /**
- * Carries the write-ahead file over into the database file, away from the serving thread; true when all of it was. No
- * transaction is open while it runs here, and only then does the write-ahead file start again: without it, it grows.
+ * Checkpoints the WAL file outside the serving thread, and resolves to true if all of it was copied. No transaction is
+ * open meanwhile. Only then can the WAL file restart; otherwise it grows.
  */
 export type Checkpoint = () => Promise<boolean>;
 
-/** How the write-ahead file is begun again, by whoever has carried all of it over. */
+/** The size to which the WAL file is truncated after a complete checkpoint. */
 export interface WalRestart {
   readonly keptBytes: number;
 }
 
 export const WAL_RESTART: WalRestart = { keptBytes: WAL_KEPT_BYTES };
 
-/** Everything applied is committed in the log, and its bodies are synced. Resolves to the LSN committed. */
+/** The caller ensures that all applied records are committed and their bodies synced. Resolves to the LSN. */
 export async function commitStore(
   database: Database,
   packs: Packs,
@@ -32,7 +32,7 @@ export async function commitStore(
 ): Promise<number> {
   database.commit();
   if (checkpoint !== undefined && (await checkpoint())) {
-    // Only now: an older commit that a loss of power brings back may still refer to them.
+    // Not earlier: a power loss could bring back an older commit that still refers to these packs.
     for (const pack of queries.emptyPacks(database.tally)) {
       packs.remove(pack);
       database.forgetPack(pack);

@@ -1,9 +1,7 @@
 /**
- * One number for what a copy holds, to compare copies at the same LSN: a walk over all rows in the order of their keys.
- * Bodies enter by checksum; whether the packs hold them is the scrub's question (Packs.read).
- *
- * A walk over everything takes seconds on a big database: give it a connection of its own (openReader) in a helper
- * thread; what it sees is the last commit.
+ * A hash of a copy's contents, to compare copies at the same LSN. It covers all rows in key order, and bodies by their
+ * stored checksums; the scrub verifies the packs themselves. On a large database it takes seconds, so run it in a
+ * helper thread on its own connection (openReader), which sees the last commit.
  */
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
@@ -11,13 +9,12 @@ import { type Database, readTally, schemaVersionOf } from './database/database.t
 import { DIGESTED_TABLES, migratedRows } from './database/schema.ts';
 
 export interface Digest {
-  /** The LSN at which the rows stand. */
   readonly lsn: number;
   /** SHA-256 as hex. */
   readonly sha256: string;
 }
 
-/** Of the whole database, one consistent moment of it. */
+/** Hashes one consistent snapshot of the database. */
 export function digestOf(connection: DatabaseSync): Digest {
   return inOneMoment(connection, () => {
     const hash = createHash('sha256');
@@ -33,7 +30,7 @@ export function digestOf(connection: DatabaseSync): Digest {
   });
 }
 
-/** Of the database as it is applied, committed or not. */
+/** Includes what is applied but not committed. */
 export function digestApplied(database: Database): Digest {
   database.writeTally();
   return digestOf(database.connection);

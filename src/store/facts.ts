@@ -1,10 +1,10 @@
 /**
- * Every kind of record that the transaction log of a storage group can hold: its number, its type and its bytes, side
- * by side. A fact states what became true with all its values filled in (ids, UIDs, dates, structures), so replay
- * decides nothing, asks no clock and parses no MIME, and gives the same database on every copy and in every version.
+ * Every kind of record in a storage group's transaction log, with its number and binary layout. A fact states what
+ * became true, with all values filled in (ids, UIDs, dates, structures). Replay therefore makes no decisions, reads no
+ * clock and parses no MIME, and gives the same database on every copy and in every version.
  *
- * A number, once given, keeps its meaning and its bytes for ever: logs outlive programs. What changes gets a new
- * number. A number that is not in the table is refused loudly, before anything is done with it.
+ * A number keeps its meaning and layout forever, because logs outlive programs. A changed layout gets a new number. A
+ * record with an unknown number is refused before it has any effect.
  */
 import { present } from '../base/assert.ts';
 import * as b from '../base/binary.ts';
@@ -39,7 +39,7 @@ const kinds = {
       host: b.string,
       incarnation: b.u64,
       timeMs: b.u64,
-      /** Added to every UIDNEXT: 0, or more when records may have been lost whose UIDs somebody has seen. */
+      /** Added to every UIDNEXT. Above 0 if records may have been lost whose UIDs a client has seen. */
       uidJump: uidOrZero,
     },
   },
@@ -80,7 +80,7 @@ const kinds = {
 const epochWithValidityGap = {
   kind: 130,
   level: neededLevel.validityGaps,
-  /** `validityJump`: new folders get a UIDVALIDITY so far behind the last one, and behind the time. */
+  /** `validityJump`: new folders get a UIDVALIDITY this far above both the last one and the current time. */
   fields: { ...kinds.EpochStarted.fields, validityJump: b.u32 },
 };
 
@@ -96,7 +96,7 @@ export type Fact =
 export type FactType = Fact['type'];
 export type FactOf<T extends FactType> = Extract<Fact, { type: T }>;
 
-/** Three facts have further kinds, which later levels write. */
+/** Three facts have additional kinds, which higher format levels write. */
 const furtherKinds: readonly (readonly [string, Kind])[] = [
   ['MessageDelivered', deliveredWithHeads],
   ['MessageDelivered', deliveredWithFlags],
@@ -111,7 +111,6 @@ const kindsByNumber = new Map(
   }),
 );
 
-/** Undefined: a kind that this version does not know. */
 export function formatLevelOfKind(kind: number): number | undefined {
   return kindsByNumber.get(kind)?.level;
 }
@@ -123,11 +122,11 @@ export function formatLevelOfFact(fact: Fact): number {
 export interface EncodedFact {
   readonly kind: number;
   readonly payload: Buffer;
-  /** In which it lies. */
+  /** The buffer of which `payload` is a view. */
   readonly memory: Buffer;
 }
 
-/** `capacityBytes`: about how long the payload will be; right for a fact with a message in it, it saves a copy. */
+/** `capacityBytes` estimates the payload's size. A good estimate saves copying a message. */
 export function encodeFact(fact: Fact, capacityBytes = 256): EncodedFact {
   const { kind, layout } = present(kindsByNumber.get(kindOf(fact).kind), 'Every fact has a kind');
   const writer = new ByteWriter(capacityBytes);

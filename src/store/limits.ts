@@ -3,21 +3,15 @@ import { DAY_MS, GIB, HOUR_MS, KIB, MIB, MINUTE_MS } from '../base/units.ts';
 import { MAX_PAYLOAD_BYTES } from '../log/limits.ts';
 import { MAX_TRACE_HEADER_BYTES } from '../mail/limits.ts';
 
-/**
- * One message at most, as it is accepted. The log's largest record has room for it
- * and for everything that is said about it.
- */
+/** The largest accepted message. It fits into the log's largest record together with its metadata. */
 export const MAX_MESSAGE_BYTES = 50 * MIB;
-/** The same as its owner has it, with the fields of its delivery: it can be restored. */
+/** The same plus the trace fields of its delivery, so that a delivered message can be restored. */
 export const MAX_STORED_MESSAGE_BYTES = MAX_MESSAGE_BYTES + MAX_TRACE_HEADER_BYTES;
 
 /** All messages of one APPEND with their structures; names and flags have the rest of the log's largest record. */
 export const MAX_APPEND_BYTES = MAX_PAYLOAD_BYTES - MIB;
 
-/**
- * A change of more messages than this is cut into records of this many, and other sessions get their turn between: few
- * enough that a step stays well below 20 ms.
- */
+/** A larger change is split into records of this many messages, so that a step stays well below 20 ms. */
 export const CHANGE_SLICE_MESSAGES = 500;
 
 /** Deleted items that one record brings back: each is looked up by itself. */
@@ -29,19 +23,15 @@ export const PURGED_AT_ONCE = 500;
 /** How long deleted items can be got back, unless something else is set. */
 export const DELETED_ITEM_RETENTION_MS = 14 * DAY_MS;
 
-/**
- * A period of counted time is at most this part of its age long (passed-time.ts): what is
- * kept for 14 days may stay half a day more.
- */
+/** A period of counted time spans at most 1/32 of its age (passed-time.ts): 14 days may become 14 and a half. */
 export const PERIOD_PRECISION = 32;
 
 /** Mailboxes that may have rights in one folder. */
 export const MAX_RIGHTS = 1_000;
 
-/** Of one folder, or of a mailbox as a whole: shared, and for each mailbox its own. */
+/** For each folder or whole mailbox, and each owner: shared or private. */
 export const MAX_ANNOTATIONS = 100;
 
-/** Ten years or so. */
 export const MAX_RETENTION_MS = 3_650 * DAY_MS;
 
 /** A delivery with a known id is a duplicate when the two acceptances lie this close together. */
@@ -50,10 +40,7 @@ export const DUPLICATE_WINDOW_MS = DAY_MS;
 /** Delivery ids are remembered this long: longer than the transport dumpster keeps a message (7 days). */
 export const DELIVERY_MEMORY_MS = 8 * DAY_MS;
 
-/**
- * A delivery of a divergent tail is brought back as long as its id is certainly
- * remembered, counted from the newest one.
- */
+/** A delivery in a divergent tail is returned only this long before the newest one, while its id is remembered. */
 export const RETURN_WITHIN_MS = DELIVERY_MEMORY_MS - DAY_MS;
 
 /** Expired delivery ids that one delivery clears away: more than come in, and never a long step after a quiet week. */
@@ -99,21 +86,21 @@ export const ADDRESS_CLAIM_MS = 2 * MINUTE_MS;
 export const MAX_ADDRESS_CLAIMS = 100_000;
 /** Users who have full access to one mailbox. */
 export const MAX_DELEGATES = 1_000;
-/** Of one mailbox. */
+/** For each mailbox. */
 export const MAX_APP_PASSWORDS = 25;
 export const MAX_PASSKEYS = 10;
 /** Notices to the owner of one mailbox, for each kind of change and each source. They bypass the quota. */
 export const MAX_NOTICES_PER_DAY = 10;
 /** The changes that one notice lists. */
 export const MAX_NOTICE_LINES = 20;
-/** Of an app password or a passkey. */
+/** The name of an app password or a passkey. */
 export const MAX_DEVICE_NAME_CHARACTERS = 64;
 
 export const MAX_FOLDERS_PER_MAILBOX = 10_000;
 export const MAX_SUBSCRIPTIONS_PER_MAILBOX = 20_000;
 export const MAX_MAILBOX_TEXT_BYTES = 4 * KIB;
 
-/** Of work that goes over all mailboxes, with a few statements for each: a few milliseconds. */
+/** For work on all mailboxes, with a few statements for each: a turn takes a few milliseconds. */
 export const MAILBOXES_PER_TURN = 100;
 
 /** Folders of which the keywords in use are remembered. */
@@ -125,9 +112,7 @@ export const MAX_FLAGS = 0xffff;
 /** A new pack begins when the present one is this long; the last message may reach beyond. */
 export const PACK_BYTES = 256 * MIB;
 
-/**
- * Bodies kept in memory after their checksum was found right. A longer one than a quarter of it is never kept whole.
- */
+/** The cache of verified bodies. A body larger than a quarter of it is never cached whole. */
 export const BODY_CACHE_BYTES = 8 * MIB;
 /** Sort keys of all folders. Those that THREAD needs of 100,000 messages take about 10 MiB. */
 export const KEPT_COLUMN_BYTES = 64 * MIB;
@@ -171,7 +156,7 @@ export const INDEX_CACHE_KIB = 4 * KIB;
 export const KNOWN_WORDS = { count: 131_072, bytes: MIB };
 /** Words that may contain a search text; with more of them, messages are read instead. */
 export const MAX_SEARCHED_WORDS = 20_000;
-/** Of a text that the content index keeps. To decompress each shorter one too makes a scan twice as long. */
+/** The content index compresses texts from this length. Compressing shorter ones too doubles the time of a scan. */
 export const MIN_COMPRESSED_CHARACTERS = 4_096;
 /** More texts of one folder are not scanned within the time that the index has for an answer. */
 export const MAX_SCANNED_MESSAGES = 20_000;

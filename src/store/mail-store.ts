@@ -1,13 +1,13 @@
 /**
- * What a mounted storage group offers to those who speak protocols. Queries are synchronous: the database lies in the
- * same process and a step takes microseconds. Changes are asynchronous and resolve as soon as they are *applied and in
- * the log's queue*: nobody outside may learn of them yet.
+ * The interface that a mounted storage group offers to the protocol servers. Queries are synchronous: the database is
+ * in the same process and a query takes microseconds. Changes resolve as soon as they are applied and queued for the
+ * log. At that point they are not committed, and no client may see them.
  *
- * The commit rule is one call: before any byte that depends on what was read or changed leaves the process, await
- * `settled()`. It resolves when everything applied at the time of the call is committed by the rule of the mode and the
- * lease was still held right then; it rejects with Problem('NotActive') when this copy no longer serves, and then
- * nothing may be answered: the connection is closed without a word (the outcome is unknown to the client). Where what
- * leaves depends on one mailbox alone, `settled(mailboxId)` does not wait for the mail of others.
+ * The commit rule: await `settled()` before any byte that depends on a read or a change leaves the process. It resolves
+ * when everything applied before the call is committed, as the replication mode defines it, and the lease was still
+ * held at that moment. It rejects with Problem('NotActive') when this copy no longer serves. The connection is then
+ * closed without a response, and the client does not know the outcome. `settled(mailboxId)` suffices for a response
+ * that depends on one mailbox, and does not wait for mail to others.
  */
 
 import type { MessageStructure } from '../mail/message/mime.ts';
@@ -34,7 +34,7 @@ import type { Scripts } from './rules/scripts.ts';
 
 export interface Mailbox {
   readonly id: number;
-  /** 16 random bytes as hex: the same on every copy, for ever. */
+  /** 16 random bytes as hex. It never changes and is the same on every copy. */
   readonly guid: string;
   /** As the administrator wrote it; compared by canonicalAddress. */
   readonly address: string;
@@ -77,17 +77,17 @@ export interface NewMessage extends Pick<Delivery, 'bytes' | 'coming'> {
   readonly flags: number;
   readonly keywords: readonly string[];
   readonly internalDateMs: number;
-  /** Of one that comes back from a backup. */
+  /** Set for a message that is restored from a backup. */
   readonly source?: MessageSource;
 }
 
-/** One that comes back from a copy's quarantine. */
+/** A message that is returned from a copy's quarantine. */
 export interface ReturnedMessage extends NewMessage {
-  /** 16 bytes: the same whoever brings it back. */
+  /** 16 bytes, the same whichever copy returns the message. */
   readonly returnId: Buffer;
 }
 
-/** Of a message that was delivered: the envelope's sender, and what a Received field would say. */
+/** The envelope sender of a delivered message, and the data for its Received field. */
 export interface MessageSource {
   readonly sender: string | null;
   readonly trace: string | null;
@@ -96,11 +96,11 @@ export interface MessageSource {
 /** A message's structure as mail/message/structure-codec.ts writes it. */
 export interface KeptStructure {
   readonly bytes: Uint8Array;
-  /** The fields of the delivery, which make the message's header longer than the structure says. */
+  /** The size of the delivery's trace fields, which the structure's header size does not include. */
   readonly addedBytes: number;
 }
 
-/** Flags of some kinds: the bits of mail/flags.ts, and all keywords or none. */
+/** Selects flags: the bits of mail/flags.ts, and either all keywords or none. */
 export interface FlagMask {
   readonly flags: number;
   readonly keywords: boolean;
@@ -110,17 +110,17 @@ export interface FlagChange {
   readonly operation: 'add' | 'remove' | 'replace';
   readonly flags: number;
   readonly keywords: readonly string[];
-  /** What may change; what is not in it stays as it is. */
+  /** Only these flags may change. */
   readonly only?: FlagMask;
-  /** Messages that changed behind this MODSEQ stay as they are, and are not returned. */
+  /** Messages that changed after this MODSEQ are neither changed nor returned. */
   readonly unchangedSince?: number;
-  /** For a change that depends on what is there. What the same command changed before counts as unchanged. */
+  /** For a conditional change. An earlier execution of the same command does not count as a modification. */
   readonly once?: IdempotencyKey | undefined;
 }
 
 export type { Delivery, DeliveryResult };
 
-/** What changed in a folder by one record; sent to listeners right after it was applied. */
+/** What one record changed in a folder. Listeners receive it right after the record is applied. */
 export type FolderEvent =
   | { readonly type: 'added'; readonly folderId: number; readonly uids: readonly number[]; readonly lsn: number }
   | { readonly type: 'flags'; readonly folderId: number; readonly uids: readonly number[]; readonly lsn: number }
@@ -131,13 +131,13 @@ export type FolderEvent =
 export interface MailStore {
   settled(mailboxId?: number): Promise<void>;
   /**
-   * The LSN of the last change, to be kept for `IdempotencyKey.saidSinceLsn`. Undefined: commands are not noted,
-   * because an earlier version of the software may have to lead.
+   * The LSN of the last change, to be saved for `IdempotencyKey.saidSinceLsn`. Undefined while the format level is too
+   * low to record commands.
    */
   readonly commandsRecordedAt: number | undefined;
-  /** Of the cluster (base/format-levels.ts): what needs a higher one is not offered. */
+  /** The cluster's format level (base/format-levels.ts). Features that need a higher one are not offered. */
   readonly formatLevel: number;
-  /** What the command is answered when it was done before. Problem('CommandForgotten') */
+  /** The recorded response, if the command has already been executed. Problem('CommandForgotten') */
   responseTo(once: IdempotencyKey): CommandResponse | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
@@ -147,31 +147,31 @@ export interface MailStore {
   readonly scripts: Scripts;
   readonly recentMarks: Pick<RecentMarks, 'begin' | 'untoldFrom' | 'note'>;
   readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
-  /** The UIDs and POP3 ids that mail has brought from another server. */
+  /** The UIDs and POP3 ids of mail that was imported from another server. */
   readonly imported: ImportedMail;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
-  /** For whoever answers about whole folders. */
+  /** Cached reads, for commands that cover whole folders. */
   readonly stored: Pick<
     StoredMessages,
     'flags' | 'savedMs' | 'copyBody' | 'pieces' | 'checkBody' | 'uncheckedHeader' | 'columns'
   >;
-  /** Mailboxes on their way from and to another storage group. */
+  /** Mailboxes that are being moved to and from other storage groups. */
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
 
-  /** In one turn, however many they are: whoever serves uses `people.all`. */
+  /** Reads all mailboxes without yielding. A serving copy uses `recipients.all` instead. */
   mailboxes(): readonly Mailbox[];
   mailboxById(id: number): Mailbox | undefined;
   /** By any of its addresses, compared by canonicalAddress. */
   mailboxByAddress(address: string): Mailbox | undefined;
-  /** Problem('MailboxExists') · with INBOX, Drafts, Sent, Trash, Junk, Archive, in one record. */
+  /** Also creates INBOX, Drafts, Sent, Trash, Junk and Archive, in the same record. Problem('MailboxExists') */
   createMailbox(request: { address: string; displayName: string; credential: string | null }): Promise<Mailbox>;
   setCredential(mailboxId: number, credential: string | null, source?: ChangeSource): Promise<void>;
 
   folders(mailboxId: number): readonly Folder[];
   folderById(folderId: number): Folder | undefined;
-  /** Composed and decomposed letters are the same. */
+  /** Names are compared in Unicode NFC. */
   folderByName(mailboxId: number, name: string): Folder | undefined;
   /** Subscribed names, including those whose folder is gone (RFC 3501 6.3.6). */
   subscriptions(mailboxId: number): readonly string[];
@@ -186,13 +186,14 @@ export interface MailStore {
     use?: SpecialUse,
     isPrivate?: boolean,
   ): Promise<Folder>;
-  /** With everything below it. Renaming INBOX moves its messages to a new folder (RFC 3501 6.3.5).
-   * Problem('FolderNotFound') | Problem('FolderExists') | Problem('FolderNameInvalid') */
+  /**
+   * Includes subfolders. Renaming INBOX moves its messages to a new folder (RFC 3501 6.3.5). Problem('FolderNotFound' |
+   * 'FolderExists' | 'FolderNameInvalid')
+   */
   renameFolder(mailboxId: number, from: string, to: string, once?: IdempotencyKey): Promise<void>;
   /**
-   * Its messages become deleted items, and folders below it stay. Problem('FolderNotFound') |
-   * Problem('FolderNameInvalid') for INBOX | Problem('FolderNotEmpty') when there are folders below it
-   * and an earlier version may have to lead
+   * The folder's messages become deleted items, and its subfolders stay. Problem('FolderNotFound'), 'FolderNameInvalid'
+   * for INBOX, and 'FolderNotEmpty' if it has subfolders and the format level is too low.
    */
   deleteFolder(mailboxId: number, name: string, once?: IdempotencyKey): Promise<void>;
   setSubscribed(mailboxId: number, name: string, subscribed: boolean): Promise<void>;
@@ -207,15 +208,13 @@ export interface MailStore {
   /** Rows with first <= uid <= last, ascending, at most `limit`. */
   messages(folderId: number, first: number, last: number, limit: number): readonly MessageRow[];
   structure(bodyId: number): MessageStructure;
-  /** The same, for whoever needs a part of it. */
+  /** The structure in its stored form, for callers that decode only a part of it. */
   keptStructure(bodyId: number): KeptStructure;
   /** crc32 of the message's bytes. */
   checksum(bodyId: number): number;
   /** The message's bytes, or the given range of them. Problem('BodyDamaged') */
   body(bodyId: number, start?: number, end?: number): Buffer;
-  /**
-   * What the content index knows about texts in a folder's messages; undefined: nothing now, read them. Never rejects.
-   */
+  /** Searches the content index. Undefined: it is unavailable, and the caller reads the messages. Never rejects. */
   searchTexts(folderId: number, requests: readonly TextQuery[]): Promise<FolderMatches | undefined>;
 
   /**
@@ -228,27 +227,25 @@ export interface MailStore {
     once?: IdempotencyKey,
     replaced?: MessagePlace,
   ): Promise<AppendResult>;
-  /** Returns the rows as they are now, of all `uids` that exist; only those that differ are recorded. */
+  /** Returns the current rows of all `uids` that exist. Only actual changes are recorded. */
   changeFlags(folderId: number, uids: UidSet, change: FlagChange): Promise<readonly MessageRow[]>;
-  /**
-   * Many messages are copied, or moved, in several records: all of them, unless this copy stops serving in between.
-   */
+  /** A large copy or move takes several records. All are written, unless this copy stops serving in between. */
   copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult>;
   move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult>;
   /** Makes deleted items of the messages with \Deleted, of `uids` only when given; returns what was removed. */
   expunge(folderId: number, uids?: UidSet): Promise<readonly number[]>;
-  /** One record for all recipients (250 for one message = all accepted recipients are in the log). Scripts run. */
+  /** Runs the recipients' scripts and writes one record for all of them, so that one 250 reply covers them all. */
   deliver(delivery: Delivery, how?: DeliveryOptions): Promise<readonly DeliveryResult[]>;
 
-  /** False when it came back already. Problem('FolderNotFound' | 'MailboxFull' | …) */
+  /** False if the message has already been returned. Problem('FolderNotFound' | 'MailboxFull' | …) */
   returnMessage(folderId: number, message: ReturnedMessage): Promise<boolean>;
 
   /** Clients discard what they have cached of the folder. Problem('FolderNotFound') */
   renewUidValidity(folderId: number): Promise<void>;
 
-  /** Returns the undo. Listeners are called synchronously, in log order, before the change is committed. */
+  /** Listeners run synchronously, in log order, before the change is committed. The result unsubscribes. */
   listen(folderId: number, listener: (event: FolderEvent) => void): () => void;
-  /** The same for what may change which folders a mailbox sees, its subscriptions, or their metadata. */
+  /** Like `listen`, for changes to a mailbox's visible folders, its subscriptions or their metadata. */
   listenToOutline(mailboxId: number, listener: (lsn: number) => void): () => void;
 }
 
@@ -258,20 +255,20 @@ export interface MessagePlace {
 }
 
 export interface DeliveryOptions {
-  /** Absent: of each mailbox only its own domain is known to be ours. */
+  /** If absent, only each mailbox's own domain counts as local. */
   readonly site?: MailSite | undefined;
-  /** Hears where the message goes, before that is committed. */
+  /** Called with the message's destinations, before the delivery is committed. */
   readonly onPlanned?: (destinations: readonly Destination[]) => void;
 }
 
 export interface AppendResult {
   readonly uidValidity: number;
-  /** None for a command that was said again, when another copy has brought its messages back first. */
+  /** Empty for a replayed command whose messages another copy has already returned from its quarantine. */
   readonly uids: readonly number[];
 }
 
 export interface CopyOptions {
-  /** Flags that go along; all of them unless it is given. */
+  /** The flags that the copies keep. Default: all. */
   readonly keeps?: FlagMask;
   readonly once?: IdempotencyKey | undefined;
 }

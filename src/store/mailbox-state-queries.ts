@@ -1,7 +1,4 @@
-/**
- * What is asked of deleted items, limits, rights and annotations, as kept, checked
- * statements: as queries.ts for the rest.
- */
+/** The prepared, checked statements for deleted items, limits, rights and annotations. queries.ts has the others. */
 import { MAX_UID } from '../mail/limits.ts';
 import { UNLIMITED } from '../settings/setting.ts';
 import type { Database, Prepared } from './database/database.ts';
@@ -153,7 +150,7 @@ export class MailboxStateQueries {
     return this.#rows.all('retained', this.#sql.expired, mailboxId, fromMs, toMs, limit).map(deletedItemOf);
   }
 
-  /** Of the time that was counted; none when it never was. */
+  /** The periods of counted time; empty if none has been counted. */
   periods(): readonly Period[] {
     const row = this.#rows.get('meta', this.#sql.periods);
     return row === undefined ? [] : parsePeriods(String(row[1]));

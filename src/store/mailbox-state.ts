@@ -1,23 +1,23 @@
 /**
- * What a mounted storage group offers beside folders and messages: deleted items that can be got back, and what is set
- * for a mailbox. The rule of MailStore holds: changes resolve when they are applied, and `settled` comes before a word.
+ * The state of a mailbox other than its folders and messages: deleted items, limits, rights, annotations and settings.
+ * The commit rule of MailStore applies: changes resolve when they are applied, and `settled` precedes any response.
  */
 import type { InternalChange, InternalSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import type { ChangeOf, ValuesOf } from '../settings/setting.ts';
 import type { Folder } from './mail-store.ts';
 
-/** Null: as the storage group's defaults say, and for those (mailbox 0) the built-in ones. UNLIMITED: no limit. */
+/** Null selects the storage group's default, or for mailbox 0 the built-in one. UNLIMITED means no limit. */
 export interface MailboxLimits {
-  /** How long deleted items can be got back; 0: what is expunged is gone at once. */
+  /** How long deleted items can be restored. With 0, an expunge is final. */
   readonly retentionMs: number | null;
   /** Above it, clients and administrators are warned. */
   readonly warningBytes: number | null;
-  /** What would go above it is refused: mail from outside, APPEND, COPY. */
+  /** Deliveries, APPEND and COPY that would exceed it are refused. */
   readonly storageBytes: number | null;
   readonly messages: number | null;
 }
 
-/** What holds for a mailbox, and what it uses. Deleted items are not counted. */
+/** The effective limits of a mailbox, and its usage. Deleted items are not counted. */
 export interface MailboxQuota {
   readonly retentionMs: number;
   readonly warningBytes: number;
@@ -30,11 +30,10 @@ export interface MailboxQuota {
 /** Mailbox 0 in limits: the storage group's defaults. */
 export const ALL_MAILBOXES = 0;
 
-/** A deleted item: where it was, and when it went. */
 export interface DeletedItem {
   readonly folderId: number;
   readonly uid: number;
-  /** As the folder was called then. */
+  /** The folder's name at the time of the removal. */
   readonly folderName: string;
   readonly bodyId: number;
   readonly internalDateMs: number;
@@ -43,12 +42,11 @@ export interface DeletedItem {
 }
 
 export interface DeletedItems {
-  /** The ones that went last come first. */
+  /** Newest removal first. */
   list(mailboxId: number, limit: number): readonly DeletedItem[];
   /**
-   * Makes messages of them again, with new UIDs, in the folder `folderName` or, when it is null, where they were;
-   * folders that are gone are recreated. Items that are not there (any more) are passed over. Returns how many came
-   * back. Problem('MailboxFull' | 'FolderNameInvalid')
+   * Restores items with new UIDs into `folderName` or, if it is null, into their original folders, which are recreated
+   * if necessary. Skips missing items and returns the number restored. Problem('MailboxFull' | 'FolderNameInvalid')
    */
   restore(
     mailboxId: number,
@@ -56,21 +54,21 @@ export interface DeletedItems {
     folderName: string | null,
   ): Promise<number>;
   /**
-   * The storage group was served for so long since this was last said, or since its epoch began. Nothing else makes
-   * deleted items old (passed-time.ts). Problem('FormatLevelTooLow')
+   * Records the time served since the last call or the start of the epoch. Only this ages deleted items
+   * (passed-time.ts). Problem('FormatLevelTooLow')
    */
   timePassed(passedMs: number): Promise<void>;
-  /** All the time that was counted so. */
+  /** The sum of the time recorded by `timePassed`. */
   servedMs(): number;
-  /** Forgets what was kept long enough, a bounded number at once. Returns how many: 0 when nothing was due. */
+  /** Purges a bounded number of expired items. Returns how many: 0 when none was due. */
   purgeExpired(): Promise<number>;
 }
 
-/** Whose annotations: of a folder or, with folder 0, of the whole mailbox; shared ones, or one mailbox's own. */
+/** Addresses the annotations of a folder or, with folder 0, of the whole mailbox. */
 export interface AnnotationPlace {
   readonly mailboxId: number;
   readonly folderId: number;
-  /** SHARED, or the mailbox whose own they are. */
+  /** SHARED, or the mailbox whose private annotations they are. */
   readonly owner: number;
 }
 
@@ -82,7 +80,7 @@ export interface Annotation {
   readonly value: Buffer;
 }
 
-/** At one place; each place once in a change. */
+/** Each place may occur once in a call. */
 export interface AnnotationChange {
   readonly place: AnnotationPlace;
   readonly values: readonly { readonly name: string; readonly value: Buffer | null }[];
@@ -107,7 +105,7 @@ export interface InactiveRights {
 
 export const ANYONE = 0;
 export const ALL_RIGHTS = 'lrswipkxtea';
-/** Of full access to a mailbox. Not to give rights: those would outlast it. */
+/** The rights that full access gives. They exclude `a`: rights granted by a delegate would outlast the access. */
 export const DELEGATE_RIGHTS = 'lrswipkxte';
 
 export interface MailboxSettings {
@@ -115,19 +113,19 @@ export interface MailboxSettings {
   of(mailboxId: number): Partial<ValuesOf<typeof mailboxSettings> & InternalSettings>;
   /** Problem('MailboxNotFound' | 'FormatLevelTooLow') */
   set(mailboxId: number, change: ChangeOf<typeof mailboxSettings> & InternalChange): Promise<void>;
-  /** As they were set; mailbox 0 for the storage group's defaults. */
+  /** The limits as they were set. Mailbox 0 has the storage group's defaults. */
   limits(mailboxId: number): MailboxLimits;
-  /** Those that are given change. Problem('MailboxNotFound' | 'LimitInvalid') */
+  /** Changes only the given limits. Problem('MailboxNotFound' | 'LimitInvalid') */
   setLimits(mailboxId: number, change: Partial<MailboxLimits>): Promise<void>;
-  /** What they and the defaults come to, and what is used. Problem('MailboxNotFound') */
+  /** Problem('MailboxNotFound') */
   quota(mailboxId: number): MailboxQuota;
   /** As in `quota`, but also of a removed mailbox. */
   usedBytes(mailboxId: number): number;
-  /** As they were given; the owner, who has them all, is not among them. */
+  /** The granted rights. The owner has all rights and is not listed. */
   rights(folderId: number): readonly FolderRights[];
   /** Not among `rights`. There are none below format level 8. */
   inactiveRights(folderId: number): readonly InactiveRights[];
-  /** Removes one of those. */
+  /** Removes an entry of `inactiveRights`. */
   removeRights(folderId: number, guid: string): Promise<void>;
   /** What this user was granted on folders of this storage group. In effect only while the user is here too. */
   rightsHeldBy(guid: string): readonly { readonly folder: Folder; readonly rights: string }[];

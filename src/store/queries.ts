@@ -1,6 +1,6 @@
 /**
- * What is asked of the database, as kept statements: the read side of MailStore, and what planning and applying need
- * to know. Rows come as arrays, are checked against their checksums, and are named here once.
+ * The prepared statements behind MailStore's reads, planning and applying. Rows arrive as arrays, are verified against
+ * their checksums, and are converted to objects here.
  */
 
 import { present } from '../base/assert.ts';
@@ -114,7 +114,7 @@ export class Queries {
     this.#sql = database.prepareAll(SQL);
   }
 
-  /** Beyond the schema of the first release. */
+  /** Whether the schema is newer than that of the first release. */
   get isMigrated(): boolean {
     return this.#database.schemaVersion > SCHEMA_VERSION;
   }
@@ -135,18 +135,17 @@ export class Queries {
     return this.#rowsBySchema().outgoing;
   }
 
-  /** In one turn: not for a copy that serves (recipients/all-mailboxes.ts). */
+  /** Does not yield. A serving copy uses recipients/all-mailboxes.ts instead. */
   mailboxes(): Mailbox[] {
     return inUse(this.#rows.all('mailbox', this.#sql.mailboxes));
   }
 
-  /** Not of one that was removed. */
+  /** Excludes removed mailboxes. */
   mailboxById(id: number): Mailbox | undefined {
     const row = this.#rows.get('mailbox', this.#sql.mailboxById, id);
     return row === undefined || isRemoved(row) ? undefined : mailboxOf(row);
   }
 
-  /** Also one that was removed. */
   mailboxByGuid(guid: string): { readonly mailbox: Mailbox; readonly isRemoved: boolean } | undefined {
     const row = this.#rows.get('mailbox', this.#sql.mailboxByGuid, guid);
     return row === undefined ? undefined : { mailbox: mailboxOf(row), isRemoved: isRemoved(row) };
@@ -169,8 +168,8 @@ export class Queries {
   }
 
   /**
-   * By its primary address or a further one. Where two mailboxes have the same address, one for each form of its
-   * domain, the form that is asked for decides.
+   * Matches primary and additional addresses. If two mailboxes have the same address, one in each form of its domain,
+   * the form of `address` decides.
    */
   mailboxByAddress(address: string): Mailbox | undefined {
     const keys = addressKeys(address);
@@ -201,7 +200,7 @@ export class Queries {
     return optional(this.#rows.get('folder', this.#sql.folderById, id), folderOf);
   }
 
-  /** In any spelling of the name; most are kept in the composed one, which is looked for first. */
+  /** Accepts any Unicode normalisation. Most names are stored in NFC, which is tried first. */
   folderByName(mailboxId: number, name: string): Folder | undefined {
     const normal = name.normalize('NFC');
     const found = this.#folderSpelled(mailboxId, normal);
@@ -225,14 +224,14 @@ export class Queries {
     return this.#rows.all('subscription', this.#sql.subscriptions, mailboxId).map((row) => String(row[1]));
   }
 
-  /** Problem('DatabaseDamaged') when they are not those that the folder counts. */
+  /** Problem('DatabaseDamaged') if the UIDs do not match the folder's counters. */
   uids(folderId: number): number[] {
     const uids = uidsOf(this.#sql.uids.get(folderId));
     if (this.hasUids(folderId, uids)) return uids;
     throw this.#rows.damaged(`folder ${folderId} has other messages than it counts`);
   }
 
-  /** Whether they are as many as the folder counts, and together what it says. */
+  /** Whether the count and the sum of `uids` match the folder's counters. */
   hasUids(folderId: number, uids: ArrayLike<number>): boolean {
     const folder = this.#rows.get('folder', this.#sql.folderById, folderId);
     const [count, total] = folder === undefined ? [0, 0] : [folder[FOLDER_COUNT], folder[FOLDER_UID_TOTAL]];
@@ -243,7 +242,7 @@ export class Queries {
     return uidsOf(this.#sql.uidsBetween.get(folderId, first, last));
   }
 
-  /** The first ones with \Deleted behind `after`. The index says which, and each message itself whether it is so. */
+  /** The first UIDs above `after` that have \Deleted. Each hit of the index is verified against the row. */
   deletedUids(folderId: number, after: number, limit: number): number[] {
     const uids = uidsOf(this.#sql.deletedUids.get(folderId, after, limit));
     for (const uid of uids) {
@@ -253,7 +252,6 @@ export class Queries {
     return uids;
   }
 
-  /** How many have \Deleted, and their bytes. */
   deletedSum(folderId: number): { messages: number; sizeBytes: number } {
     const [messages, sizeBytes] = this.#sql.deletedSum.get(folderId) as unknown as readonly [number, number];
     return { messages, sizeBytes };
@@ -273,7 +271,7 @@ export class Queries {
     return row[0];
   }
 
-  /** Of all messages of the folder, each once or more often. */
+  /** The result may contain duplicates. */
   keywords(folderId: number): string[] {
     const rows = this.#sql.keywords.all(folderId) as unknown as readonly Row[];
     return rows.flatMap((row) => String(row[0]).split(' '));
@@ -287,7 +285,7 @@ export class Queries {
     return this.#rows.all('message', this.#sql.messages, folderId, first, last, limit).map(messageOf);
   }
 
-  /** Behind `afterUid`: those that changed behind `sinceModseq`, and all from `newFrom` on. */
+  /** Messages above `afterUid` that changed after `sinceModseq` or have a UID of at least `newFrom`. */
   changedMessages(
     folderId: number,
     { afterUid, sinceModseq, newFrom }: { afterUid: number; sinceModseq: number; newFrom: number },
@@ -297,7 +295,7 @@ export class Queries {
     return rows.map(messageOf);
   }
 
-  /** What the message has that refers to `bodyId`; undefined when there is no such body. */
+  /** Resolves a body and, for a head, the body that follows it. Undefined if there is no such body. */
   contents(bodyId: number, read = (id: number) => this.storedBody(id)): Contents | undefined {
     const first = read(bodyId);
     const next = first && nextBodyId(first.structure);
@@ -312,8 +310,8 @@ export class Queries {
   }
 
   /**
-   * Those among `count` ids whose structures have at most `maxBytes`. All of them in one row: a row and a blob for each
-   * would cost five times as much. A damaged one is left out: it harms only whoever asks for it.
+   * The bodies among `count` ids whose structures have at most `maxBytes`, fetched as one row: a row and a blob for
+   * each would cost five times as much. A damaged body is left out, so that only a request for that body fails.
    */
   storedBodies(firstId: number, count: number, maxBytes: number): BodyBlock {
     const found = this.#sql.bodiesBetween.get(firstId, firstId + count - 1, maxBytes);
@@ -336,9 +334,9 @@ export class Queries {
     }));
   }
 
-  /** Accepted behind `afterMs` and up to `throughMs`. */
+  /** Deliveries accepted after `afterMs` and up to `throughMs`. */
   deliveriesTo(mailboxId: number, afterMs: number, throughMs: number): KnownDeliveryId[] {
-    // The bytes of one id may also be in the middle of others: what is found is looked at.
+    // The bytes of one id can also occur inside others, so each match is verified.
     const rows = this.#rows.all('delivery', this.#sql.deliveriesTo, afterMs, throughMs, encodeMailboxes([mailboxId]));
     return rows.flatMap((row) => {
       const [deliveryId, acceptedMs] = [Buffer.from(row[0] as Uint8Array), Number(row[1])];
@@ -347,7 +345,7 @@ export class Queries {
     });
   }
 
-  /** Of the deliveries that are remembered; 0 without one. */
+  /** 0 if no delivery is remembered. */
   newestAcceptedMs(): number {
     const [newest] = this.#sql.newestAcceptedMs.get() as unknown as readonly [number | null];
     return newest ?? 0;
@@ -359,13 +357,12 @@ export class Queries {
     return rows.some((row) => this.contents(Number(row[0]))?.checksum === crc32);
   }
 
-  /** Packs that do not grow any more and in which nothing is referred to. */
+  /** Packs that are closed and hold no referenced body. */
   emptyPacks({ pack, movePack, longPack }: Tally): number[] {
     const rows = this.#sql.emptyPacks.all(pack, movePack, longPack) as unknown as readonly Row[];
     return rows.map((row) => Number(row[0]));
   }
 
-  /** An index led to a row that does not have what was looked for. */
   #wrongRow(table: 'mailbox' | 'folder', row: Row): Problem {
     return this.#rows.damaged(`an index leads to the wrong row ${nameOfRow(table, row)}`);
   }
@@ -386,7 +383,7 @@ function uidsOf(result: unknown): number[] {
   return JSON.parse(String(row[0])) as number[];
 }
 
-/** As folder.uid_total: modulo 2^32. */
+/** The sum modulo 2^32, like folder.uid_total. */
 function totalOf(uids: ArrayLike<number>): number {
   let total = 0;
   for (let index = 0; index < uids.length; index++) total = (total + (uids[index] ?? 0)) >>> 0;
@@ -428,7 +425,7 @@ function folderOf(row: Row): Folder {
     unseenCount: Number(row[7]),
     sizeBytes: Number(row[8]),
     specialUse: row[10] as SpecialUse | null,
-    // Behind the row itself and its checksum.
+    // This column follows the folder's own columns and its checksum.
     subscribed: row[14] === 1,
   };
 }

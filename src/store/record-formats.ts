@@ -1,14 +1,12 @@
 /**
- * Which kinds of records a version of the software knows, and since which format level of the cluster each may be
- * written (base/format-levels.ts). A kind that is added after a release gets the next level there, and until
- * the cluster is raised to it the change that it records is refused: the other host may not know what to do with it.
+ * The kinds of records that this version knows, and the format level from which each may be written
+ * (base/format-levels.ts). A new kind is refused until the cluster has its level: other hosts may not understand it.
  */
 import { formatLevelOfKind } from './facts.ts';
 
 export interface RecordFormats {
-  /** undefined: a kind that this version does not know. */
+  /** Undefined for a kind that this version does not know. */
   levelOf(kind: number): number | undefined;
 }
 
-/** As the table of kinds says (facts.ts). */
 export const recordFormats: RecordFormats = { levelOf: formatLevelOfKind };

@@ -1,7 +1,6 @@
 /**
- * The passive side of a storage group: records come in committed, in the log's order, and become rows. A copy that
- * becomes active makes a StorageGroup of the same database as it stands; one that steps down drops it, makes a
- * Replayer again (which goes back to the last commit) and goes on with what the log holds.
+ * Applies committed records in log order, on a passive copy and after a crash. A copy that becomes active opens a
+ * StorageGroup on the same database. One that steps down creates a new Replayer, which rolls back to the last commit.
  */
 import { assert } from '../base/assert.ts';
 import { Applier, type StoredRecord } from './apply.ts';
@@ -17,7 +16,7 @@ export class Replayer {
   readonly #applier: Applier;
   #isCommitting = false;
 
-  /** Starts at the last commit: `appliedLsn` says from where records are wanted. */
+  /** Starts at the last commit. The caller supplies the records after `appliedLsn`. */
   constructor({ database, packs }: { database: Database; packs: Packs }) {
     this.#database = database;
     this.#packs = packs;
@@ -30,13 +29,13 @@ export class Replayer {
     return this.#database.appliedLsn;
   }
 
-  /** A record below the applied LSN does nothing. Problems as of Applier.apply. Not while the database commits. */
+  /** Ignores a record that is already applied. Throws like Applier.apply. */
   apply(record: StoredRecord): void {
     assert(!this.#isCommitting, 'No record is applied while the database commits');
     this.#applier.apply(record);
   }
 
-  /** What was applied so far is in the database file, bodies first. Resolves to the LSN committed. */
+  /** Syncs the bodies, then commits the database. Resolves to the committed LSN. */
   async commitDatabase(checkpoint?: Checkpoint): Promise<number> {
     assert(!this.#isCommitting, 'One commit at a time');
     this.#isCommitting = true;

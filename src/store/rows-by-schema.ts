@@ -1,4 +1,4 @@
-/** Where a database has its people, its commands and the states of its outbox: that depends on its schema. */
+/** Selects where recipients, commands and outbox states are stored: in their own tables, or in legacy annotations. */
 
 import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
@@ -16,7 +16,7 @@ export interface RowsBySchema {
   readonly outgoing: OutgoingRows;
 }
 
-/** To be asked at each use: a migration may come, and a rollback may take it back. */
+/** Call the result at each use: a migration can change the schema, and a rollback can undo that. */
 export function rowsBySchema(database: Database): () => RowsBySchema {
   const tables = {
     recipients: new RecipientTables(database),

@@ -1,6 +1,6 @@
 /**
- * A baseline for another copy: the database as of one commit, and how much of each pack belongs to it. Packs only grow
- * behind that mark, so they can be read at leisure while this copy serves on; from the snapshot's LSN the log goes on.
+ * A baseline for another copy: the database at one commit, and the length of each pack at that commit. Packs only grow
+ * beyond that length, so they can be read while this copy keeps serving. The log continues from the snapshot's LSN.
  */
 import { backup } from 'node:sqlite';
 import { assert } from '../base/assert.ts';
@@ -8,7 +8,6 @@ import { type Database, openReader, readTally, type Tally } from './database/dat
 import { databaseProblem } from './database/database-problem.ts';
 
 export interface Snapshot {
-  /** Records behind it are to be replayed. */
   readonly lsn: number;
   /** Bytes of each pack that the database refers to, or may. */
   readonly packs: readonly { readonly pack: number; readonly length: number }[];
@@ -47,7 +46,7 @@ export function takeImage(database: Database, packs: PackLengths): Snapshot & { 
   return { lsn: database.committedLsn, packs: lengths, image: database.connection.serialize() };
 }
 
-/** Of a pack that still grows. */
+/** Undefined for a pack that no longer grows. */
 function endOf({ pack, packEnd, movePack, moveEnd, longPack, comingEnd }: Tally, wanted: number): number | undefined {
   if (wanted === pack) return packEnd;
   if (wanted === longPack) return comingEnd;

@@ -89,7 +89,7 @@ export interface StorageGroupOptions {
   readonly random: Random;
   readonly logger?: Logger;
   readonly contentIndex?: Pick<ContentIndex, 'search'> | undefined;
-  /** Where they are not those of limits.ts: for tests, so that short messages come in pieces. */
+  /** Overrides limits.ts, so that tests can record short messages in pieces. */
   readonly pieceSizes?: PieceSizes | undefined;
 }
 
@@ -185,7 +185,7 @@ export class StorageGroup implements MailStore {
     return knownResponse(this.#state(), once);
   }
 
-  /** This copy does not serve any more: changes, those that wait too, end in Problem('NotActive'). */
+  /** Ends service: all changes, including those that wait, fail with Problem('NotActive'). */
   stop(reason: string): void {
     this.#recorder.stop(reason);
   }
@@ -198,18 +198,18 @@ export class StorageGroup implements MailStore {
     return this.#recorder.commitDatabase(checkpoint);
   }
 
-  /** Resolves when the disk has done the commit of the database that changes wait for now, if there is one. */
+  /** Resolves when the database commit in progress, if any, has ended. */
   databaseWritten(): Promise<void> {
     return this.#recorder.databaseWritten();
   }
 
-  /** Logs the steps that the schema is behind the cluster's format level. Problems of the journal. */
+  /** Logs the migrations that the schema lacks at the cluster's format level. Throws the journal's Problems. */
   async migrate(): Promise<void> {
     const missing = () => planMigrations(this.#database.schemaVersion, this.formatLevel);
     if (missing().length > 0) await this.#recorder.change(() => this.#recorder.record(missing()));
   }
 
-  /** Work on the database that is no change of what it holds, in turn with the changes. It must be short. */
+  /** Runs short maintenance work, which changes no content, between two changes. */
   runExclusive<T>(work: () => T): Promise<T> {
     return this.#recorder.change(work);
   }

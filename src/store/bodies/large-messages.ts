@@ -1,11 +1,10 @@
 /**
- * Brings large messages into the log: in pieces, one message after the other, and other people's records between them.
- * What brings them in is decided twice: before, because a message that nobody takes need not come, and when they are
- * there, because much may have changed meanwhile.
+ * Writes large messages to the log in pieces, one message at a time, with other records in between. The change is
+ * planned twice: before the transfer, because a message that is refused need not be sent, and after it, because the
+ * state may have changed.
  *
- * Bodies have ascending ids, in the order in which records bring them in: the content index relies on it. But a
- * piece has to say which message it is of. So a large message gets an id that leaves room for those that come in
- * before it.
+ * The content index relies on body ids ascending in the order of their final records, but each piece must name its
+ * body. A large message therefore gets an id that leaves a gap for the bodies that overtake it.
  */
 import { Mutex } from '../../base/async/mutex.ts';
 import { crc32 } from '../../base/checksum.ts';
@@ -21,30 +20,29 @@ import type { PlanContext } from '../messages/plan-folders.ts';
 import { carriedMessages, withBytes } from './carried-messages.ts';
 import { CAME_IN_PIECES } from './piece-facts.ts';
 
-/** What is to be recorded, and what whoever asked for it is told. */
+/** The facts to record, and the result for the caller. */
 export interface Plan<T> {
   readonly facts: readonly Fact[];
   readonly result: T;
 }
 
 export interface PieceSizes {
-  /** A longer message is recorded in pieces, and so is each that has not come yet. */
+  /** A longer message is recorded in pieces, and so is any message that has not fully arrived. */
   readonly wholeBytes: number;
-  /** At most BODY_PIECE_BYTES, of which it is a whole part. */
+  /** A divisor of BODY_PIECE_BYTES. */
   readonly pieceBytes: number;
-  /** Of pieces that are in the log and not committed. Everybody else's change waits behind them. */
+  /** The limit for pieces that are logged but not committed. All other changes wait behind them. */
   readonly underWayBytes: number;
 }
 
 type Port = Omit<ChangePort, 'bringIn'>;
 
-/** A message that is here, or only its beginning. */
+/** A complete message, or its beginning with a source for the rest. */
 export type Incoming = Pick<Delivery, 'bytes' | 'coming'>;
 
 /** By the ids that they will have. */
 type Coming = ReadonlyMap<number, Incoming>;
 
-/** Of the messages of one change. */
 interface Transfer {
   /** Pieces that are not known to be committed, oldest first. */
   readonly underWay: { readonly lsn: number; readonly sizeBytes: number }[];
@@ -63,10 +61,7 @@ export class LargeMessages {
     this.#sizes = sizes;
   }
 
-  /**
-   * Records what `plan` says of the present state. `messages`: all that it may bring in. Problem('FormatLevelTooLow')
-   * for one that is not here.
-   */
+  /** Records the facts of `plan`, which may carry `messages`. Problem('FormatLevelTooLow') for an incomplete one. */
   async bringIn<T>(messages: readonly Incoming[], plan: (state: PlanContext) => Plan<T>): Promise<T> {
     const isToCome = messages.some(({ coming }) => coming !== undefined);
     const isAllowed = this.#port.state().formatLevel >= neededLevel.pieces;
@@ -76,7 +71,7 @@ export class LargeMessages {
     return this.#mutex.run(() => this.#inPieces(messages, plan));
   }
 
-  /** Of a short one that is still to come only the beginning is here, too. */
+  /** An incomplete message counts as large, whatever its size. */
   #isLarge(message: Incoming): boolean {
     return message.coming !== undefined || sizeOf(message) > this.#sizes.wholeBytes;
   }
@@ -113,7 +108,7 @@ export class LargeMessages {
     });
   }
 
-  /** Behind everything that has an id, and what is given up now. */
+  /** The first id above all assigned ones, including that of an abandoned transfer. */
   #roomFrom(): number {
     const { nextBodyId, comingBodyId } = this.#port.state().tally;
     return Math.max(nextBodyId, comingBodyId + 1);
@@ -141,7 +136,7 @@ export class LargeMessages {
     if (seen !== checksum) throw notAsAnnounced();
   }
 
-  /** Until another piece may follow. */
+  /** Waits until another piece fits into `underWayBytes`. */
   async #roomOn({ underWay }: Transfer): Promise<void> {
     const mostBytes = this.#sizes.underWayBytes - this.#sizes.pieceBytes;
     let lsn: number | undefined;

@@ -1,12 +1,12 @@
 /**
- * Message bodies, one instance per message however many recipients, in append-only packs. Where a body lies is a copy's
- * own affair: new ones go behind each other in the order of the log, a defragmentation moves old ones (body-mover.ts).
- * What a pack holds beyond the committed database's mark is worth nothing and is written over.
+ * Message bodies, one instance per message however many recipients, in append-only packs. Each copy chooses its
+ * own layout: new bodies are appended in log order, and defragmentation moves old ones (body-mover.ts).
+ * Bytes beyond the length that the committed database records are garbage and get overwritten.
  *
  *     0  magic   u32     4  body id  u64     12  length  u32     16  crc32 of the body  u32     20  body
  *
- * Nothing is given out before its checksum was found right. A body is checked whole once; short ones are then kept in
- * memory for a while, of long ones the checksums of their pieces, so that a range costs the pieces it touches.
+ * No bytes are returned before their checksum is verified. A body is verified in full once. A short one then stays in
+ * the cache; for a long one, the checksums of its pieces do, so that a range costs only the pieces it touches.
  */
 
 import { present } from '../../base/assert.ts';
@@ -16,13 +16,13 @@ import { isProblem, Problem } from '../../base/problem.ts';
 import type { Tally } from '../database/database.ts';
 import { BODY_CACHE_BYTES, BODY_PIECE_BYTES, LONG_BODIES_REMEMBERED, PACK_BYTES } from '../limits.ts';
 
-/** Where packs lie: the host's disk, or a simulated one. Numbers of packs begin at 1. */
+/** The storage for packs: the host's disk, or a simulated one. Pack numbers begin at 1. */
 export interface PackDevice {
-  /** A read sees `bytes` at once. They may be gone after the call. Throws when the device failed: that is final. */
+  /** Reads see `bytes` at once, and the caller may reuse the buffer. A device failure throws and is final. */
   append(pack: number, position: number, bytes: Uint8Array): void;
   /** Fewer bytes than asked for only where the pack ends; none if there is no such pack. */
   read(pack: number, position: number, length: number): Buffer;
-  /** The same, in memory that has other bytes after the next look. Absent: `read` will do. */
+  /** Like `read`, into a buffer that the next call overwrites. */
   look?(pack: number, position: number, length: number): Buffer;
   /** Everything appended before the call is durable after. */
   sync(): Promise<void>;
@@ -31,13 +31,12 @@ export interface PackDevice {
   /** A pack that is not there is no error. */
   remove(pack: number): void;
   list(): readonly { readonly pack: number; readonly length: number }[];
-  /** Lets go of all files. What was not synced may be gone; the log has it. */
+  /** Closes all files. Unsynced bytes may be lost; the log has them. */
   close(): void;
-  /** Told when a read found this body damaged: whoever can mend it writes the same bytes to the same place. */
+  /** Called when a read finds a body damaged. The repair writes the same bytes to the same position. */
   bodyDamaged?(bodyId: number): void;
 }
 
-/** What an entry's head says. */
 export interface PackHead {
   readonly bodyId: number;
   readonly sizeBytes: number;
@@ -46,11 +45,11 @@ export interface PackHead {
 
 export interface BodyPlace extends PackHead {
   readonly pack: number;
-  /** Of the entry's head. */
+  /** The offset of the entry's head in the pack. */
   readonly position: number;
 }
 
-/** `isLook`: the bytes are of use until the next one. */
+/** With `isLook`, the bytes are valid only until the next such read. */
 interface Wanted {
   readonly start: number;
   readonly end: number;
@@ -101,7 +100,7 @@ export class Packs {
     return place;
   }
 
-  /** Whoever reads it soon need not go over all of it first. */
+  /** Also caches the checksums of the pieces, so that an early read need not verify the whole body. */
   #checksumOfLong(bodyId: number, bytes: Buffer): number {
     const checksums: number[] = [];
     let whole = 0;
@@ -115,9 +114,7 @@ export class Packs {
     return whole;
   }
 
-  /**
-   * A body that comes in pieces, from its beginning on (incoming-messages.ts). None lies in two of BODY_PIECE_BYTES.
-   */
+  /** Writes the next piece of a body (incoming-messages.ts). It must not cross a multiple of BODY_PIECE_BYTES. */
   appendPiece(place: BodyPlace, offset: number, bytes: Buffer): void {
     if (offset === 0) this.#device.append(place.pack, place.position, headOf(place));
     this.#device.append(place.pack, place.position + HEAD_BYTES + offset, bytes);
@@ -138,15 +135,12 @@ export class Packs {
     return this.#guarded(place, () => this.#read(place, { start, end, isLook: false }));
   }
 
-  /** The same for whoever copies them at once: after the next look they are others. Problem('BodyDamaged') */
+  /** Like `read`, but the next call overwrites the bytes, so the caller must copy them. Problem('BodyDamaged') */
   look(place: BodyPlace, start: number, end: number): Buffer {
     return this.#guarded(place, () => this.#read(place, { start, end, isLook: true }));
   }
 
-  /**
-   * Takes one piece of the check that the first read of a long body would do all at once. False: none is left.
-   * Problem('BodyDamaged')
-   */
+  /** Verifies the next piece of a long body. Returns false when none is left. Problem('BodyDamaged') */
   checkNextPiece(place: BodyPlace, check: LongCheck): boolean {
     if (place.sizeBytes <= LONGEST_KEPT_BYTES || this.#pieceChecksums.has(place.bodyId)) return false;
     return this.#guarded(place, () => this.#checkPiece(place, check));
@@ -171,19 +165,19 @@ export class Packs {
       return kept.subarray(start, last);
     }
     if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, start, last);
-    // Who has all of it seldom comes again.
+    // Whole-message reads bypass the cache: they are rarely repeated.
     if (last - start === place.sizeBytes) return this.#readWhole(place, isLook);
     const whole = this.#readWhole(place);
     this.#addToCache(place.bodyId, whole);
     return whole.subarray(start, last);
   }
 
-  /** A part of an entry, its head included, as it lies there: whoever takes all parts has to check them. */
+  /** Raw bytes of an entry, including its head. The caller must verify them. */
   readUnchecked(place: BodyPlace, start: number, length: number): Buffer {
     return this.#device.read(place.pack, place.position + start, length);
   }
 
-  /** The bytes [start, end) of a body as they lie there, for whoever gives none of them out. Problem('BodyDamaged') */
+  /** The unverified bytes [start, end) of a body. They must not reach a client. Problem('BodyDamaged') */
   readBodyUnchecked(place: BodyPlace, start: number, end: number): Buffer {
     const length = Math.max(0, Math.min(end, place.sizeBytes) - start);
     return this.#guarded(place, () => {
@@ -193,7 +187,7 @@ export class Packs {
     });
   }
 
-  /** Bytes for the place `position` of a pack, beyond everything that is referred to. */
+  /** Writes at a position beyond all referenced bytes of the pack. */
   write(pack: number, position: number, bytes: Uint8Array): void {
     this.#device.append(pack, position, bytes);
   }
@@ -206,7 +200,7 @@ export class Packs {
     this.#device.bodyDamaged?.(bodyId);
   }
 
-  /** How often `returnTo` has cut bytes away: what was written and not referred to before, is gone after. */
+  /** Counts the calls of `returnTo`. Each one discards the bytes that were written but not yet referenced. */
   get cuts(): number {
     return this.#cuts;
   }
@@ -215,7 +209,7 @@ export class Packs {
     return this.#device.sync();
   }
 
-  /** Cuts away what the committed database does not know. */
+  /** Truncates the packs to what the committed database refers to. */
   returnTo(tally: Tally): void {
     this.#cuts += 1;
     this.#cache.clear();
@@ -305,8 +299,8 @@ export class Packs {
 }
 
 /**
- * For bodies that do not lie in the order of the log. The number is below that of the pack that grows with the log, so
- * it is kept by every rule about older packs.
+ * Allocates a pack for bodies that are not in log order. Its number is below that of the current pack, so every rule
+ * about older packs covers it.
  */
 export function takePackBelow(tally: Tally): number {
   const pack = tally.packEnd === 0 ? tally.pack : tally.pack + 1;
@@ -315,14 +309,12 @@ export function takePackBelow(tally: Tally): number {
   return pack;
 }
 
-/** The head that begins `bytes`, if one does. */
 export function decodeHead(bytes: Buffer): PackHead | undefined {
   if (bytes.length < HEAD_BYTES || bytes.readUInt32LE(0) !== MAGIC) return undefined;
   const bodyId = bytes.readUInt32LE(8) * 0x1_0000_0000 + bytes.readUInt32LE(4);
   return { bodyId, sizeBytes: bytes.readUInt32LE(12), crc32: bytes.readUInt32LE(16) };
 }
 
-/** An entry's head as it lies in its pack. */
 export function headOf(place: PackHead): Buffer {
   const head = Buffer.allocUnsafe(HEAD_BYTES);
   head.writeUInt32LE(MAGIC, 0);
@@ -345,7 +337,7 @@ function damaged(place: BodyPlace): Problem {
   );
 }
 
-/** To whoever wants it, bytes that the disk does not give are as bad as wrong ones. */
+/** An unreadable body is reported like a damaged one. */
 function unreadable(place: BodyPlace, cause: Problem): Problem {
   return new Problem('BodyDamaged', `Cannot read message body ${place.bodyId}: ${cause.message}`, { cause });
 }

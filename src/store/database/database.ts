@@ -1,11 +1,10 @@
 /**
- * A storage group's SQLite database: one connection, one long transaction. Nothing here makes a change last, the log
- * does; so the database commits only when it is told to, together with the LSN it stands at, and is never ahead of its
- * log. `rollback` returns to the last commit, and replay from there gives the same rows again.
+ * A storage group's SQLite database: one connection with one long transaction. Durability comes from the log, so the
+ * database commits only on request, together with its LSN, and its file is never ahead of the log. `rollback` returns
+ * to the last commit, and replay from there gives the same rows again.
  *
- * A transaction begins with the first write after a commit and not right behind the commit: while none is open, the
- * write-ahead file can be carried over completely and starts again. A transaction that is always open would let it grow
- * for ever.
+ * A transaction begins with the first write after a commit. While none is open, the WAL file can be checkpointed
+ * completely and restarted. A transaction that was always open would let it grow without bound.
  */
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { AssertionError, assert } from '../../base/assert.ts';
@@ -37,8 +36,8 @@ export interface Tally {
   movePack: number;
   moveEnd: number;
   /**
-   * Where the next large message goes (incoming-messages.ts); pack 0 while there is none. Behind `longEnd`, up to
-   * `comingEnd`, lies what has come of those that no record has brought in yet.
+   * Where the next large message goes (incoming-messages.ts); pack 0 while there is none. The bytes from `longEnd` to
+   * `comingEnd` are pieces of messages whose final record has not arrived yet.
    */
   longPack: number;
   longEnd: number;
@@ -47,23 +46,17 @@ export interface Tally {
   /** The dates of the removals since time was last counted (passed-time.ts); 0 without one. */
   removedFromMs: number;
   removedToMs: number;
-  /**
-   * When time was first counted, and up to where deliveries are older than their
-   * ids have to be remembered; 0 until then.
-   */
+  /** The LSN of the first TimePassed record, and the LSN up to which delivery ids have expired; 0 until then. */
   countedFromLsn: number;
   agedLsn: number;
-  /**
-   * Commands that were noted from `commandsFromLsn` on are remembered (command-history.ts): in two halves, the later
-   * one of which began at `commandHalfLsn`.
-   */
+  /** The command history (command-history.ts) begins at `commandsFromLsn`, and its newer half at `commandHalfLsn`. */
   commandsFromLsn: number;
   commandHalfLsn: number;
   commandHalfMs: number;
   commandHalfCount: number;
-  /** Of the one that was noted last. */
+  /** The LSN of the last recorded command. */
   commandLsn: number;
-  /** Bodies up to this id have had their turn (message-identities.ts). */
+  /** Bodies up to this id have been processed by message-identities.ts. */
   identifiedBodyId: number;
 }
 
@@ -114,7 +107,7 @@ const LATER: ReadonlySet<string> = new Set([
 export interface DatabaseOptions {
   /** A file's path, or ':memory:'. */
   readonly path: string;
-  /** Of the log stream whose shadow this database is; another one is refused. */
+  /** Identifies the log stream that this database belongs to. A database of another stream is refused. */
   readonly signature: Uint8Array;
   /** A statement could not read what is in the file, or read a row that is damaged. */
   readonly onUnreadable?: ((what: string) => void) | undefined;
@@ -127,7 +120,7 @@ export type Prepared<Sql> = { readonly [Name in keyof Sql]: StatementSync };
 export class Database {
   readonly path: string;
   readonly connection: DatabaseSync;
-  /** What is read for anyone goes through it. */
+  /** Verifies the checksum of every row that is read. */
   readonly rows: CheckedRows;
   tally: Tally = { ...EMPTY };
   /** The counters as of the last commit. */
@@ -159,23 +152,20 @@ export class Database {
     return this.tally.appliedLsn;
   }
 
-  /** Where the database stands when this process ends now. After a loss of power it may stand at an older commit. */
+  /** The LSN that survives a crash of this process. After a power loss the database may be at an older commit. */
   get committedLsn(): number {
     return this.#committed.appliedLsn;
   }
 
-  /**
-   * There is something to commit: a record, or places that changed without one. The counters may move on without a row:
-   * a record that changes none is applied all the same.
-   */
+  /** Whether there is anything to commit. A record that changes no row still advances the counters. */
   get hasChanges(): boolean {
     const names = Object.keys(EMPTY) as (keyof Tally)[];
     return this.connection.isTransaction || names.some((name) => this.tally[name] !== this.#committed[name]);
   }
 
   /**
-   * A kept statement whose rows are arrays: five times as fast as objects. What it throws for the disk's or the file's
-   * sake is a Problem('DiskFull' | 'DiskFailed' | 'DatabaseDamaged').
+   * Prepares a statement that returns rows as arrays, which is five times as fast as objects. Disk and file errors are
+   * thrown as Problem('DiskFull' | 'DiskFailed' | 'DatabaseDamaged').
    */
   prepare(sql: string): StatementSync {
     // SQLite plans with the value of a bare parameter there, and so compiles the statement again at each use.
@@ -252,7 +242,7 @@ export class Database {
     this.#load();
   }
 
-  /** Puts the counters into the open transaction, for whoever reads them by SQL. */
+  /** Writes the counters into the open transaction, so that SQL queries see them. */
   writeTally(): void {
     this.begin();
     for (const [name, value] of Object.entries(this.tally)) this.#setMeta.run(name, value);
@@ -260,7 +250,7 @@ export class Database {
     this.#packDeltas.clear();
   }
 
-  /** Within a transaction: from now on the database holds what `version` brought. */
+  /** Within a transaction: raises the schema version. */
   takeSchemaStep(version: number): void {
     if (this.#schemaVersion >= version) return;
     this.#setMeta.run('schema_version', version);
@@ -268,8 +258,7 @@ export class Database {
   }
 
   /**
-   * Within a transaction. A step that was taken is not taken again: repair may have applied it behind a hole. `fill`
-   * finds the step's tables.
+   * Within a transaction. Skips a migration that repair has already applied after a gap. `fill` sees the new tables.
    */
   migrate(version: number, fill?: (database: Database) => void): void {
     if (this.#schemaVersion >= version) return;
@@ -282,7 +271,7 @@ export class Database {
     try {
       fill?.(this);
     } catch (error) {
-      // Repair goes on behind a savepoint.
+      // Repair rolls back to a savepoint and continues.
       this.#schemaVersion = before;
       throw error;
     }
@@ -292,13 +281,13 @@ export class Database {
     this.#packDeltas.set(pack, (this.#packDeltas.get(pack) ?? 0) + delta);
   }
 
-  /** Its file is gone. */
+  /** Call it after the pack's file has been deleted. */
   forgetPack(pack: number): void {
     this.begin();
     this.connection.prepare('DELETE FROM pack WHERE id = ? AND live_bodies = 0').run(pack);
   }
 
-  /** What was not committed is gone; the log has it. */
+  /** Discards uncommitted changes. The log has them. */
   close(): void {
     if (this.connection.isTransaction) this.connection.exec('ROLLBACK');
     this.connection.close();
@@ -393,8 +382,8 @@ function openConnection({ path, signature, image }: DatabaseOptions): DatabaseSy
 }
 
 /**
- * Free pages can be given back while the database is in use only if that is said before the first table is made. The
- * schema is trusted with functions because it calls ours (row-sum.ts); prepareSchema takes no other schema than ours.
+ * auto_vacuum must be set before the first table is created. The schema is trusted because it calls our functions
+ * (row-sum.ts); prepareSchema refuses any schema but ours.
  */
 function configure(connection: DatabaseSync): void {
   connection.exec(`

@@ -1,38 +1,28 @@
 /**
- * Where a mounted storage group's changes become records of the transaction log. The store decides what is true and
- * applies it; the journal makes it last, here and on the other copies, and knows when it is committed.
+ * The store's interface to the transaction log. The store decides a change and applies it. The journal makes it
+ * durable, here and on the other copies, and knows when it is committed.
  */
 
 export interface Journal {
-  /**
-   * The format level at which the cluster writes (record-formats.ts): an earlier version may have to understand what is
-   * decided now. Absent: the first.
-   */
+  /** The format level at which the cluster writes (record-formats.ts). Default: the first. */
   readonly formatLevel?: number;
   /**
-   * Called before a change is applied: throws a Problem when it cannot be accepted now ('NotActive'; 'NotRedundant',
-   * 'DiskFull', 'LogBusy', 'FormatLevelTooLow': temporary). After it has returned, `append` of records of these kinds
-   * in the same turn does not fail.
+   * Called before a change is applied. Throws 'NotActive', or the temporary 'NotRedundant', 'DiskFull', 'LogBusy' or
+   * 'FormatLevelTooLow'. If it returns, `append` of these kinds cannot fail in the same event-loop turn.
    */
   admit(payloadBytes: number, kinds: readonly number[]): void;
-  /** The LSN that the next `append` will give. */
   nextLsn(): number;
-  /**
-   * Puts a record into the log's queue, synchronously. The store has applied it already, under exactly this LSN.
-   * `payload` is gone after the call.
-   */
+  /** Queues a record that the store has applied under `nextLsn()`. `payload` is invalid after the call. */
   append(kind: number, payload: Uint8Array): number;
   /**
-   * Resolves when all records up to `lsn` are committed by the rule of the mode and the lease was held after that;
-   * rejects with Problem('NotActive') when this copy lost its place. May be called for an lsn long committed: then it
-   * still checks the lease.
+   * Resolves when all records up to `lsn` are committed, as the replication mode defines it, and the lease was held
+   * after that. Checks the lease even for an old LSN. Problem('NotActive') if this copy is no longer active.
    */
   committed(lsn: number): Promise<void>;
   /**
-   * May the database go into its file with everything up to `lsn`, which is committed? Not while a record might still
-   * be withdrawn: in async mode a takeover goes on without what the other copies lack, and a database that has it could
-   * not follow any more (C9, lost log resilience). Resolves within a bound, true also when the log has run so far ahead
-   * that waiting longer costs more than a seed would.
+   * Whether the database may be committed up to `lsn`. Not while a record could still be withdrawn: in async mode a
+   * failover drops what the other copies lack, and a database that contains it could no longer follow (C9, lost log
+   * resilience). Resolves within a bound, and also to true when the log is so far ahead that a reseed is cheaper.
    */
   mayEnterDatabase(lsn: number): Promise<boolean>;
 }

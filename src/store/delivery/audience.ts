@@ -1,4 +1,4 @@
-/** Whoever gets a message, as far as its recipients were looked at (plan-delivery.ts), and the records that say so. */
+/** Collects the mailboxes and onward recipients of one delivery (plan-delivery.ts), and builds its records. */
 
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
@@ -20,16 +20,16 @@ import type { Destination } from './plan-delivery.ts';
 export interface Share {
   readonly mailbox: Mailbox;
   readonly fate: Fate;
-  /** By which the delivery finds the mailbox again. */
+  /** The reference by which a returned delivery finds the mailbox again. */
   readonly recipient: string;
   /** As the envelope has it. */
   readonly name: string;
-  /** What stands before the message. */
+  /** The trace fields that precede the message. */
   readonly fields: Buffer | undefined;
 }
 
 interface Onward {
-  /** By reference: what the envelope names instead. */
+  /** Maps each reference to the envelope recipient that led to it. */
   readonly names: Map<string, string>;
   readonly fallbacks: Fallback<string>[];
   readonly ruleOwners?: Map<string, string>;
@@ -39,7 +39,7 @@ export class Audience {
   readonly destinations: Destination[] = [];
   /** By mailbox. */
   readonly #shares = new Map<number, Share>();
-  /** By groups and forwardings to other storage groups and domains, and by the redirects of scripts. */
+  /** Recipients elsewhere that groups and forwardings reach, and those that scripts redirect to. */
   readonly #elsewhere: Onward = { names: new Map(), fallbacks: [] };
   readonly #redirected: Onward = { names: new Map(), fallbacks: [], ruleOwners: new Map() };
   /** By mailbox. */
@@ -47,7 +47,7 @@ export class Audience {
   /** By delivery id. */
   readonly #notifications = new Map<string, Leaving>();
 
-  /** One that only forwards the message can still get it as a keeper. */
+  /** A mailbox that only forwards the message can still receive it as the keeper of a fallback. */
   has(mailboxId: number, orForwards = false): boolean {
     const share = this.#shares.get(mailboxId);
     return share !== undefined && (orForwards || share.fate.forwarding !== 'only');
@@ -60,7 +60,7 @@ export class Audience {
     return this.#shares.size + mailboxes <= maxInboxes && awayCount <= maxRecipientsAt(formatLevel);
   }
 
-  /** For what scripts send. */
+  /** How many more replies and redirects the scripts may send. */
   room(): { replies: number; redirects: number } {
     const replies = MAX_DELIVERY_REPLIES - this.#replies.size - this.#notifications.size;
     return { replies, redirects: deliveryLimits.maxRecipients - this.#redirected.names.size };
@@ -144,8 +144,8 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
 }
 
 /**
- * An id that follows from who is to have it: an attempt that comes again finds what the first one has left. One that
- * has been redirected since is another. `moreHops`: 1 for a redirect.
+ * The id is derived from the recipients and the redirect count, so a retry finds what the first attempt queued, and a
+ * message that has been redirected since gets another id. `moreHops` is 1 for a redirect.
  */
 function onwardOf(state: PlanContext, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
   const { names, ruleOwners } = onward;

@@ -1,7 +1,6 @@
 /**
- * Carries a delivery out. Its plan is one synchronous step, and for nearly all mail that is all. Where a script needs
- * more (turns of its own, bytes of a large message, a folder that is not there yet) the plan is dropped, that is done,
- * and the delivery is planned again from the state of then.
+ * Carries out a delivery. For nearly all mail that is one synchronous step. If a script needs more (its own event-loop
+ * turns, bytes of a large message, a new folder), the plan is dropped, that work is done, and planning is repeated.
  */
 
 import { sha256 } from '../../base/checksum.ts';
@@ -101,7 +100,7 @@ export class Deliverer {
     return !this.#triedFolders.has(key);
   }
 
-  /** Subscribed, or many mail programs would not show them. */
+  /** Subscribes to the new folders, because many mail programs would not show them otherwise. */
   async #createFolders(): Promise<void> {
     const { store, port } = this.#parts;
     for (const [key, { mailboxId, folder, specialUse }] of this.#wantedFolders) {
@@ -121,7 +120,7 @@ export class Deliverer {
     this.#wantedFolders.clear();
   }
 
-  /** Once a day: the id of the notice follows from the date. */
+  /** Sends at most one notice a day: its id is derived from the date. */
   async #notifyOwner({ mailbox, about, reason }: Failure): Promise<void> {
     const { store, port } = this.#parts;
     const { wallMs: nowMs, queries } = port.state();

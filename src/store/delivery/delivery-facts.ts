@@ -1,7 +1,6 @@
 /**
- * The record of a delivery: one for all recipients in the storage group, with the accepted bytes once. Since format
- * level 2 it also says what stands before the message for each of them (contents.ts); a record without that is written
- * as it always was, and both are the same fact to whoever reads them.
+ * The record of a delivery: one for all recipients in the storage group, with the message once. From format level 2 it
+ * also holds each recipient's head, the trace fields before the message (contents.ts). All kinds decode to one fact.
  */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
@@ -16,7 +15,6 @@ const headFields = b.checked(
 const head = b.struct({ bodyId: id, fields: headFields });
 const targetFields = { mailboxId: id, folderId: id, uid, recipient: b.string };
 
-/** What stands before the message for this recipient (contents.ts). */
 export type DeliveryHead = b.ValueOf<typeof head>;
 /**
  * All targets of a delivery have a head, or none has. `mailboxId` is the recipient's, also if its script has filed the

@@ -1,6 +1,6 @@
 /**
- * Mailboxes that take every message, and for themselves alone: no limit, no forwarding, no group. Most mail is for
- * such, and to find it out costs five queries. So it is remembered until a record comes that is not about messages.
+ * Caches the mailboxes that have no quota, do not forward and are not groups. Most mail is for those, and finding that
+ * out costs five queries. Any record that is not about messages clears the cache.
  */
 
 import { INBOX } from '../../mail/mailbox-name.ts';
@@ -12,7 +12,7 @@ import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import type { Queries } from '../queries.ts';
 import { mailboxFor } from './further-recipients.ts';
 
-/** These change nothing of who takes which mail. */
+/** These facts do not affect which mailbox accepts which mail. */
 const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'MessageDelivered',
   'MessagePiece',
@@ -36,7 +36,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
 export class PlainMailboxes {
   readonly #queries: Queries;
   readonly #mailboxState: MailboxStateQueries;
-  /** By the address or reference as it was asked for. Undefined: it is none. */
+  /** By the address or reference as given. An undefined value means that it is not a plain mailbox. */
   readonly #known = new Map<string, Mailbox | undefined>();
   readonly #listeners = new Set<() => void>();
 
@@ -45,7 +45,7 @@ export class PlainMailboxes {
     this.#mailboxState = mailboxState;
   }
 
-  /** Undefined: there is more to this address, or nothing. */
+  /** Undefined if the address is unknown or needs the full planning. */
   byAddress(address: string): Mailbox | undefined {
     if (!this.#known.has(address)) {
       if (this.#known.size >= PLAIN_ADDRESSES_KEPT) this.#forget();
@@ -54,12 +54,11 @@ export class PlainMailboxes {
     return this.#known.get(address);
   }
 
-  /** `listener` is called once, when what was said so far may be true no longer. */
+  /** `listener` is called once, when earlier results may have become stale. */
   onNextChange(listener: () => void): void {
     this.#listeners.add(listener);
   }
 
-  /** Changes that were applied. */
   note(facts: readonly Fact[]): void {
     if (!facts.every(({ type }) => OF_MESSAGES.has(type))) this.#forget();
   }

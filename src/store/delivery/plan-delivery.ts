@@ -1,14 +1,13 @@
 /**
- * Decides who gets a delivered message: one fact, and one body, for all accepted recipients of the storage group. A
- * mailbox that has the message from an earlier attempt does not get it again, also when the answer to that attempt was
- * lost, the message was deleted since, or another copy is active now.
+ * Decides which mailboxes get a delivered message: one fact and one body for all accepted recipients in the storage
+ * group. A mailbox that has the message from an earlier attempt does not get it again, even if the response to that
+ * attempt was lost, the message has been deleted, or another copy is active now.
  *
- * Who gets it by way of a group or a forwarding and lives in another storage group is owed it by this one: in the same
- * step it is in the outbox, and a hub takes it there (transport/sending/internal-forwarder.ts). So are the redirects
- * and replies of scripts.
+ * Group members and forwarding targets in other storage groups get it through the outbox, in the same step, and a hub
+ * carries it there (transport/sending/sending-on.ts). So do the redirects and replies of scripts.
  *
- * A log may end between two records, and then the hub tries again. So the records stand in an order in which that does
- * everything once: first the outbox, whose ids the next attempt finds; then the scripts' marks; last the delivery.
+ * The log may end between two records, and the hub then retries. The order of the records makes that safe: first the
+ * outbox, whose ids the next attempt finds, then the scripts' marks, and the delivery last.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -53,11 +52,10 @@ const WHY = {
 };
 
 export interface DeliveryPlan {
-  /** None when nobody gets it. */
   readonly facts: readonly Fact[];
   /** One for each recipient, in their order. */
   readonly results: readonly DeliveryResult[];
-  /** After groups and forwardings. */
+  /** The final destinations, after groups and forwardings are expanded. */
   readonly destinations: readonly Destination[];
 }
 
@@ -71,7 +69,7 @@ export interface Destination {
   readonly detail?: string;
 }
 
-/** What the scripts of a mailbox make of the message. */
+/** Runs the scripts of a mailbox on the message. */
 export type FateOf = (landing: Landing, arrival: Omit<Arrival, 'mailboxId'>) => Fate;
 
 export function planDelivery(state: PlanContext, delivery: Delivery, fateOf: FateOf): DeliveryPlan {
@@ -106,10 +104,10 @@ interface Incoming {
   readonly recipient: string;
   /** As the envelope has it. */
   readonly name: string;
-  /** What stands before the message for everybody who gets it by this name. */
+  /** The trace fields that are prepended for every mailbox reached through this name. */
   readonly fields: Buffer | undefined;
   readonly sizeBytes: number;
-  /** It goes into the folder for that, where there is one, and is not forwarded. */
+  /** Junk goes into the Junk folder, if there is one, and is not forwarded. */
   readonly isJunk: boolean;
   readonly hops: number;
   readonly fateOf: FateOf;
@@ -122,10 +120,7 @@ interface Recipient {
 
 const NO_HEAD = Buffer.alloc(0);
 
-/**
- * A mailbox that is named twice, or by a group too, gets the message once, and
- * all names are told that it was delivered.
- */
+/** A mailbox that is named twice, or also through a group, gets one copy. Each name is reported as delivered. */
 function planRecipient(
   state: PlanContext,
   incoming: Incoming,
@@ -164,7 +159,7 @@ function planRecipient(
 
 /** Runs the scripts of each mailbox that one envelope recipient reaches, once. */
 class SharePlanner {
-  /** Of the mailboxes that forward the message and keep no copy, if their scripts have done something. */
+  /** The mailboxes that forward the message without keeping a copy, if their scripts had an effect. */
   readonly onlyForwarding: Share[] = [];
   readonly #shares = new Map<number, Share>();
   readonly #present: PlanContext;
@@ -221,28 +216,28 @@ function hasEffect({ filed, redirects, marks, notes }: Fate): boolean {
   return filed.length + redirects.length + marks.length + notes.length > 0;
 }
 
-/** Mail that is returned from a lost tail of the log finds its mailbox by this. */
+/** The recipient as it is recorded. Mail that is returned from a lost tail of the log finds its mailbox by it. */
 function recordedAs({ formatLevel }: PlanContext, { guid }: Mailbox, recipient: string): string {
   const isAsGiven = formatLevel < neededLevel.recipientGuids || guidIn(recipient) !== undefined;
   return isAsGiven ? recipient : referenceTo({ guid, address: recipient });
 }
 
-/** The sender is told when a group turns out to have no member left. */
+/** The fallback notifies the sender if a group turns out to have no members left. */
 function fallbacksOf({ recipients, away, fallbacks }: Found): readonly Fallback<string>[] {
   return recipients.length + fallbacks.length > 0
     ? fallbacks
     : [{ recipients: away.slice(0, MAX_FALLBACK_RECIPIENTS) }];
 }
 
-/** Mail that a group of another storage group has sent on names the member, and is still called by the group. */
+/** Mail forwarded by a group in another storage group is addressed to the member, but `name` is the group's. */
 function isOwnName({ queries }: PlanContext, mailbox: Mailbox, name: string): boolean {
   const isSame = (address: string): boolean => isTaggedForm(name, address);
   return name === mailbox.address || isSame(mailbox.address) || queries.recipients.addressesOf(mailbox.id).some(isSame);
 }
 
 /**
- * The words with which the message is refused in the protocol, when all its mailboxes reject it: that sends nothing to
- * a sender who may be made up (RFC 5429 2.1). Words that no SMTP reply can carry go in a notice, if one may be sent.
+ * The text of the SMTP refusal, if all mailboxes reject the message. That sends no mail to a possibly forged sender
+ * (RFC 5429 2.1). A text that an SMTP reply cannot carry goes into a notice instead, if one may be sent.
  */
 function refusalBy(shares: readonly Share[]): string | undefined {
   const { rejection, reply } = shares[0]?.fate ?? {};
@@ -252,7 +247,7 @@ function refusalBy(shares: readonly Share[]): string | undefined {
   return words !== line && rejection.keepsWords && reply !== undefined && shares.length === 1 ? undefined : words;
 }
 
-/** A mailbox that went to another storage group: what it has from here it has there, and the rest goes after it. */
+/** A moved mailbox has taken its earlier deliveries along. The hub is told where to send the others. */
 function withoutMailbox({ queries }: PlanContext, recipient: string, served: ReadonlySet<number>): DeliveryResult {
   const [address, guid] = [addressIn(recipient), guidIn(recipient)];
   const departure = guid === undefined ? queries.recipients.departureOf(address) : departureByGuid(queries, guid);
@@ -269,7 +264,7 @@ function departureByGuid(queries: PlanContext['queries'], guid: string) {
   return found && storageGroup !== undefined ? { mailboxId: found.mailbox.id, storageGroup } : undefined;
 }
 
-/** What a recipient would hear of a message of this size now; undefined when it would be taken. */
+/** Why a message of this size would be refused now; undefined if it would be accepted. */
 export function planRefusal(
   state: PlanContext,
   recipient: string,
@@ -292,7 +287,7 @@ interface Found {
   readonly fallbacks: readonly Fallback<string>[];
 }
 
-/** Undefined: they are too many. Most mail goes nowhere else: that costs one look. */
+/** Undefined if there are too many. Most mail is not forwarded, which takes one query to find out. */
 function recipientsWithInbox(
   state: PlanContext,
   named: Mailbox | undefined,
@@ -319,8 +314,8 @@ function withJunkFolder({ queries }: PlanContext, { mailbox, inbox }: Recipient)
 }
 
 /**
- * Why nobody of them takes the message. One answer speaks for all: while some take it, the others get it beyond their
- * limits, because nobody would send it to them again.
+ * The reason, if all mailboxes refuse. One reply covers them all: if any accepts, the others get the message beyond
+ * their quota, because the sender would not retry for them.
  */
 function problemOfAll(
   state: PlanContext,

@@ -1,4 +1,4 @@
-/** The records about limits, rights and annotations, as rows. Part of apply.ts, the only writer. */
+/** Applies the records about limits, rights and annotations. Only apply.ts calls it. */
 import type { Database, Prepared } from '../database/database.ts';
 import type { FactOf } from '../facts.ts';
 import { GrantedRights } from '../sharing/granted-rights.ts';

@@ -1,7 +1,6 @@
 /**
- * Adds a session's messages to a folder, once for each command, whichever way they come (append-facts.ts). A message
- * that they replace goes by the last record of the change. So a log that ends within it has both and never neither, and
- * the command, said again, does the rest.
+ * Appends a session's messages to a folder, once for each command (append-facts.ts). A replaced message is removed by
+ * the last record. A log that ends within the change has both messages, and the replayed command does the rest.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -32,15 +31,15 @@ export async function appendMessages(port: Port, request: AppendRequest): Promis
   try {
     return await append(port, request);
   } catch (error) {
-    // A refusal would promise that the messages never appear, whether it is the mailbox's, the disk's or the mode's.
+    // Any refusal would promise that the messages never appear, but the previous copy may have appended them.
     if (isProblem(error) && error.code !== 'NotActive') refuseReplayed(request.once);
     throw error;
   }
 }
 
 async function append(port: Port, given: AppendRequest): Promise<AppendResult> {
-  // A later epoch may have heard it first, and keeps no id for it. So the lease is checked before, too: what a
-  // superseded copy logs comes back from its quarantine.
+  // A later epoch may have received the command first, and keeps no id for it. So the lease is checked beforehand too:
+  // what a superseded copy logs is returned from its quarantine.
   if (given.once?.saidSinceLsn !== undefined) await port.committed(port.state().queries.tally.appliedLsn);
   const mustBeWhole = given.messages.some(({ coming }) => coming) && port.state().formatLevel < neededLevel.pieces;
   const request = mustBeWhole ? { ...given, messages: await allMadeWhole(port, given.messages) } : given;
@@ -59,7 +58,7 @@ async function allMadeWhole(port: Port, messages: readonly NewMessage[]): Promis
   return whole;
 }
 
-/** The copy before may have it in its log, and brings it back from there sooner or later. */
+/** Plans a replayed command. The previous copy may have logged it, and will then return the messages later. */
 function planAgain(state: PlanContext, request: AppendRequest, once: IdempotencyKey): Plan<CommandResponse> {
   const back = request.messages.filter((_, index) => state.queries.delivery(returnIdOfCommand(once, index)));
   if (back.length === request.messages.length)

@@ -1,4 +1,4 @@
-/** The records about mailboxes, folders, subscriptions and epochs, as rows. Part of apply.ts, the only writer. */
+/** Applies the records about mailboxes, folders, subscriptions and epochs. Only apply.ts calls it. */
 import { epochOf } from '../../base/lsn.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Database, Prepared } from '../database/database.ts';

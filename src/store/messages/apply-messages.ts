@@ -1,9 +1,9 @@
 /**
- * The records about messages, as rows and bodies. Part of apply.ts, the only writer.
+ * Applies the records about messages to rows and bodies. Only apply.ts calls it.
  *
- * Everything works on runs of UIDs and lets SQLite walk them: a change of 100,000 messages is a few statements. Folder
- * counters move by what the touched rows say, body reference counts too; a body that nobody refers to is forgotten at
- * once (its bytes stay in the pack until the whole pack is empty).
+ * Everything works on ranges of UIDs, so a change of 100,000 messages takes a few statements. Folder counters and body
+ * reference counts are adjusted from the affected rows. An unreferenced body loses its row at once; its bytes stay in
+ * the pack until the whole pack is empty.
  */
 import { present } from '../../base/assert.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
@@ -142,7 +142,7 @@ export class MessageWriter {
     return [{ type: 'added', folderId, uids: messages.map(({ uid }) => uid), lsn }];
   }
 
-  /** So that the copy which heard the command first does not bring them back. */
+  /** Keeps the copy that first received the command from returning the same messages from its quarantine. */
   #rememberRepeated({ command, folderId, messages }: FactOf<'MessagesAppended'>, lsn: number): void {
     if (command === undefined || command.repeatedMs === 0) return;
     const served = encodeMailboxes([present(this.#queries.folderById(folderId), 'It has just grown').mailboxId]);
@@ -169,7 +169,7 @@ export class MessageWriter {
     return [{ type: 'added', folderId: fact.targetFolderId, uids, lsn }];
   }
 
-  /** The bodies are neither held nor released: as many refer to them after as before. */
+  /** A move does not change the reference counts of bodies. */
   moved(fact: FactOf<'MessagesMoved'>, lsn: number): FolderEvent[] {
     const { sourceFolderId, targetFolderId, pairs } = fact;
     const added = pairs.flatMap((pair) => {
@@ -194,7 +194,7 @@ export class MessageWriter {
     return [{ type: 'expunged', folderId, uids, lsn }];
   }
 
-  /** As many refer to the bodies after as before: a deleted item holds its body like a message does. */
+  /** Reference counts do not change: a deleted item holds its body as a message does. */
   retained(fact: FactOf<'MessagesRetained'>, lsn: number): FolderEvent[] {
     const { folderId, removedMs } = fact;
     noteRemoval(this.#database.tally, removedMs);
@@ -228,7 +228,7 @@ export class MessageWriter {
     });
   }
 
-  /** `references`: how many messages and deleted items there will be with it. Returns its length. */
+  /** `references` is the number of messages and deleted items that will use the body. Returns its size. */
   addBody(bodyId: number, bytes: Buffer, structure: Buffer, references: number, source = APPENDED): number {
     if (references === 0) throw impossible('its message has no target');
     const tally = this.#database.tally;
@@ -241,7 +241,7 @@ export class MessageWriter {
     return sizeBytes;
   }
 
-  /** It refers to the body; the message refers to it. */
+  /** The message refers to the head, and the head to the body. */
   #addHead({ bodyId, fields }: DeliveryHead, nextBodyId: number): void {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_HEADS);
     this.addBody(bodyId, headEntry(nextBodyId, fields), headStructure(nextBodyId), 1);
@@ -294,7 +294,7 @@ export class MessageWriter {
     return run.uids;
   }
 
-  /** Forgets whole records' worth of removals, oldest first. */
+  /** Drops the oldest tombstones, always all of one record together. */
   #boundTombstones(folderId: number): void {
     const row: unknown = this.#sql.tombstoneRuns.get(folderId);
     const [count] = present(row, 'The folder is there') as [number];
@@ -308,7 +308,7 @@ export class MessageWriter {
   #remember(fact: FactOf<'MessageDelivered'>, lsn: number): void {
     const { deliveryId, acceptedMs, targets } = fact;
     const served = new Set(targets.map(({ mailboxId }) => mailboxId));
-    // Nearly every id is new, so nobody asks first.
+    // Nearly every id is new, so the insert is tried without a lookup.
     if (Number(this.#sql.rememberNew.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served)).changes) === 0) {
       const before = mailboxesServed(this.#queries.delivery(deliveryId), acceptedMs);
       this.#sql.rememberDelivery.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served.union(before)));

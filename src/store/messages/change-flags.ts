@@ -1,6 +1,6 @@
 /**
- * Changes the flags of a folder's messages, in slices: those of one message change at once. People mark a hundred
- * thousand as read with one click, so each row is read once, and what is new is worked out once for equal neighbours.
+ * Changes the flags of a folder's messages, in slices. Users mark 100,000 messages as read with one click, so each row
+ * is read once, and the new flags are computed once for adjacent messages with equal flags.
  */
 import { ALL_FLAGS, addKeywords, removeKeywords } from '../../mail/flags.ts';
 import type { UidRange, UidSet } from '../../mail/uid-set.ts';
@@ -15,7 +15,7 @@ import { folderOrProblem, type PlanContext } from './plan-folders.ts';
 
 type Port = Pick<ChangePort, 'state' | 'change' | 'record' | 'yieldTurn'>;
 type Flags = Pick<MessageRow, 'flags' | 'keywords'>;
-/** Of neighbours. */
+/** Rows of adjacent messages. */
 type Rows = readonly MessageRow[];
 
 interface FlagsRequest {
@@ -46,7 +46,7 @@ export async function changeFlags(
   return rows;
 }
 
-/** Returns those that were meant, now or when the same command was done before, as they are now. */
+/** Returns the current rows of the messages that the command matches, or matched when it was first executed. */
 function changeSlice(
   port: Port,
   state: PlanContext,
@@ -67,7 +67,7 @@ function changeSlice(
   return meant.map((rows) => rows.map((row) => withFlags(row, newFlagsOf(row), modseq)));
 }
 
-/** Cut where a message has changed behind `sinceModseq`, without that one. */
+/** Splits the rows at each message that changed after `sinceModseq`, and leaves that message out. */
 function unchangedRuns(rows: Rows, sinceModseq: number | undefined): readonly Rows[] {
   if (sinceModseq === undefined) return [rows];
   const runs: MessageRow[][] = [[]];
@@ -82,7 +82,7 @@ function withFlags(row: MessageRow, now: Flags | undefined, modseq: number): Mes
   return now === undefined ? row : { ...row, flags: now.flags, keywords: now.keywords, modseq };
 }
 
-/** What `change` means for these messages; undefined when it changes nothing. */
+/** Undefined if `change` has no effect on these messages. */
 export function planFlags(
   folderId: number,
   runs: readonly Rows[],
@@ -144,7 +144,7 @@ function wantedFlags(old: Flags, change: FlagChange): Flags {
   return { flags: old.flags & ~flags, keywords: removeKeywords(old.keywords, change.keywords) };
 }
 
-/** Both together. In one order, so that equal sets of keywords are equal columns. */
+/** The sorted union, so that equal sets of keywords give equal columns. */
 export function sortedKeywords(keywords: readonly string[], added: readonly string[]): string[] {
   return addKeywords(keywords, added).sort();
 }

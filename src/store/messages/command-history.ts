@@ -1,14 +1,10 @@
 /**
- * What the database remembers of commands that changed something, so that none is done twice. When a copy dies, nobody
- * knows whether the command under way was done. Its front end says it to the next copy again, and that one asks here:
- * was it done, the client gets the answer of then; was it not, it is done now.
+ * Remembers the commands that changed something, so that none is executed twice. When a copy dies, the outcome of the
+ * command in progress is unknown. The front end replays it to the next copy, which looks it up here and either returns
+ * the recorded response or executes it. Idempotent commands (absolute flags, SUBSCRIBE, EXPUNGE) need no entry.
  *
- * Only what would do something else the second time needs it. Absolute flags, a subscription, an EXPUNGE leave the same
- * when they are done again, and are.
- *
- * Ids are forgotten half by half, by count and by the times in the records; no clock is looked at, so all copies forget
- * the same. Whoever asks says since when the command may have been done. So what was forgotten is never taken for what
- * was not done.
+ * Ids expire one half at a time, by count and by the times in the records, so all copies forget the same ones. The
+ * caller states since which LSN the command may have run, so an expired command is never taken for a new one.
  */
 import { decodeStart } from '../../base/binary.ts';
 import { ByteWriter } from '../../base/bytes.ts';
@@ -20,22 +16,22 @@ import type { FactOf } from '../facts.ts';
 import { COMMAND_ID_BYTES, type CommandResponse, commandResponse } from './command-facts.ts';
 import type { PlanContext } from './plan-folders.ts';
 
-/** A command that may be said to two copies. */
+/** Identifies a command that may be sent to two copies. */
 export interface IdempotencyKey {
-  /** COMMAND_ID_BYTES, the same whichever copy hears it. */
+  /** COMMAND_ID_BYTES long, and the same for every copy. */
   readonly id: Buffer;
-  /** Another copy may have done it, behind this LSN. Absent: it is said for the first time. */
+  /** Another copy may have executed the command after this LSN. Absent on the first attempt. */
   readonly saidSinceLsn?: number;
-  /** Of a command that is several changes. */
+  /** Numbers the changes of a command that takes several. */
   readonly part?: number;
 }
 
-/** `connectionId`: 16 bytes. `position`: of the command's end, in bytes that the client has said. */
+/** `connectionId` has 16 bytes. `position` is the offset of the command's end in the client's input. */
 export function commandId(connectionId: Buffer, position: number): Buffer {
   return new ByteWriter(COMMAND_ID_BYTES).raw(connectionId).u64(position).finish();
 }
 
-/** Undefined: it is to be done. Problem('CommandForgotten') */
+/** Undefined if the command has not been executed. Problem('CommandForgotten') */
 export function knownResponse(
   { queries, tally }: PlanContext,
   once: IdempotencyKey | undefined,
@@ -50,9 +46,7 @@ export function knownResponse(
   return undefined;
 }
 
-/**
- * To be recorded right before what decides. Nothing for a command that is said once, or that not every copy can know.
- */
+/** Goes directly before the fact that it describes. Empty without a key, or if the format level is too low. */
 export function planCommandRecord(
   { formatLevel, wallMs }: PlanContext,
   once: IdempotencyKey | undefined,
@@ -63,18 +57,18 @@ export function planCommandRecord(
   return [{ type: 'CommandNoted', commandId, part, notedMs: Math.floor(wallMs), uidValidity, pairs }];
 }
 
-/** For a change that its command's answer does not tell. Problem('CommandDone') */
+/** For a command whose response carries no result. Problem('CommandDone') if it has been executed. */
 export function refuseDone(state: PlanContext, once: IdempotencyKey | undefined): void {
   if (knownResponse(state, once) === undefined) return;
   throw new Problem('CommandDone', 'Cannot run the command: it has already been executed.');
 }
 
-/** Problem('CommandForgotten') for a command that may have been done and is not noted. */
+/** Throws Problem('CommandForgotten') for a replayed command, which may have run without a record here. */
 export function refuseReplayed(once: IdempotencyKey | undefined): void {
   if (once?.saidSinceLsn !== undefined) throw forgotten();
 }
 
-/** An answer that names messages where they are. */
+/** A response that lists UIDs which did not change. */
 export function sameUids(runs: readonly (readonly number[])[]): CommandResponse {
   const ranges = runsOf(runs.flat());
   return {

@@ -1,4 +1,4 @@
-/** The rows of command-history.ts: the table `command`, and before its migration legacy-rows/annotated-commands.ts. */
+/** Stores the command history: in the table `command`, or before its migration in legacy-rows/annotated-commands.ts. */
 
 import { encode } from '../../base/binary.ts';
 import type { Database, Tally } from '../database/database.ts';
@@ -8,14 +8,13 @@ import { COMMAND_HALF_MS, COMMANDS_PER_HALF, COMMANDS_PURGED_AT_ONCE } from '../
 import { commandResponse } from './command-facts.ts';
 
 export interface CommandKey {
-  /** Where the half began in which it was noted. */
+  /** The first LSN of the half of the history that holds the command. */
   readonly halfLsn: number;
   readonly id: Buffer;
   readonly part: number;
 }
 
 export interface CommandRow extends CommandKey {
-  /** Of its record. */
   readonly lsn: number;
   /** As command-facts.ts writes it. */
   readonly answer: Uint8Array;
@@ -71,7 +70,7 @@ export function recordCommand(rows: CommandRows, tally: Tally, fact: FactOf<'Com
   rows.forgetSomeBefore(tally.commandsFromLsn);
 }
 
-/** The last record of an epoch announces one that never came: what its command was to do was not done. */
+/** If an epoch ends with a command's record, the change that it announces was never logged. */
 export function forgetUndoneCommand(rows: CommandRows, { appliedLsn, commandLsn }: Tally): void {
   if (commandLsn === appliedLsn && appliedLsn > 0) rows.forgetAt(appliedLsn);
 }

@@ -1,7 +1,4 @@
-/**
- * Copies messages to another folder, or moves them, in slices. What an earlier copy of the storage group has done of
- * the same command is part of the answer and is not done again.
- */
+/** Copies or moves messages in slices. Slices that the previous active copy has executed are reported, not repeated. */
 import { UidSet } from '../../mail/uid-set.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { endsOf, existingRuns } from '../database/existing-uids.ts';
@@ -22,7 +19,7 @@ interface CopyRequest extends CopyOptions {
 
 type Port = Pick<ChangePort, 'state' | 'change' | 'record' | 'yieldTurn'>;
 
-/** Whether all of it fits is asked before the first slice. */
+/** The quota is checked for all messages before the first slice. */
 export async function copyOrMove(port: Port, type: CopyType, request: CopyRequest): Promise<CopyResult> {
   const { folderId, targetFolderId } = request;
   const { uidValidity } = folderOrProblem(port.state(), targetFolderId);
@@ -60,7 +57,7 @@ function copySlice(
 ) {
   const { queries } = state;
   const folders = foldersOf(state, request);
-  // Looked at again: another session may have removed some since.
+  // Another session may have removed some of the messages in the meantime.
   const uids = UidSet.of(slice).select(queries.uidsBetween(request.folderId, ...endsOf([slice])));
   const fact = planCopy(state, type, { ...folders, uids });
   if (fact === undefined) return [];

@@ -1,10 +1,9 @@
 /**
- * What the database remembers of a delivery: when it was accepted, and which mailboxes have it. Planning asks it so as
- * not to deliver twice; applying keeps it. Both use the same rule, and the rule looks at no clock, only at the two
- * times of acceptance: a copy that replays a year later decides the same.
+ * Remembers when a delivery was accepted and which mailboxes have it, so that planning does not deliver it twice. The
+ * rule compares two acceptance times and reads no clock, so a copy that replays a year later decides the same.
  *
- * Those times come from the clocks of hubs. One that is ahead would have all ids forgotten with its first message, so
- * an id also has to be old by counted time (passed-time.ts) before it goes.
+ * Those times come from the hubs. A hub whose clock is ahead would expire all ids with its first message, so an id must
+ * also be old by counted time (passed-time.ts).
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { neededLevel } from '../../base/format-levels.ts';
@@ -24,8 +23,8 @@ export function mailboxesServed(known: KnownDelivery | undefined, acceptedMs: nu
 }
 
 /**
- * Where time cannot be counted the dates alone decide, as they did in the first release: all copies must forget the
- * same. That is so until a record comes of a cluster that can, which has only not begun.
+ * Until time is counted, the dates alone decide, as in the first release: all copies must forget the same ids. A record
+ * from a cluster that can count time, but has not begun to, expires nothing.
  */
 export function mayForget(
   { countedFromLsn, agedLsn }: Pick<Tally, 'countedFromLsn' | 'agedLsn'>,
@@ -53,7 +52,7 @@ export function encodeMailboxes(mailboxIds: Iterable<number>): Buffer {
   return writer.finish();
 }
 
-/** From now on. The clock of this copy must not say when: one that is ahead would have all other ids forgotten. */
+/** The date for an id that is remembered from now on. Not this copy's clock: if ahead, it would expire the rest. */
 export function rememberedFromMs({ queries, wallMs }: PlanContext): number {
   return queries.newestAcceptedMs() || Math.floor(wallMs);
 }

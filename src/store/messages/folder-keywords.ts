@@ -1,7 +1,6 @@
 /**
- * The keywords that are in use in a folder: every SELECT tells them (RFC 3501 7.2.6). Looking at all messages each time
- * would cost as much as the list of their UIDs, so it is done once, and changes that pass by add to it. A keyword that
- * the last message lost stays in the list, which is lawful.
+ * Caches the keywords in use in a folder, which every SELECT reports (RFC 3501 7.2.6). The messages are scanned once,
+ * and later changes add to the list. A keyword that no message has any more stays listed, which the RFC allows.
  */
 import { addKeywords } from '../../mail/flags.ts';
 import type { Fact } from '../facts.ts';
@@ -25,7 +24,6 @@ export class FolderKeywords {
     return found;
   }
 
-  /** Of a change that was applied. */
   note(fact: Fact): void {
     switch (fact.type) {
       case 'FlagsChanged':
@@ -59,7 +57,7 @@ export class FolderKeywords {
     if (all.length > known.length) this.#known.set(folderId, all);
   }
 
-  /** Which keywords the messages have is not said: what may be new is looked up when it is asked for. */
+  /** The fact does not list keywords, so the target's entry is dropped if it may have gained some. */
   #addAll(sourceId: number, targetId: number): void {
     const [source, target] = [this.#known.get(sourceId), this.#known.get(targetId)];
     const isNothingNew =

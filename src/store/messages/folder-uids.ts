@@ -6,7 +6,7 @@ import type { FolderEvent } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 import { UidList } from './uid-list.ts';
 
-/** Of all lists together, four bytes each. */
+/** The limit for all cached lists together. A UID takes four bytes. */
 const MAX_UIDS = 1_000_000;
 /** Shorter lists are read as quickly. */
 const MIN_UIDS = 1_000;
@@ -24,7 +24,7 @@ export class FolderUids {
   of(folderId: number): Uint32Array {
     const known = this.#lists.get(folderId);
     this.#lists.delete(folderId);
-    // Whatever became of a list here, nobody is given a wrong one.
+    // The cached list is verified against the folder's counters.
     const isKnown = known !== undefined && this.#queries.hasUids(folderId, known.all);
     const list = isKnown ? known : new UidList(Uint32Array.from(this.#queries.uids(folderId)));
     if (list.length >= MIN_UIDS) this.#keep(folderId, list);
@@ -41,7 +41,6 @@ export class FolderUids {
     }
   }
 
-  /** Of a change that was applied. */
   note(event: FolderEvent): void {
     if (event.type === 'added') this.#lists.get(event.folderId)?.append(event.uids);
     else if (event.type === 'expunged' || event.type === 'deleted') this.#lists.delete(event.folderId);

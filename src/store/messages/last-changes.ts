@@ -1,6 +1,6 @@
 /**
- * How far the log must be committed before somebody is told what he sees. Whoever sees one mailbox need not wait for
- * changes of messages in others: a large one takes long to commit. Any other change may concern everybody.
+ * Tracks how far the log must be committed before a session may respond. A session that sees one mailbox need not wait
+ * for message changes in others, since a large one takes long to commit. Any other change concerns all sessions.
  */
 import type { Fact } from '../facts.ts';
 import { WHOLE_MAILBOX } from '../mailbox-state.ts';
@@ -9,7 +9,7 @@ export class LastChanges {
   readonly #mailboxOf: (folderId: number) => number | undefined;
   #lastLsn: number;
   #globalLsn: number;
-  /** Of the mailboxes whose messages changed since; at most one entry for each mailbox. */
+  /** The mailboxes whose messages changed after `#globalLsn`. */
   readonly #lsns = new Map<number, number>();
 
   /** `lsn`: the last change before those that will be noted. */
@@ -19,7 +19,7 @@ export class LastChanges {
     this.#mailboxOf = mailboxOf;
   }
 
-  /** Changes that were applied, the last one under `lsn`. */
+  /** `lsn` belongs to the last of the applied facts. */
   note(facts: readonly Fact[], lsn: number): void {
     this.#lastLsn = lsn;
     const mailboxIds = facts.flatMap((fact) => this.#mailboxesOf(fact));
@@ -30,7 +30,7 @@ export class LastChanges {
     for (const mailboxId of mailboxIds) if (mailboxId !== undefined) this.#lsns.set(mailboxId, lsn);
   }
 
-  /** Undefined: for whoever may see several mailboxes. */
+  /** Pass undefined for a session that may see several mailboxes. */
   lsnFor(mailboxId: number | undefined): number {
     return mailboxId === undefined ? this.#lastLsn : (this.#lsns.get(mailboxId) ?? this.#globalLsn);
   }

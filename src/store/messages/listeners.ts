@@ -1,4 +1,4 @@
-/** Who wants to know what changes in which folder. A listener that fails harms neither the change nor the others. */
+/** The listeners for changes to folders. A listener that throws affects neither the change nor the other listeners. */
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { Fact } from '../facts.ts';
@@ -14,13 +14,13 @@ export class Listeners {
   readonly #logger: Logger;
   readonly #first: FolderListener;
 
-  /** `first` is told of every folder, before the others. */
+  /** `first` receives the events of every folder, before the other listeners. */
   constructor(logger: Logger, first: FolderListener) {
     this.#logger = logger;
     this.#first = first;
   }
 
-  /** The same function given twice is told twice. */
+  /** A function that is added twice is called twice. */
   add(folderId: number, listener: FolderListener): () => void {
     return addTo(this.#byFolder, folderId, (event) => listener(event));
   }
@@ -79,7 +79,7 @@ function outlineChangedBy(fact: Fact): number | undefined {
       return isRecentMark(fact) || fact.mailboxId === ANYONE ? undefined : fact.mailboxId;
     case 'RightsSet':
       return fact.granteeId;
-    // Who is concerned may not listen to that mailbox yet.
+    // The affected user may not be listening to that mailbox yet.
     case 'MailboxNamed':
     case 'FullAccessSet':
     case 'RightsGranted':

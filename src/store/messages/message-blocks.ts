@@ -61,7 +61,7 @@ export class MessageBlocks {
     }
   }
 
-  /** Of `uids`, which ascend: the flag word of each, or NOT_THERE. */
+  /** The flag word of each of the ascending `uids`, or NOT_THERE. */
   flags(folderId: number, uids: Uint32Array): Int32Array {
     const [first = 0, last = 0] = [uids[0], uids.at(-1)];
     try {
@@ -102,7 +102,6 @@ export class MessageBlocks {
     return rows;
   }
 
-  /** Of a change that was applied. */
   note(event: FolderEvent): void {
     if (!('uids' in event)) return;
     let forgotten = -1;
@@ -165,7 +164,7 @@ function addRows(rows: MessageRow[], { columns, keywords }: Block, { first, last
   }
 }
 
-/** Of the first row whose UID is not below `uid`. */
+/** The position of the first row whose UID is not below `uid`. */
 function firstPlace(columns: Float64Array, uid: number): number {
   let [low, high] = [0, columns.length / COLUMNS];
   while (low < high) {

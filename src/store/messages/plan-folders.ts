@@ -1,10 +1,8 @@
 /**
- * Decides what a change of mailboxes and folders means, from the database's present state, and says it as facts. Runs
- * on the active copy only, synchronously with applying, so nothing changes between the look and the deed.
+ * Plans changes to mailboxes and folders as facts. It runs on the active copy, in the same step that applies them.
  *
- * Folders follow RFC 3501 section 6.3: a missing parent is made along with its child; of a folder that is
- * deleted before its children only the name stays, as long as there are any (\Noselect); INBOX cannot be
- * deleted, and renaming it moves its messages away.
+ * Folders follow RFC 3501 section 6.3. A missing parent is created with its child. A deleted folder that has children
+ * remains as a name (\Noselect). INBOX cannot be deleted, and renaming it moves its messages.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
@@ -28,14 +26,14 @@ import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import type { Queries } from '../queries.ts';
 import type { NewFolder } from './message-facts.ts';
 
-/** What a plan may look at. */
+/** The current state, from which changes are planned. */
 export interface PlanContext {
   readonly queries: Queries;
   readonly mailboxState: MailboxStateQueries;
   readonly plain: PlainMailboxes;
   readonly tally: Readonly<Tally>;
   readonly wallMs: number;
-  /** Of the cluster (record-formats.ts). */
+  /** The cluster's format level (record-formats.ts). */
   readonly formatLevel: number;
 }
 
@@ -101,7 +99,7 @@ export function planFolder(
   return use === undefined ? fact : withUse(state, fact, use);
 }
 
-/** For the last of the folders. One has each use: deliveries and clients would not agree on which of two is meant. */
+/** Gives the last folder the special use. It must be unique, or deliveries and clients could pick different ones. */
 function withUse({ queries }: PlanContext, fact: FactOf<'FoldersCreated'>, use: SpecialUse): FactOf<'FoldersCreated'> {
   if (queries.folders(fact.mailboxId).some(({ specialUse }) => specialUse === use))
     throw new Problem('SpecialUseTaken', `Cannot create the folder: another one is for ${use}. Rename that one.`);
@@ -111,10 +109,9 @@ function withUse({ queries }: PlanContext, fact: FactOf<'FoldersCreated'>, use: 
   return { ...fact, folders: [...above, ...fact.folders.slice(-1).map((each) => ({ ...each, specialUse: use }))] };
 }
 
-/** What is left to be moved when the records are there: of an INBOX with many messages. */
 interface RenamePlan {
   readonly facts: readonly Fact[];
-  /** Of an INBOX that is not empty: its messages up to this one are to move. */
+  /** For an INBOX that is not empty: the highest UID that is still to be moved. */
   readonly lastUid?: number | undefined;
 }
 
@@ -151,7 +148,7 @@ export function planDelete(state: PlanContext, mailboxId: number, wanted: string
   return { type: 'FoldersDeleted', folderIds: [folder.id] };
 }
 
-/** Undefined when it is so already. A name without a folder may be subscribed (RFC 3501 section 6.3.6). */
+/** Undefined if nothing changes. A name without a folder may be subscribed (RFC 3501 section 6.3.6). */
 export function planSubscription(
   state: PlanContext,
   mailboxId: number,
@@ -196,7 +193,7 @@ export function planMissing(state: PlanContext, mailboxId: number, name: string)
   return planFolders(state, mailboxId, [...parents.folders.map((folder) => folder.name), name]);
 }
 
-/** Maybe none. A deleted one whose name stands for others below it stays so (RFC 3501 6.3.4). */
+/** Plans the missing parents. A deleted one that remains as a name is not recreated (RFC 3501 6.3.4). */
 function planParents(state: PlanContext, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
   const absent = parentNames(name).filter((each) => state.queries.folderByName(mailboxId, each) === undefined);
   const names = absent.length === 0 ? [] : state.queries.folderNames(mailboxId);
@@ -216,17 +213,17 @@ function planFolders(state: PlanContext, mailboxId: number, missing: readonly st
   return { type: 'FoldersCreated', mailboxId, folders };
 }
 
-/** A Trash that was deleted and is made again is the Trash again. */
+/** A default folder, such as Trash, that is deleted and recreated gets its special use back. */
 function freeUseOf(state: PlanContext, mailboxId: number, name: string): SpecialUse | null {
   const use = DEFAULT_FOLDERS.find((folder) => folder.name === name)?.specialUse ?? null;
   const isTaken = use === null || state.queries.folders(mailboxId).some(({ specialUse }) => specialUse === use);
   return isTaken ? null : use;
 }
 
-/** 2097 in seconds. A clock that is further ahead would use up all that there are, for ever. */
+/** The year 2097 in seconds. A clock that is further ahead would use up the remaining values for good. */
 const LAST_DATED_UIDVALIDITY = 0xf000_0000;
 
-/** The last UIDVALIDITY after a loss. Many folders at once take it ahead of the time, so the time alone is no gap. */
+/** The last UIDVALIDITY after data loss. Creating many folders takes it ahead of the clock, so time is no gap. */
 export function validityAfterGap(last: number, timeMs: number, jump: number): number {
   const seconds = Math.floor(timeMs / 1000);
   const known = Math.max(last, seconds < LAST_DATED_UIDVALIDITY ? seconds : 0);
@@ -310,7 +307,7 @@ function childrenOf(state: PlanContext, mailboxId: number, name: string): Folder
 }
 
 /**
- * How a folder is to be called: as its maker wrote it, below the names that are there and not `leaving`.
+ * The name to store: as the client wrote it, with the spelling of parents that exist and are not `leaving`.
  * Problem('FolderNameInvalid')
  */
 function nameToKeep(state: PlanContext, mailboxId: number, wanted: string, leaving = new Set<string>()): string {

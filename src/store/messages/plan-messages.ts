@@ -1,7 +1,4 @@
-/**
- * Decides what a change of messages means, from the database's present state, and says it as facts. Runs on the active
- * copy only, synchronously with applying.
- */
+/** Plans appends, removals and copies as facts. It runs on the active copy, in the same step that applies them. */
 import { Problem } from '../../base/problem.ts';
 import { ALL_FLAGS } from '../../mail/flags.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
@@ -20,7 +17,7 @@ import type { PlanContext } from './plan-folders.ts';
 import { checkQuota, checkUidsLeft, fitsQuota, type Growth, quotaOf } from './quota.ts';
 import { fitsInTrash, fitsOutsideTrash, isTrash } from './trash.ts';
 
-/** `freed`: what leaves the mailbox by the same change. */
+/** `freed` is what the same change removes from the mailbox. */
 export function planAppend(
   state: PlanContext,
   folder: Folder,
@@ -58,7 +55,7 @@ export function planAppend(
   return { type: 'MessagesMerged', folderId: folder.id, messages: merged };
 }
 
-/** What an expunge of these UIDs is: kept as deleted items, unless the mailbox keeps none. */
+/** Expunged messages become deleted items, unless the mailbox's retention is 0. */
 export function planRemoval(
   state: PlanContext,
   folder: Folder,
@@ -90,7 +87,7 @@ export function planCopy(
   return { type, sourceFolderId: source.id, targetFolderId: target.id, pairs };
 }
 
-/** What the copies must lose of their flags, by the UIDs that they will have; undefined when nothing. */
+/** Clears the flags that the copies may not keep, by their future UIDs. Undefined if there are none. */
 export function planCopiedFlags(
   queries: Queries,
   { source, target, uids }: CopyPlan,
@@ -132,7 +129,7 @@ function growthOf(state: PlanContext, { source, uids }: CopyPlan): Growth {
   return { sizeBytes: sizes.reduce((sum, size) => sum + size, 0), messages: uids.length };
 }
 
-/** Runs without gaps get UIDs one behind the other. */
+/** Assigns consecutive target UIDs to ranges that have no gaps. */
 export function movePairs(runs: readonly UidRange[], firstTarget: number): UidPairs[] {
   let target = firstTarget;
   return runs.map(({ first, last }) => {

@@ -1,4 +1,4 @@
-/** Whether something still fits into a mailbox, and into a folder. */
+/** Checks a mailbox's quota and a folder's remaining UIDs. */
 import { Problem } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Folder } from '../mail-store.ts';
@@ -23,10 +23,7 @@ export function fitsQuota(quota: MailboxQuota, growth: Growth): boolean {
   );
 }
 
-/**
- * Why a mailbox does not take a delivery of this size. What deleting messages may help against is temporary (RFC 3463,
- * X.2.2); a message that never fits is not.
- */
+/** 'MailboxFull' is temporary, since deleting messages helps (RFC 3463 X.2.2). 'MailboxTooSmall' is permanent. */
 export function deliveryProblem(quota: MailboxQuota, sizeBytes: number): 'MailboxFull' | 'MailboxTooSmall' | undefined {
   if (fitsQuota(quota, { sizeBytes, messages: 1 })) return undefined;
   return sizeBytes > quota.storageBytes ? 'MailboxTooSmall' : 'MailboxFull';

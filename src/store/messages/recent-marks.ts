@@ -1,10 +1,10 @@
 /**
- * Up to where the messages of a folder were told to somebody as new (\Recent, RFC 3501 2.3.2): one UID for each folder,
- * so that neither a restart nor a takeover makes a whole mailbox new again, or lets new mail go by unannounced. Of a
- * folder that nobody has opened since this is noted at all, what came since then is new.
+ * Tracks which messages have been reported as \Recent (RFC 3501 2.3.2), as one UID for each folder. A restart or
+ * failover thus neither makes old mail recent nor hides new mail. In a folder without a mark, the messages that arrived
+ * since tracking began are recent.
  *
- * It is kept as annotations of an owner that no mailbox can be, where clients do not see them: every version of the
- * software knows the record, and takes them along when folders are renamed, deleted or seeded.
+ * The marks are annotations of a reserved owner, which clients cannot see. Every version knows that record, and keeps
+ * annotations when folders are renamed, deleted or seeded.
  */
 import type { ChangePort } from '../database/change-port.ts';
 import type { FactOf } from '../facts.ts';
@@ -20,7 +20,6 @@ export function isRecentMark({ ownerId }: FactOf<'AnnotationsSet'>): boolean {
   return ownerId === SERVER;
 }
 
-/** The record that says it. */
 export function recentMarkFact(mailboxId: number, folderId: number, untoldFrom: number): FactOf<'AnnotationsSet'> {
   const values = [{ name: NAME, value: Buffer.from(String(untoldFrom)) }];
   return { type: 'AnnotationsSet', mailboxId, folderId, ownerId: SERVER, values };
@@ -33,22 +32,20 @@ export class RecentMarks {
     this.#port = port;
   }
 
-  /**
-   * To be called when a copy begins to serve: what is there already when nothing was ever noted was told by somebody.
-   */
+  /** Call it when a copy begins to serve. On the first call ever, existing messages count as reported. */
   async begin(): Promise<void> {
     if (this.#noted(ALL_MAILBOXES, WHOLE_MAILBOX) !== undefined) return;
     const { appliedLsn } = this.#port.state().tally;
     await this.#port.change(() => this.#record(ALL_MAILBOXES, WHOLE_MAILBOX, appliedLsn));
   }
 
-  /** The first UID that was not told. */
+  /** The first UID that has not been reported. */
   untoldFrom({ id, mailboxId, uidNext }: Pick<Folder, 'id' | 'mailboxId' | 'uidNext'>): number {
     const noted = this.#noted(mailboxId, id);
     if (noted !== undefined) return noted;
     const sinceLsn = this.#noted(ALL_MAILBOXES, WHOLE_MAILBOX) ?? 0;
     const { queries } = this.#port.state();
-    // UIDs grow with time, and nobody who could change an old message was there.
+    // UIDs grow with time, and no session has been there to change an old message.
     let [low, high] = [1, uidNext];
     while (low < high) {
       const middle = Math.floor((low + high) / 2);

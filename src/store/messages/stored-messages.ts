@@ -1,4 +1,4 @@
-/** What readers are given of messages: rows, structures, bytes. Most of it is remembered for the next one who asks. */
+/** Reads the rows, structures and bytes of messages, through caches. */
 
 import type { Steps } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
@@ -30,7 +30,7 @@ export class StoredMessages {
     this.#saveDates = queries.saveDates;
   }
 
-  /** Of every change, before anybody reads again. */
+  /** Must be called for every change, before the next read. */
   readonly note = (event: FolderEvent): void => {
     this.#blocks.note(event);
     this.#uids.note(event);
@@ -44,7 +44,7 @@ export class StoredMessages {
     return this.#blocks.messages(folderId, first, last, limit);
   }
 
-  /** Of `uids`, which ascend: the flag word of each, or NOT_THERE. Without an object for each of them. */
+  /** The flag word of each of the ascending `uids`, or NOT_THERE. It allocates no object for each message. */
   flags(folderId: number, uids: Uint32Array): Int32Array {
     return this.#blocks.flags(folderId, uids);
   }
@@ -67,14 +67,14 @@ export class StoredMessages {
     return this.contents(bodyId).read(this.#packs, start, end);
   }
 
-  /** For whoever gives none of it out: to check it would mean to read the whole message. Problem('BodyDamaged') */
+  /** For internal use only: verifying the header would mean reading the whole message. Problem('BodyDamaged') */
   uncheckedHeader(bodyId: number): Buffer {
     return this.contents(bodyId).uncheckedHeader(this.#packs);
   }
 
   /**
-   * Before any of a large message is read: all of it is checked first, and that would hold the thread. It may move to
-   * another pack between two steps. Problem('BodyDamaged' | 'BodyNotFound')
+   * Verifies a large message in steps, because its first read would otherwise block the thread to do so. The body may
+   * move to another pack between two steps. Problem('BodyDamaged' | 'BodyNotFound')
    */
   *checkBody(bodyId: number): Steps<void> {
     const check = { checksums: [], whole: 0 };

@@ -1,7 +1,4 @@
-/**
- * Decides how a mailbox is called, and what removing it and bringing it back mean, from the database's present state.
- * Runs on the active copy only, synchronously with applying.
- */
+/** Plans the addresses and display name of a mailbox, and the restoration of a removed one. */
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
 import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
@@ -15,8 +12,8 @@ import type { NamedAddress } from './recipient-facts.ts';
 import type { NameChange } from './recipients.ts';
 
 /**
- * Undefined when it is so already. An address that is replaced as the first one stays as a further one, so that mail
- * and people under way find the mailbox. Problem('AddressInvalid' | 'AddressTaken' | 'AddressNeeded' |
+ * Undefined when it is so already. An address that is replaced as the first one stays as a further one, so that mail in
+ * transit and logins still find the mailbox. Problem('AddressInvalid' | 'AddressTaken' | 'AddressNeeded' |
  * 'AddressUnknown' | 'TooManyAddresses')
  */
 export function planNames(

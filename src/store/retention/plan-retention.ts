@@ -10,7 +10,7 @@ import { checkQuota, checkUidsLeft } from '../messages/quota.ts';
 import { removalOf, rightsEndingWith } from '../sharing/folder-rights.ts';
 import type { FolderRanges } from './retention-facts.ts';
 
-/** Of the first messages of a folder, and whether there are no others. */
+/** Removes the first slice of a folder's messages. `isWhole`: there are no others. */
 export function planFirstRemoval(state: PlanContext, folderId: number): { fact: Fact | undefined; isWhole: boolean } {
   const folder = folderOrProblem(state, folderId);
   const uids = state.queries.firstUids(folderId, CHANGE_SLICE_MESSAGES);

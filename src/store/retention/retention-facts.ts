@@ -18,8 +18,8 @@ export const retentionKinds = {
   /** Target UIDs ascend. Flags and dates stay, but for \Deleted. */
   RetainedRestored: { kind: 16, fields: { targetFolderId: id, messages: b.list(restoredMessage) } },
   /**
-   * The active copy has served for so long since the last such record, or since its epoch began (passed-time.ts).
-   * Deliveries up to `agedLsn` are older than their ids have to be remembered; 0 while none is.
+   * The time served since the last such record or the start of the epoch (passed-time.ts). The ids of deliveries up to
+   * `agedLsn` have expired; 0 while none has.
    */
   TimePassed: { kind: 21, level: neededLevel.passedTime, fields: { passedMs: b.varint, agedLsn: b.varint } },
 };
