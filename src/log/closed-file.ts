@@ -1,8 +1,6 @@
 /**
- * Header and records of a closed log file are the same on every copy, and the open log knows of each one
- * where it begins and ends and what its last record chains to. So a file that was damaged on one disk can
- * be taken from another one: either it is the right one, or it is refused. What lies behind its end is
- * nothing (a file that was written again).
+ * Replaces a damaged closed log file with another copy's. Header and records are identical on every copy, and the open
+ * log knows each file's range and last chain value, so a wrong file is refused. Bytes after its end are ignored.
  */
 import { assert } from '../base/assert.ts';
 import { type Disk, joinName } from './disk.ts';

@@ -1,6 +1,6 @@
 /**
- * Records that were once durable and are not there any more. Never cut away silently (S15): it is repaired
- * from another copy, or the copy is not mounted. So the error carries exactly what a repair needs.
+ * The error for durable records that were lost. They are never cut off silently (S15): the log is repaired from another
+ * copy, or the copy is not mounted. The error carries what a repair needs.
  */
 import { formatLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';

@@ -1,6 +1,6 @@
 /**
- * Whether a disk still syncs, asked without a record: a log that is probed every second would never be at rest, and
- * every copy and backup would carry the probes. So there is one small file, which is written again and never read.
+ * Checks that a disk still syncs, by rewriting one small file that is never read. A probe record every second would
+ * keep the log from ever being idle, and every copy and backup would carry the probes.
  */
 import { isProblem } from '../base/problem.ts';
 import type { Disk } from './disk.ts';

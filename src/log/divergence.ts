@@ -1,11 +1,9 @@
 /**
- * A copy that lost the race has records behind the last common point that no other copy has. They are put aside, whole
- * files in `quarantine/`, and only then cut away, so that the log ends exactly at the common point and follows the new
- * history from there (S20).
+ * Cuts a diverged log back to the last common point, so that it can follow the new history (S20). The files with the
+ * diverged records are first saved in `quarantine/`.
  *
- * The cut touches several files and a machine may stop between any two steps. So it is written down first: once the
- * note `E00cut.note` is durable, the cut is decided, every step may be repeated, and each start of the log finishes it
- * before it looks at anything else. Before the note, nothing has changed.
+ * The machine may stop between any two steps. Nothing changes until the marker file `E00cut.note` is durable. After
+ * that every step can be repeated, and each start of the log finishes the cut first.
  */
 import { assert } from '../base/assert.ts';
 import { crc32 } from '../base/checksum.ts';

@@ -39,7 +39,7 @@ export interface CacheExtent {
 }
 
 export interface CachedHeaders {
-  /** Of generations that follow each other. The oldest files may be gone. */
+  /** The headers of consecutive generations. The oldest files may no longer exist. */
   readonly headers: readonly LogFileHeader[];
   readonly extent: CacheExtent;
 }

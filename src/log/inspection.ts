@@ -1,6 +1,5 @@
 /**
- * Is this closed log file whole? Asked of every file before it is shipped or kept, and by the scrub: header, every
- * record's checksum, the chain through all of them, and nothing but zeros behind.
+ * Verifies a closed log file before it is shipped or kept, and for the scrub: header, checksums, chain and clean end.
  */
 import type { Damage } from './damage.ts';
 import { decodeHeader, emptyLogFile, LOG_HEADER_BYTES, type LogFile } from './log-file.ts';

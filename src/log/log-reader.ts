@@ -1,7 +1,6 @@
 /**
- * Reading the log while it is written: for a copy that is behind, for replay, for questions about the past. It sees
- * only what is durable here, and gives out nothing that it has not checked against its checksum and its chain: a
- * damaged record is never shipped.
+ * Reads the log while it is being written, for replay and for copies that are behind. It returns only records that are
+ * durable here and whose checksum and chain it has verified, so a damaged record is never shipped.
  */
 import { formatLsn } from '../base/lsn.ts';
 import { isProblem, Problem } from '../base/problem.ts';
@@ -35,7 +34,7 @@ export interface LogPlace {
   chain: number;
 }
 
-/** A file of the log, by its generation, does not give what it held: whoever can mend it is told. */
+/** Called with the generation of a damaged file, so that it can be repaired. */
 export type UnreadableListener = (generation: number, what: string) => void;
 
 export class LogReader {
@@ -91,7 +90,7 @@ export class LogReader {
     return this.#files.holding(lsn)?.header;
   }
 
-  /** Of the whole files from `generation` to the one that holds `lsn`. Nothing is read for it. */
+  /** The size of the whole files from `generation` to the one that holds `lsn`. Nothing is read for it. */
   sizeBytesUpTo(generation: number, lsn: number): number {
     const last = this.#files.holding(lsn)?.header.generation ?? generation;
     let sizeBytes = 0;

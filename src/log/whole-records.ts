@@ -1,7 +1,4 @@
-/**
- * Every record of a file that is whole in itself, whatever lies between: each carries its own checksum. For repair,
- * which takes what there is; everybody else stops at the first place that is not as it was written (scan.ts).
- */
+/** Finds every intact record of a file, even after damage. Only repair does that; other readers use scan.ts. */
 import { MAX_EVIDENCE_FACTOR } from './limits.ts';
 import { LOG_HEADER_BYTES } from './log-file.ts';
 import { decodeRecord, type LogRecord, RECORD_ALIGNMENT_BYTES, RECORD_HEAD_BYTES, readU64 } from './record.ts';

@@ -1,7 +1,4 @@
-/**
- * Bodies that were read together. They lie here as columns and not as an object each: many of them are kept, and few
- * are asked for twice.
- */
+/** Bodies that were read together, held as columns instead of objects: many are cached, and few are read twice. */
 import type { StoredBody } from './contents.ts';
 
 /** pack position sizeBytes crc32, and from where to where its structure stands */

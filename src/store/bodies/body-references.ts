@@ -1,7 +1,6 @@
 /**
- * How many messages and deleted items refer to a body, moved by whole runs of UIDs. A body that nobody refers to is
- * forgotten at once; its bytes stay in the pack until the whole pack is empty. A head (contents.ts) refers to the body
- * that it goes on with, and lets go of it when it is forgotten itself.
+ * Maintains the reference counts of bodies, by ranges of UIDs. An unreferenced body loses its row at once; its bytes
+ * stay until the whole pack is empty. A head (contents.ts) holds a reference to its body until it is deleted itself.
  */
 import type { StatementSync } from 'node:sqlite';
 import type { UidRange } from '../../mail/uid-set.ts';

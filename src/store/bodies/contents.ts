@@ -1,17 +1,14 @@
 /**
- * What a message consists of, as whoever reads it sees it: the bytes that were accepted, which all recipients
- * share, and since format level 2 a *head* of its own in front of them, the fields of its delivery
- * (mail/transit/trace-header.ts). Sizes, ranges, offsets and checksums are those of both together, and nothing else
- * gives out a message's bytes: so no reader can forget the head.
+ * A message as readers see it: the accepted bytes, which all recipients share, preceded from format level 2 by a *head*
+ * with the recipient's trace fields (mail/transit/trace-header.ts). Sizes, ranges, offsets and checksums cover both. No
+ * other code returns a message's bytes, so no reader can forget the head.
  *
- * A head is a body like any other, with an id, an entry in a pack, a checksum and references of its own; only that it
- * goes on with another body, to which it holds a reference. A message refers to its head and so, wherever it is copied,
- * moved or restored to, keeps it; and whatever checks, mends, moves or seeds bodies does so for heads. A column in
- * `message` was the other way: every statement that copies a message would have to name it, and a database of a million
- * messages would have to be rewritten.
+ * A head is an ordinary body that also holds a reference to the body that follows it. A message refers to its head, so
+ * it keeps it when it is copied, moved or restored, and checks, repair and seeding need no special case. A column in
+ * `message` would have meant changing every statement that copies a message, and rewriting large databases.
  *
- * Which body follows stands twice: where `body` has the structure of others, for questions in SQL, and at the beginning
- * of the entry, for a repair that has only the pack. Both begin with a 0, which no structure and no mail does.
+ * The following body's id is stored twice: in `body.structure`, for SQL, and at the start of the pack entry, for a
+ * repair that has only the pack. Both begin with a 0 byte, which no structure and no message does.
  */
 import { crc32, joinedCrc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
@@ -61,7 +58,7 @@ export function readHeadEntry(entry: Buffer): { readonly nextBodyId: number; rea
 export class Contents {
   readonly #head: StoredBody | undefined;
   readonly #body: StoredBody;
-  /** Of the head's entry, before its fields. */
+  /** The bytes of the head's entry that precede its fields. */
   readonly #markBytes: number;
   readonly headBytes: number;
 
@@ -94,7 +91,7 @@ export class Contents {
     return decodeStructure(this.#body.structure, this.headBytes);
   }
 
-  /** As it is kept, for whoever makes nothing else of it. */
+  /** The structure in its stored form, without decoding it. */
   keptStructure(): KeptStructure {
     return { bytes: this.#body.structure, addedBytes: this.headBytes };
   }

@@ -1,7 +1,4 @@
-/**
- * Puts large messages together again for whoever reads records and not the database: a repair, and the quarantine of a
- * copy.
- */
+/** Reassembles large messages from their records, for repair and for a copy's quarantine. */
 import type { Fact, FactOf } from '../facts.ts';
 import { carriedMessages, withBytes } from './carried-messages.ts';
 import { cameInPieces } from './piece-facts.ts';

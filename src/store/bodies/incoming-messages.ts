@@ -1,9 +1,7 @@
 /**
- * Large messages while their pieces come (piece-facts.ts). Each lies as a whole in the end, like every other
- * message. But what comes meanwhile must not lie in the middle of it, so they have a pack of their own, to which one
- * is added after the other. How far that has come stands in the database's counters: a copy goes on from any commit.
- *
- * When nobody goes on with a message, its beginning stays at the end of that pack, and the next one begins another.
+ * Stores large messages while their pieces arrive (piece-facts.ts). Each must end up contiguous, so they have a pack of
+ * their own, filled one message at a time. The progress is in the database's counters, so a copy can continue from any
+ * commit. An abandoned message stays at the end of that pack, and the next one starts a new pack.
  */
 import type { Database, Tally } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';

@@ -1,7 +1,6 @@
 /**
- * What is known of bodies beside their bytes, for whoever asks for a whole folder's. A single row with a blob costs
- * more than all that is printed of it, so from the fifth question about neighbours on they are read together. An id is
- * never given out twice, and nothing of a body ever changes but its place, when live bodies are moved together.
+ * Caches the rows of bodies, for commands on whole folders. One row with a blob costs more than printing it, so from
+ * the fifth request for adjacent ids they are read in blocks. Ids are never reused, and only a body's position changes.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { KIB } from '../../base/units.ts';
@@ -48,7 +47,7 @@ export class KnownBodies {
   #read(number: number): BodyBlock | undefined {
     const times = this.#asked.block === number ? this.#asked.times + 1 : 1;
     this.#asked = { block: number, times };
-    // Whoever has gone through the one before goes on.
+    // A reader that has gone through the previous block probably continues.
     if (times <= SINGLE_QUESTIONS && !this.#blocks.has(number - 1)) return undefined;
     const block = this.#queries.storedBodies(number * IDS_A_BLOCK, IDS_A_BLOCK, MAX_STRUCTURE_BYTES);
     this.#blocks.set(number, block);

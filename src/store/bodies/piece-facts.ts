@@ -1,10 +1,7 @@
 /**
- * The record of a piece of a large message. Part of the table of facts.ts, whose rules hold here too: numbers and bytes
- * stay as they are for ever.
- *
- * The pieces stand in the log before the record that brings the message in, with other people's records between them.
- * In that record a mark stands for the message's bytes. So nobody's commit waits for more than a piece of a message
- * that is not his.
+ * The record for a piece of a large message. The rules of facts.ts apply. The pieces precede the message's final
+ * record, which holds a marker instead of the bytes. Other records come in between, so no commit waits for more than a
+ * piece.
  */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
@@ -16,7 +13,7 @@ const fields = {
   bodyId: b.varint,
   sizeBytes: b.varint,
   crc32: b.u32,
-  /** Of the piece in the message. */
+  /** The piece's offset in the message. */
   offset: b.varint,
   bytes: b.bytes,
 };

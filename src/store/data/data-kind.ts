@@ -54,7 +54,7 @@ export interface ExportedFile {
 /** One way into or out of a mailbox that a revocation ends. */
 export interface Revocation {
   readonly kind: 'AppPassword' | 'Passkey' | 'Sessions' | 'Script' | 'FolderRight';
-  /** Of the app password, passkey, script or folder. */
+  /** The name of the app password, passkey, script or folder. */
   readonly name: string;
   readonly facts: readonly Fact[];
 }
@@ -74,7 +74,7 @@ export interface DataKind {
    * it alone, as it must with everything that grants access. 'streamed': transfer/merge compares and copies it.
    */
   readonly restore: 'streamed' | null | Restorer;
-  /** What somebody who knew the user's password may have set up. Null: only an administrator can change it. */
+  /** What an intruder who knew the user's password may have set up. Null: only an administrator can change it. */
   readonly revoke: null | ((state: PlanContext, mailbox: Mailbox) => readonly Revocation[]);
 }
 

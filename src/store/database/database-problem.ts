@@ -1,7 +1,4 @@
-/**
- * SQLite's errors in our words. Most say something about the database; a few say something about the disk below it, and
- * then a new copy would help nobody: the disk has to be looked after first.
- */
+/** Converts SQLite's errors to Problems. Disk errors are kept apart, because reseeding does not help against them. */
 import type { StatementSync } from 'node:sqlite';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { extendedCodeOf, primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
@@ -27,7 +24,7 @@ export function diskProblemOf(error: unknown, action: string, path: string): Pro
     case sqliteCodes.readOnly:
       return new Problem('DiskFailed', `Cannot ${place}: ${messageOf(error)}. Check the disk.`, { cause: error });
     case sqliteCodes.cannotOpen:
-      // Of a limit on open files SQLite says no more than this.
+      // SQLite reports a limit on open files only as this error.
       return new Problem(
         'DiskFailed',
         `Cannot ${place}: ${messageOf(error)}. Check the disk, and how many files may be open (ulimit -n).`,
@@ -47,7 +44,7 @@ export function isUnreadable(error: unknown): boolean {
   return UNREADABLE.includes(extendedCodeOf(error)) || UNREADABLE.includes(primaryCodeOf(error));
 }
 
-/** Of a database that was good when it was opened, Problem('DatabaseDamaged') too; any other error as it is. */
+/** For an open database, so it can also return Problem('DatabaseDamaged'). Other errors are returned unchanged. */
 export function databaseProblem(error: unknown, action: string, path: string): unknown {
   const problem = diskProblemOf(error, action, path);
   if (problem !== undefined || !isUnreadable(error)) return problem ?? error;

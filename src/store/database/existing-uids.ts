@@ -1,7 +1,6 @@
 /**
- * Which messages a set of UIDs means. The answer comes as runs of neighbours: messages of the folder one behind the
- * other, whatever UIDs are missing between them. UIDs are born at a folder's end only, so neighbours stay neighbours
- * for ever, and a record may name a run by its two ends.
+ * Resolves a UID set to runs of adjacent messages, whatever UIDs are missing between them. New UIDs appear only at a
+ * folder's end, so adjacent messages stay adjacent, and a record can name a run by its two ends.
  */
 import type { UidRange, UidSet } from '../../mail/uid-set.ts';
 import type { Queries } from '../queries.ts';

@@ -45,7 +45,7 @@ export const flagFields = {
 export const envelopeFields = { deliveryId, acceptedMs: b.varint, sender: b.string, trace: b.string };
 /** `structure`: as of mail/message/structure-codec.ts. */
 export const contentFields = { structure: b.bytes, bytes: b.bytes };
-/** Of a message that was delivered once. */
+/** The envelope of a message that was originally delivered. */
 export const sourceFields = { sender: optionalString, trace: optionalString };
 export const appendedFields = { uid, bodyId: id, ...flagFields, internalDateMs: date, ...contentFields };
 export type AppendedMessage = b.ValuesOf<typeof appendedFields>;

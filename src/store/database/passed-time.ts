@@ -21,7 +21,7 @@ export interface Dates {
 
 export interface Period {
   readonly passedMs: number;
-  /** Of the record that counted it. */
+  /** The LSN of the TimePassed record. */
   readonly endLsn: number;
   /** Null when nothing was removed. */
   readonly dates: Dates | null;
@@ -107,7 +107,7 @@ export function printPeriods(periods: readonly Period[]): string {
   return JSON.stringify(periods.map(({ passedMs, endLsn, dates }) => [passedMs, endLsn, dates?.fromMs, dates?.toMs]));
 }
 
-/** Of a row whose checksum is right. */
+/** The row's checksum must have been verified. */
 export function parsePeriods(text: string): readonly Period[] {
   const rows = JSON.parse(text) as readonly (readonly [number, number, number | null, number | null])[];
   return rows.map(([passedMs, endLsn, fromMs, toMs]) => ({

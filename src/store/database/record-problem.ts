@@ -1,7 +1,4 @@
-/**
- * A record that cannot be true of the database it meets: a folder that is not there, a UID already used. Either the
- * record or the database is damaged, or Holdfast is wrong about itself; the copy must stop applying and say so.
- */
+/** Errors for a record that contradicts the database. That means damage or a bug, and the copy must stop applying. */
 import type { StatementResultingChanges } from 'node:sqlite';
 import { Problem } from '../../base/problem.ts';
 

@@ -64,7 +64,7 @@ export function nameOfRow(table: Table, row: Row): string {
 export class CheckedRows {
   readonly #onDamaged: (what: string) => void;
 
-  /** Told of what is damaged, before the Problem goes to whoever asked. */
+  /** Called with a description of the damage, before the Problem is thrown. */
   constructor(onDamaged: (what: string) => void) {
     this.#onDamaged = onDamaged;
   }

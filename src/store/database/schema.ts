@@ -70,7 +70,7 @@ const FIRST_TABLES = {
   annotation: table('mailbox folder owner name', 'value'),
 } as const;
 
-/** Of all schema versions. */
+/** The tables of all schema versions. */
 export const TABLES = { ...FIRST_TABLES, ...MIGRATED_TABLES } as const;
 
 export type Table = keyof typeof TABLES;
@@ -250,7 +250,7 @@ CREATE TABLE annotation (
 ) STRICT, WITHOUT ROWID;
 `;
 
-/** Of folder.uid_total: more bits than this and the sum of a big folder's UIDs would leave the safe integers. */
+/** The mask of folder.uid_total. With more bits, the sum of a large folder's UIDs would not be a safe integer. */
 export const UID_TOTAL_MASK = 0xff_ff_ff_ff;
 
 /** SQL: the body with which a head goes on, by a row of `body`; NULL for what is no head. */

@@ -1,7 +1,4 @@
-/**
- * UIDs in records: ascending runs `first..last`. A run may span UIDs that no longer exist (whoever made the record
- * looked, and nothing lies between), so that a change of a whole old folder is one run and not thousands.
- */
+/** UIDs in records, as ascending runs `first..last`. A run may span deleted UIDs, so a whole old folder is one run. */
 import { type Layout, malformed } from '../../base/binary.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { UidRange } from '../../mail/uid-set.ts';

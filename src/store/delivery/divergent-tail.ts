@@ -1,10 +1,7 @@
 /**
- * What the records did that a copy had to put aside: the tail of its log behind the last record that it has in common
- * with the copy that is active now. Messages are told apart from everything else, because a message can be brought back
- * wherever its mailbox is today, and a flag or a rename cannot: since then somebody may have decided otherwise.
- *
- * Ids of mailboxes and folders that the tail itself made mean nothing in the new history, which gives the same numbers
- * to others. tail-mailboxes.ts says which mailbox is meant.
+ * Describes the records that a copy quarantined: its log after the last record in common with the active copy. Messages
+ * can be returned to wherever their mailbox is now. Other changes cannot: a user may have decided otherwise since. The
+ * new history reuses the mailbox and folder ids that the tail assigned; tail-mailboxes.ts resolves them.
  */
 import { crc32 } from '../../base/checksum.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
@@ -26,7 +23,7 @@ import { sameOrSuccessor, TailMailboxes, type TailTarget } from './tail-mailboxe
 /** What is known of one message of the tail without its bytes. */
 export interface TailMessage {
   readonly lsn: number;
-  /** Of those that the record added. */
+  /** The position among the messages that the record added. */
   readonly index: number;
   readonly sizeBytes: number;
   readonly crc32: number;
@@ -35,15 +32,15 @@ export interface TailMessage {
    * added one that follows from its command or its record.
    */
   readonly deliveryId: Buffer;
-  /** Of what was added: when its log file was begun. */
+  /** For an appended message, the creation time of its log file. */
   readonly acceptedMs: number;
   readonly sender: string;
-  /** Of a delivery. */
+  /** Only for a delivery. */
   readonly recipients: readonly string[];
   readonly targets: readonly TailTarget[];
   /** Where it was put, of what was added or had come back; undefined for a delivery. */
   readonly folderId: number | undefined;
-  /** Of what had come back from a quarantine before: the record behind its own has them. */
+  /** For a message that had come back from a quarantine before: the record behind its own has them. */
   marks?: Pick<AppendedMessage, 'flags' | 'keywords'>;
   /** The tail removes it again, everywhere. */
   isRemoved: boolean;
@@ -53,10 +50,10 @@ export interface TailRecord {
   readonly lsn: number;
   /** Undefined for one that this version does not know. */
   readonly fact: Fact | undefined;
-  /** Of the log file that it stands in. */
+  /** The creation time of the record's log file. */
   readonly signature: Buffer;
   readonly fileCreatedMs: number;
-  /** Of mail that was exported from a database: the folder that the fact's id stood for. */
+  /** For mail that was exported from a database: the folder that the fact's id stood for. */
   readonly place?: ExportedPlace;
 }
 
@@ -83,7 +80,7 @@ export type TailMessageState =
   /** `placeless`: its folder was removed since then, and with it whose it was. */
   | { readonly state: 'there' | 'removed' | 'too-old' | 'placeless' }
   /**
-   * `recipients`: those who do not have it, except any whose address has passed to somebody else; `place`: where it
+   * `recipients`: those who do not have it, except any whose address has passed to another user; `place`: where it
    * belongs, of what was added.
    */
   | { readonly state: 'missing'; readonly recipients: readonly string[]; readonly place: MailPlace | undefined };
@@ -266,7 +263,7 @@ export class DivergentTail {
 
   /**
    * `queries`: of a copy of that history. A delivery whose id may have been forgotten there is not asked for: it would
-   * come back to whoever deleted it long ago.
+   * come back to a user who deleted it long ago.
    */
   stateOf(message: TailMessage, queries: Queries): TailMessageState {
     if (message.isRemoved) return { state: 'removed' };
@@ -278,7 +275,7 @@ export class DivergentTail {
     return isForgotten ? { state: 'too-old' } : { state: 'missing', ...wanted };
   }
 
-  /** Undefined when everybody has it who was to get it. */
+  /** Undefined if all recipients have the message. */
   #recipientsAsked({ deliveryId, acceptedMs, targets }: TailMessage, queries: Queries): Asked | undefined {
     const served = mailboxesServed(queries.delivery(deliveryId), acceptedMs);
     const missing = targets.filter((target) => !served.has(this.#mailboxes.ownerOf(target, queries)?.id ?? -1));
@@ -323,7 +320,7 @@ export class DivergentTail {
 /** Who, or which folder, is to get a message. */
 type Asked = Pick<Extract<TailMessageState, { state: 'missing' }>, 'recipients' | 'place'>;
 
-/** By themselves they change nothing for anybody. */
+/** These facts have no visible effect of their own. */
 const SILENT_TYPES = [
   'EpochStarted',
   'TimePassed',

@@ -1,7 +1,6 @@
 /**
- * Who gets the mail to an address, when that is a group, or a mailbox whose mail goes on to somebody. It is
- * decided when the message is recorded, for all of them in one record: after any failover, and however
- * often a hub tries again, each has it once.
+ * Expands groups and forwardings, in one record for all recipients, so each gets one copy despite retries and
+ * failovers.
  */
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { type Fallback, MAX_FALLBACK_RECIPIENTS } from '../../mail/transit/fallbacks.ts';
@@ -18,7 +17,7 @@ import type { Queries } from '../queries.ts';
 
 /** What is set for a mailbox or a group. */
 export interface FurtherRecipients {
-  /** Of a mailbox: its own inbox gets the mail too. */
+  /** Whether a forwarding mailbox keeps a copy. */
   readonly keepsCopy: boolean;
   /** Ids of mailboxes and groups. */
   readonly recipientIds: readonly number[];

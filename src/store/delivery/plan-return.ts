@@ -1,8 +1,6 @@
 /**
- * Decides how a message comes back to the folder where a session, or a restore, had put it: the record that had it was
- * lost in a takeover and stands in a copy's quarantine. It is recorded as a delivery to that folder, because a delivery
- * is known by its id for days, on every copy: several copies may have the same lost record, each brings it back, and
- * whoever deletes it in between has deleted it.
+ * Plans the return of an appended or restored message from a copy's quarantine. It is recorded as a delivery to its
+ * folder, because delivery ids are remembered for days: if several copies return it, it appears once and stays deleted.
  */
 import { present as mustBe } from '../../base/assert.ts';
 import type { Fact, FactOf } from '../facts.ts';

@@ -39,7 +39,7 @@ export class TailMailboxes {
 
   /**
    * The recipient under which a delivery reaches its mailbox today. Null: it was recorded as a plain address, its
-   * mailbox is not in use, and the address would lead to somebody else.
+   * mailbox is not in use, and the address would lead to another user.
    */
   recipientFor(target: TailTarget, queries: Queries): string | null {
     const { recipient } = target;

@@ -1,7 +1,4 @@
-/**
- * The records of what imported mail keeps from its old server (imported-rows.ts). Part of the table of facts.ts, whose
- * rules hold here too: numbers and bytes never change.
- */
+/** The records for what imported mail keeps from its old server (imported-rows.ts). The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { type FactsOf, flagFields, id, optionalString, uid } from '../database/fact-fields.ts';

@@ -1,7 +1,6 @@
 /**
- * The full-text index of a storage group's copy, as the rest of the program sees it. It is a help and never a truth: it
- * has a file and a thread of its own, every copy builds its own, it may be behind, broken or gone, and then searches
- * read the messages themselves. What it does say is exact (search-words.ts tells why).
+ * The interface of a copy's full-text index. Every copy builds its own, in a separate file and thread. If it is behind,
+ * broken or missing, searches read the messages instead. The results that it does give are exact (search-words.ts).
  */
 
 /** Which part of a message is meant. `header` is any field, `text` the whole header and the text. */

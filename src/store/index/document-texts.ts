@@ -1,10 +1,8 @@
 /**
- * The folded texts of each document, by its id. To look through those of a folder takes what the folder has and nothing
- * else, where FTS5 and its vocabulary take longer with every message that anybody has. It is far less work than to read
- * the messages, which are mostly attachments and have to be decoded and folded, and it says the same.
- *
- * A Bloom filter for each document would be half the size. But it names only candidates, and reading those took longer
- * than the vocabulary of a hundred thousand messages.
+ * Stores the folded texts of each document. Scanning a folder's texts depends only on that folder, while FTS5 slows
+ * down with every message in the storage group. It gives the same result as reading the messages, without decoding
+ * them. A Bloom filter for each document would be half the size, but reading its candidates took longer than searching
+ * the vocabulary of 100,000 messages.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { constants, inflateRawSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';

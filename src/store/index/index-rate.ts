@@ -1,6 +1,4 @@
-/**
- * How long the content index needs for its backlog. It rests more on a busy machine, so only the last minute counts.
- */
+/** Estimates the time for the index's backlog. The indexer pauses more under load, so only the last minute counts. */
 const WINDOW_MS = 60_000;
 /** One stretch of work says nothing of the rests between them. */
 const MIN_WINDOW_MS = 1_000;

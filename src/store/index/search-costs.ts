@@ -1,19 +1,19 @@
 /**
- * The index can search a folder in two ways, with the same result. By words: the vocabulary is walked, and FTS5 names
- * the matches among everybody's mail. That takes longer the more the storage group holds. By a scan of the folder's
- * own texts (document-texts.ts): that depends on the folder alone. The first way is taken only when it is the cheaper
- * one, so other people's mail can make no search take much longer than the second.
- *
- * The costs are estimates in microseconds. Only their proportions matter.
+ * Chooses between two ways to search a folder, with the same result. A search by words (vocabulary and FTS5) slows down
+ * as the storage group grows. A scan of the folder's texts (document-texts.ts) depends only on the folder. Taking the
+ * cheaper one bounds the effect of other users' mail. The costs are estimates in microseconds; only ratios matter.
  */
 import { MAX_SCANNED_MESSAGES } from '../limits.ts';
 import type { TextField } from './content-index.ts';
 import { searchedFields } from './document-texts.ts';
 
 const COST_US = {
-  /** Of the vocabulary, that is compared with the search text. */
+  /** Comparing one word of the vocabulary with the search text. */
   word: 0.06,
-  /** Anybody's, between the folder's oldest and its newest. A match costs three times as much, and most are none. */
+  /**
+   * Any user's document between the folder's oldest and its newest. A match costs three times as much, and most are
+   * none.
+   */
   document: 0.3,
   /** One field of one message of the folder; and the same for body and header, which may be deflated. */
   shortText: 4,
@@ -27,7 +27,7 @@ export interface SearchSizes {
   /** In the vocabularies that would be walked. */
   readonly words: number;
   readonly documents: number;
-  /** Of the folder. */
+  /** The messages in the folder. */
   readonly messages: number;
 }
 

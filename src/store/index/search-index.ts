@@ -67,7 +67,7 @@ export interface IndexedMessage {
   readonly crc32: number;
   readonly header: readonly DecodedField[];
   readonly text: string;
-  /** Of a head: what it goes on with. */
+  /** For a head: the body that follows it. */
   readonly nextBodyId?: number | undefined;
 }
 

@@ -34,7 +34,7 @@ export interface IndexerOptions {
   readonly index: SearchIndex;
   /** An older one of the same bodies, by the rules of another version. */
   readonly former?: SearchIndex | undefined;
-  /** Of openReader, on the copy's database. Only this object uses it. */
+  /** A connection from openReader to the copy's database. Only this object uses it. */
   readonly reader: DatabaseSync;
   /** The body's bytes, checked, and good until the next call; undefined when they cannot be read. */
   readonly readBody: (place: BodyPlace) => MessageBytes | undefined;

@@ -1,7 +1,4 @@
-/**
- * outgoing-rows.ts as databases have it before schema 10: an annotation of the outbox, whose owner is the message's
- * UID. As in annotated-recipients.ts, nothing here may change.
- */
+/** Outbox states before schema 10: annotations of the outbox, owned by the message's UID. The format is frozen. */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';

@@ -2,8 +2,8 @@
  * recipient-rows.ts as databases have it before schema 10: among the annotations, under owners that no mailbox can be.
  * Earlier versions read these rows, and their digests are compared with ours, so nothing here may change.
  *
- * An address has two rows: of mailbox 0, for whoever looks for it, and of the mailbox itself. Of a removed mailbox only
- * the second one is left, so that others may have the address.
+ * An address has two rows: of mailbox 0, for lookups, and of the mailbox itself. Of a removed mailbox only the second
+ * one is left, so that others may have the address.
  */
 import type { Database } from '../database/database.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
@@ -124,7 +124,7 @@ export class AnnotatedRecipients extends RecipientRows {
     this.recipients.set(0, `removed ${mailboxId}`, Buffer.from(String(removedMs)));
   }
 
-  /** Returns the names of their rows. Somebody else may have an address since the mailbox was removed. */
+  /** Returns the names of their rows. Another mailbox may have taken an address since the mailbox was removed. */
   #freeAddresses(mailboxId: number): readonly string[] {
     const names = this.recipients.beginningWith(mailboxId, 'address').map(({ name }) => name);
     for (const name of names) if (this.#number(0, name) === mailboxId) this.recipients.set(0, name, null);

@@ -1,7 +1,6 @@
 /**
- * The rows of schema 10's tables come from the annotations, in the record that makes these tables. It needs no turns:
- * people are few beside messages, and commands and the outbox have their bounds (limits.ts). Every row is checked as it
- * is read, so that no damage gets a new checksum.
+ * Moves the legacy annotations into the tables of schema 10. It need not yield: recipients are few, and commands and
+ * the outbox are bounded (limits.ts). Every row is verified as it is read, so that no damage gets a new checksum.
  */
 import type { Database } from '../database/database.ts';
 import { type MigratedTable, SCHEMA_VERSION_WITH_OWN_TABLES, strayRows } from '../database/migrations.ts';

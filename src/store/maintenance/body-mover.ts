@@ -1,12 +1,12 @@
 /**
- * Moves message bodies out of packs in which little is referred to any more, while the copy is in use, so
- * that those packs become empty and go. A body moves with its row, in the database's open transaction, and
- * its old bytes stay until that was committed and carried over: whichever commit a crash brings back,
- * every place that it names holds its body.
+ * Moves message bodies out of packs in which little is referred to any more, while the copy is in use, so that those
+ * packs become empty and go. A body moves with its row, in the database's open transaction, and its old bytes stay
+ * until that was committed and carried over: whichever commit a crash brings back, every place that it names holds its
+ * body.
  *
  * Moved bodies have a pack of their own: the order of the ids in it stays ascending, as a walk without a database wants
  * it, and a long body can be written in pieces, with other work in between, without a hole in the pack that grows with
- * the log. Nothing else changes: it is no record, other copies do not hear of it, and the digest leaves places out.
+ * the log. Nothing else changes: a move is not logged or replicated, and the digest leaves positions out.
  */
 import type { StatementSync } from 'node:sqlite';
 import { assert } from '../../base/assert.ts';
@@ -24,7 +24,7 @@ interface Partial {
   checksum: number;
 }
 
-/** Counted by whoever moves, over all steps. */
+/** The caller's totals over all steps. */
 export interface MoveCount {
   bodies: number;
   bytes: number;

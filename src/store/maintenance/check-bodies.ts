@@ -1,7 +1,6 @@
 /**
- * Are the bodies that the database refers to whole? Asked beside a running copy: places are looked up in short
- * questions, packs are read in long runs in the order of their bytes, and a body that was removed meanwhile is no
- * finding. Bytes that nobody refers to are nobody's loss and are passed over.
+ * Verifies the referenced bodies while the copy runs. Positions are looked up in short queries, and packs are read
+ * sequentially in long runs. Unreferenced bytes, and bodies that were removed meanwhile, give no finding.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { crc32 } from '../../base/checksum.ts';
@@ -111,7 +110,7 @@ async function* readRuns(disk: PackReader, runs: readonly Run[]): AsyncGenerator
       yield { run, bytes };
     }
   } finally {
-    await next?.catch(() => undefined); // whoever stopped asking does not want its bytes
+    await next?.catch(() => undefined); // The caller has stopped and does not need these bytes.
   }
 }
 

@@ -1,7 +1,4 @@
-/**
- * Is the database whole? SQLite answers for its pages and trees; that the rows agree with each other (counters, bodies
- * and their references, places in packs) is asked here. Nothing is changed.
- */
+/** Checks the database without changing it: SQLite's pages and trees, then counters, references and pack positions. */
 import type { DatabaseSync } from 'node:sqlite';
 import { messageOf } from '../../base/problem.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
@@ -88,7 +85,7 @@ const rules: readonly string[] = [
 const ownerRule = ({ name, rows }: { readonly name: MigratedTable; readonly rows: string }): string =>
   `SELECT '${name} has a row of ${ownerOf(name)} ' || ${ownerOf(name)} || ', which is not there' FROM ${rows}`;
 
-/** Of a database whose pages are whole: the rows that do not agree, at most a fixed number for each rule. */
+/** For a database with intact pages: the rows that do not agree, at most a fixed number for each rule. */
 export function checkRows(file: DatabaseFile): readonly Finding[] {
   try {
     const ownerRules = strayRows(schemaVersionOf(file.connection)).map(ownerRule);

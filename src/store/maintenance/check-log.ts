@@ -1,7 +1,6 @@
 /**
- * Are the files of a log whole, each in itself and all of them as one unbroken run? It works beside a log that is being
- * written: closed files never change, and the end of the open one is judged as a recovery would judge it after a stop
- * right now (damage only where a later record calls the missing one durable).
+ * Checks each log file and the continuity of all, also while the log is being written. The end of the open file is
+ * judged as recovery would judge it: a missing record is damage only if a later one declares it durable.
  */
 import { isProblem } from '../../base/problem.ts';
 import type { Damage } from '../../log/damage.ts';

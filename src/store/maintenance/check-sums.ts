@@ -1,7 +1,4 @@
-/**
- * Does every row agree with its checksum (row-sum.ts)? A walk over all tables in the order of their keys, in steps: no
- * read transaction outlives a step, and whoever walks can rest between two.
- */
+/** Verifies every row's checksum (row-sum.ts), in key order and in steps. No read transaction outlives a step. */
 import type { DatabaseSync } from 'node:sqlite';
 import { messageOf } from '../../base/problem.ts';
 import { schemaVersionOf } from '../database/database.ts';

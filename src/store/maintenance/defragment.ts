@@ -26,7 +26,7 @@ export interface Defragmentation {
 }
 
 export interface DefragmentOptions {
-  /** Of the closed copy's database: free of transactions, no other connection. */
+  /** The closed copy's database, with no open transaction and no other connection. */
   readonly connection: DatabaseSync;
   readonly packs: PackDevice;
   /** Must not exist. */

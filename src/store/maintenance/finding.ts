@@ -1,6 +1,4 @@
-/**
- * What every check reports, and how it lets others through: a place in a file, and a hook behind every piece of work.
- */
+/** The finding that every check reports, and the progress hook through which a check is throttled. */
 
 export interface Finding {
   /** Path in the copy's folder. */
@@ -9,9 +7,9 @@ export interface Finding {
   /** Behind the last byte. */
   readonly toByte: number;
   readonly what: string;
-  /** Of a message body: what another copy may be asked for. */
+  /** For a message body: what to request from another copy. */
   readonly bodyId?: number;
-  /** Of a log file: another copy has the same one, when it is closed. */
+  /** For a log file. Other copies have the same file once it is closed. */
   readonly generation?: number;
 }
 

@@ -30,13 +30,13 @@ export const MAX_SEARCH_FACTOR = 16;
 /** Damaged key ranges of one table that are halved before the rest of the table is given up. */
 export const MAX_SALVAGE_PROBES = 4_000;
 
-/** Of files missing in one gap of a log, so many are told. */
+/** The missing files that are reported for one gap in a log. */
 export const MAX_MISSING_FILES = 100;
 
 /** A log folder that changes while it is checked is listed again this often. */
 export const MAX_LISTINGS = 16;
 
-/** Of a long body, moved in one go while a copy serves. */
+/** The part of a long body that is moved in one step while the copy serves. */
 export const MOVED_AT_ONCE_BYTES = 256 * KIB;
 /** Read ahead into the system's memory, so that no step of the serving thread waits for the disk. */
 export const WARMED_BYTES = 2 * MIB;

@@ -60,7 +60,7 @@ export interface Repair {
 }
 
 export interface RepairOptions {
-  /** Of the closed copy's database. */
+  /** The path of the closed copy's database. */
   readonly database: DatabaseFile;
   /** Its root is the copy's folder. */
   readonly disk: Disk;
@@ -126,7 +126,7 @@ function carryOver(connection: DatabaseSync): void {
 
 interface Counters {
   readonly tally: Tally;
-  /** Of the log stream whose shadow the database is, hex. */
+  /** The signature of the database's log stream, as hex. */
   readonly signature: string;
   readonly schemaVersion: unknown;
 }

@@ -1,6 +1,5 @@
 /**
- * One pass over everything a copy has on its disk: closed log files, bodies, the database's pages and rows, its notes.
- * It runs beside the serving, in a thread of its own, and `pace` keeps it slow.
+ * One pass over a copy's closed log files, bodies, database and state files, in its own thread, throttled by `pace`.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { decodeCheckedJson } from '../../base/checked-json.ts';

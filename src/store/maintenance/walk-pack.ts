@@ -14,7 +14,7 @@ import { ENTRY_HEAD_BYTES } from './pack-name.ts';
 
 export interface PackEntry {
   readonly bodyId: number;
-  /** Of its head. */
+  /** The offset of the entry's head. */
   readonly position: number;
   readonly sizeBytes: number;
   readonly crc32: number;

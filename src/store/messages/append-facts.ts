@@ -1,9 +1,9 @@
 /**
- * The record of messages that a session adds. Part of the table of facts.ts, whose rules hold here too.
+ * The record of an APPEND. The rules of facts.ts apply.
  *
- * When a takeover leaves it behind, its messages can come to the next copy in two ways: the front end says the command
- * again, and the old copy brings them back from its quarantine. So the record names its command, and both ways know
- * the messages by the same ids. The note before it (command-facts.ts) cannot do that: logs may part between the two.
+ * If a failover loses it, its messages can reach the next copy in two ways: the front end replays the command, and the
+ * old copy returns them from its quarantine. The record names its command, so that both use the same ids. The preceding
+ * record (command-facts.ts) cannot do that, because logs may diverge between the two.
  */
 import * as b from '../../base/binary.ts';
 import { sha256 } from '../../base/checksum.ts';
@@ -12,7 +12,7 @@ import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { appendedFields, id } from '../database/fact-fields.ts';
 import { COMMAND_ID_BYTES } from './command-facts.ts';
 
-/** `repeatedMs`: another copy heard it first, and its messages count as deliveries of that time. 0: none did. */
+/** `repeatedMs`: another copy received it first, and its messages count as deliveries of that time. 0: none did. */
 const command = b.struct({ id: b.raw(COMMAND_ID_BYTES), repeatedMs: b.varint });
 const fields = { folderId: id, messages: b.list(b.struct(appendedFields)) };
 

@@ -1,10 +1,6 @@
 /**
- * The record that names a client's command. Part of the table of facts.ts, whose rules hold here too: numbers and
- * bytes stay as they are for ever.
- *
- * It stands right before the record that decides what the command does, and is forgotten when that one is not there.
- * The other way was a record around the others. Then whoever reads logs, to repair, to list, to bring mail back, would
- * have to look into it.
+ * The record that identifies a client's command. The rules of facts.ts apply. It directly precedes the record of the
+ * command's change, and is forgotten if that one is missing. A wrapper record would complicate every reader of the log.
  */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';

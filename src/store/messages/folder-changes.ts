@@ -1,7 +1,6 @@
 /**
- * What changed in a folder since somebody looked at it last: what lets a mail program catch up with a folder of 100,000
- * messages by a few lines (RFC 7162). The LSN of the record that changed a message is its MODSEQ, and an LSN is never
- * used twice, on any copy.
+ * The changes to a folder since a given MODSEQ, with which a client resynchronises a large folder in a few lines (RFC
+ * 7162). A message's MODSEQ is the LSN of the record that last changed it, and no copy ever reuses an LSN.
  */
 import type { StatementSync } from 'node:sqlite';
 import { MAX_UID } from '../../mail/limits.ts';

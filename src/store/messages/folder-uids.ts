@@ -1,6 +1,6 @@
 /**
- * The UIDs of folders that were opened lately. To list those of a large folder is most of what opening it costs, and
- * mail programs open one several times. New messages are added here; after a removal the list is read again.
+ * Caches the UID lists of recently opened folders. Listing them is most of the cost of opening a large folder, and
+ * clients do that repeatedly. New messages are appended; after a removal the list is read again.
  */
 import type { FolderEvent } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';

@@ -1,10 +1,7 @@
 /**
- * The rows of messages that were read lately, as columns in memory: mail programs ask for the flags of a whole folder
- * again and again, and a row from the database costs as much as everything else that is done to answer.
- *
- * A block has the messages of 1,024 neighbouring UIDs, and is read whole. Every record that changes a row tells so
- * (FolderEvent). Then the block is forgotten or, for the flags of a few, these rows are read again: nothing but the
- * database says what a change has made.
+ * Caches recently read message rows as columns: clients fetch the flags of whole folders repeatedly, and reading a row
+ * costs as much as the rest of the response. A block covers 1,024 adjacent UIDs and is read whole. A FolderEvent drops
+ * the block or, for a few flag changes, has those rows read again: only the database knows a change's result.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { isProblem } from '../../base/problem.ts';

@@ -1,7 +1,4 @@
-/**
- * The records about folders and the messages in them. Part of the table of facts.ts, whose rules hold here too: numbers
- * and bytes stay as they are for ever.
- */
+/** The records about folders and their messages. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { IDENTITY_BYTES } from '../../mail/message/identity.ts';

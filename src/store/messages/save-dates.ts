@@ -16,7 +16,7 @@ import type { FactOf } from '../facts.ts';
 import type { Folder } from '../mail-store.ts';
 import type { PlanContext } from './plan-folders.ts';
 
-/** Of `count` messages that `folder` gets now. `internalDatesMs`: theirs, where they are at hand. */
+/** Dates `count` messages that `folder` gets now. `internalDatesMs`: theirs, where they are at hand. */
 export function planSaved(
   { formatLevel, wallMs }: PlanContext,
   folder: Folder,
@@ -56,7 +56,7 @@ export class SaveDates {
     this.#uidNext = database.prepare('SELECT uid_next FROM folder WHERE id = ?');
   }
 
-  /** Of a message that is there. Undefined: it goes by its internal date. */
+  /** The message must exist. Undefined means that its internal date applies. */
   secondsOf(folderId: number, uid: number): number | undefined {
     const span = this.#span;
     if (span?.folderId === folderId && span.first <= uid && uid <= span.last) return span.savedSeconds;

@@ -1,7 +1,6 @@
 /**
- * The sort keys of the folders that were sorted lately (mail/order/key-column.ts): webmail sorts a whole folder for
- * each page that it shows. What a UID stands for never changes, so no change of a folder makes a column wrong. It only
- * lacks messages, or has some too many.
+ * Caches the sort keys of recently sorted folders (mail/order/key-column.ts): webmail sorts a whole folder for each
+ * page. A UID always means the same message, so a column is never wrong; it only has missing or surplus entries.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { EMPTY_COLUMN, type KeyColumn, memoryBytesOf } from '../../mail/order/key-column.ts';

@@ -1,12 +1,9 @@
 /**
- * Room in Trash, so that a full mailbox can be emptied. Most mail programs delete by a copy to Trash and
- * an expunge, and for a moment the mailbox has both. So Trash stands beside the limit: it takes copies of
- * what is in the mailbox already, up to as much again as the limit; where a limit was set that is lower
- * than what is there, a copy of all that too.
+ * A separate allowance for Trash, so that a full mailbox can be emptied: most clients delete by a copy to Trash and an
+ * expunge. Trash accepts copies from the same mailbox up to the quota again, or up to the usage if that is higher.
  *
- * This is no way round the limit. Whatever comes from outside (mail, APPEND) is refused as long as everything together
- * is above it; copies share their bytes with the original; and what leaves Trash again counts, so that copying there
- * and moving back gains nothing.
+ * This does not circumvent the quota. Deliveries and APPEND are refused while the total is above it, copies share their
+ * bytes with the original, and what is moved out of Trash counts again.
  */
 import type { Folder } from '../mail-store.ts';
 import type { MailboxQuota } from '../mailbox-state.ts';

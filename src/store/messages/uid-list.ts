@@ -9,7 +9,7 @@ export class UidList {
   #length: number;
   /** Behind the one that was looked for last: most commands go through the list in its order. */
   #next = 0;
-  /** Undefined until somebody asks. */
+  /** Undefined until it is first needed. */
   #total: number | undefined;
 
   /** An array may be shared by many lists: none writes where another one reads. */

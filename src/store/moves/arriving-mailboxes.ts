@@ -1,9 +1,7 @@
 /**
- * The store that a mailbox comes to. It grows there as a mailbox that was removed: nobody sees it, and if its move is
- * given up it is forgotten like any removed one. Folders keep their UIDVALIDITY, and messages their UIDs, so that mail
- * programs go on with what they have. One step makes it a mailbox in use.
- *
- * Every step makes things be as they are told, whatever was there before: it may be done again at any time.
+ * The target side of a mailbox move. The mailbox is built up as a removed one, so it is invisible, and is purged if the
+ * move is abandoned. Folders keep their UIDVALIDITY and messages their UIDs, so clients keep their caches. One step
+ * activates it. Every step is idempotent.
  */
 import { present as mustBe } from '../../base/assert.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
@@ -138,22 +136,22 @@ export class ArrivingMailboxes {
   }
 
   /**
-   * From now on nobody hears that its addresses are unknown here, and nobody can take them.
-   * Problem('AddressTaken' | 'MoveNotPrepared' | 'Busy')
+   * From now on its addresses are neither reported as unknown here nor available to others. Problem('AddressTaken' |
+   * 'MoveNotPrepared' | 'Busy')
    */
   expect(mailbox: MovedMailbox): Promise<void> {
     return this.#port.change((state) => {
       const mailboxId = this.#idOf(mailbox.guid);
       checkFree(state, mailbox);
       const keys = keysOf(mailbox).filter((key) => state.queries.recipients.expectedAt(key) !== mailboxId);
-      // Whoever has claimed one has heard here that it is free. He must still find it at the source.
+      // A command that has claimed an address was told here that it is free, and must still find it at the source.
       if (keys.some((key) => this.#claims.isClaimed(key)))
         throw temporaryProblem(
           'Busy',
           `Cannot move ${mailbox.address} yet: a command is checking one of its addresses.`,
         );
       if (keys.length > 0) this.#port.record([movingAnnotation('expected', keys, mailboxId)]);
-      // Nor that its person has no mailbox: he would get a new one.
+      // Its directory user must not appear to lack a mailbox either, or a new one would be created.
       for (const fact of planIdentity(state, mailboxId, mailbox.identity)) this.#port.record([fact]);
     });
   }
@@ -187,7 +185,7 @@ export class ArrivingMailboxes {
     if (!known.isRemoved) throw new Problem('MailboxExists', `Cannot move ${mailbox.address}: it is here already.`);
     const { id } = known.mailbox;
     if (!state.queries.recipients.moveOf(id).isArriving) {
-      // It was here once and went away. Somebody may still bring its mail: in no moment is it unknown here.
+      // The mailbox was here before. Its mail may still arrive, so it must not be unknown here at any moment.
       const { facts } = planEndOfMailbox(state, id);
       this.#port.record(facts);
       if (!facts.some(({ type }) => type === 'MailboxPurged')) return false;

@@ -1,8 +1,7 @@
 /**
- * The store that a mailbox leaves. It stays in use until the last moment: what it is and has is told again and again,
- * and it leaves by one record, if it still is as it was told. So there is no lock that somebody could forget to take
- * away. What is left of it is stored like a removed mailbox: what came at the very end is read from it, and the move
- * can be undone.
+ * The source side of a mailbox move. The mailbox stays in use while it is copied repeatedly, and leaves by one record
+ * if it is still as it was last described, so there is no lock to forget. It then remains as a removed mailbox, from
+ * which the last arrivals are read and the move can be undone.
  */
 
 import { sha256 } from '../../base/checksum.ts';

@@ -1,7 +1,4 @@
-/**
- * The records of a mailbox that comes from another storage group, beside those that make its folders and messages. Part
- * of the table of facts.ts, whose rules hold here too: numbers and bytes stay as they are for ever.
- */
+/** The additional records for a mailbox that arrives from another storage group. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { appendedFields, deliveryId, type FactsOf, id, uidOrZero } from '../database/fact-fields.ts';

@@ -24,7 +24,7 @@ export interface MovedMailbox {
   readonly displayName: string;
   readonly credential: string | null;
   readonly createdMs: number;
-  /** Of its person in a directory. */
+  /** The id of its user in the directory. */
   readonly identity?: string | undefined;
   /** `sharedFolders`: those in which it shares rights with another mailbox. That ends with the move. */
   readonly ties: { readonly sharedFolders: number };
@@ -45,7 +45,7 @@ export interface MovedMessage {
   /** Absent where it goes by its internal date (messages/save-dates.ts), and where the other store has it. */
   readonly savedSeconds?: number | undefined;
   readonly imported?: ImportedMessage | undefined;
-  /** Of a deleted item; else 0. */
+  /** 0 unless it is a deleted item. */
   readonly removedMs: number;
   /** Absent where the other store has them. */
   readonly contents: MovedContents | undefined;
@@ -68,7 +68,7 @@ export interface MovedDeliveries {
 /** All UIDs of a folder. */
 export interface FolderOutline {
   readonly uidNext: number;
-  /** Of its messages: first and last UID of each run, in turn. */
+  /** The first and last UID of each run of messages, alternating. */
   readonly runs: readonly number[];
   readonly items: readonly { readonly uid: number; readonly removedMs: number }[];
 }

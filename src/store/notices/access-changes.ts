@@ -77,7 +77,7 @@ function newRedirects(before: ScriptSet, fact: FactOf<'ScriptsChanged'>, global:
   );
 }
 
-/** Parsing runs on the thread that serves everybody, and a short command triggers it. */
+/** Parsing runs on the thread that serves all sessions, and a short command triggers it. */
 function isTooLarge(scripts: ScriptSet): boolean {
   return scripts.reduce((sum, { text }) => sum + text.length, 0) > sieveLimits.scriptBytes;
 }

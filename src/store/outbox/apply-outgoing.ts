@@ -1,7 +1,4 @@
-/**
- * The records about mail that leaves, as rows. Part of apply.ts, the only writer. The outbox is a folder of no mailbox
- * (outbox.ts): what is done to its messages is what is done to all messages.
- */
+/** Applies the records about outgoing mail, which is stored like other messages (outbox.ts). Only apply.ts calls it. */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';

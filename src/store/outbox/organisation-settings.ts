@@ -27,7 +27,7 @@ export interface OrganisationSettings {
 
 /** It stands among them, in JSON. */
 export const VERSION_SETTING = 'version';
-/** Of the settings that are send connectors; the rest of the name is the connector's, in lower case. */
+/** The prefix of the settings that are send connectors; the rest of the name is the connector's, in lower case. */
 export const CONNECTOR_SETTING = 'connector/';
 
 export class StoredOrganisationSettings implements OrganisationSettings {

@@ -1,9 +1,7 @@
 /**
- * Mail of a storage group's people that leaves, until every recipient has it or its sender knows why not. It is a fact
- * like all mail: on every copy before its sender hears a success, and there after every takeover.
- *
- * The outbox is a folder that belongs to no mailbox. So everything that looks after messages (packs, checks, repair,
- * seeds, backups) looks after these as well. How each stands is a row beside it (outgoing-rows.ts).
+ * Holds outgoing mail until every recipient has it or the sender has been notified. Like all mail it is replicated
+ * before it is acknowledged, and survives failovers. The outbox is a folder without a mailbox, so packs, checks,
+ * repair, seeding and backups cover it too. Each message's state is a separate row (outgoing-rows.ts).
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';

@@ -1,7 +1,4 @@
-/**
- * The records about mail that leaves (outbox.ts). Part of the table of facts.ts, whose rules hold here too: numbers and
- * bytes stay as they are for ever. The state of a message is JSON (mail/transit/outgoing.ts): replay only keeps it.
- */
+/** The records about outgoing mail (outbox.ts). The rules of facts.ts apply. A message's state is opaque JSON here. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { contentFields, envelopeFields, type FactsOf, id, uid } from '../database/fact-fields.ts';

@@ -1,7 +1,4 @@
-/**
- * How each message of the outbox stands: the table `outgoing_state`, and before its migration
- * legacy-rows/annotated-outgoing.ts.
- */
+/** The state of each outbox message: the table `outgoing_state`, or before it legacy-rows/annotated-outgoing.ts. */
 import type { Database } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';
 

@@ -16,7 +16,7 @@ import { checkUidsLeft } from '../messages/quota.ts';
 import { settingsOf } from './organisation-settings.ts';
 
 const OUTBOX = 'Outbox';
-/** Of the setting that holds SendingTimes. */
+/** The name of the setting that holds SendingTimes. */
 export const TIMES_SETTING = 'times';
 
 export interface Leaving {
@@ -43,7 +43,7 @@ export function planOutgoing(
   return { facts: planLeaving(state, [{ delivery, originalId }]), result };
 }
 
-/** Of those that the outbox has not had yet. The caller has asked `outboxRefusal`. */
+/** Skips messages that the outbox has already had. The caller has checked `outboxRefusal`. */
 export function planLeaving(state: PlanContext, messages: readonly Leaving[]): readonly Fact[] {
   const fresh = messages.filter(({ delivery }) => !wasTaken(state, delivery));
   if (fresh.length === 0) return [];

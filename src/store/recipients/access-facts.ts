@@ -1,7 +1,4 @@
-/**
- * The records about who gets into a mailbox without its password. Part of the table of facts.ts, whose rules hold here
- * too: numbers and bytes stay as they are for ever.
- */
+/** The records about delegates, app passwords and passkeys. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { type FactsOf, guid, id } from '../database/fact-fields.ts';

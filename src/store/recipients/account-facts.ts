@@ -1,7 +1,4 @@
-/**
- * The records about an account: whose it is, whether it is locked, and how much it sends. Part of the table of
- * facts.ts, whose rules hold here too: numbers and bytes stay as they are for ever.
- */
+/** The records about an account's directory identity, its lock and its sending counts. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { id, optionalNumber, optionalString } from '../database/fact-fields.ts';

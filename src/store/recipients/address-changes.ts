@@ -19,7 +19,7 @@ export class AddressChanges {
     this.#queries = queries;
   }
 
-  /** It hears of a change when that is recorded, so before any answer that rests on it. There is one listener. */
+  /** The single listener is called when a change is recorded, so before any response that depends on it. */
   listen(listener: (change: AddressChange) => void): void {
     this.#listener = listener;
   }

@@ -1,10 +1,8 @@
 /**
- * Keeps addresses unique across storage groups, which share no transaction. Whoever is about to give an address to a
- * recipient first claims it at every active copy, learns there whether anybody has it, writes, and releases it. Of two
- * who want it in different storage groups, at least one sees the other's claim or recipient. Within one storage group
- * the store itself refuses the second.
- *
- * A claim lasts for one command, so it is not logged. The other copies still have it after one has failed over.
+ * Keeps addresses unique across storage groups, which share no transaction. A command claims an address at every active
+ * copy, which reports whether it is taken, then writes and releases it. Of two commands in different storage groups, at
+ * least one sees the other's claim or recipient; within one, the store refuses the second. A claim lasts for one
+ * command and is not logged. If one storage group fails over, the others still hold it.
  */
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
@@ -17,8 +15,8 @@ import { movingAnnotation } from './recipient-annotations.ts';
 export interface AddressUse {
   readonly address: string;
   /**
-   * `taken`: a recipient here has it. `claimed`: somebody wants it in `storageGroup`. `arriving`: the mailbox `guid` is
-   * about to bring it from there, unless that move was given up. `left`: the mailbox `guid` took it there.
+   * `taken`: a recipient here has it. `claimed`: a command wants it in `storageGroup`. `arriving`: the mailbox `guid`
+   * is about to bring it from there, unless that move was given up. `left`: the mailbox `guid` took it there.
    */
   readonly state: 'taken' | 'claimed' | 'arriving' | 'left';
   readonly storageGroup?: string | undefined;

@@ -1,7 +1,6 @@
 /**
- * All mailboxes and groups of a storage group, a stretch at a time: there may be a hundred thousand, and between two
- * stretches everybody else has a turn. So a walk is no snapshot. By id it meets every mailbox that is there all the
- * while exactly once. By address it may miss one that is renamed meanwhile, or meet it twice.
+ * Iterates over up to 100,000 mailboxes and groups in batches, and yields in between, so it is not a snapshot. By id it
+ * visits each mailbox that exists throughout exactly once. By address it may miss or repeat a renamed one.
  */
 import type { ChangePort } from '../database/change-port.ts';
 import type { Mailbox } from '../mail-store.ts';

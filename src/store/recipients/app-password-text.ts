@@ -1,9 +1,7 @@
 /**
- * What an app password looks like, and what is kept of it. It has 95 random bits, which nobody guesses however fast he
- * tries: so its hash is a fast one, and a login is held against all of a mailbox's at no cost.
- *
- * Its last letters check the others. By them it is told from a password that somebody has chosen, and is never tried at
- * a directory of people: that counts wrong ones, and a telephone with a revoked one would lock its owner out.
+ * The format and hash of an app password. Its 95 random bits cannot be guessed, so the hash is a fast one and a login
+ * is compared with all of a mailbox's. Its last letters are a checksum that tells it from a chosen password, so it is
+ * never tried at the LDAP directory, where a phone with a revoked one would lock its owner out.
  */
 import { sha256 } from '../../base/checksum.ts';
 import type { Random } from '../../base/random.ts';

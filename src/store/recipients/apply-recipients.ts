@@ -1,4 +1,4 @@
-/** The records about whose a mailbox is, as rows (recipient-rows.ts). Part of apply.ts, the only writer. */
+/** The records about whose a mailbox is, as rows (recipient-rows.ts). Only apply.ts calls it. */
 import type { Database, Prepared } from '../database/database.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
@@ -38,7 +38,7 @@ export class RecipientWriter {
     this.#queries.recipients.setAddresses(mailboxId, others);
   }
 
-  /** To whoever looks into its folders they are gone. */
+  /** Sessions see its folders as deleted. */
   removed({ mailboxId, removedMs }: FactOf<'MailboxRemoved'>, lsn: number): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_RECIPIENTS);
     expectRows(1, this.#sql.remove.run(mailboxId), 'the mailbox');

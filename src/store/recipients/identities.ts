@@ -1,7 +1,6 @@
 /**
- * Whose a mailbox is in a directory of people. Addresses change hands there, so a mailbox is bound to what does not: an
- * objectGUID or entryUUID. Front ends say what the directory says; each change is decided here, and only while the
- * mailbox still is whose they took it for.
+ * Binds mailboxes to directory users by objectGUID or entryUUID, because addresses can be reassigned. Front ends report
+ * what the directory says; each change is decided here, and only if the mailbox still has the owner they assumed.
  */
 
 import { neededLevel } from '../../base/format-levels.ts';
@@ -30,25 +29,27 @@ export interface UnboundMailbox {
   readonly guid: string;
   /** The primary one first. */
   readonly addresses: readonly string[];
-  /** Somebody has looked at mail in its inbox. */
+  /** Mail in its inbox has been read. */
   readonly wasRead: boolean;
 }
 
 export interface Identities {
   /** False below the format level that has them. */
   isKept(): boolean;
-  /** The primary address of his mailbox. Problem('Busy') for one that will be here in a moment, as the next. */
+  /** The primary address of the user's mailbox. Problem('Busy') for one that will be here in a moment, as the next. */
   addressOf(identity: string): string | undefined;
   holderOf(address: string): AddressHolder | undefined;
-  /** Of the mailboxes without a password behind this id. */
+  /** Pages through the mailboxes without a password, after this id. */
   unbound(afterId: number, limit: number): Promise<readonly UnboundMailbox[]>;
   /** Problem('MailboxNotFound' | 'IdentityTaken') when one of the two has another already. */
   bind(address: string, identity: string): Promise<void>;
   /** Null: of all mailboxes. */
   unbind(address: string | null): Promise<void>;
-  /** His mailbox loses the address. If that was its primary one, it is called `former.GUID` for the time being. */
+  /**
+   * The user's mailbox loses the address. If that was its primary one, it is called `former.GUID` for the time being.
+   */
   release(address: string, identity: string): Promise<void>;
-  /** His mailbox gets this primary address. Problem('AddressTaken') */
+  /** The user's mailbox gets this primary address. Problem('AddressTaken') */
   rename(address: string, identity: string): Promise<void>;
 }
 

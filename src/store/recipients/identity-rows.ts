@@ -1,7 +1,4 @@
-/**
- * The table `directory_identity`: read by anybody, and written for apply.ts. It comes by a migration, which a rollback
- * may take back, so its statements are prepared when they are first needed.
- */
+/** The table `directory_identity`. A migration creates it and a rollback may undo that, so statements are lazy. */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';

@@ -1,4 +1,6 @@
-/** The table `mailbox` as a whole: stretches of its rows, and what SQLite can tell of all without handing one out. */
+/**
+ * Queries over the whole table `mailbox`: batches of rows, and aggregates that SQLite computes without returning rows.
+ */
 import type { StatementSync } from 'node:sqlite';
 import type { Database, Prepared } from '../database/database.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';

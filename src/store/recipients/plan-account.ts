@@ -74,7 +74,7 @@ export function planSending(
   const [hourly, daily] = [recipientsPerHour || UNLIMITED, recipientsPerDay || UNLIMITED];
   if (Math.min(hourly, daily) === UNLIMITED) return { facts: [], verdict: 'allowed' };
   const fromMs = Math.floor(wallMs / SENT_PERIOD_MS) * SENT_PERIOD_MS;
-  // What a clock that was far ahead has counted must not stop anybody until that day.
+  // Counts dated by a clock that was far ahead must not block the account until that day.
   const counts = queries.sentCounts.of(mailboxId).filter((each) => each.fromMs <= fromMs + HOUR_MS);
   const sentIn = (spanMs: number): number =>
     counts.reduce((sum, each) => sum + (each.fromMs >= fromMs - spanMs ? each.recipients : 0), 0);

@@ -1,7 +1,4 @@
-/**
- * Decides who gets the mail to a mailbox or a group from now on (further-recipients.ts). A circle is refused when it is
- * closed, so no message ever goes in one.
- */
+/** Plans forwardings and group members (further-recipients.ts). A change that would close a loop is refused. */
 
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
@@ -92,7 +89,7 @@ function refuseTooMany({ formatLevel }: PlanContext, address: string, count: num
   );
 }
 
-/** Whoever sends mail on to a mailbox goes on with it when it is in another storage group. */
+/** Groups and forwardings keep a mailbox as their recipient when it moves to another storage group. */
 export function planRecipientLeft(
   { queries }: Pick<PlanContext, 'queries'>,
   { id }: Pick<Mailbox, 'id'>,

@@ -1,7 +1,7 @@
 /**
- * Changes of people that have no kind of record of their own: rights to send, recipients elsewhere, and the states of a
- * move. They are logged as AnnotationsSet of an owner that no mailbox can be, which every version reads. The rules of
- * facts.ts hold: names and values stay as they are for ever. Replay turns them into rows (recipient-rows.ts).
+ * Changes to recipients that have no kind of record of their own: rights to send, recipients elsewhere, and the states
+ * of a move. They are logged as AnnotationsSet of an owner that no mailbox can be, which every version reads. The rules
+ * of facts.ts hold: names and values stay as they are for ever. Replay turns them into rows (recipient-rows.ts).
  */
 import type { FactOf } from '../facts.ts';
 import { WHOLE_MAILBOX } from '../mailbox-state.ts';

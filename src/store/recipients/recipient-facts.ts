@@ -1,7 +1,4 @@
-/**
- * The records about people: names and addresses of mailboxes, their removal, groups, and who gets whose mail. Part of
- * the table of facts.ts, whose rules hold here too: numbers and bytes stay as they are for ever.
- */
+/** The records about names, addresses and removal of mailboxes, groups and forwardings. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { type FactsOf, guid, id } from '../database/fact-fields.ts';
@@ -20,7 +17,10 @@ export const recipientKinds = {
   MailboxRemoved: { kind: 51, level, fields: { mailboxId: id, removedMs: b.varint } },
   /** Its folders went before. */
   MailboxPurged: { kind: 52, level, fields: { mailboxId: id } },
-  /** Who gets the mail to this mailbox or group from now on (further-recipients.ts). None: it goes nowhere else. */
+  /**
+   * The new recipients of mail to this mailbox or group from now on (further-recipients.ts). None: it goes nowhere
+   * else.
+   */
   TakersSet: { kind: 53, level, fields: { mailboxId: id, keepsCopy: b.boolean, recipientIds: b.list(id) } },
   /** A name for several mailboxes: like a mailbox, with an id of the same row of numbers, and without folders. */
   GroupCreated: { kind: 54, level, fields: { id, guid, address, displayName: b.string, createdMs: b.varint } },

@@ -14,7 +14,7 @@ export interface Removal {
   readonly removedMs: number;
 }
 
-/** Of a mailbox that is in use in another storage group. */
+/** The move of a mailbox that is in use in another storage group. */
 export interface Move {
   readonly storageGroup: string | undefined;
   /** It comes from there, and is not whole yet. */

@@ -1,7 +1,4 @@
-/**
- * Whose the mailboxes of a mounted storage group are: their names and addresses, who gets their mail, groups, and those
- * that were removed.
- */
+/** The recipients of a mounted storage group: names, addresses, forwardings, groups and removed mailboxes. */
 
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
@@ -66,8 +63,8 @@ export interface MembersChange {
   /** References to those of `added` that are not in this storage group: no store can tell by itself. */
   readonly elsewhere?: readonly string[];
   /**
-   * Of an administrator who is bound to them. Somebody of another domain is kept by the address that was given, as if
-   * he were far away: so no answer tells whether he exists, or what else he is called.
+   * The domains of an administrator who is limited to them. A recipient in another domain is stored by the given
+   * address, like an external one, so that no response reveals whether it exists or what other addresses it has.
    */
   readonly domains?: readonly string[] | undefined;
 }
@@ -81,7 +78,7 @@ export interface Recipients {
   readonly all: AllMailboxes;
   /** Whose they are in a directory of people. */
   readonly identities: Identities;
-  /** Who gets into them without their passwords. */
+  /** Delegates, app passwords and passkeys. */
   readonly access: MailboxAccess;
   /** Their locks and sending limits, for outgoing mail. */
   readonly sending: SenderAccounts;
@@ -124,7 +121,7 @@ export interface Recipients {
   recipients(mailboxId: number): FurtherRecipients | undefined;
   /** Problem('MailboxNotFound' | 'RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
   forward(mailboxId: number, change: ForwardingChange, source?: ChangeSource): Promise<void>;
-  /** What a recipient would hear of a message of this size now. */
+  /** Why a message of this size would be refused now, if it would be. */
   refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal>;
   /** True: nothing is refused to this recipient until `onChange` is called, which is once at most. */
   takesEverything(recipient: string, onChange: () => void): boolean;

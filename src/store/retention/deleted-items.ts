@@ -1,7 +1,4 @@
-/**
- * Deleted items of a mounted storage group: listed, got back, and forgotten when they were kept long enough. Long
- * changes are cut into records, and other sessions get their turn between.
- */
+/** Lists, restores and purges deleted items. Long changes take several records, and yield in between. */
 
 import { present } from '../../base/assert.ts';
 import { privateFolderName } from '../../mail/mailbox-name.ts';
@@ -72,7 +69,8 @@ export class StoredDeletedItems implements DeletedItems {
 
   async purgeExpired(): Promise<number> {
     let purged = 0;
-    // A period that ended meanwhile would be missing: whoever counts the time calls this too, one after the other.
+    // A period that ended meanwhile would be missing: the task that counts the time also calls this, never
+    // concurrently.
     const periods = this.#queries.periods();
     for (let looked = 1, id = this.#queries.nextWithDeletedItems(0); id !== undefined; looked++) {
       const mailboxId = id;

@@ -30,7 +30,7 @@ export interface Arrival {
   readonly isKeeper?: boolean;
 }
 
-/** Of each script its actions, or why it has failed. The owner's runs on what the organisation's has kept. */
+/** Each script's actions, or why it has failed. The owner's runs on what the organisation's has kept. */
 export interface Verdict {
   readonly organisation: Actions | string;
   readonly owner: Actions | string;

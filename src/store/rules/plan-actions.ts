@@ -74,7 +74,7 @@ export interface Fate {
   readonly rejection?: Rejection | undefined;
   /** For the tracking log. */
   readonly notes: readonly string[];
-  /** For the owner: why his script has done nothing. */
+  /** For the owner: why the script has done nothing. */
   readonly failure?: string | undefined;
 }
 
@@ -148,7 +148,7 @@ function forwardingAfter(organisation: Actions | string, { forwarding }: Landing
   return forwarding === 'only' ? forwarding : undefined;
 }
 
-/** Of the script of a user who gets no copy, only the automatic reply is carried out. */
+/** If the user gets no copy, only the automatic reply is carried out. */
 function replyOf(owner: Actions | string): Actions {
   return typeof owner === 'string' ? KEEP : { ...KEEP, vacation: owner.vacation };
 }
@@ -369,7 +369,8 @@ class ActionPlan {
     if (recipients.length === 0) return undefined;
     const purpose = ['notification', isOwners, ...wanted.to, ...wanted.cc].join('\n');
     const written = this.#written(purpose, (stamp) => printNotification(about, this.#answerer(), notification, stamp));
-    // As a redirect, its external recipients count for whoever submitted the message (mailbox/outbox/held-mail.ts).
+    // As a redirect, its external recipients count for the user who submitted the message
+    // (mailbox/outbox/held-mail.ts).
     const { submitter } = decodeTrace(this.#surroundings.delivery.trace);
     const trace = encodeTrace({ received: '', names: new Map(), submitter, redirects: this.#landing.hops + 1 });
     const held = isOwners ? recipients.filter((address) => !this.#isOurs(address)) : [];

@@ -1,7 +1,4 @@
-/**
- * The records about Sieve scripts, and about what they remember from one message to the next. Part of the table of
- * facts.ts, whose rules hold here too: numbers and bytes stay as they are for ever.
- */
+/** The records about Sieve scripts and the marks that they keep between messages. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { id, optionalString } from '../database/fact-fields.ts';

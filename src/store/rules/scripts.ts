@@ -21,7 +21,7 @@ import type { ChangeSource } from '../notices/notice-text.ts';
 import { CONNECTOR_SETTING, planSetting, settingsOf } from '../outbox/organisation-settings.ts';
 
 export interface Scripts {
-  /** In the order of their names. ALL_MAILBOXES: of the organisation, whose active script runs before everybody's. */
+  /** In the order of their names. ALL_MAILBOXES: of the organisation, whose active script runs before each user's. */
   of(ownerId: number): ScriptSet;
   /** Problem('MailboxNotFound' | 'FormatLevelTooLow'), and what `next` throws. */
   change(ownerId: number, next: (scripts: ScriptSet) => ScriptSet, source?: ChangeSource): Promise<void>;
