@@ -25,9 +25,7 @@ export function isFile(bytes: Buffer, known: LogFile): boolean {
   return header.crc === known.header.crc && lastLsn === known.lastLsn && endChain === known.endChain;
 }
 
-/**
- * Durable when it resolves. No file is deleted meanwhile: a file that comes back behind its deletion would be a gap.
- */
+/** Durable when it resolves. No truncation may run meanwhile: restoring a deleted file would leave a gap. */
 export async function replaceClosedFile(disk: Disk, folder: string, known: LogFile, bytes: Buffer): Promise<void> {
   assert(isFile(bytes, known), 'A log file is replaced by the same one');
   await disk.writeAtomically(joinName(folder, closedName(known.header.generation)), bytes);

@@ -65,9 +65,7 @@ export async function truncateAfter(options: CutOptions): Promise<CutReport> {
   return { quarantined, generation };
 }
 
-/**
- * Of a log that holds no record, everything; a stop at any step leaves less of it. No `TransactionLog` is open on it.
- */
+/** Deletes a log that holds no record. It is safe to interrupt. No `TransactionLog` may be open on it. */
 export async function removeEmptyLog(disk: Disk, folder: string): Promise<void> {
   await finishCut(disk, folder);
   const files = await listLogFiles(disk, folder);

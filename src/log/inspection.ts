@@ -1,6 +1,4 @@
-/**
- * Verifies a closed log file before it is shipped or kept, and for the scrub: header, checksums, chain and clean end.
- */
+/** Verifies a closed log file's header, checksums, chain and end, before it is shipped or kept and for the scrub. */
 import type { Damage } from './damage.ts';
 import { decodeHeader, emptyLogFile, LOG_HEADER_BYTES, type LogFile } from './log-file.ts';
 import { damageBehind, scanRecords } from './scan.ts';

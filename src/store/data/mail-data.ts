@@ -138,9 +138,7 @@ export const folderRights: DataKind = {
       ),
 };
 
-/**
- * They are revoked with `folderRights`. Those that a mailbox holds are removed before its purge (plan-retention.ts).
- */
+/** Revoked with `folderRights`. Those that a mailbox holds are removed before its purge (plan-retention.ts). */
 export const grantedRights: DataKind = {
   name: 'folder rights by GUID',
   tables: { granted_right: { with: 'folder' } },

@@ -1,7 +1,4 @@
-/**
- * Expands groups and forwardings, in one record for all recipients, so each gets one copy despite retries and
- * failovers.
- */
+/** Expands groups and forwardings. One record covers all recipients, so retries and failovers cause no duplicates. */
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { type Fallback, MAX_FALLBACK_RECIPIENTS } from '../../mail/transit/fallbacks.ts';
 import {

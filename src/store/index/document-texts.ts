@@ -30,7 +30,7 @@ export interface ScanResponse {
 }
 
 type Kept = string | Uint8Array;
-/** Of a document and, if it is a head, of the one that it goes on with. Null: there is none, or it is not known. */
+/** The texts of a document and, for a head, of the body that follows it. Null: absent or unknown. */
 type TextRow = readonly [place: number, next: number | null, own: Kept | null, shared: Kept | null];
 
 export class DocumentTexts {

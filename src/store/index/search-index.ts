@@ -240,7 +240,7 @@ export class SearchIndex {
     return new Map(rows as readonly [number, number][]);
   }
 
-  /** Of the bodies in `range` that are at or below `lastBodyId`. */
+  /** Covers the bodies in `range` that are at or below `lastBodyId`. */
   find(field: TextField, text: string, range: BodyRange): BodyResponse {
     const folded = foldForSearch(text);
     if (field === 'header') return openOnly(this.#findIn('header', '', folded, range));

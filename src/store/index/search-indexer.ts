@@ -78,7 +78,7 @@ export class SearchIndexer {
   #isSwept: boolean;
   /** As far as they were counted. */
   #waiting = NONE_COUNTED;
-  /** Of the bodies in the index's open transaction. */
+  /** The size of the bodies in the index's open transaction. */
   #uncommittedBytes = 0;
   #indexed = 0;
 

@@ -40,7 +40,7 @@ export class OwnersRows {
     return this.#database.rows.all('annotation', this.#between(), mailboxId, `${word} `, `${word}!`).map(rowOf);
   }
 
-  /** Of all mailboxes, and without `name` of all names. */
+  /** The rows of all mailboxes. Without `name`, the rows of all names. */
   all(name?: string): OwnersRow[] {
     return this.#database.rows.all('annotation', this.#all(), name ?? null).map(rowOf);
   }

@@ -20,7 +20,7 @@ import { ENTRY_HEAD_BYTES } from './pack-name.ts';
 interface Partial {
   readonly place: BodyPlace;
   doneBytes: number;
-  /** Of the body's bytes so far. */
+  /** The checksum of the body's bytes so far. */
   checksum: number;
 }
 
@@ -38,7 +38,7 @@ export class BodyMover {
   readonly #place: StatementSync;
   readonly #move: StatementSync;
   #partial: Partial | undefined;
-  /** Of the last body in the pack that is written to. */
+  /** The id of the last body in the pack that is being written. */
   #lastBodyId = 0;
   /** As the packs counted them when the last step ended. */
   #cuts = -1;

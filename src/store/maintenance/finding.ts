@@ -13,10 +13,7 @@ export interface Finding {
   readonly generation?: number;
 }
 
-/**
- * Told behind every piece that was read or written; the work goes on when it
- * resolves. Progress and throttling live there.
- */
+/** Called after each piece is read or written, and awaited. It reports progress and throttles the work. */
 export type OnBytesProcessed = (bytes: number) => Promise<void> | void;
 
 /** "packs/00000001.pack, bytes 20 to 4116: its checksum is wrong" */

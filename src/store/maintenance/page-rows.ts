@@ -52,7 +52,7 @@ interface FileHeader {
   readonly pageBytes: number;
   readonly usableBytes: number;
   readonly pages: number;
-  /** Of the list of free pages; 0 when there is none. */
+  /** The first page of the free list; 0 if there is none. */
   readonly firstTrunk: number;
   readonly hasMap: boolean;
 }

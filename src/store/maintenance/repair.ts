@@ -60,7 +60,7 @@ export interface Repair {
 }
 
 export interface RepairOptions {
-  /** The path of the closed copy's database. */
+  /** The closed copy's database. */
   readonly database: DatabaseFile;
   /** Its root is the copy's folder. */
   readonly disk: Disk;

@@ -1,6 +1,4 @@
-/**
- * One pass over a copy's closed log files, bodies, database and state files, in its own thread, throttled by `pace`.
- */
+/** One pass over a copy's closed log files, bodies, database and state files, in a thread that `pace` throttles. */
 import type { DatabaseSync } from 'node:sqlite';
 import { decodeCheckedJson } from '../../base/checked-json.ts';
 import { isProblem } from '../../base/problem.ts';

@@ -26,7 +26,7 @@ export interface Outbox {
   accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]>;
   /** In the order in which they came; an id is never used again. */
   idsBehind(id: number, limit: number): readonly number[];
-  /** Of the newest message that was ever there; 0 without one. */
+  /** The UID of the newest message that was ever in the outbox; 0 if there was none. */
   readonly lastId: number;
   message(id: number): OutgoingMessage | undefined;
   contents(id: number): OutgoingContents | undefined;

@@ -1,6 +1,4 @@
-/**
- * Queries over the whole table `mailbox`: batches of rows, and aggregates that SQLite computes without returning rows.
- */
+/** Queries over the whole table `mailbox`: batches of rows, and aggregates that SQLite computes. */
 import type { StatementSync } from 'node:sqlite';
 import type { Database, Prepared } from '../database/database.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';

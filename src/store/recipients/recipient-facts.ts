@@ -17,10 +17,7 @@ export const recipientKinds = {
   MailboxRemoved: { kind: 51, level, fields: { mailboxId: id, removedMs: b.varint } },
   /** Its folders went before. */
   MailboxPurged: { kind: 52, level, fields: { mailboxId: id } },
-  /**
-   * The new recipients of mail to this mailbox or group from now on (further-recipients.ts). None: it goes nowhere
-   * else.
-   */
+  /** The new recipients of mail to this mailbox or group (further-recipients.ts). None: it is not forwarded. */
   TakersSet: { kind: 53, level, fields: { mailboxId: id, keepsCopy: b.boolean, recipientIds: b.list(id) } },
   /** A name for several mailboxes: like a mailbox, with an id of the same row of numbers, and without folders. */
   GroupCreated: { kind: 54, level, fields: { id, guid, address, displayName: b.string, createdMs: b.varint } },

@@ -104,7 +104,7 @@ export interface Recipients {
   setLocked(mailboxId: number, isLocked: boolean): Promise<void>;
   /** Counts recipients in other domains, if the limits have room for them. Problem('FormatLevelTooLow') */
   countSent(mailboxId: number, recipients: number, limits: SendingLimits): Promise<SendingVerdict>;
-  /** Of the open accounts that have lately wanted more than that. */
+  /** The unlocked accounts that have recently exceeded their sending limits. */
   limitedAddresses(): readonly string[];
 
   /** Not of a group. Its addresses are free at once; it can be brought back for a time. Problem('MailboxNotFound') */

@@ -169,7 +169,7 @@ export class DeliveryScripts {
 const STEPS_FOR_A_MAILBOX = 500;
 const STEPS_FOR_A_QUERY = 500;
 
-/** Of the mark of an id that was seen: an attempt that comes again is no duplicate of itself. */
+/** The value in the mark of a seen id, so that an attempt that comes again is no duplicate of itself. */
 export function noteOfDelivery(deliveryId: Buffer): number {
   return crc32(deliveryId);
 }
