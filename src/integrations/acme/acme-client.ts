@@ -5,9 +5,11 @@
  * Authorities limit orders and certificates, so an order is never given up over an outage: requests are repeated, and
  * `complete` continues from whatever state the order has reached, also in another process.
  */
+
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { z } from 'zod';
 import { type Clock, sleep } from '../../base/clock.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { requestKey } from '../../platform/certificates/certificates.ts';
 import {
   AcmeFailure,
@@ -29,10 +31,10 @@ const limits = {
   firstPauseMs: 250,
   longestPauseMs: 10_000,
   /** For the validation of all names, and again for the issuance. */
-  waitMs: 3 * 60_000,
+  waitMs: 3 * MINUTE_MS,
   /** How long one request is repeated. Before there is an order nothing is lost, and the URL may be mistyped. */
   beforeOrder: { tries: 4, withinMs: 30_000 },
-  duringOrder: { tries: 20, withinMs: 2 * 60_000 },
+  duringOrder: { tries: 20, withinMs: 2 * MINUTE_MS },
 };
 
 const directorySchema = z.object({

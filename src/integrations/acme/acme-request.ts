@@ -1,11 +1,13 @@
 /** One request to an ACME server, and what its error responses mean (RFC 8555 6.6 and 6.7). */
+
 import { z } from 'zod';
 import { messageOf, Problem } from '../../base/problem.ts';
+import { KIB } from '../../base/units.ts';
 import { webRequest } from '../../platform/http-client/web-request.ts';
 
 const TIMEOUT_MS = 30_000;
 /** A chain of certificates has a few thousand. */
-const MAX_RESPONSE_BYTES = 256 * 1024;
+const MAX_RESPONSE_BYTES = 256 * KIB;
 const MAX_QUOTED_CHARACTERS = 400;
 
 export interface AcmeResponse {

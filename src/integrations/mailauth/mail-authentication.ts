@@ -5,6 +5,8 @@ import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Pieces } from '../../base/pieces.ts';
+import { KIB } from '../../base/units.ts';
+import { findHeaderEnd, parseHeader } from '../../mail/message/header.ts';
 import { printResults, withoutForgedResults } from '../../mail/transit/authentication-results.ts';
 import { authorDomain, keysFor, type SigningKey, signersOf } from '../../mail/transit/dkim-key.ts';
 import { isNear } from '../../transport/reception/private-address.ts';
@@ -12,7 +14,6 @@ import type { CheckedMessage, ReceivedMessage, SenderChecks } from '../../transp
 import type { MailSigner } from '../../transport/sending/mail-signer.ts';
 import type { AuthenticationWorker } from './authentication-worker.ts';
 import { MESSAGE_WORK_MS } from './limits.ts';
-import { hasOrdinaryHeader } from './ordinary-header.ts';
 import { PublishedKeys, type TextLookup } from './published-keys.ts';
 
 /** A sender waits for his answer meanwhile. */
@@ -24,6 +25,11 @@ const IMPATIENT_DNS_MS = 300;
 const IMPATIENCE_MS = 60_000;
 const UNREADABLE = ['dmarc=permerror', 'spf=permerror', 'dkim=permerror'];
 const TOO_LATE = ['dmarc=temperror', 'spf=temperror', 'dkim=temperror'];
+const MAX_HEADER_BYTES = 128 * KIB;
+const MAX_HEADER_LINES = 4_000;
+/** Of all fields together that it reads as addresses. */
+const MAX_SENDERS_BYTES = 4 * KIB;
+const SENDER_FIELDS: ReadonlySet<string> = new Set(['from', 'return-path']);
 
 export interface MailAuthenticationOptions {
   readonly worker: AuthenticationWorker;
@@ -88,4 +94,16 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     if (clock.monotonicMs() - startedMs >= DNS_MS) this.#impatientUntilMs = clock.monotonicMs() + IMPATIENCE_MS;
     return { bytes, results: printResults(server, findings ?? TOO_LATE) };
   }
+}
+
+/**
+ * mailauth's time grows faster than the number of header lines and sender addresses. 250 KB of them take it seconds,
+ * while all mail that is to be signed waits for the same thread.
+ */
+function hasOrdinaryHeader(message: Buffer): boolean {
+  const beginning = message.subarray(0, MAX_HEADER_BYTES + 1);
+  const header = beginning.subarray(0, findHeaderEnd(beginning));
+  if (header.length > MAX_HEADER_BYTES || header.toString('latin1').split('\n').length > MAX_HEADER_LINES) return false;
+  const senders = parseHeader(header).filter(({ lowerName }) => SENDER_FIELDS.has(lowerName));
+  return senders.reduce((sum, { start, end }) => sum + end - start, 0) <= MAX_SENDERS_BYTES;
 }

@@ -3,13 +3,15 @@
  * was seen once holds for as long as it says, also when nobody can read it any more, because that is what an attacker
  * would see to.
  */
+
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import type { MailServerPolicy } from '../../mail/transit/mail-server-policy.ts';
 import type { MailServerPolicies } from '../../transport/sending/mail-exchangers.ts';
 import type { AuthenticationWorker } from './authentication-worker.ts';
 
-const FRESH_MS = 10 * 60_000;
+const FRESH_MS = 10 * MINUTE_MS;
 const MAX_DOMAINS = 5_000;
 
 /** Of the library's policy, what is needed here. */

@@ -5,9 +5,10 @@
 
 import type { YieldTurn } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
+import { KIB } from '../../base/units.ts';
 import { decodableLength, decodeTransferEncoding } from './transfer-encoding.ts';
 
-const STEP_BYTES = 64 * 1024;
+const STEP_BYTES = 64 * KIB;
 const UNENCODED = new Set(['7bit', '8bit', 'binary']);
 
 export interface DecodedPart extends Pieces {

@@ -1,4 +1,5 @@
 /** A message for a thread that may wait for the disk: a Buffer, or a large one of which ranges are read when needed. */
+import { KIB } from '../../base/units.ts';
 import { MAX_HEADER_BYTES } from '../limits.ts';
 import { findHeaderEnd } from './header.ts';
 
@@ -9,7 +10,7 @@ export interface MessageBytes {
 }
 
 /** Few headers are longer. */
-const USUAL_HEADER_BYTES = 64 * 1024;
+const USUAL_HEADER_BYTES = 64 * KIB;
 
 /** With the empty line behind it, and as far as it means something. */
 export function headerOf(message: MessageBytes): Buffer {

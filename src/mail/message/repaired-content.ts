@@ -13,6 +13,7 @@
 
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { eachPiece, type Pieces } from '../../base/pieces.ts';
+import { KIB } from '../../base/units.ts';
 import { ContentScanner } from './content.ts';
 
 const NUL = 0x00;
@@ -21,7 +22,7 @@ const CR = 0x0d;
 const SPACE = 0x20;
 
 /** Bytes that are mended in one step. */
-const STEP_BYTES = 128 * 1024;
+const STEP_BYTES = 128 * KIB;
 
 /** `bytes` itself when nothing is wrong. */
 export function repairedContent(bytes: Buffer): Buffer {

@@ -4,8 +4,7 @@ import fc from 'fast-check';
 import { MAX_SORT_KEY_CHARACTERS, MAX_THREAD_REFERENCES } from '../limits.ts';
 import { parseMessage } from '../message/mime.ts';
 import { assertLinear } from '../testing/linear.ts';
-import { baseSubject } from './base-subject.ts';
-import { type KeyName, keyOfMessage, type MessageKey } from './sort-keys.ts';
+import { baseSubject, type KeyName, keyOfMessage, type MessageKey } from './sort-keys.ts';
 
 const SEED = 5256;
 const NAMES: readonly KeyName[] = ['date', 'subject', 'from', 'to', 'cc', 'displayFrom', 'displayTo', 'references'];

@@ -12,7 +12,6 @@ import type { Envelope } from '../message/envelope.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findFields } from '../message/header.ts';
 import { cutText, rawTextBytes } from '../message/raw-text.ts';
-import { baseSubject } from './base-subject.ts';
 
 export type SortName = 'arrival' | 'date' | 'size' | 'subject' | 'from' | 'to' | 'cc' | 'displayFrom' | 'displayTo';
 export type KeyName = SortName | 'references';
@@ -41,6 +40,10 @@ export interface SortedMessage {
 
 const NO_TEXTS: readonly string[] = [];
 const REFERENCES = new FieldNames(['references']);
+const TAG = /\[[^[\]]*\] ?/y;
+const REPLY = /(?:RE|FWD?) ?(?:\[[^[\]]*\] ?)?:/y;
+const FORWARD_BEHIND = '(FWD)';
+const FORWARD_AROUND = '[FWD:';
 
 export function sortsByNumber(name: SortName): boolean {
   return name === 'arrival' || name === 'date' || name === 'size';
@@ -141,4 +144,29 @@ function shortId(id: string): string {
   }
   const bits = [one, one >>> 7, one >>> 14, one >>> 21, other, other >>> 7, other >>> 14, other >>> 21];
   return String.fromCharCode(...[...bits, ((one >>> 28) << 4) | (other >>> 28)].map((each) => each & 0x7f));
+}
+
+/**
+ * Strips what replies, forwards and lists have added to a decoded, upper-case subject (RFC 5256 2.1). `isReply` covers
+ * forwards too. The two ends only move inwards and a tag is scanned only to the next bracket, so the time is linear.
+ */
+export function baseSubject(subject: string): { readonly text: string; readonly isReply: boolean } {
+  const text = subject.replace(/[ \t\r\n]+/g, ' ');
+  let [start, end, isReply] = [0, text.length, false];
+  const behind = (pattern: RegExp): number => {
+    pattern.lastIndex = start;
+    return pattern.test(text) ? pattern.lastIndex : Number.POSITIVE_INFINITY;
+  };
+  while (start < end) {
+    if (text[end - 1] === ' ') end -= 1;
+    else if (text[start] === ' ') start += 1;
+    else if (end - start >= FORWARD_BEHIND.length && text.endsWith(FORWARD_BEHIND, end))
+      [end, isReply] = [end - FORWARD_BEHIND.length, true];
+    else if (behind(REPLY) <= end) [start, isReply] = [REPLY.lastIndex, true];
+    else if (behind(TAG) < end) start = TAG.lastIndex;
+    else if (text.startsWith(FORWARD_AROUND, start) && text[end - 1] === ']')
+      [start, end, isReply] = [start + FORWARD_AROUND.length, end - 1, true];
+    else break;
+  }
+  return { text: text.slice(start, end), isReply };
 }

@@ -5,6 +5,7 @@
  */
 
 import { domainToASCII } from 'node:url';
+import { KIB } from '../../base/units.ts';
 import { canonicalAddress, formatAddress, parseAddress } from '../address.ts';
 import { formatMessageDate } from '../internal-date.ts';
 import { parseAddressList } from '../message/address-list.ts';
@@ -46,7 +47,7 @@ const LIST_FIELDS = ['id', 'help', 'subscribe', 'unsubscribe', 'post', 'owner', 
 const RECIPIENT_FIELDS = ['to', 'cc', 'bcc', 'resent-to', 'resent-cc', 'resent-bcc'];
 const MAX_SUBJECT_CHARACTERS = 500;
 const MAX_REFERENCES = 20;
-const MAX_RETURNED_HEADER_BYTES = 32 * 1024;
+const MAX_RETURNED_HEADER_BYTES = 32 * KIB;
 const CRLF = '\r\n';
 
 /** Why no program may answer it; undefined when one may. */

@@ -2,8 +2,10 @@
  * The scripts of one owner, of which at most one is active, and what can be done to them (RFC 5804 2). A change gives
  * the whole set as it is to be, so one record holds it, whatever the protocol.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { KIB } from '../../base/units.ts';
 import { isScriptName } from './check-arguments.ts';
 import { sieveLimits } from './limits.ts';
 import { parseScript } from './parse.ts';
@@ -45,7 +47,7 @@ export function checkRoom(scripts: ScriptSet, name: string, sizeBytes: number): 
   if (others.length >= sieveLimits.scripts)
     throw new Problem('TooManyScripts', `Cannot store the script: ${others.length} are there. Remove one first.`);
   if (others.reduce((sum, { text }) => sum + Buffer.byteLength(text), sizeBytes) > sieveLimits.allScriptsBytes) {
-    const state = `all scripts together may have ${sieveLimits.allScriptsBytes / 1024} KiB`;
+    const state = `all scripts together may have ${sieveLimits.allScriptsBytes / KIB} KiB`;
     throw new Problem('NoRoomForScript', `Cannot store the script: ${state}. Remove one first.`);
   }
 }
@@ -102,6 +104,6 @@ function checkName(name: string): void {
 
 function checkSize(sizeBytes: number): void {
   if (sizeBytes <= sieveLimits.scriptBytes) return;
-  const state = `it has ${sizeBytes} bytes, and the limit is ${sieveLimits.scriptBytes / 1024} KiB`;
+  const state = `it has ${sizeBytes} bytes, and the limit is ${sieveLimits.scriptBytes / KIB} KiB`;
   throw new Problem('ScriptTooLarge', `Cannot store the script: ${state}. Shorten it, or split it with include.`);
 }

@@ -5,7 +5,6 @@ import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts
 import type { HistoryPoint, Period } from '../../admin/monitoring/history.ts';
 import { ask, Refusal, type Request } from '../parts/request.ts';
 import { EventReader, EventTooLong, type ServerEvent } from './event-reader.ts';
-import { Patience } from './patience.ts';
 
 /** The host sends a sign of life every five seconds while it is watched, and every ten seconds of a long command. */
 const SILENCE_MS = { watching: 10_000, command: 30_000 };
@@ -92,12 +91,12 @@ export class Server {
     parameters: Readonly<Record<string, unknown>>,
     { onProgress, signal }: { onProgress?: (line: string) => void; signal?: AbortSignal } = {},
   ): Promise<Answer> {
-    const patience = new Patience(SILENCE_MS.command);
-    const ending = signal ? AbortSignal.any([signal, patience.signal]) : patience.signal;
+    const idle = new IdleTimeout(SILENCE_MS.command);
+    const ending = signal ? AbortSignal.any([signal, idle.signal]) : idle.signal;
     const request = { method: 'POST', body: parameters, accept: 'text/event-stream', signal: ending };
     const { body } = await this.#ask(`/api/v1/commands/${command}`, request);
     try {
-      for await (const { kind, data } of eventsIn(body, patience)) {
+      for await (const { kind, data } of eventsIn(body, idle)) {
         if (kind === 'answer') return JSON.parse(data) as Answer;
         if (kind === 'progress') onProgress?.((JSON.parse(data) as { line: string }).line);
         else if (kind === 'refusal') {
@@ -137,9 +136,9 @@ export class Server {
 
   /** Calls `onPicture` again and again until the connection ends or `signal` says so; then it resolves or rejects. */
   async watch(onPicture: (picture: ClusterOverview) => void, signal: AbortSignal): Promise<void> {
-    const patience = new Patience(SILENCE_MS.watching);
-    const { body } = await this.#ask('/api/v1/events', { signal: AbortSignal.any([signal, patience.signal]) });
-    for await (const { kind, data } of eventsIn(body, patience)) {
+    const idle = new IdleTimeout(SILENCE_MS.watching);
+    const { body } = await this.#ask('/api/v1/events', { signal: AbortSignal.any([signal, idle.signal]) });
+    for await (const { kind, data } of eventsIn(body, idle)) {
       const said = JSON.parse(data) as ClusterOverview | { message: string };
       if (kind === 'picture') onPicture(said as ClusterOverview);
       else if ('message' in said) throw new Refusal(503, said.message);
@@ -156,15 +155,15 @@ export class Server {
   }
 }
 
-async function* eventsIn(body: Response['body'], patience: Patience): AsyncGenerator<ServerEvent> {
+async function* eventsIn(body: Response['body'], idle: IdleTimeout): AsyncGenerator<ServerEvent> {
   const reader = new EventReader();
   try {
     for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-      patience.heard();
+      idle.restart();
       yield* reader.read(text);
     }
   } finally {
-    patience.end();
+    idle.stop();
   }
 }
 
@@ -172,4 +171,26 @@ async function* eventsIn(body: Response['body'], patience: Patience): AsyncGener
 export function sentenceOf(error: unknown): string {
   if (error instanceof Refusal) return error.message;
   return 'This host is not responding. Open the console on another host to continue.';
+}
+
+/** Aborts `signal` after a period without data. A host that dies sends nothing, and its connection stays open. */
+class IdleTimeout {
+  readonly #controller = new AbortController();
+  readonly signal = this.#controller.signal;
+  readonly #silenceMs: number;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(silenceMs: number) {
+    this.#silenceMs = silenceMs;
+    this.restart();
+  }
+
+  restart(): void {
+    this.stop();
+    this.#timer = setTimeout(() => this.#controller.abort(), this.#silenceMs);
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
 }

@@ -22,27 +22,30 @@ export async function sendWithProgress(
   run: (onProgress: (line: string) => void) => Promise<AdminResponse>,
   refused: (error: unknown) => RefusedAnswer,
 ): Promise<void> {
-  reply.hijack();
-  const { raw } = reply;
-  raw.writeHead(200, {
-    'content-type': 'text/event-stream',
-    'cache-control': 'no-store',
-    'x-content-type-options': 'nosniff',
-  });
+  const raw = openEventStream(reply);
   // Whoever hears no more from now on knows that the command may go on.
   raw.flushHeaders();
   const send = (kind: string, data: object): void => {
     if (!raw.destroyed) raw.write(`event: ${kind}\ndata: ${JSON.stringify(data)}\n\n`);
   };
   const sign = setInterval(() => raw.write(': still at it\n\n'), adminLimits.signOfLifeMs);
-  const endSigns = (): void => clearInterval(sign);
-  raw.once('close', endSigns);
+  raw.once('close', () => clearInterval(sign));
   try {
     send('answer', await run((line) => send('progress', { line })));
   } catch (error) {
     send('refusal', refused(error));
   } finally {
-    endSigns();
+    clearInterval(sign);
     raw.end();
   }
+}
+
+/** Takes the response away from Fastify, whose hooks then add no headers. */
+export function openEventStream(reply: FastifyReply): FastifyReply['raw'] {
+  reply.hijack();
+  return reply.raw.writeHead(200, {
+    'content-type': 'text/event-stream',
+    'cache-control': 'no-store',
+    'x-content-type-options': 'nosniff',
+  });
 }

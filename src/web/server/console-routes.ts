@@ -10,6 +10,7 @@ import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts
 import { type History, mergeFailovers, type Period, periods } from '../../admin/monitoring/history.ts';
 import type { LiveOverviews } from '../../admin/monitoring/live-overviews.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import { openEventStream } from './command-responses.ts';
 import { addPageFiles, type Page, type PageFiles } from './pages.ts';
 
 export const consolePage: Page = {
@@ -73,13 +74,7 @@ export function addConsoleRoutes(
 
 /** A picture when it is another one than before, and a sign of life in between. */
 async function sendEvents(reply: FastifyReply, live: LiveSource, isStill: () => boolean): Promise<void> {
-  reply.hijack();
-  const { raw } = reply;
-  raw.writeHead(200, {
-    'content-type': 'text/event-stream',
-    'cache-control': 'no-store',
-    'x-content-type-options': 'nosniff',
-  });
+  const raw = openEventStream(reply);
   // Whoever opens a page has a reason, and is not shown the last look of a quiet one.
   live.noticed();
   let last: OverviewEvent | undefined;

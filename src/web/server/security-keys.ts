@@ -19,12 +19,13 @@ import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { MAX_COMMENT_LENGTH } from '../../cluster/limits.ts';
 import type { SecurityKey } from '../../cluster/register/administrators.ts';
 import type { BrowserPlace, KeyQuestion } from './session-routes.ts';
 
 const limits = {
-  answerMs: 5 * 60_000,
+  answerMs: 5 * MINUTE_MS,
   /** Questions that wait for an answer; the oldest go first. */
   questions: 5_000,
   /** Of one name, so that nobody pushes those of others out. */

@@ -2,6 +2,7 @@
  * What everybody may ask without a login, by any name that leads here: certificate authorities, other mail servers,
  * mail clients and load balancers. Every front end answers from its own files, also while no copy serves.
  */
+
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { asciiDomain } from '../../../admin/internet/internet-facts.ts';
 import {
@@ -11,6 +12,7 @@ import {
   publicPorts,
 } from '../../../admin/internet/public-services.ts';
 import { mailAddress } from '../../../admin/schemas.ts';
+import { KIB } from '../../../base/units.ts';
 import type { InternetSettings } from '../../../settings/internet-settings.ts';
 import { appleProfile, autoconfig, autodiscover, autodiscoverError, type ClientSettings } from './client-settings.ts';
 
@@ -26,7 +28,7 @@ const XML = 'application/xml; charset=utf-8';
 const TEXT = 'text/plain; charset=utf-8';
 /** RFC 8555 8.3. Nothing else is echoed. */
 const TOKEN = /^[\w-]{20,100}$/;
-const REQUEST_BYTES = 8 * 1024;
+const REQUEST_BYTES = 8 * KIB;
 
 export function isPublic(request: FastifyRequest): boolean {
   return 'isPublic' in request.routeOptions.config;
