@@ -10,7 +10,7 @@ export const MAX_DOMAIN_BYTES = 255;
 /** A path is at most 256 octets with its angle brackets (RFC 5321 4.5.3.1.3). */
 export const MAX_ADDRESS_BYTES = 254;
 /** Of one mailbox, beside its primary one. */
-export const MAX_FURTHER_ADDRESSES = 200;
+export const MAX_ALIASES = 200;
 /**
  * RFC 1035 2.3.4. In Unicode a label has fewer characters than in the ASCII form
  * that DNS counts, but may have more octets.
@@ -30,7 +30,7 @@ export const MAX_HEADER_TEXT_BYTES = 65_536;
 /** Of a line that leaves, without its line end (RFC 5321 4.5.3.1.6). */
 export const MAX_LINE_BYTES = 998;
 /** A header is mended in one step; a larger one leaves as it is. */
-export const MAX_MENDED_HEADER_BYTES = 262_144;
+export const MAX_REPAIRED_HEADER_BYTES = 262_144;
 
 /** A word in a field that a delivery adds: with the field's name it fits into one line (RFC 5322 2.1.1). */
 export const MAX_TRACE_WORD_BYTES = 960;

@@ -9,9 +9,9 @@ import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import type { EtcdSettings } from '../../src/cluster/etcd/etcd.ts';
 import {
   type LocalMember,
+  memberArguments,
   memberEnvironment,
-  membershipWords,
-  memberWords,
+  membershipArguments,
 } from '../../src/integrations/etcd/member-command.ts';
 import { Daemon, LOOPBACK, type Owner } from './daemon.ts';
 import { freeLowPorts } from './free-ports.ts';
@@ -124,7 +124,7 @@ export class EtcdCluster {
     const further = ['--bcrypt-cost=4', ...(hasCertificates ? tls : []), ...words];
     const hidden = (word: string): string =>
       isBehindProxies && word.startsWith('--listen-') ? word.replace('127.0.0.1', HIDDEN_ADDRESS) : word;
-    const wordsOf = (place: LocalMember) => [...memberWords(place, places).map(hidden), ...further];
+    const wordsOf = (place: LocalMember) => [...memberArguments(place, places).map(hidden), ...further];
     this.members = places.map((place) => new EtcdMember(t, place, wordsOf(place)));
     this.settings = {
       endpoints: places.map(({ clientUrl }) => clientUrl),
@@ -241,7 +241,7 @@ export class EtcdCluster {
     const program = hasProgram('etcdutl') ? 'etcdutl' : 'etcdctl';
     for (const place of places) {
       rmSync(place.dataFolder, { recursive: true });
-      await this.#run(program, ['snapshot', 'restore', snapshot, ...membershipWords(place, places)]);
+      await this.#run(program, ['snapshot', 'restore', snapshot, ...membershipArguments(place, places)]);
     }
     await this.startAll();
   }

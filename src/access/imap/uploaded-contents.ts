@@ -8,7 +8,7 @@ import { crc32 } from '../../base/checksum.ts';
 import { type Pieces, partOf, piecesOf } from '../../base/pieces.ts';
 import { withBinaryPartsEncoded } from '../../mail/message/binary-parts.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
-import { mendPieces, repairedContent } from '../../mail/message/repaired-content.ts';
+import { repairedContent, repairPieces } from '../../mail/message/repaired-content.ts';
 import { asRemoteBytes, FIRST_BYTES } from '../../mail/transit/large-delivery.ts';
 import type { NewMessage } from '../../store/mail-store.ts';
 import type { UploadFile } from './upload.ts';
@@ -78,7 +78,7 @@ export class UploadedContents {
   async #mended(uploaded: Pieces): Promise<Pieces> {
     const start = this.#fileBytes;
     const put = async (piece: Buffer): Promise<void> => void (await this.#putBehind(piece));
-    return (await mendPieces(uploaded, put, this.#yieldTurn)) ? this.#part(start, this.#fileBytes) : uploaded;
+    return (await repairPieces(uploaded, put, this.#yieldTurn)) ? this.#part(start, this.#fileBytes) : uploaded;
   }
 
   async #putBehind(bytes: Buffer): Promise<Pieces> {

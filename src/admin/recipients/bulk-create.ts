@@ -9,7 +9,7 @@ import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
-import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
+import { MAX_ALIASES } from '../../mail/limits.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
@@ -123,8 +123,8 @@ async function planOf(
       foreignOf([address, ...others], accepted) ?? (isGroup ? `${address} is a group` : takenOf(others, owners, owner));
     if (fault !== undefined) faults.push(`line ${line}: ${fault}`);
     const added = others.filter((other) => !owners.has(canonicalAddress(other)));
-    if ((owner?.mailbox.otherAddresses?.length ?? 0) + added.length > MAX_FURTHER_ADDRESSES)
-      faults.push(`line ${line}: a mailbox may have at most ${MAX_FURTHER_ADDRESSES} aliases`);
+    if ((owner?.mailbox.otherAddresses?.length ?? 0) + added.length > MAX_ALIASES)
+      faults.push(`line ${line}: a mailbox may have at most ${MAX_ALIASES} aliases`);
     try {
       const named = person.storageGroup ?? storageGroup;
       const group = owner?.group ?? (named === undefined ? undefined : findStorageGroup(document, named));

@@ -7,7 +7,7 @@ import { EtcdGateway } from './etcd-gateway.ts';
 const RESPONSE_TIMEOUT_MS = 10_000;
 
 /** For a transaction that changes nothing. A member that hangs takes all the time of one try; the next asks another. */
-export async function askEtcd(
+export async function queryEtcd(
   settings: EtcdSettings,
   transaction: Transaction,
   tries: number,
@@ -31,5 +31,9 @@ export async function askEtcd(
  * written to a prefix that may be somebody else's.
  */
 export async function checkEtcd(settings: EtcdSettings, tries = 1): Promise<void> {
-  await askEtcd(settings, { expected: [['check', 'never']], writes: [['check', '']], reads: [], otherwise: [] }, tries);
+  await queryEtcd(
+    settings,
+    { expected: [['check', 'never']], writes: [['check', '']], reads: [], otherwise: [] },
+    tries,
+  );
 }

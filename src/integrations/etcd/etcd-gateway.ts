@@ -20,7 +20,7 @@ import { GatewayLogin } from './gateway-login.ts';
 import { GatewayMember } from './gateway-member.ts';
 import { compactionCall, type GatewayCall, statusCall, transactionCall, watchCall } from './gateway-messages.ts';
 import { etcdLimits } from './limits.ts';
-import { type FailureKind, isFailure, MemberFailure, noAnswer } from './member-failure.ts';
+import { type FailureKind, isFailure, MemberFailure, noResponse } from './member-failure.ts';
 
 interface Answer<T> {
   readonly value: T;
@@ -156,7 +156,7 @@ export class EtcdGateway implements Etcd {
   async #ask<T>(member: GatewayMember, call: GatewayCall<T>, endMs: number, mayLogIn = true): Promise<Answer<T>> {
     const token = (await this.#login?.token(member, endMs - performance.now())) ?? '';
     const leftMs = endMs - performance.now();
-    if (leftMs <= 0) throw noAnswer(false);
+    if (leftMs <= 0) throw noResponse(false);
     try {
       return { value: await member.ask(call, token, leftMs), member, token };
     } catch (failure) {

@@ -2,7 +2,7 @@
 import http from 'node:http';
 import type { Cancel } from '../../base/clock.ts';
 import type { CredentialFiles } from './credential-files.ts';
-import type { GatewayCall, WatchNews } from './gateway-messages.ts';
+import type { GatewayCall, WatchUpdate } from './gateway-messages.ts';
 import { etcdLimits } from './limits.ts';
 import { MemberConnections } from './member-connections.ts';
 import {
@@ -10,7 +10,7 @@ import {
   failureOfError,
   failureOfReply,
   MemberFailure,
-  noAnswer,
+  noResponse,
   notEtcd,
   replyTooLarge,
 } from './member-failure.ts';
@@ -18,7 +18,7 @@ import {
 const LINE_FEED = 0x0a;
 
 export interface WatchListener {
-  onNews(news: WatchNews): void;
+  onNews(news: WatchUpdate): void;
   onFailure(failure: MemberFailure): void;
 }
 
@@ -39,7 +39,7 @@ export class GatewayMember {
     const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
     const request = this.#send(call, token, reject, (reply) => collect(reply, resolve, reject));
     // Timers fire before sockets are read: after a pause of our own, the reply may be there already.
-    const timer = setTimeout(() => setImmediate(() => reject(noAnswer(request.socket !== null))), timeoutMs);
+    const timer = setTimeout(() => setImmediate(() => reject(noResponse(request.socket !== null))), timeoutMs);
     try {
       return readReply(call, await promise);
     } catch (error) {
@@ -51,7 +51,7 @@ export class GatewayMember {
   }
 
   /** After a failure or the cancel, the listener hears nothing more. */
-  watch(call: GatewayCall<WatchNews>, token: string, listener: WatchListener): Cancel {
+  watch(call: GatewayCall<WatchUpdate>, token: string, listener: WatchListener): Cancel {
     const cancel = (): void => {
       this.#watches.delete(fail);
       clearTimeout(timer);
@@ -70,7 +70,7 @@ export class GatewayMember {
       else listener.onNews(news);
     };
     const request = this.#send(call, token, fail, (reply) => splitLines(reply, onLine, fail));
-    const timer = setTimeout(() => fail(noAnswer(true)), etcdLimits.watchOpenTimeoutMs);
+    const timer = setTimeout(() => fail(noResponse(true)), etcdLimits.watchOpenTimeoutMs);
     this.#watches.add(fail);
     return cancel;
   }
@@ -161,7 +161,7 @@ function readReply<T>(call: GatewayCall<T>, bytes: Buffer): T {
   }
 }
 
-function newsOf(call: GatewayCall<WatchNews>, line: Buffer): WatchNews | MemberFailure {
+function newsOf(call: GatewayCall<WatchUpdate>, line: Buffer): WatchUpdate | MemberFailure {
   try {
     const news = readReply(call, line);
     return news.end === undefined ? news : failureOfError(news.end);

@@ -180,7 +180,7 @@ export function loginCall(name: string, password: string): GatewayCall<string> {
   return { path: '/v3/auth/authenticate', body, read: (reply) => loginReply.parse(reply).token };
 }
 
-export interface WatchNews {
+export interface WatchUpdate {
   readonly isCreated: boolean;
   readonly changes: readonly { readonly value: string | undefined; readonly revision: number }[];
   /** etcd's reason for ending the watch. */
@@ -188,7 +188,7 @@ export interface WatchNews {
 }
 
 /** Its reply is a stream with one message on each line. */
-export function watchCall(key: string): GatewayCall<WatchNews> {
+export function watchCall(key: string): GatewayCall<WatchUpdate> {
   return {
     path: '/v3/watch',
     body: JSON.stringify({ create_request: { key: encode(key) } }),

@@ -8,7 +8,7 @@ export interface LocalMember {
 }
 
 /** The options that `etcd` and `etcdctl snapshot restore` share. `all`: every member, this one too. */
-export function membershipWords(member: LocalMember, all: readonly LocalMember[]): readonly string[] {
+export function membershipArguments(member: LocalMember, all: readonly LocalMember[]): readonly string[] {
   return [
     `--name=${member.name}`,
     `--data-dir=${member.dataFolder}`,
@@ -17,9 +17,9 @@ export function membershipWords(member: LocalMember, all: readonly LocalMember[]
   ];
 }
 
-export function memberWords(member: LocalMember, all: readonly LocalMember[]): readonly string[] {
+export function memberArguments(member: LocalMember, all: readonly LocalMember[]): readonly string[] {
   return [
-    ...membershipWords(member, all),
+    ...membershipArguments(member, all),
     `--listen-peer-urls=${member.peerUrl}`,
     `--listen-client-urls=${member.clientUrl}`,
     `--advertise-client-urls=${member.clientUrl}`,

@@ -9,7 +9,7 @@ import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
 import type { CredentialFiles } from './credential-files.ts';
 import { etcdLimits } from './limits.ts';
-import { failureToConnect, noAnswer } from './member-failure.ts';
+import { failureToConnect, noResponse } from './member-failure.ts';
 
 export class MemberConnections extends http.Agent {
   readonly #url: URL;
@@ -44,7 +44,7 @@ export class MemberConnections extends http.Agent {
     if (this.#isClosed) throw new Error('the client is closed');
     const name = net.isIP(host) === 0 ? { servername: host } : {};
     const socket = secureContext === undefined ? net.connect(place) : tls.connect({ ...place, ...name, secureContext });
-    const timer = setTimeout(() => socket.destroy(noAnswer(false)), etcdLimits.connectTimeoutMs);
+    const timer = setTimeout(() => socket.destroy(noResponse(false)), etcdLimits.connectTimeoutMs);
     this.#opening.add(socket);
     try {
       await once(socket, isSecure ? 'secureConnect' : 'connect');

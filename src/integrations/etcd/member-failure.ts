@@ -126,7 +126,7 @@ export function replyTooLarge(): MemberFailure {
   );
 }
 
-export function noAnswer(isSent: boolean): MemberFailure {
+export function noResponse(isSent: boolean): MemberFailure {
   if (isSent) return new MemberFailure('silent', `it does not answer in time. ${CHECK_MEMBERS}`);
   return new MemberFailure(
     'late',

@@ -10,7 +10,7 @@ import { LdapDirectory } from './ldap-directory.ts';
 
 export type DirectoryQuery = RequestOf<typeof hostMethods.askDirectory>;
 
-export async function askDirectory({ settings, address }: DirectoryQuery, clock: Clock): Promise<DirectoryResponse> {
+export async function queryDirectory({ settings, address }: DirectoryQuery, clock: Clock): Promise<DirectoryResponse> {
   const people = new LdapDirectory(settings, clock);
   try {
     await people.check();

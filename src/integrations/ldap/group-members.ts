@@ -15,10 +15,10 @@ import {
   type Member,
   membersOf,
   nextMembers,
-  personOf,
   primaryMembersFilter,
   uidFilter,
   uidsOf,
+  userOf,
 } from './ldap-entries.ts';
 import { ldapLimits } from './limits.ts';
 
@@ -130,7 +130,7 @@ class GroupWalk {
 
   #add(entry: Entry): void {
     if (isGroup(entry)) return void this.#groups.add(entry.dn);
-    const person = personOf(entry);
+    const person = userOf(entry);
     if (person === undefined) return this.#leave(entry.dn, 'it has no mail address', false);
     if (this.#people.set(entry.dn, person).size > ldapLimits.maxGroupPeople) throw tooLarge(this.#dn);
   }

@@ -24,8 +24,8 @@ import {
   hasUserName,
   identityOf,
   isGroup,
-  personOf,
   userFilter,
+  userOf,
 } from './ldap-entries.ts';
 import { type LdapLimits, ldapLimits } from './limits.ts';
 
@@ -51,15 +51,14 @@ export class LdapDirectory implements UserDirectory {
     const entry = await this.#findOne(address, addressFilter(address), hasAddress);
     if (entry === undefined) return undefined;
     if (isGroup(entry)) return readGroup(this.#reader(), entry.dn);
-    const person = personOf(entry);
+    const person = userOf(entry);
     return person && { kind: 'person', person };
   }
 
   /** Whoever does not match the administrator's filter, perhaps for a time, has not left. */
   async ownerOf(address: string): Promise<AddressOwner | undefined> {
     const entry = await this.#findOne(address, addressFilter(address), hasAddress);
-    if (entry !== undefined)
-      return { identity: identityOf(entry), person: isGroup(entry) ? undefined : personOf(entry) };
+    if (entry !== undefined) return { identity: identityOf(entry), person: isGroup(entry) ? undefined : userOf(entry) };
     if (this.#settings.filter === null) return undefined;
     const hidden = await this.#findOne(address, addressFilter(address), hasAddress, []);
     return hidden && { identity: identityOf(hidden), isHidden: true };
@@ -70,13 +69,13 @@ export class LdapDirectory implements UserDirectory {
     if (entry === undefined || isGroup(entry)) return undefined;
     const request = { base: entry.dn, scope: 'base', filter: ANYTHING, attributes: stateAttributes } as const;
     const [state] = await this.#ask((connection) => connection.search({ ...request, maxEntries: 1 }));
-    const person = state !== undefined && isEnabled(state, this.#clock.wallMs()) ? personOf(entry) : undefined;
+    const person = state !== undefined && isEnabled(state, this.#clock.wallMs()) ? userOf(entry) : undefined;
     return person?.login === 'never' ? undefined : person;
   }
 
   async verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined> {
     const entry = await this.#findLogin(names);
-    const person = entry && personOf(entry);
+    const person = entry && userOf(entry);
     if (entry === undefined || person === undefined || isGroup(entry)) return undefined;
     const isRight = await this.#ask(async (_connection, server) => {
       const own = new LdapConnection(this.#settings, server, this.#limits);

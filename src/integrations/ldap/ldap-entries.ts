@@ -96,7 +96,7 @@ export function isGroup(entry: Entry): boolean {
 }
 
 /** Undefined: whoever it is has no address. */
-export function personOf(entry: Entry): DirectoryUser | undefined {
+export function userOf(entry: Entry): DirectoryUser | undefined {
   const isContact = hasClass(entry, CONTACT_CLASS) && !hasClass(entry, ACCOUNT_CLASS);
   const hasName = USER_ATTRIBUTES.some((name) => valuesOf(entry, name).length > 0);
   // Of an account, mailRoutingAddress names the host that has its mailbox, which is ours now.

@@ -18,7 +18,7 @@ import type {
   LoginNames,
   UserDirectory,
 } from '../../directory/user-directory.ts';
-import { EntryFaults } from './entry-faults.ts';
+import { EntryErrors } from './entry-errors.ts';
 import { faultOf } from './group-members.ts';
 import { LdapDirectory } from './ldap-directory.ts';
 import { ldapLimits } from './limits.ts';
@@ -35,7 +35,7 @@ interface Current {
   readonly settings: DirectorySettings;
   readonly ldap: LdapDirectory;
   readonly people: CachedUserDirectory;
-  readonly faults: EntryFaults;
+  readonly faults: EntryErrors;
 }
 
 export class OrganisationDirectory implements UserDirectory {
@@ -181,7 +181,7 @@ export class OrganisationDirectory implements UserDirectory {
   #follow(settings: DirectorySettings): Current {
     const { clock, logger } = this.#options;
     const ldap = new LdapDirectory(settings, clock);
-    const faults = new EntryFaults(clock, logger);
+    const faults = new EntryErrors(clock, logger);
     const asked: UserDirectory = {
       resolve: async (address) => {
         const found = await this.#noting(ldap.resolve(address), address);

@@ -5,7 +5,7 @@ import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { assertLinear } from '../testing/linear.ts';
 import { ContentScanner } from './content.ts';
-import { mendPieces, repairedContent } from './repaired-content.ts';
+import { repairedContent, repairPieces } from './repaired-content.ts';
 
 function mended(text: string): string {
   return repairedContent(Buffer.from(text, 'latin1')).toString('latin1');
@@ -73,7 +73,7 @@ test('mended content: what is wrong stands where one piece ends and the next beg
     const bytes = Buffer.from(before + rest);
     const pieces: Buffer[] = [];
     const put = async (piece: Buffer) => void pieces.push(piece);
-    const wasMended = await mendPieces(piecesOf(bytes), put, async () => undefined);
+    const wasMended = await repairPieces(piecesOf(bytes), put, async () => undefined);
     assert.equal(wasMended, repairedContent(bytes) !== bytes);
     assert.ok(
       Buffer.concat(wasMended ? pieces : [bytes, ...pieces]).equals(repairedContent(bytes)),

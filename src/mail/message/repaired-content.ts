@@ -35,7 +35,7 @@ export function repairedContent(bytes: Buffer): Buffer {
 }
 
 /** The same of a large message, which `put` gets piece by piece. False: nothing is wrong, and it gets nothing. */
-export async function mendPieces(
+export async function repairPieces(
   message: Pieces,
   put: (piece: Buffer) => Promise<void>,
   yieldTurn: YieldTurn,

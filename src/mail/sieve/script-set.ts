@@ -40,7 +40,7 @@ export function checkExtensions(text: string, formatLevel: number): void {
 }
 
 /** Problem('ScriptNameInvalid' | 'ScriptTooLarge' | 'TooManyScripts' | 'NoRoomForScript') */
-export function checkRoom(scripts: ScriptSet, name: string, sizeBytes: number): void {
+export function checkCapacity(scripts: ScriptSet, name: string, sizeBytes: number): void {
   checkName(name);
   checkSize(sizeBytes);
   const others = scripts.filter((each) => each.name !== name.normalize());
@@ -52,9 +52,9 @@ export function checkRoom(scripts: ScriptSet, name: string, sizeBytes: number): 
   }
 }
 
-/** In place of one of that name, which stays active if it was. Problems as of checkRoom and checkScript. */
+/** In place of one of that name, which stays active if it was. Problems as of checkCapacity and checkScript. */
 export function withScript(scripts: ScriptSet, name: string, text: string): ScriptSet {
-  checkRoom(scripts, name, Buffer.byteLength(text));
+  checkCapacity(scripts, name, Buffer.byteLength(text));
   parseScript(text);
   const before = findScript(scripts, name);
   const script = { name: name.normalize(), text: text.toWellFormed(), isActive: before?.isActive === true };

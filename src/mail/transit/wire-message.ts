@@ -9,7 +9,7 @@
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { type Pieces, partOf, streamOfPieces } from '../../base/pieces.ts';
 import { KIB } from '../../base/units.ts';
-import { MAX_MENDED_HEADER_BYTES, MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
+import { MAX_PART_DEPTH, MAX_PARTS, MAX_REPAIRED_HEADER_BYTES } from '../limits.ts';
 import { findField, parseHeader } from '../message/header.ts';
 import { type Part, parseMessageInTurns } from '../message/mime.ts';
 import { findParameter } from '../message/parameters.ts';
@@ -62,7 +62,7 @@ class Mending {
   async *part(part: Part, place: 'outermost' | 'attached' | 'part'): AsyncGenerator<Buffer> {
     const { headerStart, bodyStart, bodyEnd, encoding } = part;
     const headerBytes = bodyStart - headerStart;
-    if (headerBytes === 0 || headerBytes > MAX_MENDED_HEADER_BYTES) return yield* this.range(headerStart, bodyEnd);
+    if (headerBytes === 0 || headerBytes > MAX_REPAIRED_HEADER_BYTES) return yield* this.range(headerStart, bodyEnd);
     const header = await this.#message.read(headerStart, headerBytes);
     const isSigned = place === 'outermost' && findField(parseHeader(header), 'dkim-signature') !== undefined;
     if (isSigned) return yield* this.range(headerStart, bodyEnd);

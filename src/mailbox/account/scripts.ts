@@ -1,7 +1,7 @@
 /** The Sieve scripts of an account. Problems are those of mail/sieve/script-set.ts, and as MailStore has them. */
 import {
+  checkCapacity,
   checkExtensions,
-  checkRoom,
   checkScript,
   type ScriptSet,
   scriptCalled,
@@ -36,7 +36,7 @@ export class AccountScripts {
   }
 
   haveSpace(name: string, sizeBytes: number): void {
-    checkRoom(this.list(), name, sizeBytes);
+    checkCapacity(this.list(), name, sizeBytes);
   }
 
   put(name: string, text: string): Promise<void> {

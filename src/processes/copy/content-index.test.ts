@@ -26,7 +26,7 @@ import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { ManualClock as DrivenClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
-import { DEAR_MESSAGES } from '../../mail/testing/dear-messages.ts';
+import { DEAR_MESSAGES } from '../../mail/testing/expensive-messages.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { searchHere } from '../../mailbox/testing/search-here.ts';
 import { FilePackDevice } from '../../platform/disk/pack-device.ts';

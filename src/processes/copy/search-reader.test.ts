@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import type { ContentKey } from '../../mail/search/search.ts';
-import { DEAR_MESSAGES } from '../../mail/testing/dear-messages.ts';
+import { DEAR_MESSAGES } from '../../mail/testing/expensive-messages.ts';
 import type { ReaderRequest } from '../../mailbox/account/large-message-search.ts';
 import { searchReaderLimits, ThreadSearchReader } from './search-reader.ts';
 

@@ -6,7 +6,7 @@ import { decodeCheckedJson } from '../../base/checked-json.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { VOTE } from '../../cluster/etcd/etcd-vote.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
-import { askEtcd } from '../../integrations/etcd/check-etcd.ts';
+import { queryEtcd } from '../../integrations/etcd/check-etcd.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { decodeVotes } from '../register/vote-memory.ts';
@@ -43,5 +43,5 @@ export function etcdSteps(settings: EtcdSettings | undefined): readonly string[]
 /** Whether a cluster has its register below the prefix, or once had. Rejects when no member answers. */
 export async function isPrefixTaken(settings: EtcdSettings): Promise<boolean> {
   const read = { expected: [], writes: [], reads: [{ key: VOTE }], otherwise: [] };
-  return (await askEtcd(settings, read, settings.endpoints.length)).found.length > 0;
+  return (await queryEtcd(settings, read, settings.endpoints.length)).found.length > 0;
 }

@@ -14,7 +14,7 @@ import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { handler } from '../../base/wire/method.ts';
 import { cachedAmong } from '../../directory/recipient-cache.ts';
 import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
-import { askDirectory } from '../../integrations/ldap/directory-query.ts';
+import { queryDirectory } from '../../integrations/ldap/directory-query.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { FileDirectoryCache } from '../../platform/disk/directory-cache.ts';
 import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
@@ -133,7 +133,7 @@ function mailboxHandlers(parts: HandlerParts): readonly RequestHandler[] {
     handler(hostMethods.cachedAddresses, async ({ storageGroup, addresses }) =>
       cachedAmong(await new FileDirectoryCache(hostFiles.recipients(dataFolder)).load(), storageGroup, addresses),
     ),
-    handler(hostMethods.askDirectory, (request) => askDirectory(request, clock)),
+    handler(hostMethods.askDirectory, (request) => queryDirectory(request, clock)),
     handler(transferMethods.restoreMailbox, (request, { onProgress }: Call) => restores.run(request, onProgress)),
     handler(transferMethods.importMailbox, (request, { onProgress }: Call) => imports.run(request, onProgress)),
     handler(transferMethods.exportMailbox, (request, { onProgress }: Call) => imports.export(request, onProgress)),

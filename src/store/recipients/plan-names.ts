@@ -1,7 +1,7 @@
 /** Plans the addresses and display name of a mailbox, and the restoration of a removed one. */
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
-import { MAX_FURTHER_ADDRESSES } from '../../mail/limits.ts';
+import { MAX_ALIASES } from '../../mail/limits.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
@@ -111,9 +111,9 @@ function checkFree(state: Pick<PlanContext, 'queries'>, mailboxId: number, addre
 function checkSizes({ displayName, others }: FactOf<'MailboxNamed'>): void {
   if (Buffer.byteLength(displayName) > MAX_MAILBOX_TEXT_BYTES)
     throw new Problem('MailboxInvalid', 'Cannot change the mailbox: its name is too long. Shorten it.');
-  if (others.length <= MAX_FURTHER_ADDRESSES) return;
+  if (others.length <= MAX_ALIASES) return;
   throw new Problem(
     'TooManyAddresses',
-    `Cannot add an address: a mailbox may have ${MAX_FURTHER_ADDRESSES} additional addresses. Remove some first.`,
+    `Cannot add an address: a mailbox may have ${MAX_ALIASES} additional addresses. Remove some first.`,
   );
 }

@@ -11,7 +11,7 @@ import { isProblem, Problem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { EtcdGateway } from '../../integrations/etcd/etcd-gateway.ts';
-import { memberEnvironment, memberWords } from '../../integrations/etcd/member-command.ts';
+import { memberArguments, memberEnvironment } from '../../integrations/etcd/member-command.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { demoLimits } from './limits.ts';
 import type { ListenedPort } from './ports.ts';
@@ -67,7 +67,7 @@ export function spawnEtcd(program: string, folder: string, port: number): ChildP
     clientUrl: etcdEndpoint(port),
     peerUrl: etcdEndpoint(port + 1),
   };
-  return spawnGroup(ETCD_NAME, home, [program, ...memberWords(member, [member])], memberEnvironment());
+  return spawnGroup(ETCD_NAME, home, [program, ...memberArguments(member, [member])], memberEnvironment());
 }
 
 export async function etcdAnswers(port: number): Promise<boolean> {

@@ -8,7 +8,7 @@ import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
-import type { Marks } from '../../mail/mbox/kept-message.ts';
+import type { Marks } from '../../mail/mbox/message-metadata.ts';
 import { appleLevels, isAppleFolder } from './apple-mail.ts';
 import { BY_IMAP, COMPANIONS } from './file-kinds.ts';
 import { levelOfFile, maildirLevels, serverLevel } from './folder-names.ts';

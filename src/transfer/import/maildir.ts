@@ -5,7 +5,7 @@
 import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, isKeyword } from '../../mail/flags.ts';
-import { FORWARDED, type Marks } from '../../mail/mbox/kept-message.ts';
+import { FORWARDED, type Marks } from '../../mail/mbox/message-metadata.ts';
 
 const LETTERS: ReadonlyMap<string, number> = new Map([
   ['D', FLAG_DRAFT],

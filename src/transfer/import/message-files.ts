@@ -5,9 +5,9 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
 import { exportedDateMs, exportedStateBytes } from '../../mail/mbox/exported-mbox.ts';
-import { type Marks, marksOf } from '../../mail/mbox/kept-message.ts';
-import { withoutState } from '../../mail/mbox/kept-state.ts';
 import { type MboxRange, MboxSplitter, separatorDateMs, withoutFromQuotes } from '../../mail/mbox/mbox.ts';
+import { type Marks, marksOf } from '../../mail/mbox/message-metadata.ts';
+import { withoutState } from '../../mail/mbox/status-fields.ts';
 import { repairedContent } from '../../mail/message/repaired-content.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import { isEmlx, readEmlx } from './apple-mail.ts';

@@ -10,7 +10,7 @@ import { isProblem, messageOf } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { quotedString } from '../../mail/sieve/folder-references.ts';
-import { checkRoom, findScript } from '../../mail/sieve/script-set.ts';
+import { checkCapacity, findScript } from '../../mail/sieve/script-set.ts';
 import { textOf } from '../../platform/config/yaml-text.ts';
 import { nameInRequests, patiently } from '../merge/merge-mailbox.ts';
 import { type OldScript, type RewrittenScript, rewriteScripts, runningScripts } from './imported-rules.ts';
@@ -86,7 +86,7 @@ export class SieveFiles {
       try {
         if (index >= importLimits.scriptFiles)
           throw new Error(`the source has over ${importLimits.scriptFiles} scripts`);
-        checkRoom([], nameOf(path), statSync(path).size);
+        checkCapacity([], nameOf(path), statSync(path).size);
         return { path, name: nameOf(path), text: textOf(readFileSync(path)) };
       } catch (error) {
         refuse(path, messageOf(error));

@@ -4,14 +4,14 @@ import { test } from 'node:test';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { overviewOf } from '../../admin/testing/overview-of.ts';
 import { size } from '../parts/sizes.ts';
+import { eventsBetween } from './cluster-events.ts';
 import { commandLine } from './command-line.ts';
 import { EventReader } from './event-reader.ts';
-import { happeningsBetween } from './happenings.ts';
-import { copyStory, duration, shareIn, timeSpan, workOf } from './words.ts';
+import { describeCopy, duration, progressIn, timeSpan, workOf } from './format.ts';
 
 test('console: how far a command is: by what it says', () => {
   const lines = ['anna@x.test: 1200 of 4800 messages, 350 a second, 54 s left', '45 % of 800 MiB', 'looking', '0 of 0'];
-  assert.deepEqual(lines.map(shareIn), [0.25, 0.45, undefined, undefined]);
+  assert.deepEqual(lines.map(progressIn), [0.25, 0.45, undefined, undefined]);
 });
 
 test('console: events: cut anywhere, with signs of life between', () => {
@@ -47,13 +47,13 @@ test('console: a takeover: told as it goes', async () => {
   cluster.silentHosts.add('mbx01-node1');
   const during = await overviewOf(cluster);
   assert.deepEqual(
-    happeningsBetween(before, during).map(({ text }) => text),
+    eventsBetween(before, during).map(({ text }) => text),
     ['mbx01-node1 stopped responding.', 'First Storage Group has no active copy.'],
   );
   cluster.group = { ...cluster.group, active: 'mbx01-node2', inSync: ['mbx01-node2'] };
   cluster.changeView('mbx01-node2', { state: 'active' });
   assert.deepEqual(
-    happeningsBetween(during, await overviewOf(cluster)).map(({ level, text }) => `${level}: ${text}`),
+    eventsBetween(during, await overviewOf(cluster)).map(({ level, text }) => `${level}: ${text}`),
     [
       'good: First Storage Group is now active on mbx01-node2.',
       'weak: The copy of First Storage Group on mbx01-node1 is out of sync.',
@@ -65,9 +65,9 @@ test('console: copies and numbers: in words', async () => {
   const { groups } = await overviewOf(new FakeCluster());
   const copy = groups[0]?.copies[1];
   assert.ok(copy !== undefined);
-  assert.equal(copyStory(copy), 'Passive, up to date');
+  assert.equal(describeCopy(copy), 'Passive, up to date');
   const seeding = { ...copy, status: 'Seeding', seedPercent: 45, seedSecondsLeft: 150 } as const;
-  assert.equal(copyStory(seeding), 'Seeding: 45 %, 3 min left');
+  assert.equal(describeCopy(seeding), 'Seeding: 45 %, 3 min left');
   assert.deepEqual([size(82_299_547_648), size(0), duration(59), duration(7_000)], ['82 GB', '0 bytes', '59 s', '2 h']);
   assert.deepEqual(['2.01:00:00', '00:00:00', '2GB'].map(timeSpan), ['2 days 1 hour', '0', undefined]);
 });

@@ -3,7 +3,7 @@
  * is not is told once for each state, with some names.
  */
 import type { CopyOverview } from '../../admin/monitoring/cluster-overview.ts';
-import { abbreviatedList, copyStory } from './words.ts';
+import { abbreviatedList, describeCopy } from './format.ts';
 
 export interface HeldCopy {
   /** The storage group, as people call it. */
@@ -11,22 +11,24 @@ export interface HeldCopy {
   readonly copy: CopyOverview;
 }
 
-export function isWell({ status }: CopyOverview): boolean {
+export function isHealthy({ status }: CopyOverview): boolean {
   return status === 'Active' || status === 'Healthy';
 }
 
 /** `7 active, 6 passive`; undefined when none is well. */
-export function wellCopies(held: readonly HeldCopy[]): string | undefined {
+export function healthyCopies(held: readonly HeldCopy[]): string | undefined {
   const count = (status: CopyOverview['status']): number => held.filter(({ copy }) => copy.status === status).length;
-  return held.some(({ copy }) => isWell(copy)) ? `${count('Active')} active, ${count('Healthy')} passive` : undefined;
+  return held.some(({ copy }) => isHealthy(copy))
+    ? `${count('Active')} active, ${count('Healthy')} passive`
+    : undefined;
 }
 
 /** `Failed: Sales, Legal`. One copy is told with its figures. */
-export function unwellCopies(held: readonly HeldCopy[]): readonly string[] {
-  const unwell = held.filter(({ copy }) => !isWell(copy));
+export function unhealthyCopies(held: readonly HeldCopy[]): readonly string[] {
+  const unwell = held.filter(({ copy }) => !isHealthy(copy));
   return [...new Set(unwell.map(({ copy }) => copy.status))].map((status) => {
     const same = unwell.filter(({ copy }) => copy.status === status);
-    const story = copyStory(same[0]!.copy);
+    const story = describeCopy(same[0]!.copy);
     return `${same.length > 1 ? story.replace(/[,:].*/, '') : story}: ${abbreviatedList(same.map(({ group }) => group))}`;
   });
 }

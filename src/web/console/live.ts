@@ -2,14 +2,14 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import { Refusal } from '../parts/request.ts';
-import { type Happening, happeningsBetween, MAX_HAPPENINGS } from './happenings.ts';
-import { type Server, sentenceOf } from './server.ts';
+import { type ClusterEvent, eventsBetween, MAX_CLUSTER_EVENTS } from './cluster-events.ts';
+import { errorMessageOf, type Server } from './server.ts';
 
 const RETRY_MS = 2_000;
 
 interface Seen {
   readonly picture: ClusterOverview | undefined;
-  readonly happenings: readonly Happening[];
+  readonly happenings: readonly ClusterEvent[];
 }
 
 /** Reconnects while `isWatched`: an administrator is logged in and the tab is visible. */
@@ -28,9 +28,9 @@ export function useOverviews(server: Server, isWatched: boolean): Seen & { reado
   return { ...seen, fault };
 }
 
-function grown({ picture: before, happenings }: Seen, after: ClusterOverview): readonly Happening[] {
-  const news = before === undefined ? [] : happeningsBetween(before, after);
-  return [...news.toReversed(), ...happenings].slice(0, MAX_HAPPENINGS);
+function grown({ picture: before, happenings }: Seen, after: ClusterOverview): readonly ClusterEvent[] {
+  const news = before === undefined ? [] : eventsBetween(before, after);
+  return [...news.toReversed(), ...happenings].slice(0, MAX_CLUSTER_EVENTS);
 }
 
 class Watch {
@@ -51,7 +51,7 @@ class Watch {
         await server.watch(onPicture, signal);
       } catch (error) {
         if (signal.aborted) return;
-        onFault(sentenceOf(error));
+        onFault(errorMessageOf(error));
         if (error instanceof Refusal && error.status === 401) return;
       }
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));

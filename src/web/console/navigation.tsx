@@ -18,7 +18,7 @@ import { TrackingPage } from './pages/tracking.tsx';
 import { UserPage } from './pages/user.tsx';
 import { DeletedUsersPage, UsersPage } from './pages/users.tsx';
 import type { PageProps } from './parts/page.tsx';
-import type { Place } from './place.ts';
+import type { Route } from './route.ts';
 
 type Page = FunctionComponent<PageProps>;
 
@@ -93,7 +93,7 @@ const menuForDomains: MenuSections = Object.fromEntries(
 );
 
 /** An unknown address shows the overview, or the users. `page`: the entry of the menu to highlight. */
-export function pageAt({ page, detail }: Place, isBound: boolean): { readonly page: string; readonly Page: Page } {
+export function pageAt({ page, detail }: Route, isBound: boolean): { readonly page: string; readonly Page: Page } {
   if (isBound && !forDomains.has(page)) return { page: 'mailboxes', Page: UsersPage };
   const found = Object.hasOwn(pages, page) ? pages[page] : undefined;
   if (found === undefined) return { page: 'overview', Page: OverviewPage };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HistoryPoint } from '../../admin/monitoring/history.ts';
-import { lineOf, loneValues, storyOf } from './plot-line.ts';
+import { describeLine, lineOf, loneValues } from './plot-line.ts';
 
 test('console: a plot: nobody looked, or nothing was measured: a gap, and a dot for what stands alone', () => {
   const point = (atMs: number, replyMs: number | null) => ({ atMs, values: { replyMs } }) as HistoryPoint;
@@ -9,6 +9,6 @@ test('console: a plot: nobody looked, or nothing was measured: a gap, and a dot 
   assert.deepEqual(line[0], [0, 2, 6, 10, 12, 14]);
   assert.deepEqual(line[1], [7, 9, null, 0, null, null]);
   assert.deepEqual(loneValues(line), [3]);
-  assert.equal(storyOf(line, 3, String), 'Last 0, peak 9');
-  assert.equal(storyOf([[0], [null]], 3, String), 'No data');
+  assert.equal(describeLine(line, 3, String), 'Last 0, peak 9');
+  assert.equal(describeLine([[0], [null]], 3, String), 'No data');
 });

@@ -25,7 +25,7 @@ export function loneValues([, values]: Line): number[] {
 }
 
 /** For who does not see the line, or has no time for it. */
-export function storyOf([timesMs, values]: Line, gapMs: number, show: (value: number) => string): string {
+export function describeLine([timesMs, values]: Line, gapMs: number, show: (value: number) => string): string {
   const known = values.filter((value) => value !== null);
   const last = known.at(-1);
   if (last === undefined) return 'No data';

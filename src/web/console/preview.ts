@@ -28,7 +28,7 @@ export async function previewOf(server: Server, command: string, given: Given): 
 }
 
 /** Undefined when all is as it was told; otherwise the settings that have changed, if it is they. */
-export function newsSince(told: Preview, now: Preview): readonly string[] | undefined {
+export function changesSincePreview(told: Preview, now: Preview): readonly string[] | undefined {
   const changes = told.settings && now.settings ? changesBetween(told.settings, now.settings) : [];
   const isGone = told.settings !== undefined && now.settings === undefined;
   return changes.length > 0 || isGone || now.whatIf !== told.whatIf ? changes : undefined;

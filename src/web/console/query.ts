@@ -1,8 +1,8 @@
 /** A read-only command as the state of a page. It runs again after every change made in the console. */
 import { useEffect, useState } from 'preact/hooks';
 import type { Given } from './command-line.ts';
-import { useIsSeen } from './seen.ts';
-import { type Answer, sentenceOf } from './server.ts';
+import { useIsVisible } from './page-visibility.ts';
+import { type CommandResult, errorMessageOf } from './server.ts';
 import { useSession } from './session.ts';
 
 /** Long enough to skip the keystrokes within a word. */
@@ -12,7 +12,7 @@ export interface Query {
   readonly command: string;
   readonly parameters: Given;
   /** While the command runs again, the previous answer stays. */
-  readonly answer: Answer | undefined;
+  readonly answer: CommandResult | undefined;
   readonly fault: string;
   readonly isLoading: boolean;
 }
@@ -31,17 +31,17 @@ export function useQuery(
 ): Query {
   const { server, revision } = useSession();
   const [round, setRound] = useState(0);
-  const [result, setResult] = useState<{ run?: string; answer?: Answer; fault?: string }>({});
+  const [result, setResult] = useState<{ run?: string; answer?: CommandResult; fault?: string }>({});
   const run = JSON.stringify([command, parameters, revision, round]);
   const isLoading = !isOff && result.run !== run;
-  const isSeen = useIsSeen();
+  const isSeen = useIsVisible();
   useEffect(() => {
     if (isOff) return undefined;
     const ending = new AbortController();
     const { signal } = ending;
     server.run(command, parameters, { signal }).then(
       (answer) => signal.aborted || setResult({ run, answer }),
-      (error: unknown) => signal.aborted || setResult({ run, fault: sentenceOf(error) }),
+      (error: unknown) => signal.aborted || setResult({ run, fault: errorMessageOf(error) }),
     );
     // A browser has six connections to a host. Slow queries of pages that were left must not hold them.
     return () => ending.abort();

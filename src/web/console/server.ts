@@ -33,7 +33,7 @@ export interface Command {
   readonly table: readonly string[];
 }
 
-export interface Answer {
+export interface CommandResult {
   readonly rows: readonly Row[];
   readonly whatIf?: string;
   readonly warnings?: readonly string[];
@@ -48,15 +48,15 @@ export interface Account {
   readonly keys: readonly { readonly title: string; readonly site: string; readonly addedMs: number }[];
 }
 
-interface KeyQuestion {
+interface KeyChallenge {
   readonly ticket: string;
   readonly options: object;
 }
 
 type Entered = { readonly name: string; readonly session: string };
 
-export async function logIn(typed: { name: string; password: string }): Promise<Entered | KeyQuestion> {
-  return (await (await ask('POST', '/api/v1/session', { body: typed })).json()) as Entered | KeyQuestion;
+export async function logIn(typed: { name: string; password: string }): Promise<Entered | KeyChallenge> {
+  return (await (await ask('POST', '/api/v1/session', { body: typed })).json()) as Entered | KeyChallenge;
 }
 
 export async function answerKey(ticket: string, response: object): Promise<Entered> {
@@ -90,14 +90,14 @@ export class Server {
     command: string,
     parameters: Readonly<Record<string, unknown>>,
     { onProgress, signal }: { onProgress?: (line: string) => void; signal?: AbortSignal } = {},
-  ): Promise<Answer> {
+  ): Promise<CommandResult> {
     const idle = new IdleTimeout(SILENCE_MS.command);
     const ending = signal ? AbortSignal.any([signal, idle.signal]) : idle.signal;
     const request = { method: 'POST', body: parameters, accept: 'text/event-stream', signal: ending };
     const { body } = await this.#ask(`/api/v1/commands/${command}`, request);
     try {
       for await (const { kind, data } of eventsIn(body, idle)) {
-        if (kind === 'answer') return JSON.parse(data) as Answer;
+        if (kind === 'answer') return JSON.parse(data) as CommandResult;
         if (kind === 'progress') onProgress?.((JSON.parse(data) as { line: string }).line);
         else if (kind === 'refusal') {
           const { status, error } = JSON.parse(data) as { status: number; error: { message: string } };
@@ -122,8 +122,8 @@ export class Server {
     return (await (await this.#ask('/api/v1/session')).json()) as Account;
   }
 
-  async newKey(): Promise<KeyQuestion> {
-    return (await (await this.#ask('/api/v1/session/new-key', { method: 'POST', body: {} })).json()) as KeyQuestion;
+  async newKey(): Promise<KeyChallenge> {
+    return (await (await this.#ask('/api/v1/session/new-key', { method: 'POST', body: {} })).json()) as KeyChallenge;
   }
 
   async addKey(made: { ticket: string; title: string; response: object }): Promise<void> {
@@ -168,7 +168,7 @@ async function* eventsIn(body: Response['body'], idle: IdleTimeout): AsyncGenera
 }
 
 /** For people; a host that is gone makes `fetch` throw an error that says little. */
-export function sentenceOf(error: unknown): string {
+export function errorMessageOf(error: unknown): string {
   if (error instanceof Refusal) return error.message;
   return 'This host is not responding. Open the console on another host to continue.';
 }

@@ -4,16 +4,16 @@ import { useLostFocus } from '../parts/focus.tsx';
 import { Icon, Logo } from '../parts/icon.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
 import { useAddress } from '../parts/menu.tsx';
+import { time } from './format.ts';
 import { useOverviews } from './live.ts';
 import { Navigation, pageAt } from './navigation.tsx';
+import { useIsVisible } from './page-visibility.ts';
 import { marks } from './parts/status.tsx';
 import { TaskHost } from './parts/task-host.tsx';
-import { placeIn } from './place.ts';
-import { useIsSeen } from './seen.ts';
+import { parseRoute } from './route.ts';
 import type { Server } from './server.ts';
 import { type Session, SessionContext, useRetried } from './session.ts';
 import type { Task } from './task.ts';
-import { time } from './words.ts';
 
 interface ShellProps {
   readonly server: Server;
@@ -24,9 +24,9 @@ interface ShellProps {
 }
 
 export function Shell({ server, name, isLoggedIn, onLeave }: ShellProps) {
-  const isSeen = useIsSeen();
+  const isSeen = useIsVisible();
   const { address, count } = useAddress();
-  const place = placeIn(address);
+  const place = parseRoute(address);
   const main = useLostFocus<HTMLElement>(isLoggedIn);
   const [task, start] = useState<Task>();
   const [revision, setRevision] = useState(0);

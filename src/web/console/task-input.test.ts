@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addressOf, placeIn } from './place.ts';
+import { addressOf, parseRoute } from './route.ts';
 import { changesOf } from './task-input.ts';
 import { editLimits } from './tasks/users.ts';
 
@@ -17,6 +17,6 @@ test('console: a dialog: only edited fields are sent, and a cleared limit return
 
 test('console: addresses of pages: any name survives, and so does a lone percent sign', () => {
   for (const detail of ['a+b/c?d#e%@example.test', 'mbx01\\First Storage Group', 'größe'])
-    assert.deepEqual(placeIn(addressOf('x', detail, { q: detail })), { page: 'x', detail, query: { q: detail } });
-  assert.equal(placeIn('#mailboxes/100%').detail, '100%');
+    assert.deepEqual(parseRoute(addressOf('x', detail, { q: detail })), { page: 'x', detail, query: { q: detail } });
+  assert.equal(parseRoute('#mailboxes/100%').detail, '100%');
 });

@@ -1,7 +1,7 @@
 /** From what was typed in a form to the parameters of its command. The server validates them. */
 import type { Given } from './command-line.ts';
 import { textOf } from './labels.ts';
-import type { Typed } from './place.ts';
+import type { Typed } from './route.ts';
 import type { FieldSpec, Task } from './task.ts';
 
 type Types = Readonly<Record<string, { readonly type?: string }>>;

@@ -5,7 +5,7 @@
 import type { Row } from '../../admin/command.ts';
 import type { Given } from './command-line.ts';
 import { textOf } from './labels.ts';
-import type { Typed } from './place.ts';
+import type { Typed } from './route.ts';
 
 export interface FieldSpec {
   /** The parameter. */

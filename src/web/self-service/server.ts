@@ -15,7 +15,7 @@ const SESSION = 'holdfast-own-session';
 const PATIENCE_MS = 40_000;
 
 /** Has the event `change` when a session begins or ends. */
-export const sessionNews = new EventTarget();
+export const sessionEvents = new EventTarget();
 
 export function keptSession(): string {
   return sessionStorage.getItem(SESSION) ?? '';
@@ -23,7 +23,7 @@ export function keptSession(): string {
 
 export function keepSession(session: string): void {
   sessionStorage.setItem(SESSION, session);
-  sessionNews.dispatchEvent(new Event('change'));
+  sessionEvents.dispatchEvent(new Event('change'));
 }
 
 export async function ask<N extends ActionName>(name: N, input: InputOf<N>): Promise<OutputOf<N>> {
@@ -50,12 +50,12 @@ export async function logOut(): Promise<void> {
 }
 
 /** Whether it may be over in a moment, like a takeover. */
-export function isPassing(error: unknown): boolean {
+export function isTemporary(error: unknown): boolean {
   return !(error instanceof Refusal) || error.status >= 500;
 }
 
 /** For people; a host that is gone makes `fetch` throw an error that says little. */
-export function sentenceOf(error: unknown): string {
+export function errorMessageOf(error: unknown): string {
   if (!(error instanceof Refusal)) return 'The server is not responding. Try again in a few seconds.';
   // It is read after the next login.
   return error.status === 401 ? 'Your session had ended, so nothing was done. Try again.' : error.message;

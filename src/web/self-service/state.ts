@@ -1,6 +1,14 @@
 /** Questions and changes as the state of a view. A question that fails for a takeover is asked again by itself. */
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
-import { ask, isPassing, keptSession, type OutputOf, type Question, sentenceOf, sessionNews } from './server.ts';
+import {
+  ask,
+  errorMessageOf,
+  isTemporary,
+  keptSession,
+  type OutputOf,
+  type Question,
+  sessionEvents,
+} from './server.ts';
 
 const RETRY_MS = 2_000;
 
@@ -9,8 +17,8 @@ export function useSession(): string {
   const [session, setSession] = useState(keptSession);
   useLayoutEffect(() => {
     const read = (): void => setSession(keptSession());
-    sessionNews.addEventListener('change', read);
-    return () => sessionNews.removeEventListener('change', read);
+    sessionEvents.addEventListener('change', read);
+    return () => sessionEvents.removeEventListener('change', read);
   }, []);
   return session;
 }
@@ -41,11 +49,16 @@ export function useAnswer<N extends Question>(name: N): Asked<OutputOf<N>> {
   useEffect(() => void reload(), [session]);
   const { answer, error } = state;
   useEffect(() => {
-    if (error === undefined || !isPassing(error)) return undefined;
+    if (error === undefined || !isTemporary(error)) return undefined;
     const timer = setTimeout(() => void reload(), RETRY_MS);
     return () => clearTimeout(timer);
   }, [error]);
-  return { answer, fault: error === undefined ? '' : sentenceOf(error), isCurrent: state.session === session, reload };
+  return {
+    answer,
+    fault: error === undefined ? '' : errorMessageOf(error),
+    isCurrent: state.session === session,
+    reload,
+  };
 }
 
 export interface Change {
@@ -68,7 +81,7 @@ export function useChange(after?: () => Promise<void>): Change {
       await after?.();
       setState({ ...idle, done });
     } catch (error) {
-      setState({ ...idle, fault: sentenceOf(error) });
+      setState({ ...idle, fault: errorMessageOf(error) });
       await after?.();
     }
   };

@@ -15,7 +15,7 @@ import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { type ClientPorts, loadConfig } from '../../platform/config/config.ts';
 import { formClusterIn } from '../../service/formation/form-cluster.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
-import { apiPlaces, startAdminApi } from './admin-api.ts';
+import { apiEndpoints, startAdminApi } from './admin-api.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-admin-api-'));
 after(() => rmSync(root, { recursive: true }));
@@ -24,7 +24,9 @@ const ports = { smtp: 25, lmtp: 24, submission: 587, imap: 143, imaps: 993, api:
 
 test('HTTP interface: places: plain beyond loopback only where a configuration leaves it on, or is older than the choice', () => {
   const places = (address: string, more: Partial<ClientPorts>, choice: { allowPlaintextApi?: boolean }) =>
-    apiPlaces({ address, ...ports, ...more }, choice).map(({ address: at, port, isTls }) => `${at}:${port} ${isTls}`);
+    apiEndpoints({ address, ...ports, ...more }, choice).map(
+      ({ address: at, port, isTls }) => `${at}:${port} ${isTls}`,
+    );
   const both = { apiTls: 443 };
   assert.deepEqual(places('192.0.2.10', {}, {}), ['192.0.2.10:80 false']);
   assert.deepEqual(places('192.0.2.10', both, { allowPlaintextApi: true }), [

@@ -17,7 +17,7 @@ import { createSelfService, type SelfServiceOptions } from './self-service/self-
 
 const LOOPBACK = '127.0.0.1';
 
-export interface ApiPlace {
+export interface ApiEndpoint {
   readonly address: string;
   readonly port: number;
   readonly isTls: boolean;
@@ -26,10 +26,10 @@ export interface ApiPlace {
 /**
  * Of a host that has ports for clients. `allowPlaintextApi` is absent where the configuration is older than TLS here.
  */
-export function apiPlaces(
+export function apiEndpoints(
   { address, api, apiTls }: ClientPorts,
   { allowPlaintextApi = true }: Pick<HostConfig, 'allowPlaintextApi'>,
-): readonly ApiPlace[] {
+): readonly ApiEndpoint[] {
   const plain = { address: allowPlaintextApi || isLoopback(address) ? address : LOOPBACK, port: api, isTls: false };
   return apiTls === undefined ? [plain] : [plain, { address, port: apiTls, isTls: true }];
 }
@@ -85,7 +85,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
   let further: readonly string[] = [];
   const isOursAt = (address: string) => (name: string) =>
     ['localhost', address, config.host.toLowerCase(), ...further].includes(name) || isCertified(name);
-  const ports = apiPlaces(clients, config).map((place) => {
+  const ports = apiEndpoints(clients, config).map((place) => {
     const { address, port, isTls } = place;
     if (!isTls && !isLoopback(address)) {
       logger.warn(
@@ -127,7 +127,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
   await followSettings();
   return {
     followSettings,
-    faults: () => (page === undefined ? [] : pageFaults(page)),
+    faults: () => (page === undefined ? [] : selfServiceProblems(page)),
     showCertificate: (renewed) => {
       certificate = renewed;
       isCertified = namesIn(renewed.certificate);
@@ -141,7 +141,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
   };
 }
 
-function pageFaults({ place: { address, port }, fault }: HttpPort): readonly string[] {
+function selfServiceProblems({ place: { address, port }, fault }: HttpPort): readonly string[] {
   const next = 'Free it, or run Set-SelfServiceSettings -Enabled:false';
   return fault === undefined ? [] : [`${protocolLabels.selfService} at ${address}:${port}: ${fault}. ${next}`];
 }

@@ -13,7 +13,7 @@ import { FailureDelays } from '../../directory/login/failure-delays.ts';
 import { PasswordCheck } from '../../directory/login/password-check.ts';
 import { MAX_PASSWORD_BYTES } from '../../directory/login/password-hash.ts';
 import type { SecurityKeys } from './security-keys.ts';
-import type { BrowserPlace, KeyQuestion, LoginService, NamedKey } from './session-routes.ts';
+import type { BrowserPlace, KeyChallenge, LoginService, NamedKey } from './session-routes.ts';
 import { type Administrators, type ApiCaller, type NewSession, Sessions } from './sessions.ts';
 
 const hashLimits = {
@@ -60,7 +60,7 @@ export class AdministratorLogins implements LoginService {
     return keys.map(({ title, site, addedMs }) => ({ title, site, addedMs }));
   }
 
-  async logIn(given: { name: string; password: string }, place: BrowserPlace): Promise<NewSession | KeyQuestion> {
+  async logIn(given: { name: string; password: string }, place: BrowserPlace): Promise<NewSession | KeyChallenge> {
     const found = this.#find(given.name);
     if (!(await this.#isRight(given.password, found?.record, place)) || found === undefined)
       throw await this.#refusal(place, 'wrong name or password');
@@ -84,7 +84,7 @@ export class AdministratorLogins implements LoginService {
     return this.#begin(asked.name, record, place);
   }
 
-  async newKey(name: string, place: BrowserPlace): Promise<KeyQuestion> {
+  async newKey(name: string, place: BrowserPlace): Promise<KeyChallenge> {
     const { record } = this.#find(name) ?? {};
     if (record === undefined) throw new Problem('KeyRefused', 'Cannot register a key: this administrator was removed.');
     return this.#options.keys.offer({ name, credential: record.credential, keys: record.keys ?? [] }, place);

@@ -7,7 +7,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { adminLimits } from '../../admin/limits.ts';
 import type { AdminResponse } from '../../admin/registry.ts';
 
-export interface RefusedAnswer {
+export interface ErrorResponse {
   readonly status: number;
   readonly error: { readonly code: string; readonly message: string; readonly temporary: boolean };
 }
@@ -20,7 +20,7 @@ export function wantsProgress({ headers }: FastifyRequest): boolean {
 export async function sendWithProgress(
   reply: FastifyReply,
   run: (onProgress: (line: string) => void) => Promise<AdminResponse>,
-  refused: (error: unknown) => RefusedAnswer,
+  refused: (error: unknown) => ErrorResponse,
 ): Promise<void> {
   const raw = openEventStream(reply);
   // Whoever hears no more from now on knows that the command may go on.

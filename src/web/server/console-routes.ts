@@ -53,11 +53,11 @@ export function addConsoleRoutes(
   });
   app.get('/api/v1/takeovers', async () => {
     // While the service of this host is down, what is remembered is all that there is.
-    const told = await picture().then(
+    const current = await picture().then(
       ({ takeOvers }) => takeOvers,
       () => [],
     );
-    return mergeFailovers(history().takeOvers, told);
+    return mergeFailovers(history().takeOvers, current);
   });
   app.get('/api/v1/events', async (request, reply) => {
     if (watchers >= adminLimits.watchers) {

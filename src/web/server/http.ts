@@ -114,10 +114,10 @@ export function createAdminApi(options: AdminApiOptions): FastifyInstance {
     present(callers.get(request), 'The caller was asked who he is');
   app.addHook('onRequest', (request, _reply, done) => {
     if (isPublic(request)) return done();
-    const caller = isOpen(request) ? undefined : callerBy(secretIn(request), options);
+    const caller = isOpen(request) ? undefined : callerBy(bearerTokenOf(request), options);
     if (caller !== undefined) callers.set(request, caller);
     const problem = foreignRequest(request.headers, own) ?? (isOpen(request) ? undefined : refusalOf(request, caller));
-    if (problem === undefined && caller !== undefined) bounds.trusted(keyOf(request.raw.socket));
+    if (problem === undefined && caller !== undefined) bounds.trusted(connectionKey(request.raw.socket));
     done(problem);
   });
   app.setNotFoundHandler(() => {
@@ -175,7 +175,7 @@ function openServer(
   bounds: ConnectionBounds,
 ): Server {
   const { httpSilenceMs, httpRequestTimeoutMs, httpConnections } = adminLimits;
-  const patience = {
+  const timeouts = {
     headersTimeout: httpSilenceMs,
     requestTimeout: httpRequestTimeoutMs,
     keepAliveTimeout: httpSilenceMs,
@@ -183,10 +183,10 @@ function openServer(
   };
   const server: Server =
     certificate === undefined
-      ? createServer(patience, response)
+      ? createServer(timeouts, response)
       : createTlsServer(
           {
-            ...patience,
+            ...timeouts,
             handshakeTimeout: httpSilenceMs,
             ...secureOptions(certificate),
             ...(certificateFor && { SNICallback: callbackify(certificateFor) }),
@@ -196,7 +196,7 @@ function openServer(
   server.maxConnections = httpConnections;
   // Before a handshake as well: the connection below it.
   server.on('connection', (socket: Socket) => {
-    const key = keyOf(socket);
+    const key = connectionKey(socket);
     bounds.opened({ key, address: socket.remoteAddress ?? '', end: () => socket.destroy() });
     socket.once('close', () => bounds.closed(key));
   });
@@ -204,7 +204,7 @@ function openServer(
 }
 
 /** The same of a connection and of the TLS on it. */
-export function keyOf({ remoteAddress, remotePort }: Socket): string {
+export function connectionKey({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }
 
@@ -223,10 +223,10 @@ function addRoutes(
     picture: options.picture,
     live: options.live,
     history: options.history,
-    isStill: (request) => refusalOf(request, callerBy(secretIn(request), options)) === undefined,
+    isStill: (request) => refusalOf(request, callerBy(bearerTokenOf(request), options)) === undefined,
   });
   if (options.administrators !== undefined)
-    addSessionRoutes(app, options.administrators, { callerOf, shownBy: secretIn });
+    addSessionRoutes(app, options.administrators, { callerOf, shownBy: bearerTokenOf });
   app.get('/account', async (request, reply) => reply.redirect(selfServiceUrl(options.site, request)));
   app.get('/health', async () => ({ status: 'ok' }));
   app.get('/metrics', async (_request, reply) => reply.type(METRICS_TYPE).send(metricsPage(await options.picture())));
@@ -246,8 +246,8 @@ function addRoutes(
     };
     if (!wantsProgress(request)) return await run();
     return await sendWithProgress(reply, run, (error) => {
-      const { status, ...said } = loggedError(error, request.url, options.logger);
-      return { status, error: said };
+      const { status, ...failure } = loggedError(error, request.url, options.logger);
+      return { status, error: failure };
     });
   });
 }
@@ -288,7 +288,7 @@ function isOpen({ method, routeOptions }: FastifyRequest): boolean {
 }
 
 /** Empty: nothing that could be one. */
-export function secretIn({ headers }: FastifyRequest): string {
+export function bearerTokenOf({ headers }: FastifyRequest): string {
   return /^Bearer ([\x21-\x7e]{1,512})$/i.exec(headers.authorization ?? '')?.[1] ?? '';
 }
 
@@ -333,9 +333,9 @@ function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply,
 }
 
 function loggedError(error: unknown, url: string, logger: Logger): HttpError {
-  const said = errorOf(error);
-  if (said.status === 500) logger.error({ url, reason: messageOf(error) }, 'request failed');
-  return said;
+  const failure = errorOf(error);
+  if (failure.status === 500) logger.error({ url, reason: messageOf(error) }, 'request failed');
+  return failure;
 }
 
 interface HttpError {

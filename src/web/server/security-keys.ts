@@ -22,7 +22,7 @@ import type { Random } from '../../base/random.ts';
 import { MINUTE_MS } from '../../base/units.ts';
 import { MAX_COMMENT_LENGTH } from '../../cluster/limits.ts';
 import type { SecurityKey } from '../../cluster/register/administrators.ts';
-import type { BrowserPlace, KeyQuestion } from './session-routes.ts';
+import type { BrowserPlace, KeyChallenge } from './session-routes.ts';
 
 const limits = {
   answerMs: 5 * MINUTE_MS,
@@ -71,7 +71,7 @@ export class SecurityKeys {
   }
 
   /** For a login. Problem('KeyRefused'): none of the keys is for this site. */
-  async ask(owner: KeyOwner, place: BrowserPlace): Promise<KeyQuestion> {
+  async ask(owner: KeyOwner, place: BrowserPlace): Promise<KeyChallenge> {
     const site = this.#siteOf(place);
     const fitting = owner.keys.filter((key) => key.site === site);
     if (fitting.length === 0) {
@@ -92,7 +92,7 @@ export class SecurityKeys {
   }
 
   /** For a login by a key that stands alone. `from`: the network that asks. Problem('KeyRefused') */
-  async askAnybody(from: string, place: BrowserPlace): Promise<KeyQuestion> {
+  async askAnybody(from: string, place: BrowserPlace): Promise<KeyChallenge> {
     const site = this.#siteOf(place);
     const { generateAuthenticationOptions } = await import('@simplewebauthn/server');
     const options = await generateAuthenticationOptions({ rpID: site, userVerification: 'required' });
@@ -100,7 +100,7 @@ export class SecurityKeys {
   }
 
   /** For another key. Problem('KeyRefused') */
-  async offer(owner: KeyOwner, place: BrowserPlace): Promise<KeyQuestion> {
+  async offer(owner: KeyOwner, place: BrowserPlace): Promise<KeyChallenge> {
     const site = this.#siteOf(place);
     const { generateRegistrationOptions } = await import('@simplewebauthn/server');
     const options = await generateRegistrationOptions({
@@ -176,7 +176,7 @@ export class SecurityKeys {
     site: string,
     options: { readonly challenge: string },
     standsAlone = false,
-  ): KeyQuestion {
+  ): KeyChallenge {
     const { clock, random } = this.#options;
     const ticket = random.bytes(16).toString('base64url');
     const untilMs = clock.monotonicMs() + limits.answerMs;

@@ -18,7 +18,7 @@ export interface BrowserPlace {
 }
 
 /** The password was right, and a key is wanted. `options` are for the browser (WebAuthn). */
-export interface KeyQuestion {
+export interface KeyChallenge {
   readonly ticket: string;
   readonly options: object;
 }
@@ -36,12 +36,12 @@ export interface LoginService {
   logIn(
     given: { readonly name: string; readonly password: string },
     place: BrowserPlace,
-  ): Promise<NewSession | KeyQuestion>;
+  ): Promise<NewSession | KeyChallenge>;
   /** `response`: what the browser says to the options. */
   answerKey(given: { readonly ticket: string; readonly response: object }, place: BrowserPlace): Promise<NewSession>;
   logOut(session: string): void;
   keysOf(name: string): readonly NamedKey[];
-  newKey(name: string, place: BrowserPlace): Promise<KeyQuestion>;
+  newKey(name: string, place: BrowserPlace): Promise<KeyChallenge>;
   addKey(
     given: { readonly ticket: string; readonly title: string; readonly response: object },
     place: BrowserPlace,

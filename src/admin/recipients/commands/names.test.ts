@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { temporaryProblem } from '../../../base/problem.ts';
-import { MAX_FURTHER_ADDRESSES } from '../../../mail/limits.ts';
+import { MAX_ALIASES } from '../../../mail/limits.ts';
 import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
 
@@ -106,8 +106,8 @@ test('names: a list gives a mailbox more aliases than it may have, with those th
     StorageGroup: GROUP,
     FromCsv: `EmailAddress;OtherAddresses\nbo@own.test;\n${row}\n`,
   });
-  for (const row of [`cy@own.test;${aliases(MAX_FURTHER_ADDRESSES + 1)}`, `${ANNA};${aliases(MAX_FURTHER_ADDRESSES)}`])
+  for (const row of [`cy@own.test;${aliases(MAX_ALIASES + 1)}`, `${ANNA};${aliases(MAX_ALIASES)}`])
     await assert.rejects(hoster('New-Mailbox', listOf(row)), { code: 'ListInvalid', message: /line 3: .*aliases/ });
   assert.equal((await column('Identity', 'Get-Mailbox', {})).length, 3);
-  await hoster('New-Mailbox', listOf(`cy@own.test;${aliases(MAX_FURTHER_ADDRESSES)}`));
+  await hoster('New-Mailbox', listOf(`cy@own.test;${aliases(MAX_ALIASES)}`));
 });

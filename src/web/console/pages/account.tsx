@@ -5,7 +5,7 @@ import { Facts, Fault, PageHead, Panel } from '../../parts/layout.tsx';
 import { shownValue } from '../labels.ts';
 import { Field } from '../parts/field.tsx';
 import { TaskButton } from '../parts/page.tsx';
-import { type Account, sentenceOf } from '../server.ts';
+import { type Account, errorMessageOf } from '../server.ts';
 import { useSession } from '../session.ts';
 import { changeOwnPassword, newAdministrator } from '../tasks/cluster.ts';
 
@@ -13,7 +13,7 @@ export function AccountPage() {
   const { server } = useSession();
   const [account, setAccount] = useState<Account>();
   const [fault, setFault] = useState('');
-  const load = (): void => void server.account().then(setAccount, (error: unknown) => setFault(sentenceOf(error)));
+  const load = (): void => void server.account().then(setAccount, (error: unknown) => setFault(errorMessageOf(error)));
   useEffect(load, [server]);
   return (
     <>
@@ -55,7 +55,7 @@ function Keys({ keys, onChange }: { keys: Account['keys']; onChange: () => void 
       setSaid({ isFault: false, text: 'Key added. It is required from your next login.' });
       onChange();
     } catch (error) {
-      setSaid({ isFault: true, text: sentenceOf(error) });
+      setSaid({ isFault: true, text: errorMessageOf(error) });
     }
   };
   const submit = (event: Event): void => {

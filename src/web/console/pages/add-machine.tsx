@@ -7,7 +7,7 @@ import type { Row } from '../../../admin/command.ts';
 import { CommandLine } from '../../parts/copy.tsx';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Fault } from '../../parts/layout.tsx';
-import { sentenceOf } from '../server.ts';
+import { errorMessageOf } from '../server.ts';
 import { mayRun, useSession } from '../session.ts';
 
 export function AddMachine() {
@@ -23,7 +23,7 @@ export function AddMachine() {
       const parameters = key === undefined ? {} : { AuthorityKey: await key.text() };
       setToken((await session.server.run('New-ClusterToken', parameters)).rows[0]);
     } catch (error) {
-      setFault(sentenceOf(error));
+      setFault(errorMessageOf(error));
     }
     setIsBusy(false);
   };

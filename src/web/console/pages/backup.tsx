@@ -2,6 +2,7 @@
 import type { Row } from '../../../admin/command.ts';
 import type { GroupOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
+import { duration, progressIn } from '../format.ts';
 import { shownValue, textOf } from '../labels.ts';
 import { Loaded } from '../parts/notices.tsx';
 import { type PageProps, RefreshButton, SettingsPanel, TaskButton } from '../parts/page.tsx';
@@ -9,7 +10,6 @@ import { Badge, State } from '../parts/status.tsx';
 import { useQuery } from '../query.ts';
 import * as tasks from '../tasks/archive.ts';
 import { backUp } from '../tasks/cluster.ts';
-import { duration, shareIn } from '../words.ts';
 
 /** Often enough for a bar to move. */
 const ARCHIVE_MS = 3_000;
@@ -129,7 +129,7 @@ function Work({ work, identity }: { work: string; identity: string }) {
   return (
     <div class="work">
       <p class="quiet">{text}</p>
-      <progress value={shareIn(work)} aria-label={`${identity}: ${text}`} />
+      <progress value={progressIn(work)} aria-label={`${identity}: ${text}`} />
     </div>
   );
 }

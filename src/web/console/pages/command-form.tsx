@@ -13,9 +13,9 @@ import { Field } from '../parts/field.tsx';
 import { Rows } from '../parts/list.tsx';
 import { Progress, Warnings } from '../parts/notices.tsx';
 import { Fact } from '../parts/status.tsx';
-import type { Typed } from '../place.ts';
-import { newsSince, type Preview, previewOf } from '../preview.ts';
-import { type Answer, type Command, type Property, type Server, sentenceOf } from '../server.ts';
+import { changesSincePreview, type Preview, previewOf } from '../preview.ts';
+import type { Typed } from '../route.ts';
+import { type Command, type CommandResult, errorMessageOf, type Property, type Server } from '../server.ts';
 import { useSession } from '../session.ts';
 import { givenOf } from '../task-input.ts';
 
@@ -94,7 +94,7 @@ function fieldOf(command: Command, name: string, property: Property) {
 }
 
 interface Outcome {
-  readonly answer?: Answer;
+  readonly answer?: CommandResult;
   readonly preview?: Preview;
   /** Why there is a preview once more, and no answer. */
   readonly news?: readonly string[];
@@ -118,7 +118,7 @@ function useAnswer(server: Server, name: string) {
       setOutcome(await asking());
     } catch (error) {
       setOutcome({});
-      setFault(sentenceOf(error));
+      setFault(errorMessageOf(error));
     }
     setIsBusy(false);
   };
@@ -132,7 +132,7 @@ function useAnswer(server: Server, name: string) {
     ask(async () => {
       if (!hasForce && told.settings === undefined) return await answerTo(given);
       const preview = await previewOf(server, name, given);
-      const news = newsSince(told, preview);
+      const news = changesSincePreview(told, preview);
       return news === undefined ? await answerTo(hasForce ? { ...given, Force: true } : given) : { preview, news };
     });
   return { ...outcome, fault, isBusy, progress, run, show, act, forget };
@@ -147,7 +147,7 @@ function Failure({ text }: { text: string }) {
   );
 }
 
-function Done({ command, answer }: { command: Command; answer: Answer }) {
+function Done({ command, answer }: { command: Command; answer: CommandResult }) {
   const place = useLostFocus<HTMLElement>();
   const { name, changes, table, columns } = command;
   const [only, ...others] = answer.rows;

@@ -4,7 +4,7 @@ import { Fault, PageHead } from '../../parts/layout.tsx';
 import { searchCommands } from '../command-search.ts';
 import { Search } from '../parts/list.tsx';
 import type { PageProps } from '../parts/page.tsx';
-import { addressOf } from '../place.ts';
+import { addressOf } from '../route.ts';
 import { commandCalled, mayRun, useSession } from '../session.ts';
 import { CommandForm } from './command-form.tsx';
 

@@ -3,13 +3,13 @@ import { useEffect, useState } from 'preact/hooks';
 import type { HistoryPoint, Measure, Period } from '../../../admin/monitoring/history.ts';
 import { Fault, PageHead, Panel } from '../../parts/layout.tsx';
 import { size } from '../../parts/sizes.ts';
+import { useIsVisible } from '../page-visibility.ts';
 import { List } from '../parts/list.tsx';
 import type { PageProps } from '../parts/page.tsx';
 import { Plot } from '../parts/plot.tsx';
-import { useIsSeen } from '../seen.ts';
-import { sentenceOf } from '../server.ts';
+import { errorMessageOf } from '../server.ts';
 import { useSession } from '../session.ts';
-import { TakeOvers } from './takeovers.tsx';
+import { Failovers } from './failovers.tsx';
 
 const periods: Readonly<Record<Period, { readonly title: string; readonly lengthMs: number; readonly gapMs: number }>> =
   {
@@ -36,7 +36,7 @@ export function HistoryPage({ picture }: PageProps) {
   return (
     <>
       <PageHead title="History" />
-      <TakeOvers latest={picture?.takeOvers[0]} />
+      <Failovers latest={picture?.takeOvers[0]} />
       <Panel title="Failover tests">
         <List
           isPlain
@@ -55,7 +55,7 @@ function Plots() {
   const [period, setPeriod] = useState<Period>('hour');
   const [points, setPoints] = useState<readonly HistoryPoint[]>();
   const [fault, setFault] = useState('');
-  const isSeen = useIsSeen();
+  const isSeen = useIsVisible();
   useEffect(() => {
     if (!isSeen) return undefined;
     let isOver = false;
@@ -64,7 +64,8 @@ function Plots() {
       setPoints(told);
       setFault('');
     };
-    const load = (): void => void server.history(period).then(show, (error: unknown) => setFault(sentenceOf(error)));
+    const load = (): void =>
+      void server.history(period).then(show, (error: unknown) => setFault(errorMessageOf(error)));
     load();
     const timer = setInterval(load, REFRESH_MS);
     return () => {

@@ -7,7 +7,7 @@ import { BusyButton } from '../../parts/focus.tsx';
 import { Logo } from '../../parts/icon.tsx';
 import { askKey } from '../../parts/keys.ts';
 import { Fault } from '../../parts/layout.tsx';
-import { answerKey, logIn, sentenceOf } from '../server.ts';
+import { answerKey, errorMessageOf, logIn } from '../server.ts';
 
 /** Whom the page speaks for; `name` is empty for whoever has the token. */
 export interface Login {
@@ -69,7 +69,7 @@ function ByName({ name, onLogin }: { name: string; onLogin: (login: Login) => vo
       }
       onLogin({ name: response.name, secret: response.session });
     } catch (error) {
-      setFault(sentenceOf(error));
+      setFault(errorMessageOf(error));
     }
     setTyped((now) => ({ ...now, password: '' }));
     setState('open');

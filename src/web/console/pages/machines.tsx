@@ -5,12 +5,12 @@
 import type { FrontEndReport } from '../../../admin/context.ts';
 import type { ClusterOverview, CopyOverview, HostOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { size } from '../../parts/sizes.ts';
-import { type HeldCopy, isWell, unwellCopies, wellCopies } from '../copy-summary.ts';
+import { type HeldCopy, healthyCopies, isHealthy, unhealthyCopies } from '../copy-summary.ts';
+import { describeCopy, workOf } from '../format.ts';
 import { FormLink } from '../parts/advice.tsx';
 import { TaskButton } from '../parts/page.tsx';
 import { Badge, Fact } from '../parts/status.tsx';
 import { startMaintenance, stopMaintenance } from '../tasks/cluster.ts';
-import { copyStory, workOf } from '../words.ts';
 
 /** On one card; and cards beside the other panels. */
 const MOST_COPIES_SHOWN = 4;
@@ -78,7 +78,7 @@ function Machine({ host, picture, isBrief }: { host: HostOverview; picture: Clus
   const nodes = picture.hosts.filter((each) => each.roles.includes('mailbox'));
   const mayLeave = isReachable && nodes.length > 1 && nodes.includes(host) && maintenance === undefined;
   const start = mayLeave && <TaskButton kind="small" task={startMaintenance(name)} />;
-  const hasFault = !isReachable || (isBrief && held.some(({ copy }) => !isWell(copy)));
+  const hasFault = !isReachable || (isBrief && held.some(({ copy }) => !isHealthy(copy)));
   return (
     <li class={maintenance !== undefined ? 'weak' : hasFault ? 'bad' : ''}>
       <div class="beside">
@@ -125,11 +125,11 @@ function Copies({ held }: { held: readonly HeldCopy[] }) {
 }
 
 function CopySummary({ held }: { held: readonly HeldCopy[] }) {
-  const well = wellCopies(held);
+  const well = healthyCopies(held);
   return (
     <>
       {well !== undefined && <Fact level="good" text={well} />}
-      {unwellCopies(held).map((text) => (
+      {unhealthyCopies(held).map((text) => (
         <Fact key={text} level="bad" text={text} />
       ))}
     </>
@@ -171,7 +171,7 @@ function Copy({ group, copy }: { group: string; copy: CopyOverview }) {
     <div class={status === 'Active' ? 'copy serves' : 'copy'}>
       <strong>{group}</strong>
       {name !== host && <p class="quiet">{name}</p>}
-      <Fact level={isWell(copy) ? 'good' : 'bad'} text={copyStory(copy)} />
+      <Fact level={isHealthy(copy) ? 'good' : 'bad'} text={describeCopy(copy)} />
       {seedPercent !== null && <progress max={100} value={seedPercent} aria-label={`Seeding the copy on ${name}`} />}
       {workOf(copy).map(({ text, share }) => (
         <div key={text}>

@@ -2,15 +2,15 @@
 import type { ClusterOverview, HealthIssue, Place } from '../../../admin/monitoring/cluster-overview.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { Loading, PageHead, Panel } from '../../parts/layout.tsx';
-import type { Happening } from '../happenings.ts';
+import type { ClusterEvent } from '../cluster-events.ts';
+import { time } from '../format.ts';
 import { Advice } from '../parts/advice.tsx';
 import { type PageProps, TaskButton } from '../parts/page.tsx';
 import { Fact, Mark } from '../parts/status.tsx';
-import type { Typed } from '../place.ts';
+import type { Typed } from '../route.ts';
 import { mayRun, useSession } from '../session.ts';
 import { addToGroup } from '../tasks/groups.ts';
 import { addAlias, changeQuota, forwardMail, lockUser, newUser, resetPassword } from '../tasks/users.ts';
-import { time } from '../words.ts';
 import { AddMachine } from './add-machine.tsx';
 import { isLarge, Machines } from './machines.tsx';
 import { Setup } from './setup.tsx';
@@ -147,7 +147,7 @@ function Networks({ picture }: { picture: ClusterOverview }) {
   );
 }
 
-function Happenings({ happenings }: { happenings: readonly Happening[] }) {
+function Happenings({ happenings }: { happenings: readonly ClusterEvent[] }) {
   return (
     <Panel title="Recent events">
       {happenings.length === 0 && <p class="empty">No events since the console was opened.</p>}

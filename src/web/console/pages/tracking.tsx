@@ -11,7 +11,7 @@ import { type PageProps, TaskButton } from '../parts/page.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
-import type { Answer } from '../server.ts';
+import type { CommandResult } from '../server.ts';
 import { mayRun, useSession } from '../session.ts';
 import { editTrackingLog } from '../tasks/mail-flow.ts';
 import { events, messagesIn, type TrackedMessage } from '../tracked.ts';
@@ -50,7 +50,7 @@ export function TrackingPage(props: PageProps) {
   );
 }
 
-function Messages({ answer }: { answer: Answer }) {
+function Messages({ answer }: { answer: CommandResult }) {
   const [turned, setTurned] = useState({ answer, page: 0 });
   const page = turned.answer === answer ? turned.page : 0;
   const messages = messagesIn(answer.rows);

@@ -8,8 +8,8 @@ import { FormLink } from '../parts/advice.tsx';
 import { List } from '../parts/list.tsx';
 import { Loaded } from '../parts/notices.tsx';
 import { type PageProps, RecipientContext, SettingsPanel, TaskButton } from '../parts/page.tsx';
-import { addressOf } from '../place.ts';
 import { useQuery } from '../query.ts';
+import { addressOf } from '../route.ts';
 import { mayRun, useSession } from '../session.ts';
 import {
   convertMailbox,

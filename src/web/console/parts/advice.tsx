@@ -1,5 +1,5 @@
 /** From a sentence that names a command to its form, with the known parameters filled in. */
-import { addressOf, type Typed } from '../place.ts';
+import { addressOf, type Typed } from '../route.ts';
 import { mayRun, useSession } from '../session.ts';
 
 const COMMAND = /\b([A-Z][a-z]+-[A-Z][A-Za-z]+)\b/;

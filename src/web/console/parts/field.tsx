@@ -3,8 +3,8 @@ import { useId, useRef, useState } from 'preact/hooks';
 import { KEY_BYTES, keyFileText } from '../archive-key.ts';
 import { download } from '../download.ts';
 import { labelOf, spaced, textOf } from '../labels.ts';
-import type { Typed } from '../place.ts';
 import { useQuery, useSettled } from '../query.ts';
+import type { Typed } from '../route.ts';
 import type { Property } from '../server.ts';
 import type { FieldSpec } from '../task.ts';
 

@@ -10,9 +10,9 @@ import { commandLine, type Given } from '../command-line.ts';
 import { csvOf } from '../csv.ts';
 import { download } from '../download.ts';
 import { textOf } from '../labels.ts';
-import { addressOf, type Place } from '../place.ts';
 import { type Query, type QueryOptions, useQuery, useSettled } from '../query.ts';
-import { type Answer, sentenceOf } from '../server.ts';
+import { addressOf, type Route } from '../route.ts';
+import { type CommandResult, errorMessageOf } from '../server.ts';
 import { commandCalled, useSession } from '../session.ts';
 import { Warnings } from './notices.tsx';
 import { specsOf, Table, type TableSpec } from './table.tsx';
@@ -93,7 +93,7 @@ function includes(text: string, wanted: string): boolean {
 }
 
 /** For a command with -Anr, -Skip and ResultCount. Search and page are kept in the address, for the Back button. */
-export function ServerList({ command, place, empty, ...table }: ListSpec & { command: string; place: Place }) {
+export function ServerList({ command, place, empty, ...table }: ListSpec & { command: string; place: Route }) {
   const { server } = useSession();
   const [typed, setTyped] = useState(place.query['search'] ?? '');
   const search = useSettled(typed.trim());
@@ -174,7 +174,7 @@ export function Pager({ page, total, onTurn }: { page: number; total: number; on
 }
 
 /** Saves what `read` returns with all properties of the command, as `-Format Csv` prints it. */
-export function ExportButton({ command, read }: { command: string; read: () => Promise<Answer> }) {
+export function ExportButton({ command, read }: { command: string; read: () => Promise<CommandResult> }) {
   const columns = commandCalled(useSession(), command)?.columns ?? [];
   const [isBusy, setIsBusy] = useState(false);
   const [warnings, setWarnings] = useState<readonly string[]>();
@@ -186,7 +186,7 @@ export function ExportButton({ command, read }: { command: string; read: () => P
       download(new File([BYTE_ORDER_MARK, csvOf(columns, response.rows)], name, { type: 'text/csv' }));
       setWarnings(response.warnings);
     } catch (error) {
-      setWarnings([sentenceOf(error)]);
+      setWarnings([errorMessageOf(error)]);
     }
     setIsBusy(false);
   };

@@ -1,8 +1,8 @@
 /** The filter form above a log. The filter is part of the address, so that other pages can link to a search. */
 import { useState } from 'preact/hooks';
 import type { Given } from '../command-line.ts';
-import { addressOf, type Place, type Typed } from '../place.ts';
 import { type Query, useQuery } from '../query.ts';
+import { addressOf, type Route, type Typed } from '../route.ts';
 import { commandCalled, useSession } from '../session.ts';
 import type { FieldSpec } from '../task.ts';
 import { givenOf } from '../task-input.ts';
@@ -16,7 +16,7 @@ export interface LogSpec {
 }
 
 /** Returns the form, and the query that it has last submitted. */
-export function useLogSearch({ command, fields, period }: LogSpec, place: Place) {
+export function useLogSearch({ command, fields, period }: LogSpec, place: Route) {
   const session = useSession();
   const properties = commandCalled(session, command)?.parameters.properties ?? {};
   const [typed, setTyped] = useState(place.query);

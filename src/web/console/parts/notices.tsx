@@ -2,8 +2,8 @@
 import type { ComponentChildren } from 'preact';
 import type { Row } from '../../../admin/command.ts';
 import { Fault, Loading } from '../../parts/layout.tsx';
+import { progressIn } from '../format.ts';
 import type { Query } from '../query.ts';
-import { shareIn } from '../words.ts';
 
 export function Warnings({ lines = [] }: { lines: readonly string[] | undefined }) {
   if (lines.length === 0) return null;
@@ -18,7 +18,7 @@ export function Warnings({ lines = [] }: { lines: readonly string[] | undefined 
 
 /** `line`: the last progress report of a running command. */
 export function Progress({ line }: { line: string }) {
-  const share = shareIn(line);
+  const share = progressIn(line);
   return (
     <div class="stretch">
       <p role="status">{line === '' ? 'Working…' : line}</p>

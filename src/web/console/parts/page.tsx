@@ -5,16 +5,16 @@ import type { Row } from '../../../admin/command.ts';
 import type { ClusterOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { Icon, type IconName } from '../../parts/icon.tsx';
 import { Facts, Panel } from '../../parts/layout.tsx';
-import type { Happening } from '../happenings.ts';
+import type { ClusterEvent } from '../cluster-events.ts';
+import { timeSpan } from '../format.ts';
 import { labelOf, shownValue } from '../labels.ts';
-import type { Place } from '../place.ts';
+import type { Route } from '../route.ts';
 import { allowedTask, commandCalled, mayRun, useSession } from '../session.ts';
 import type { ShownRecipient, Task } from '../task.ts';
-import { timeSpan } from '../words.ts';
 
-export interface PageProps extends Place {
+export interface PageProps extends Route {
   readonly picture: ClusterOverview | undefined;
-  readonly happenings: readonly Happening[];
+  readonly happenings: readonly ClusterEvent[];
 }
 
 interface SettingsProps {

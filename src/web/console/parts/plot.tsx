@@ -5,7 +5,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import UPlot from 'uplot';
 import type { HistoryPoint, Measure } from '../../../admin/monitoring/history.ts';
-import { type Line, lineOf, loneValues, storyOf } from '../plot-line.ts';
+import { describeLine, type Line, lineOf, loneValues } from '../plot-line.ts';
 
 const HEIGHT_PIXELS = 140;
 const DAY_MS = 86_400_000;
@@ -31,7 +31,7 @@ export function Plot({ title, show, measure, points, period: { lengthMs, gapMs }
     setPointedAt(undefined);
     return place.current === null ? undefined : draw(place.current, { line, lengthMs, show, onCursor: setPointedAt });
   }, [line, lengthMs, show]);
-  const story = storyOf(line, gapMs, show);
+  const story = describeLine(line, gapMs, show);
   return (
     <figure>
       <figcaption>

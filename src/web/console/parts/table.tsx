@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import type { Row } from '../../../admin/command.ts';
 import { labelOf, shownValue, textOf } from '../labels.ts';
-import { addressOf } from '../place.ts';
+import { addressOf } from '../route.ts';
 import { commandCalled, useSession } from '../session.ts';
 import type { Task } from '../task.ts';
 import { TaskButton } from './page.tsx';

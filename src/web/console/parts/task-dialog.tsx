@@ -8,9 +8,9 @@ import { BusyButton } from '../../parts/focus.tsx';
 import { Fault } from '../../parts/layout.tsx';
 import { commandLine, type Given } from '../command-line.ts';
 import { labelOf } from '../labels.ts';
-import type { Typed } from '../place.ts';
 import { cautionsAbout, whyStale } from '../preview.ts';
-import { type Command, sentenceOf } from '../server.ts';
+import type { Typed } from '../route.ts';
+import { type Command, errorMessageOf } from '../server.ts';
 import { commandCalled, useSession } from '../session.ts';
 import type { FieldSpec, Task } from '../task.ts';
 import { changesOf, currentText, givenOf } from '../task-input.ts';
@@ -133,7 +133,7 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
     const isComplete = (command.parameters.required ?? []).every((name) => Object.hasOwn(given, name));
     // An edit has no consequence until a field is changed.
     if (hasForce && isComplete && task.current === undefined)
-      ask().then(setCautions, (error: unknown) => setFault(sentenceOf(error)));
+      ask().then(setCautions, (error: unknown) => setFault(errorMessageOf(error)));
   }, []);
   const fail = (text: string): void =>
     isOpen.current ? setFault(text) : onEnd({ level: 'bad', lines: [text], commandLine: line });
@@ -159,7 +159,7 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
       if (isOpen.current) onClose();
       onEnd({ level: warnings.length > 0 ? 'weak' : 'good', lines: [done, ...warnings], commandLine: line, next });
     } catch (error) {
-      fail(sentenceOf(error));
+      fail(errorMessageOf(error));
     } finally {
       setProgress(undefined);
     }

@@ -1,7 +1,7 @@
 /** Tasks for domains, their DKIM keys, and the cluster's public name and certificate. */
 import type { Row } from '../../../admin/command.ts';
 import { textOf } from '../labels.ts';
-import { addressOf } from '../place.ts';
+import { addressOf } from '../route.ts';
 import type { FieldSpec, Task } from '../task.ts';
 
 export const domainTypes = { Authoritative: 'Authoritative', InternalRelay: 'Internal relay' };

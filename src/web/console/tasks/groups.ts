@@ -1,7 +1,7 @@
 /** Tasks for distribution groups. */
 import type { Row } from '../../../admin/command.ts';
 import { textOf } from '../labels.ts';
-import { addressOf } from '../place.ts';
+import { addressOf } from '../route.ts';
 import { onObject, type Task } from '../task.ts';
 import { storageGroupFields } from './users.ts';
 

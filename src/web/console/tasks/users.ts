@@ -1,7 +1,7 @@
 /** Tasks for users. Those that take an optional user ask for one when they are started from the overview. */
 import type { Row } from '../../../admin/command.ts';
 import { textOf } from '../labels.ts';
-import { addressOf } from '../place.ts';
+import { addressOf } from '../route.ts';
 import { choicesOf, type FieldSpec, onObject, type Task } from '../task.ts';
 
 const SIZE = 'For example 900MB or 2GB, or "unlimited".';

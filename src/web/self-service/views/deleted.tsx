@@ -3,10 +3,10 @@ import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/layout.tsx';
+import { counted, moment } from '../format.ts';
 import { Answered, Outcome } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { type Change, useAnswer, useChange } from '../state.ts';
-import { counted, moment } from '../words.ts';
 
 type Item = OutputOf<'deleted'>['items'][number];
 

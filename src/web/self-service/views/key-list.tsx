@@ -1,7 +1,8 @@
 /** A list of app passwords or of passkeys: each has a name, and can be taken back. */
+
+import { moment } from '../format.ts';
 import { Answered, RemoveButton } from '../forms.tsx';
 import type { Asked } from '../state.ts';
-import { moment } from '../words.ts';
 
 interface KeyListProps {
   readonly asked: Asked<readonly { readonly name: string; readonly createdMs: number }[]>;

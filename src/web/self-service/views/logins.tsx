@@ -1,9 +1,9 @@
 /** Who has opened the mailbox, from where and with what. */
 import { PageHead } from '../../parts/layout.tsx';
+import { moment } from '../format.ts';
 import { Answered } from '../forms.tsx';
 import type { OutputOf } from '../server.ts';
 import { useAnswer } from '../state.ts';
-import { moment } from '../words.ts';
 
 export function LoginsView() {
   const asked = useAnswer('logins');

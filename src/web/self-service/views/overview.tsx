@@ -1,10 +1,10 @@
 /** The first view: what happens to new mail, and how much space is used. Forwarding that a thief has set shows here. */
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
 import { binarySize } from '../../parts/sizes.ts';
+import { counted } from '../format.ts';
 import { Answered } from '../forms.tsx';
 import type { Mailbox, OutputOf } from '../server.ts';
 import { useAnswer } from '../state.ts';
-import { counted } from '../words.ts';
 import { absenceInWords } from './replies.tsx';
 
 const NEARLY_FULL = 0.9;

@@ -1,9 +1,9 @@
 /** The absence note and its dates. */
 import { PageHead } from '../../parts/layout.tsx';
+import { localText, moment, msOf, timeZone } from '../format.ts';
 import { Answered, CheckField, Form, TextField, useFields } from '../forms.tsx';
 import { ask, type InputOf, type OutputOf } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
-import { localText, moment, msOf, timeZone } from '../words.ts';
 import { OtherScriptNote } from './other-script.tsx';
 
 export function absenceInWords({ isOn, fromMs, untilMs }: InputOf<'set-absence'>): string {

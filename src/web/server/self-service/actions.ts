@@ -17,7 +17,7 @@ import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import type { Entered, UserLogins } from './user-logins.ts';
-import type { Person } from './user-sessions.ts';
+import type { SessionUser } from './user-sessions.ts';
 
 export interface ActionParts {
   readonly logins: UserLogins;
@@ -28,7 +28,7 @@ export interface ActionParts {
   readonly recentLogins: (account: LoginAccount) => Promise<readonly (readonly LastLogin[] | undefined)[]>;
 }
 
-export interface Visit extends ActionParts, Person {
+export interface Visit extends ActionParts, SessionUser {
   readonly place: BrowserPlace;
   /** Into the host's log, with who has done it and from where. */
   readonly log: (what: string, fields?: object) => void;

@@ -12,7 +12,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
-import { keyOf, openApp, type ServerOptions, secretIn } from '../http.ts';
+import { bearerTokenOf, connectionKey, openApp, type ServerOptions } from '../http.ts';
 import { foreignRequest, type OwnHost } from '../own-host.ts';
 import { addPageFiles, type Page, type PageFiles, sendPage } from '../pages.ts';
 import { isPublic } from '../public/public-routes.ts';
@@ -20,7 +20,7 @@ import { placeOf } from '../session-routes.ts';
 import { type Action, type ActionParts, actions, entrances, type Visit } from './actions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { UserLogins, type UserLoginsOptions } from './user-logins.ts';
-import { type Person, UserSessions } from './user-sessions.ts';
+import { type SessionUser, UserSessions } from './user-sessions.ts';
 
 export const selfServicePage: Page = {
   name: 'self-service',
@@ -56,7 +56,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   if (files !== undefined) addPageFiles(app, selfServicePage, files);
   for (const [name, entrance] of Object.entries(entrances))
     app.post(`/my/${name}`, (request) => answer(entrance, { logins, place: placeOf(request) }, request, logger));
-  addActions(app, { ...options, logins }, sessions, (request) => bounds.trusted(keyOf(request.raw.socket)));
+  addActions(app, { ...options, logins }, sessions, (request) => bounds.trusted(connectionKey(request.raw.socket)));
   return app;
 }
 
@@ -66,11 +66,11 @@ function addActions(
   sessions: UserSessions,
   onKnown: (request: FastifyRequest) => void,
 ): void {
-  const people = new WeakMap<FastifyRequest, Person>();
+  const people = new WeakMap<FastifyRequest, SessionUser>();
   const underWay = new Map<string, number>();
   // Before the body is read.
   const onRequest = async (request: FastifyRequest): Promise<void> => {
-    const person = sessions.use(secretIn(request));
+    const person = sessions.use(bearerTokenOf(request));
     if (person === undefined) throw new Problem('Unauthorized', 'Cannot go on: the session has ended. Log in again.');
     people.set(request, person);
     onKnown(request);
@@ -79,7 +79,7 @@ function addActions(
     const person = present(people.get(request), 'The session was looked up');
     const who = { mailbox: person.address, remoteAddress: request.ip };
     const log = (what: string, fields?: object): void => logger.info({ ...who, ...fields }, `self-service: ${what}`);
-    const logOut = (): void => sessions.end(secretIn(request));
+    const logOut = (): void => sessions.end(bearerTokenOf(request));
     return { logins, keys, site, settings, recentLogins, ...person, place: placeOf(request), log, logOut };
   };
   for (const [name, action] of Object.entries(actions))

@@ -15,9 +15,9 @@ import { findPasskeyOwner } from '../../../directory/login/passkey-owner.ts';
 import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
 import { OwnMailbox } from '../../../directory/own-mailbox.ts';
 import type { SecurityKeys } from '../security-keys.ts';
-import type { BrowserPlace, KeyQuestion } from '../session-routes.ts';
+import type { BrowserPlace, KeyChallenge } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
-import type { Person, UserSessions } from './user-sessions.ts';
+import type { SessionUser, UserSessions } from './user-sessions.ts';
 
 export interface UserLoginsOptions {
   readonly authenticator: Authenticator;
@@ -60,7 +60,7 @@ export class UserLogins {
     return this.#begin(login, 'the address or the password is wrong', { name: given.name });
   }
 
-  askPasskey(place: BrowserPlace): Promise<KeyQuestion> {
+  askPasskey(place: BrowserPlace): Promise<KeyChallenge> {
     return this.#options.keys.askAnybody(networkOf(place.remoteAddress), place);
   }
 
@@ -91,7 +91,7 @@ export class UserLogins {
 
   /** All sessions end with the old password, also this one. Problem('PasswordRefused') */
   async changePassword(
-    person: Person,
+    person: SessionUser,
     { current, next }: { current: string; next: string },
     place: BrowserPlace,
   ): Promise<void> {
@@ -107,7 +107,7 @@ export class UserLogins {
   }
 
   /** Proves that the user at the keyboard owns the session. Problem('PasswordNeeded' | 'PasswordRefused') */
-  async confirm(person: Person, password: string | undefined, place: BrowserPlace): Promise<void> {
+  async confirm(person: SessionUser, password: string | undefined, place: BrowserPlace): Promise<void> {
     if (password === undefined || password === '') {
       const next = 'Enter it. If the form has no field for it, reload the page.';
       throw new Problem('PasswordNeeded', `Cannot make this change: it needs your password. ${next}`);
@@ -117,7 +117,7 @@ export class UserLogins {
   }
 
   /** An app password does not count. A wrong password is delayed like a failed login. */
-  async #isOwnPassword({ mailbox, directoryName }: Person, password: string, { remoteAddress }: BrowserPlace) {
+  async #isOwnPassword({ mailbox, directoryName }: SessionUser, password: string, { remoteAddress }: BrowserPlace) {
     const { authenticator } = this.#options;
     // A directory may accept only the user name, and the address of the login may be another user's by now.
     const user = directoryName ?? (await mailbox.read(ownerMethods.mailbox, {})).address;

@@ -10,7 +10,7 @@ import type { OwnMailbox } from '../../../directory/own-mailbox.ts';
 import { keyOfSession, newSession } from '../sessions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 
-export interface Person {
+export interface SessionUser {
   /** As at the login. It is for the log: the mailbox is not found by it. */
   readonly address: string;
   readonly mailbox: OwnMailbox;
@@ -19,7 +19,7 @@ export interface Person {
 }
 
 interface Session {
-  readonly person: Person;
+  readonly person: SessionUser;
   readonly release: readonly Cancel[];
   cancelIdle: Cancel;
 }
@@ -36,7 +36,7 @@ export class UserSessions {
   }
 
   /** Returns the secret. `watch` calls `end` when the account has changed. */
-  begin(person: Person, watch: (end: () => void) => Cancel): string {
+  begin(person: SessionUser, watch: (end: () => void) => Cancel): string {
     const secret = newSession(this.#random);
     const key = keyOfSession(secret);
     const end = (): void => this.#end(key);
@@ -50,7 +50,7 @@ export class UserSessions {
   }
 
   /** For a request. Undefined: it is none, or has ended. */
-  use(secret: string): Person | undefined {
+  use(secret: string): SessionUser | undefined {
     const key = keyOfSession(secret);
     const session = this.#sessions.get(key);
     if (session === undefined) return undefined;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withoutState } from './kept-state.ts';
+import { withoutState } from './status-fields.ts';
 
 const message = (...header: string[]): string => [...header, '', 'Status: quoted', ''].join('\r\n');
 const without = (...header: string[]): string => withoutState(Buffer.from(message(...header))).toString();

@@ -5,7 +5,7 @@ import type { Logger } from '../../base/logger.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { ldapLimits } from './limits.ts';
 
-export class EntryFaults {
+export class EntryErrors {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By the name that was asked for; the oldest first. */

@@ -1,18 +1,18 @@
 /** What has happened between two pictures of the cluster, in sentences: so a takeover can be followed as it goes. */
 
 import type { ClusterOverview, GroupOverview } from '../../admin/monitoring/cluster-overview.ts';
-import { abbreviatedList } from './words.ts';
+import { abbreviatedList } from './format.ts';
 
-export interface Happening {
+export interface ClusterEvent {
   readonly atMs: number;
   readonly level: 'good' | 'weak' | 'bad';
   readonly text: string;
 }
 
 /** The latest first; more than this nobody reads. */
-export const MAX_HAPPENINGS = 100;
+export const MAX_CLUSTER_EVENTS = 100;
 
-export function happeningsBetween(before: ClusterOverview, after: ClusterOverview): readonly Happening[] {
+export function eventsBetween(before: ClusterOverview, after: ClusterOverview): readonly ClusterEvent[] {
   const news = after.groups.flatMap((group) => {
     const earlier = before.groups.find(({ name }) => name === group.name);
     return earlier === undefined ? [] : aboutGroup(earlier, group).map((told) => ({ name: group.shownName, told }));
@@ -27,7 +27,7 @@ export function happeningsBetween(before: ClusterOverview, after: ClusterOvervie
   return [...aboutHosts(before, after), ...ofGroups].map((each) => ({ atMs: after.atMs, ...each }));
 }
 
-type Said = Omit<Happening, 'atMs'>;
+type Said = Omit<ClusterEvent, 'atMs'>;
 type Told = (names: string, areSeveral: boolean) => Said;
 
 function aboutHosts(before: ClusterOverview, after: ClusterOverview): readonly Said[] {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FLAG_ANSWERED, FLAG_FLAGGED, FLAG_SEEN } from '../flags.ts';
-import { arrivalOf, beginsWithHeader, marksOf } from './kept-message.ts';
+import { arrivalOf, beginsWithHeader, marksOf } from './message-metadata.ts';
 
 const message = (...fields: string[]): Buffer => Buffer.from(`${fields.join('\r\n')}\r\n\r\nStatus: R\r\n`);
 const READPST = 'Content-Type: multipart/mixed;\r\n\tboundary="--boundary-LibPST-iamunique-77_-_-"';

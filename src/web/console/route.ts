@@ -3,7 +3,7 @@
 /** Text by parameter name, as typed in a form. */
 export type Typed = Readonly<Record<string, string>>;
 
-export interface Place {
+export interface Route {
   readonly page: string;
   /** The user, group, domain or command that the page shows; empty for a list. */
   readonly detail: string;
@@ -16,7 +16,7 @@ export function addressOf(page: string, detail = '', query: Typed = {}): string 
   return `#${page}${path}${search === '' ? '' : `?${search}`}`;
 }
 
-export function placeIn(address: string): Place {
+export function parseRoute(address: string): Route {
   const [, page = '', detail = '', search = ''] = /^#([^/?]*)\/?([^?]*)\??(.*)$/.exec(address) ?? [];
   return { page, detail: decoded(detail), query: Object.fromEntries(new URLSearchParams(search)) };
 }

@@ -3,11 +3,11 @@ import { useEffect, useState } from 'preact/hooks';
 import type { FailoverSummary } from '../../../admin/cluster/failover-summaries.ts';
 import { Facts, Fault, Panel } from '../../parts/layout.tsx';
 import { shownValue } from '../labels.ts';
-import { sentenceOf } from '../server.ts';
+import { errorMessageOf } from '../server.ts';
 import { useSession } from '../session.ts';
 
 /** `latest`: as the live picture has it. When it changes, there is news. */
-export function TakeOvers({ latest }: { latest: FailoverSummary | undefined }) {
+export function Failovers({ latest }: { latest: FailoverSummary | undefined }) {
   const { server } = useSession();
   const [stories, setStories] = useState<readonly FailoverSummary[]>();
   const [fault, setFault] = useState('');
@@ -17,7 +17,7 @@ export function TakeOvers({ latest }: { latest: FailoverSummary | undefined }) {
       setStories(told);
       setFault('');
     };
-    server.takeOvers().then(show, (error: unknown) => setFault(sentenceOf(error)));
+    server.takeOvers().then(show, (error: unknown) => setFault(errorMessageOf(error)));
   }, [server, news]);
   return (
     <Panel title="Failovers">

@@ -33,7 +33,7 @@ export function time(ms: number): string {
 }
 
 /** What a copy does, and how far it is. */
-export function copyStory(copy: CopyOverview): string {
+export function describeCopy(copy: CopyOverview): string {
   const { status, copyQueueLength, replayQueueLength, seedPercent, seedSecondsLeft } = copy;
   if (status === 'Active') return 'Active';
   if (status === 'ServiceDown') return 'Not responding';
@@ -55,7 +55,7 @@ export function workOf({ backlogs, defragmentation }: CopyOverview): { text: str
     return { text: secondsLeft === null ? what : `${what}, ${duration(secondsLeft)} left`, share: percent / 100 };
   });
   if (defragmentation === null) return work;
-  return [...work, { text: `Defragmenting: ${defragmentation}`, share: shareIn(defragmentation) }];
+  return [...work, { text: `Defragmenting: ${defragmentation}`, share: progressIn(defragmentation) }];
 }
 
 const stories: Readonly<Record<string, string>> = {
@@ -66,7 +66,7 @@ const stories: Readonly<Record<string, string>> = {
 };
 
 /** Of what a command says while it works, such as `1200 of 20000 messages` or `45 %`; undefined: it does not say. */
-export function shareIn(line: string): number | undefined {
+export function progressIn(line: string): number | undefined {
   const [, done, total] = /(\d+) of (\d+)/.exec(line) ?? [];
   if (done !== undefined && Number(total) > 0) return Math.min(1, Number(done) / Number(total));
   const [, percent] = /(\d+(?:\.\d+)?) ?%/.exec(line) ?? [];
