@@ -122,7 +122,7 @@ export class AcmeClient {
     const payload = { termsOfServiceAgreed: true, contact: contacts };
     this.#account = undefined;
     const { status, location } = await this.#post((await this.#urls()).newAccount, { names: [] }, payload);
-    if (location === undefined) throw refusal('the authority has named no account');
+    if (location === undefined) throw refusal('the authority returned no account URL');
     this.#account = location;
     // An account that exists keeps its contact (RFC 8555 7.3.1).
     if (status === 200 && contact !== '') await this.#post(location, { names: [] }, { contact: contacts });
@@ -132,7 +132,7 @@ export class AcmeClient {
   async order(names: readonly string[]): Promise<AcmeOrder> {
     const identifiers = names.map((value) => ({ type: 'dns', value }));
     const { location: url } = await this.#post((await this.#urls()).newOrder, { names }, { identifiers });
-    if (url === undefined) throw refusal('the authority has named no order');
+    if (url === undefined) throw refusal('the authority returned no order URL');
     const { key, proof } = await requestKey(names);
     return { url, names, key, csr: Buffer.from(proof.replace(/-----.*?-----/g, ''), 'base64').toString('base64url') };
   }

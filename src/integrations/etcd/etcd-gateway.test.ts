@@ -64,7 +64,7 @@ void test('etcd gateway: answers that are not those of etcd: each is a failure, 
       'EtcdFailed',
       /not that of etcd/,
     ],
-    [200, ' '.repeat(etcdLimits.maxReplyBytes + 1), 'EtcdFailed', /its answer exceeds/],
+    [200, ' '.repeat(etcdLimits.maxReplyBytes + 1), 'EtcdFailed', /its response exceeds/],
     [404, 'Not Found', 'EtcdNotAsked', /HTTP status 404, .* client URL/],
     [502, 'Bad Gateway', 'EtcdFailed', /HTTP status 502/],
     [

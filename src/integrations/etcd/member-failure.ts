@@ -112,17 +112,17 @@ export function failureOfReply(status: number, reply: string): MemberFailure {
   // A proxy may have passed the request on before it failed.
   const kind = status === 404 ? 'refused' : 'failed';
   const response = `HTTP status ${status}`;
-  return new MemberFailure(kind, `it answers with ${response}, and not as etcd does. ${CHECK_ENDPOINT}`, response);
+  return new MemberFailure(kind, `it responds with ${response}, and not as etcd does. ${CHECK_ENDPOINT}`, response);
 }
 
 export function notEtcd(): MemberFailure {
-  return new MemberFailure('failed', `its answer is not that of etcd. ${CHECK_ENDPOINT}`);
+  return new MemberFailure('failed', `its response is not an etcd response. ${CHECK_ENDPOINT}`);
 }
 
 export function replyTooLarge(): MemberFailure {
   return new MemberFailure(
     'failed',
-    `its answer exceeds ${etcdLimits.maxReplyBytes} bytes. Check that nothing else is stored under the prefix`,
+    `its response exceeds ${etcdLimits.maxReplyBytes} bytes. Check that nothing else is stored under the prefix`,
   );
 }
 

@@ -33,7 +33,7 @@ export class EntryErrors {
     const before = this.#faults.get(key);
     this.#faults.delete(key);
     if (fault === undefined) return;
-    if (fault !== before?.fault) this.#logger.warn({ name, problem: fault }, 'directory of people: an entry');
+    if (fault !== before?.fault) this.#logger.warn({ name, problem: fault }, 'LDAP directory: an entry cannot be used');
     this.#faults.set(key, { fault, atMs: this.#clock.monotonicMs() });
   }
 }

@@ -145,7 +145,7 @@ export class LdapConnection {
       for (const entry of page.value.searchEntries) entries.push(entry);
       count += Math.max(1, page.value.searchEntries.length);
     }
-    throw new Error('the pages of its answer do not end');
+    throw new Error('its paged response does not end');
   }
 
   close(): void {
@@ -186,14 +186,14 @@ export class LdapConnection {
     const limitMs = this.#limits.connectTimeoutMs + this.#limits.answerTimeoutMs;
     return withTimeout(machineClock, limitMs, response, () => {
       this.close();
-      throw new Error(`no answer within ${limitMs} ms`);
+      throw new Error(`no response within ${limitMs} ms`);
     });
   }
 
   #bounded<S extends net.Socket>(socket: S): S {
     socket.on('data', (bytes: Buffer) => {
       this.#receivedBytes += bytes.length;
-      if (this.#receivedBytes > this.#limits.maxAnswerBytes) socket.destroy(new Error('the answer does not end'));
+      if (this.#receivedBytes > this.#limits.maxAnswerBytes) socket.destroy(new Error('the response is too large'));
     });
     socket.once('close', () => {
       this.#state = 'ended';
@@ -205,7 +205,7 @@ export class LdapConnection {
   #away(error: unknown): Problem {
     return new Problem(
       'DirectoryAway',
-      `Cannot ask the directory server ${this.#url.host}: ${messageOf(error).split('\n').at(-1)}. Test-LdapDirectory says whether it answers again.`,
+      `Cannot query the directory server ${this.#url.host}: ${messageOf(error).split('\n').at(-1)}. Run Test-LdapDirectory to check it.`,
       { temporary: true, cause: error },
     );
   }
@@ -222,7 +222,7 @@ function isOfEntry(error: unknown): error is ResultCodeError {
 /** A referral is not followed: the password of whoever looks would go to a server that no administrator has named. */
 function unreadable(what: string, error: ResultCodeError): Problem {
   const why =
-    error.code === REFERRAL ? 'the server refers to another one' : `the server answers ${error.name} (${error.code})`;
+    error.code === REFERRAL ? 'the server refers to another one' : `the server returns ${error.name} (${error.code})`;
   return new Problem('EntryUnreadable', `Cannot read ${what}: ${why}. Correct it in the directory.`, {
     temporary: true,
     cause: error,
@@ -237,7 +237,7 @@ function endOnThrow(socket: net.Socket): void {
       return emit(event, ...values);
     } catch (error) {
       if (event !== 'data') throw error;
-      socket.destroy(new Error(`its answer cannot be read: ${messageOf(error)}`));
+      socket.destroy(new Error(`its response cannot be read: ${messageOf(error)}`));
       return true;
     }
   };

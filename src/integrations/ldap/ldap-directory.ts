@@ -103,7 +103,7 @@ export class LdapDirectory implements UserDirectory {
     if (found.length > 0) return;
     throw temporaryProblem(
       'DirectoryAway',
-      `Cannot find anybody in the directory: it shows nothing at ${baseDn}. Correct -BaseDN or -User with Set-LdapDirectory.`,
+      `Cannot find users in the directory: it shows nothing at ${baseDn}. Correct -BaseDN or -User with Set-LdapDirectory.`,
     );
   }
 
@@ -153,7 +153,7 @@ export class LdapDirectory implements UserDirectory {
     if (other === undefined) return found;
     throw temporaryProblem(
       'DirectoryAmbiguous',
-      `Cannot tell who ${name} is: ${found?.dn} and ${other.dn} both have the name. Remove it from one of them.`,
+      `Cannot determine who ${name} is: ${found?.dn} and ${other.dn} both have the name. Remove it from one of them.`,
     );
   }
 
@@ -228,6 +228,6 @@ async function openConnection(
 function away(): Problem {
   return temporaryProblem(
     'DirectoryAway',
-    `Cannot ask the directory: none of its servers has answered. They are asked again after ${ldapLimits.pauseMs / 1_000} seconds.`,
+    `Cannot query the directory: none of its servers has responded. They are retried after ${ldapLimits.pauseMs / 1_000} seconds.`,
   );
 }

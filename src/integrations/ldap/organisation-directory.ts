@@ -123,7 +123,7 @@ export class OrganisationDirectory implements UserDirectory {
     this.#bindAtMs = Number.POSITIVE_INFINITY;
     const ownerOf = (address: string): Promise<AddressOwner | undefined> => {
       if (this.#current?.people === remembered) return remembered.ownerOf(address);
-      throw temporaryProblem('DirectoryAway', 'Cannot ask the directory: its settings have changed.');
+      throw temporaryProblem('DirectoryAway', 'Cannot query the directory: its settings have changed.');
     };
     const people = {
       ownerOf,
@@ -147,8 +147,7 @@ export class OrganisationDirectory implements UserDirectory {
     } catch (error) {
       if (!isProblem(error)) throw error;
       if (name !== undefined && error.code !== 'DirectoryAway') this.tell(name, error.message);
-      else if (error.message !== this.#fault)
-        this.#options.logger.warn({ problem: error.message }, 'directory of people');
+      else if (error.message !== this.#fault) this.#options.logger.warn({ problem: error.message }, 'LDAP directory');
       if (error.code === 'DirectoryAway') this.#fault = error.message;
       throw error;
     }

@@ -74,13 +74,12 @@ export class AuthenticationWorker {
       workerData: this.#settings,
     });
     worker.on('message', ({ id, texts, problems }: AuthenticationResponse) => {
-      for (const reason of problems)
-        this.#logger.warn({ reason }, 'authentication of mail: not everything could be done');
+      for (const reason of problems) this.#logger.warn({ reason }, 'mail authentication: some steps failed');
       this.#open.get(id)?.answer.resolve(texts);
       this.#open.delete(id);
     });
     worker.on('error', (error) => {
-      this.#logger.error({ reason: messageOf(error) }, 'authentication of mail: a thread failed');
+      this.#logger.error({ reason: messageOf(error) }, 'mail authentication: a thread failed');
       this.#forget(worker);
     });
     worker.on('exit', () => this.#forget(worker));

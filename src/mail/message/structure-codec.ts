@@ -162,7 +162,7 @@ function readPart(
   const headerEnd = headerStart + reader.varint() + addedBytes;
   const sizeBytes = reader.varint();
   const bodyEnd = headerEnd + sizeBytes;
-  if (bodyEnd > (parent?.part.bodyEnd ?? Number.MAX_SAFE_INTEGER)) throw malformed('a part ends behind its parent');
+  if (bodyEnd > (parent?.part.bodyEnd ?? Number.MAX_SAFE_INTEGER)) throw malformed('a part ends after its parent');
   const lines = reader.varint();
   const insides = reader.varint();
   const isMessage = insides === 1;

@@ -101,7 +101,7 @@ export class ActionList {
   /** A folder that is named twice gets the message once, with the last flags (RFC 5232 3). */
   file(filing: Filing): void {
     const name = normaliseMailboxName(filing.folder);
-    if (name === undefined) throw new ScriptError(`${shown(filing.folder)} is no name of a folder`);
+    if (name === undefined) throw new ScriptError(`${shown(filing.folder)} is not a valid folder name`);
     const key = `${filing.specialUse?.toLowerCase()} ${name}`;
     const creates = filing.creates || this.#filings.get(key)?.creates === true;
     this.#filings.set(key, { ...filing, creates, ...(name === INBOX && { folder: INBOX }) });
@@ -111,7 +111,7 @@ export class ActionList {
   redirect(address: string): void {
     this.#redirects.set(canonicalAddress(address), address);
     if (this.#redirects.size > sieveLimits.redirects)
-      throw new ScriptError(`a message is redirected to at most ${sieveLimits.redirects} addresses`);
+      throw new ScriptError(`a message can be redirected to at most ${sieveLimits.redirects} addresses`);
     this.#check();
   }
 

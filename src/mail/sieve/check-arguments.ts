@@ -54,8 +54,9 @@ function checkTags({ name, tags }: Call, extensions: ReadonlySet<Extension>): vo
 }
 
 function checkIncluded(name: string, hasVariables: boolean): void {
-  if (hasVariables && hasReferences(name)) throw new ScriptError('the name of an included script has no variables');
-  if (!isScriptName(name)) throw new ScriptError(`${shown(name)} is no name of a script`);
+  if (hasVariables && hasReferences(name))
+    throw new ScriptError('the name of an included script cannot contain variables');
+  if (!isScriptName(name)) throw new ScriptError(`${shown(name)} is not a valid script name`);
 }
 
 /** RFC 5804 1.6. */
@@ -66,12 +67,13 @@ export function isScriptName(name: string): boolean {
 }
 
 export function checkSpecialUse(use: string): void {
-  if (!/^\\[\w$-]+$/.test(use)) throw new ScriptError(`${shown(use)} is no special use, such as "\\\\Junk"`);
+  if (!/^\\[\w$-]+$/.test(use))
+    throw new ScriptError(`${shown(use)} is not a special-use attribute, such as "\\\\Junk"`);
 }
 
 export function importanceOf(text: string): '1' | '2' | '3' {
   if (text === '1' || text === '2' || text === '3') return text;
-  throw new ScriptError(`:importance is "1", "2" or "3", not ${shown(text)}`);
+  throw new ScriptError(`:importance must be "1", "2" or "3", not ${shown(text)}`);
 }
 
 /** Only the form is checked (RFC 5435 3.5), because the mailto method has no options. */
@@ -82,7 +84,7 @@ function checkOption(option: string): void {
 export function envelopePartOf(part: string): 'from' | 'to' {
   const lower = part.toLowerCase();
   if (lower === 'from' || lower === 'to') return lower;
-  throw new ScriptError(`the envelope has "from" and "to", not ${shown(part)}`);
+  throw new ScriptError(`the envelope part must be "from" or "to", not ${shown(part)}`);
 }
 
 const MAX_ADDRESS_CHARACTERS = 1_000;
@@ -95,6 +97,6 @@ export function singleAddressOf(text: string): { readonly address: string; reado
   // The parser of header fields mends what it can: what is meant must stand there as it is.
   const isWritten = text.trim() === address || text.trimEnd().endsWith(`<${address}>`);
   if (first === undefined || second !== undefined || !isWritten || parseAddress(address) === undefined)
-    throw new ScriptError(`${shown(text)} is no mail address`);
+    throw new ScriptError(`${shown(text)} is not a mail address`);
   return { address, name: first.name };
 }

@@ -33,13 +33,13 @@ const PARTS = new Map<string, PrintPart>([
 
 export function datePartOf(name: string): (timeMs: number, zoneMinutes: number) => string {
   const print = PARTS.get(name.toLowerCase());
-  if (print === undefined) throw new ScriptError(`${shown(name)} is no part of a date`);
+  if (print === undefined) throw new ScriptError(`${shown(name)} is not a date part`);
   return (timeMs, zoneMinutes) => print(new Date(timeMs + zoneMinutes * MINUTE_MS), printZone(zoneMinutes));
 }
 
 export function zoneMinutesOf(zone: string): number {
   const [, sign, hours, minutes] = /^([+-])(\d\d)([0-5]\d)$/.exec(zone) ?? [];
-  if (sign === undefined) throw new ScriptError(`${shown(zone)} is no time zone, such as "+0100"`);
+  if (sign === undefined) throw new ScriptError(`${shown(zone)} is not a time zone, such as "+0100"`);
   return Number(`${sign}1`) * (Number(hours) * 60 + Number(minutes));
 }
 

@@ -17,9 +17,11 @@ const SCHEME = /^mailto:/i;
 
 /** Problem('ScriptInvalid') */
 export function parseMailto(uri: string): Mailto {
-  if (!SCHEME.test(uri)) throw new ScriptError(`${shown(uri)} is no mailto: URI, and no other method is supported`);
+  if (!SCHEME.test(uri)) throw new ScriptError(`${shown(uri)} is not a mailto: URI, and no other method is supported`);
   if (uri.length > sieveLimits.notificationCharacters)
-    throw new ScriptError(`the URI of a notification has at most ${sieveLimits.notificationCharacters} characters`);
+    throw new ScriptError(
+      `the URI of a notification can have at most ${sieveLimits.notificationCharacters} characters`,
+    );
   if (/[\s\p{Cc}<>"]|%(?![\da-f]{2})/iu.test(uri))
     throw new ScriptError(`${shown(uri)} has a character that must be percent-encoded, such as %20 for a space`);
   const [path, query] = splitAt(uri.replace(SCHEME, ''), '?');
@@ -44,7 +46,7 @@ export function isMailto(uri: string): boolean {
 
 export function checkNotifiedCount(count: number): void {
   if (count > sieveLimits.notifiedAddresses)
-    throw new ScriptError(`at most ${sieveLimits.notifiedAddresses} addresses are notified of a message`);
+    throw new ScriptError(`at most ${sieveLimits.notifiedAddresses} addresses can be notified of a message`);
 }
 
 /** The modifier :encodeurl (RFC 5435 6). A long result ends with a whole character, so that it stays valid in a URI. */
@@ -70,7 +72,7 @@ function addressesIn(list: string): readonly string[] {
   checkNotifiedCount(texts.length);
   return texts.map((text) => {
     const address = /\p{Cc}/u.test(text) ? undefined : parseAddress(text.trim());
-    if (address === undefined) throw new ScriptError(`${shown(text)} is no mail address`);
+    if (address === undefined) throw new ScriptError(`${shown(text)} is not a mail address`);
     return formatAddress(address);
   });
 }

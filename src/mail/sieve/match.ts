@@ -32,7 +32,7 @@ export function comparatorOf(tag: Tag | undefined): Comparator {
 
 export function relationOf({ value: [name = ''] }: Tag): (order: number) => boolean {
   const relation = RELATIONS.get(name.toLowerCase());
-  if (relation === undefined) throw new ScriptError(`${shown(name)} is none of gt, ge, lt, le, eq and ne`);
+  if (relation === undefined) throw new ScriptError(`${shown(name)} is not one of gt, ge, lt, le, eq and ne`);
   return relation;
 }
 

@@ -87,7 +87,8 @@ class Parser {
     const token = this.#tokens.take();
     const { line } = token;
     if (token.kind !== 'word') throw unexpected(token, `a ${what}`);
-    if (!Object.hasOwn(signatures, token.text)) throw new ScriptError(`${shown(token.text)} is no ${what}`, line);
+    if (!Object.hasOwn(signatures, token.text))
+      throw new ScriptError(`${shown(token.text)} is not a known ${what}`, line);
     if (depth >= sieveLimits.depth)
       throw new ScriptError(`blocks and tests are nested more than ${sieveLimits.depth} deep`, line);
     const name = token.text as Name;
@@ -192,7 +193,7 @@ function decodeCharacters({ text, line }: Token): string {
     if (kind.toLowerCase() === 'hex')
       return words.some(({ length }) => length > 2) ? whole : Buffer.from(numbers).toString();
     if (numbers.some((code) => code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)))
-      throw new ScriptError(`${shown(whole)} is no Unicode character`, line);
+      throw new ScriptError(`${shown(whole)} is not a Unicode character`, line);
     return numbers.map((code) => String.fromCodePoint(code)).join('');
   });
 }

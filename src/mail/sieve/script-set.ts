@@ -35,7 +35,7 @@ export function checkExtensions(text: string, formatLevel: number): void {
   const state = `"${missing}" needs format level ${neededLevel.sieveExtensions}`;
   throw new Problem(
     'FormatLevelTooLow',
-    `Cannot store the script: ${state}. An administrator runs Set-ClusterVersion.`,
+    `Cannot store the script: ${state}. An administrator must run Set-ClusterVersion.`,
   );
 }
 
@@ -45,7 +45,7 @@ export function checkCapacity(scripts: ScriptSet, name: string, sizeBytes: numbe
   checkSize(sizeBytes);
   const others = scripts.filter((each) => each.name !== name.normalize());
   if (others.length >= sieveLimits.scripts)
-    throw new Problem('TooManyScripts', `Cannot store the script: ${others.length} are there. Remove one first.`);
+    throw new Problem('TooManyScripts', `Cannot store the script: ${others.length} already exist. Remove one first.`);
   if (others.reduce((sum, { text }) => sum + Buffer.byteLength(text), sizeBytes) > sieveLimits.allScriptsBytes) {
     const state = `all scripts together may have ${sieveLimits.allScriptsBytes / KIB} KiB`;
     throw new Problem('NoRoomForScript', `Cannot store the script: ${state}. Remove one first.`);
@@ -98,8 +98,8 @@ export function scriptCalled(scripts: ScriptSet, name: string): NamedScript {
 
 function checkName(name: string): void {
   if (isScriptName(name)) return;
-  const rule = `a name has 1 to ${sieveLimits.nameCharacters} characters and no control characters`;
-  throw new Problem('ScriptNameInvalid', `Cannot call a script ${shown(name)}: ${rule}.`);
+  const rule = `a name must have 1 to ${sieveLimits.nameCharacters} characters and no control characters`;
+  throw new Problem('ScriptNameInvalid', `Cannot name a script ${shown(name)}: ${rule}.`);
 }
 
 function checkSize(sizeBytes: number): void {

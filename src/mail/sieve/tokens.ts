@@ -34,7 +34,8 @@ export class Tokens {
     this.#text = script.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
     this.#lineEnd = this.#text.indexOf('\n');
     const nul = this.#text.indexOf('\0');
-    if (nul !== -1) throw new ScriptError('a script has no NUL character; save it as UTF-8', this.#moveTo(nul));
+    if (nul !== -1)
+      throw new ScriptError('a script must not contain NUL characters; save it as UTF-8', this.#moveTo(nul));
     this.#next = this.#read();
   }
 

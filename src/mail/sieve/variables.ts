@@ -26,7 +26,7 @@ export function checkVariableName(name: string, extensions: ReadonlySet<Extensio
   if (!extensions.has('variables')) throw new ScriptError('a variable needs require "variables"; at the start');
   const isShared = extensions.has('include') && name.toLowerCase().startsWith(GLOBAL);
   if (!/^[a-z_]\w*$/i.test(isShared ? name.slice(GLOBAL.length) : name))
-    throw new ScriptError(`${shown(name)} is no name of a variable`);
+    throw new ScriptError(`${shown(name)} is not a valid variable name`);
 }
 
 export class Variables {

@@ -207,11 +207,11 @@ test('rules: a script fails: the message is in the inbox, nothing else is done, 
   const slow = `body :raw :regex "${'(a?){200}'.repeat(3)}b"`;
   const failures: readonly (readonly [string, RegExp])[] = [
     ['redirect :copy "a@far.test"; fileinto "Gone";', /the folder "Gone" does not exist/],
-    ['fileinto :create "a//b";', /line 2: .* is no name of a folder/],
+    ['fileinto :create "a//b";', /line 2: .* is not a valid folder name/],
     ['fileinto "Archive"; reject "No.";', /cannot also be kept/],
     ['include "missing";', /"missing": it does not exist/],
     ['include "main";', /includes itself/],
-    [`set "to" "nobody"; redirect "\${to}";`, /"nobody" is no mail address/],
+    [`set "to" "nobody"; redirect "\${to}";`, /"nobody" is not a mail address/],
     [`discard; if ${slow} { stop; }`, /takes too long/],
     ['fileinto "Archive"; fileinto "Trash"; keep;', /no room for 3 copies/],
   ];

@@ -70,7 +70,7 @@ test("import: Dovecot's home with scripts: they come along, the linked one runs,
     return report.map(({ why }) => why);
   };
   assert.deepEqual(await run(), [
-    'this script was not imported: line 2: "nonsense" is no command',
+    'this script was not imported: line 2: "nonsense" is not a known command',
     'this script was imported as roundcube, and is active',
     'this script was imported as spare, and is not active',
   ]);

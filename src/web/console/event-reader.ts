@@ -21,7 +21,7 @@ export class EventReader {
     const endsOne = `${this.#parts.at(-1)?.slice(-1) ?? ''}${text}`.includes('\n\n');
     this.#parts.push(text);
     this.#characters += text.length;
-    if (this.#characters > MAX_EVENT_CHARACTERS) throw new EventTooLong('The server sends an event without an end.');
+    if (this.#characters > MAX_EVENT_CHARACTERS) throw new EventTooLong('The server sent an event that is too long.');
     if (!endsOne) return [];
     const blocks = this.#parts.join('').split('\n\n');
     const rest = blocks.pop() ?? '';

@@ -90,7 +90,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
     if (!isTls && !isLoopback(address)) {
       logger.warn(
         { address, port },
-        'the HTTP interface is open without TLS: whoever listens in has its token. Set clients.apiTls, then allowPlaintextApi: false in holdfast.yaml',
+        'the HTTP interface is open without TLS: an eavesdropper can read the token. Set clients.apiTls, then allowPlaintextApi: false in holdfast.yaml',
       );
     }
     const isOurs = isOursAt(address);

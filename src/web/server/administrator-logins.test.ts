@@ -63,7 +63,7 @@ test('administrator logins: with a key: the password alone opens nothing, and ea
   assert.equal((asked.options as { rpId?: string }).rpId, 'example.org', 'for every host in the domain');
   const response = { ticket: asked.ticket, response: { id: 'other' } };
   const first = logins.answerKey(response, place);
-  const refusedAgain = assert.rejects(logins.answerKey(response, place), /asked for too long ago/);
+  const refusedAgain = assert.rejects(logins.answerKey(response, place), /asked for challenge has expired/);
   void first.catch(() => undefined);
   await refusedAgain;
   assert.equal((await refusal('anna', 'wrong'))[0], 'Cannot log in: wrong name or password.');

@@ -74,7 +74,7 @@ export class AdministratorLogins implements LoginService {
     const found = this.#find(asked.name);
     // Another password, or another key, since the question.
     const record = found?.record.credential === asked.credential ? found.record : undefined;
-    if (record === undefined) throw await this.#refusal(place, 'the login has changed meanwhile');
+    if (record === undefined) throw await this.#refusal(place, 'the account changed during the login');
     try {
       await this.#options.keys.check(asked, record.keys ?? [], given.response, place);
     } catch (error) {
@@ -114,7 +114,7 @@ export class AdministratorLogins implements LoginService {
     if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES) return false;
     const isRight = await this.#passwords.isRight(password, record?.credential, place.remoteAddress);
     if (isRight !== undefined) return isRight;
-    throw temporaryProblem('Busy', 'Cannot log in: too many others are trying at this moment. Try again in a minute.');
+    throw temporaryProblem('Busy', 'Cannot log in: too many logins are in progress. Try again in a minute.');
   }
 
   async #refusal({ remoteAddress }: BrowserPlace, reason: string): Promise<Problem> {

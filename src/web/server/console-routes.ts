@@ -49,7 +49,7 @@ export function addConsoleRoutes(
     const { period } = request.params as { period: string };
     if (Object.hasOwn(periods, period)) return history()[period as Period];
     const known = Object.keys(periods).join(', ');
-    throw new Problem('NotFound', `Cannot show the history of this period. There is ${known}.`);
+    throw new Problem('NotFound', `Cannot show the history of this period. Use one of: ${known}.`);
   });
   app.get('/api/v1/takeovers', async () => {
     // While the service of this host is down, what is remembered is all that there is.
@@ -61,7 +61,7 @@ export function addConsoleRoutes(
   });
   app.get('/api/v1/events', async (request, reply) => {
     if (watchers >= adminLimits.watchers) {
-      const state = `${adminLimits.watchers} others are watching. Close a page, or ask another host`;
+      const state = `${adminLimits.watchers} clients are already connected. Close a page, or use another host`;
       throw temporaryProblem('Busy', `Cannot show the cluster live: ${state}.`);
     }
     watchers += 1;
@@ -106,7 +106,7 @@ async function nextEvent(live: LiveSource, last: OverviewEvent | undefined): Pro
     if (last !== undefined && last.seen === seen) return last;
     return { kind: 'picture', seen, data: JSON.stringify(seen), text: JSON.stringify({ ...seen, atMs: 0 }) };
   } catch (error) {
-    const message = isProblem(error) ? messageOf(error) : 'Cannot look at the cluster: the log of this host says why';
+    const message = isProblem(error) ? messageOf(error) : 'Cannot read the cluster status. See the log of this host.';
     const data = JSON.stringify({ message });
     return { kind: 'fault', data, text: data };
   }

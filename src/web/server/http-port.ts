@@ -73,7 +73,7 @@ export class HttpPort {
       this.#fault = errorCode(error) === 'EADDRINUSE' ? 'another program has the port' : messageOf(error);
       logger.error(
         { address, port, reason: messageOf(error) },
-        'cannot listen for the HTTP interface: stop what uses the port, or change it. It is tried again',
+        'cannot listen for the HTTP interface: free the port, or change it. Retrying',
       );
       if (this.#app === app) this.#app = undefined;
     }

@@ -121,7 +121,7 @@ export function createAdminApi(options: AdminApiOptions): FastifyInstance {
     done(problem);
   });
   app.setNotFoundHandler(() => {
-    throw new Problem('NotFound', 'Cannot find this page: there is none. GET / says what is here.');
+    throw new Problem('NotFound', 'Cannot find this page. GET / lists the routes.');
   });
   addRoutes(app, options, callerOf);
   return app;
@@ -261,20 +261,20 @@ function selfServiceUrl(site: PublicSite | undefined, { hostname }: FastifyReque
 
 const WELCOME = `Holdfast: administration over HTTP.
 
-GET  /health                   whether this process answers
+GET  /health                   whether this process responds
 GET  /health/serving           whether this host serves mail, for load balancers
 GET  /api/v1/commands          the commands, with their parameters
 POST /api/v1/commands/<name>   runs one; the body is a JSON object of its parameters. With "Accept: text/event-stream"
-                               it tells how far it is
+                               it also reports progress
 GET  /openapi.json             the same as an OpenAPI document
-GET  /metrics                  how the cluster is doing, for Prometheus
-GET  /api/v1/picture           the same as JSON; /api/v1/events sends each new one
-GET  /api/v1/history/hour      how it was, by the minute; also day and month
-GET  /api/v1/takeovers         the last takeovers, with what was noticed, decided and lost
+GET  /metrics                  the state of the cluster, for Prometheus
+GET  /api/v1/picture           the same as JSON; /api/v1/events streams each update
+GET  /api/v1/history/hour      past measurements, by the minute; also day and month
+GET  /api/v1/takeovers         the last failovers, with what was detected, decided and lost
 POST /api/v1/session           logs an administrator in; the body has name and password
 
-All but / and the two of /health want the header "Authorization: Bearer <token>"; the token lies in the file
-admin/token of the folder in which the cluster was formed. The session of an administrator does as well.
+Except for /, /health, /health/serving and the login, these need the header "Authorization: Bearer <token>". The token
+is in admin/token, in the folder where the cluster was created. An administrator's session can be used in its place.
 `;
 
 /** Need no token: what they say a port scan says, and whoever logs in has none yet. */
@@ -364,7 +364,7 @@ function errorOf(error: unknown): HttpError {
   return {
     status: 500,
     code: 'Internal',
-    message: 'Cannot answer: internal error; the log says more',
+    message: 'Cannot answer: internal error. See the log of this host.',
     temporary: true,
   };
 }

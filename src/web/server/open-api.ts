@@ -44,9 +44,12 @@ function operationOf(command: Command): object {
     description: command.description,
     requestBody: { required: false, content: { 'application/json': { schema: requestSchema(command) } } },
     responses: {
-      '200': { description: 'It was done.', content: { 'application/json': { schema: answerSchema(command) } } },
+      '200': {
+        description: 'The command succeeded.',
+        content: { 'application/json': { schema: answerSchema(command) } },
+      },
       default: {
-        description: 'It was not done, and why.',
+        description: 'The command failed. The body gives the reason.',
         content: { 'application/json': { schema: { $ref: '#/components/schemas/Error' } } },
       },
     },
@@ -56,7 +59,7 @@ function operationOf(command: Command): object {
 function requestSchema(command: Command): object {
   const schema = parametersSchema(command);
   if (command.change === undefined) return schema;
-  const whatIf = { type: 'boolean', description: 'Says what would be done and does nothing.' };
+  const whatIf = { type: 'boolean', description: 'Describes what the command would do, and changes nothing.' };
   return { ...schema, properties: { ...schema.properties, WhatIf: whatIf } };
 }
 

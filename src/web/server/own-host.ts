@@ -28,7 +28,7 @@ export function foreignRequest(
   const { host = '', origin } = headers;
   const said = urlOf(own.scheme, host);
   if (said === undefined || !isOwn(said, own)) {
-    return new Problem('HostRefused', 'Cannot answer: the header Host does not name this server');
+    return new Problem('HostRefused', 'Cannot answer: the Host header does not name this server');
   }
   if (origin === undefined || isSameOrigin(origin, host)) return undefined;
   return new Problem('OriginRefused', 'Cannot answer: the request comes from a page of another origin');

@@ -122,7 +122,7 @@ export class SecurityKeys {
     const request = this.#questions.get(ticket);
     this.#questions.delete(ticket);
     if (request?.kind === kind && this.#options.clock.monotonicMs() < request.untilMs) return request;
-    throw refused('use the key', 'it was asked for too long ago. Begin again');
+    throw refused('use the key', 'the challenge has expired. Start again');
   }
 
   /** The one of `keys` that has answered. Problem('KeyRefused') */
@@ -146,7 +146,7 @@ export class SecurityKeys {
         requireUserVerification: asked.standsAlone,
       }),
     );
-    if (!verified) throw refused('log in', 'the key has not signed what it was asked to');
+    if (!verified) throw refused('log in', 'the signature is not valid');
     return key;
   }
 
@@ -163,7 +163,7 @@ export class SecurityKeys {
         supportedAlgorithmIDs: ALGORITHMS,
       }),
     );
-    if (!verified) throw refused('register the key', 'it has not signed what it was asked to');
+    if (!verified) throw refused('register the key', 'its response is not valid');
     const { id, publicKey: bytes } = registrationInfo.credential;
     const publicKey = Buffer.from(bytes).toString('base64url');
     if (Math.max(id.length, publicKey.length) > MAX_COMMENT_LENGTH) throw refused('register the key', 'it is too long');
@@ -189,7 +189,7 @@ export class SecurityKeys {
   #siteOf({ origin }: BrowserPlace): string {
     const host = URL.parse(origin)?.hostname ?? '';
     if (host !== '' && isIP(host.replace(/^\[|\]$/g, '')) === 0) return siteOf(host, this.#options.acceptedDomains());
-    throw refused('use a key', 'browsers offer none at an address. Open this page by the name of a host');
+    throw refused('use a key', 'browsers do not support keys at an IP address. Open this page by host name');
   }
 }
 

@@ -75,7 +75,10 @@ export function addSessionRoutes(
   const nameOf = (request: FastifyRequest): string => {
     const { name } = callerOf(request);
     if (name !== null) return name;
-    throw new Problem('KeyRefused', 'Cannot register a key: whoever has the token has no name. Log in by name first.');
+    throw new Problem(
+      'KeyRefused',
+      'Cannot register a key: the cluster token belongs to no administrator. Log in by name first.',
+    );
   };
   app.post('/api/v1/session', async (request) => logins.logIn(read(loginSchema, request), placeOf(request)));
   app.post('/api/v1/session/key', async (request) => logins.answerKey(read(answerSchema, request), placeOf(request)));

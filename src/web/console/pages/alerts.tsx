@@ -14,7 +14,10 @@ export function AlertsPage() {
   const settings = useQuery('Get-AlertSettings');
   return (
     <>
-      <PageHead title="Alerts" about="You are told of each problem that lasts a minute, and when it is resolved.">
+      <PageHead
+        title="Alerts"
+        about="An alert is sent for each problem that lasts a minute, and again when it is resolved."
+      >
         <TaskButton task={tasks.testAlert()} kind="primary" icon="send" />
       </PageHead>
       <Loaded query={settings}>

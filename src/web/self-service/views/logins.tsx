@@ -21,7 +21,7 @@ export function LoginsView() {
 function LoginTable({ logins, isWhole }: OutputOf<'logins'>) {
   return (
     <div class="panel">
-      {!isWhole && <p class="notice weak">One of the servers does not answer, so some logins may be missing.</p>}
+      {!isWhole && <p class="notice weak">One of the servers is not responding, so some logins may be missing.</p>}
       <table>
         <thead>
           <tr>

@@ -173,7 +173,7 @@ const accountActions = {
   'add-passkey': action({ ...keyAnswer, name }, async ({ mailbox, keys, place, log }, given) => {
     const asked = keys.take(given.ticket, 'offer');
     if (asked.credential !== mailbox.owner.guid)
-      throw new Problem('KeyRefused', 'Cannot add the passkey: it was made for another mailbox. Begin again.');
+      throw new Problem('KeyRefused', 'Cannot add the passkey: it was made for another mailbox. Start again.');
     await mailbox.change(methods.addPasskey, {
       ...(await keys.register(asked, given.response, place)),
       name: given.name,

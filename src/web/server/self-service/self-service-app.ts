@@ -49,7 +49,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   );
   app.addHook('onClose', async () => sessions.endAll());
   app.setNotFoundHandler(() => {
-    throw new Problem('NotFound', 'Cannot find this page: there is none.');
+    throw new Problem('NotFound', 'Cannot find this page.');
   });
   app.get('/', async (_request, reply) => sendPage(reply, selfServicePage));
   app.get('/account', async (_request, reply) => reply.redirect('/'));
@@ -71,7 +71,8 @@ function addActions(
   // Before the body is read.
   const onRequest = async (request: FastifyRequest): Promise<void> => {
     const person = sessions.use(bearerTokenOf(request));
-    if (person === undefined) throw new Problem('Unauthorized', 'Cannot go on: the session has ended. Log in again.');
+    if (person === undefined)
+      throw new Problem('Unauthorized', 'Cannot continue: the session has ended. Log in again.');
     people.set(request, person);
     onKnown(request);
   };
@@ -123,7 +124,7 @@ async function answer<P>(action: Action<P, never, unknown>, parts: P, request: F
   } catch (error) {
     if (!isProblem(error) || !error.temporary) throw error;
     // Its words name hosts and copies, and are for administrators.
-    logger.warn({ url: request.routeOptions.url, reason: error.message }, 'self-service: a request is put off');
+    logger.warn({ url: request.routeOptions.url, reason: error.message }, 'self-service: a request failed temporarily');
     throw tryAgain();
   }
 }

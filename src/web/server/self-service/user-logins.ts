@@ -172,5 +172,5 @@ function notChanged(state: string): Problem {
 }
 
 function unavailable(): Problem {
-  return temporaryProblem('Busy', 'Cannot check the login: nobody can say at this moment.');
+  return temporaryProblem('Busy', 'Cannot check the login: the account is temporarily unavailable.');
 }
