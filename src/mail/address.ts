@@ -1,8 +1,7 @@
 /**
- * Mailbox addresses as RFC 5321 has them on the wire, with the UTF-8 of RFC 6531. One strict parser serves every
- * envelope: a second, more lenient one is how mail gets routed to another domain than the one that was checked (quoted
- * local parts with an @ inside, source routes, percent hacks). Display names, comments and groups belong to headers
- * and live in address-list.ts.
+ * Parses envelope addresses (RFC 5321, with the UTF-8 of RFC 6531). One strict parser serves every envelope: a second,
+ * more lenient one could route mail to another domain than the one that was checked (quoted local parts with an @,
+ * source routes, percent hacks). Display names, comments and groups of headers are in address-list.ts.
  */
 import { domainToASCII, domainToUnicode } from 'node:url';
 import { MAX_ADDRESS_BYTES, MAX_DOMAIN_BYTES, MAX_DOMAIN_LABEL_CHARACTERS, MAX_LOCAL_PART_BYTES } from './limits.ts';

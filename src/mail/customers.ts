@@ -1,6 +1,6 @@
 /**
- * Which domains belong to different customers. An administrator who is bound to domains can log in as any of their
- * users, by resetting a password. So whatever those users can read of other domains, he can read too.
+ * Decides which domains belong to different customers. An administrator who is bound to domains can log in as any of
+ * their users by resetting a password, and can therefore read whatever those users can read in other domains.
  */
 import { domainOf } from './transit/outgoing.ts';
 

@@ -1,4 +1,4 @@
-/** Whether an address is somebody's business, who may be bound to some domains. */
+/** Decides whether an address is within the scope of a caller who may be bound to some domains. */
 import { canonicalDomain } from './address.ts';
 import { domainOf } from './transit/outgoing.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Flags of messages: five system flags as bits, and keywords, which are names that clients make up (RFC 3501 2.3.2).
- * Keywords keep the case of their first use and are equal without regard to it.
+ * Message flags: five system flags as bits, and keywords, which clients define (RFC 3501 2.3.2). Keywords keep the case
+ * of their first use and compare case-insensitively.
  */
 import { MAX_KEYWORD_BYTES } from './limits.ts';
 

@@ -1,7 +1,6 @@
 /**
- * Dates in the three forms that mail has: IMAP's date-time (INTERNALDATE, APPEND), IMAP's date (SEARCH), and the Date
- * field (RFC 5322 3.3 with the obsolete forms of 4.3), which is read tolerantly because strangers write it.
- * All times are milliseconds since 1970 in UTC; nothing here knows what time it is.
+ * Parses and formats IMAP's date-time (INTERNALDATE, APPEND), IMAP's date (SEARCH), and the Date field (RFC 5322 3.3
+ * and 4.3), which is parsed leniently because strangers write it. Times are milliseconds since 1970 in UTC.
  */
 import { DAY_MS, MINUTE_MS } from '../base/units.ts';
 import { MAX_DATE_CHARACTERS } from './limits.ts';

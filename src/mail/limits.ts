@@ -1,6 +1,6 @@
 /**
- * The bounds of everything that reads mail. Messages are written by strangers, are kept for ever and are read again
- * and again, so each parser here stops at a number from this table and none has one of its own.
+ * The limits of all mail parsers, none of which has a limit of its own. Messages are untrusted, are kept indefinitely
+ * and are read many times, so every parser stops at a number from this table.
  */
 
 /** Octets before the @ as written, quotes included (RFC 5321 4.5.3.1.1). */
@@ -9,7 +9,7 @@ export const MAX_LOCAL_PART_BYTES = 64;
 export const MAX_DOMAIN_BYTES = 255;
 /** A path is at most 256 octets with its angle brackets (RFC 5321 4.5.3.1.3). */
 export const MAX_ADDRESS_BYTES = 254;
-/** Of one mailbox, beside its primary one. */
+/** Per mailbox, not counting its primary address. */
 export const MAX_ALIASES = 200;
 /**
  * RFC 1035 2.3.4. In Unicode a label has fewer characters than in the ASCII form
@@ -27,7 +27,7 @@ export const MAX_HEADER_BYTES = 8 * 1_048_576;
 /** Bytes of one unstructured value (a subject, a message id) that are taken into an envelope or a part. */
 export const MAX_HEADER_TEXT_BYTES = 65_536;
 
-/** Of a line that leaves, without its line end (RFC 5321 4.5.3.1.6). */
+/** The length of an outgoing line, without its line end (RFC 5321 4.5.3.1.6). */
 export const MAX_LINE_BYTES = 998;
 /** A header is mended in one step; a larger one leaves as it is. */
 export const MAX_REPAIRED_HEADER_BYTES = 262_144;
@@ -86,7 +86,7 @@ export const MAX_SORT_KEY_CHARACTERS = 256;
 /** Ids of one References field that are linked. */
 export const MAX_THREAD_REFERENCES = 32;
 
-/** Of a preview, in code points (RFC 8970 3.3). */
+/** In code points (RFC 8970 3.3). */
 export const MAX_PREVIEW_CHARACTERS = 200;
 /** Texts that are tried for it, and what is read of each: HTML may begin with long styles. */
 export const MAX_PREVIEW_PARTS = 2;
@@ -96,6 +96,6 @@ export const MAX_PREVIEW_HTML_BYTES = 65_536;
 /** So long a failure of forwarded mail finds the way back: servers try for five days, and several may be in a row. */
 export const RETURN_ADDRESS_DAYS = 21;
 
-/** Of one field that names authors, and of the addresses in it: each may cost a question to every storage group. */
+/** The size of an author field, and its addresses, each of which may cost a query to every storage group. */
 export const MAX_AUTHOR_FIELD_BYTES = 4_096;
 export const MAX_AUTHORS = 20;

@@ -1,8 +1,8 @@
 /**
- * LIST's wildcards (RFC 3501 6.3.8): `*` stands for anything, `%` for anything within one level. The pattern comes from
- * a client and meets every folder, so there is no backtracking at all: all positions that the pattern may stand at are
- * one set of bits, and each character of the name moves the whole set (Baeza-Yates and Gonnet's Shift-And, with loops
- * for the wildcards). A name costs its length times a 32nd of the pattern's length, whatever the two are.
+ * Matches LIST patterns (RFC 3501 6.3.8): `*` matches anything, `%` anything within one level. A client's pattern runs
+ * against every folder, so there is no backtracking: the possible positions in the pattern are a bit set that each
+ * character of the name advances (Baeza-Yates and Gonnet's Shift-And, with loops for the wildcards). A name always
+ * costs its length times a 32nd of the pattern's length.
  */
 import { MAX_MAILBOX_NAME_BYTES } from './limits.ts';
 import { HIERARCHY_SEPARATOR, INBOX } from './mailbox-name.ts';

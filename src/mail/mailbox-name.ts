@@ -1,12 +1,10 @@
 /**
- * Names of folders: what may be one, and the modified UTF-7 in which IMAP4rev1 sends them (RFC 3501 5.1.3). A name is
- * data, a row in a table, and never becomes a path; it is checked all the same, because it is shown, logged and handed
- * to clients that do make paths of it.
+ * Validates folder names, and converts them to and from IMAP4rev1's modified UTF-7 (RFC 3501 5.1.3). A name never
+ * becomes a path here, but it is shown, logged and sent to clients that do make paths of it.
  *
- * Unicode has two spellings for `ü`, composed and, from a Mac, decomposed. They are one name: whatever
- * compares names compares them in the form of `normaliseMailboxName` (NFC). A folder keeps the spelling
- * that it was given all the same, because a program that finds its own folder under other bytes takes it
- * for another one, and its own for deleted.
+ * Unicode spells `ü` composed or, on a Mac, decomposed. Both are one name, so names are compared in the form of
+ * `normaliseMailboxName` (NFC). A folder still keeps the spelling that it was given: a client that finds its folder
+ * under other bytes takes it for a new folder, and its own for deleted.
  */
 import { MAX_MAILBOX_LEVELS, MAX_MAILBOX_NAME_BYTES } from './limits.ts';
 

@@ -1,9 +1,8 @@
 /**
- * A client of ACME (RFC 8555) for the challenge http-01. It provisions nothing: the answer to a challenge is its token
- * and the thumbprint of the account's key, so every front end can give it (web/server/public).
- *
- * Authorities limit orders and certificates, so an order is never given up over an outage: requests are repeated, and
- * `complete` continues from whatever state the order has reached, also in another process.
+ * An ACME client (RFC 8555) for the http-01 challenge. It provisions nothing: the response to a challenge is its token
+ * and the account key's thumbprint, so every front end can serve it (web/server/public). Authorities rate-limit orders
+ * and certificates, so an outage never abandons an order: requests are retried, and `complete` resumes from the order's
+ * current state, even in another process.
  */
 
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';

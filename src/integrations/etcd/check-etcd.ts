@@ -1,4 +1,4 @@
-/** Single questions to an etcd that does not hold the register yet. Each has a connection of its own. */
+/** One-off requests, each on its own connection, to an etcd that does not hold the register yet. */
 import { isProblem } from '../../base/problem.ts';
 import type { EtcdSettings, Transaction, TransactionResult } from '../../cluster/etcd/etcd.ts';
 import { EtcdGateway } from './etcd-gateway.ts';
@@ -27,8 +27,8 @@ export async function queryEtcd(
 }
 
 /**
- * Rejects unless this machine may write below the prefix. etcd checks that right before it compares, so nothing is
- * written to a prefix that may be somebody else's.
+ * Rejects unless this machine may write below the prefix. etcd checks the permission before it evaluates the
+ * comparison, so nothing is written to a prefix that may belong to another application.
  */
 export async function checkEtcd(settings: EtcdSettings, tries = 1): Promise<void> {
   await queryEtcd(

@@ -1,7 +1,7 @@
 /**
- * The port to etcd over its JSON gateway, which needs neither gRPC nor a dependency. Calls stay with one member, and go
- * to the next after a failure. Within a call a request is repeated only when it has certainly had no effect: at the
- * next member when one is unavailable, and with a new token when the old one is refused.
+ * The etcd client. It uses the JSON gateway, which needs neither gRPC nor a dependency. Calls stay with one member
+ * until it fails. A call repeats a request only if that certainly had no effect: on the next member if one is
+ * unavailable, and with a new token if the old one is refused.
  */
 
 import { assert } from '../../base/assert.ts';

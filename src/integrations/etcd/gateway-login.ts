@@ -1,6 +1,6 @@
 /**
- * The token of a user of etcd. A login costs the member a bcrypt hash, so one token serves all calls and all members
- * until one of them refuses it. A login has a timeout of its own and outlives the call that began it.
+ * The token of an etcd user. A login costs the member a bcrypt hash, so one token serves all calls and members until a
+ * member refuses it. A login has its own timeout and outlives the call that started it.
  */
 import { SingleFlight } from '../../base/async/single-flight.ts';
 import { withTimeout } from '../../base/async/timeout.ts';

@@ -1,4 +1,4 @@
-/** One member of etcd: a request and its reply, or a watch. Whatever fails here is a MemberFailure. */
+/** Sends requests to one etcd member and opens watches on it. Every failure is a MemberFailure. */
 import http from 'node:http';
 import type { Cancel } from '../../base/clock.ts';
 import type { CredentialFiles } from './credential-files.ts';
@@ -50,7 +50,7 @@ export class GatewayMember {
     }
   }
 
-  /** After a failure or the cancel, the listener hears nothing more. */
+  /** The listener is not called again after a failure or cancellation. */
   watch(call: GatewayCall<WatchUpdate>, token: string, listener: WatchListener): Cancel {
     const cancel = (): void => {
       this.#watches.delete(fail);

@@ -205,7 +205,7 @@ export function watchCall(key: string): GatewayCall<WatchUpdate> {
   };
 }
 
-/** etcd's own words in a reply that is not 200; undefined if they are somebody else's. */
+/** Extracts etcd's error text from a reply whose status is not 200. Undefined if the reply is not from etcd. */
 export function errorIn(reply: string): string | undefined {
   try {
     return errorReply.parse(JSON.parse(reply)).message;

@@ -1,4 +1,4 @@
-/** Every bound towards etcd, with its unit. */
+/** The limits of the etcd client. */
 import { MIB } from '../../base/units.ts';
 export const etcdLimits = {
   /** With the TLS handshake. A call may give up sooner; the connection then serves the next one. */
@@ -14,12 +14,12 @@ export const etcdLimits = {
   loginPauseMs: 5_000,
   /** For the read that comes before a watch, and again for the watch's confirmation. */
   watchOpenTimeoutMs: 5_000,
-  /** Of each request of a survey, with its login. */
+  /** Applies to each request of a survey, including its login. */
   surveyTimeoutMs: 5_000,
   /** etcd's default for --max-txn-ops. */
   maxOperations: 128,
-  /** Of one reply, or one message of a watch. */
+  /** Applies to one reply, or to one message of a watch. */
   maxReplyBytes: 16 * MIB,
-  /** Of a reply's text, in our own message. */
+  /** How much of a reply an error message quotes. */
   maxQuotedCharacters: 200,
 } as const;

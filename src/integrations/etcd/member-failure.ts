@@ -1,6 +1,6 @@
 /**
- * Why a member did not do what it was asked: what the administrator is told, and what the gateway may conclude. etcd's
- * errors are known by their text, as in its own client: one gRPC code stands for causes with different consequences.
+ * Classifies a member's failure: the message for the administrator, and what the gateway may conclude. Errors are
+ * matched by their text, as in etcd's own client, because one gRPC code covers causes with different consequences.
  */
 import { errorCode, messageOf } from '../../base/problem.ts';
 import { errorIn } from './gateway-messages.ts';
@@ -99,7 +99,7 @@ export function failureOfError(words: string): MemberFailure {
   return new MemberFailure('failed', `it reports "${quoted(words)}". See that member's log`, quoted(words));
 }
 
-/** Of a reply whose status is not 200. */
+/** Classifies a reply whose status is not 200. */
 export function failureOfReply(status: number, reply: string): MemberFailure {
   const words = errorIn(reply);
   if (words !== undefined && status !== 404) return failureOfError(words);
@@ -136,7 +136,7 @@ export function noResponse(isSent: boolean): MemberFailure {
 
 /** Before any byte of a request was sent. */
 export function failureToConnect(error: unknown): MemberFailure {
-  // Of several addresses that refuse, Node makes one error without a message.
+  // If several addresses refuse the connection, Node combines the errors into one without a message.
   const cause: unknown = error instanceof AggregateError ? error.errors[0] : error;
   return cause instanceof MemberFailure ? cause : new MemberFailure('unavailable', whyNoConnection(cause));
 }

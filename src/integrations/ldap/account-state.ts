@@ -1,7 +1,7 @@
 /**
- * Whether a directory still has somebody enabled, read from his entry: a login by an app password has nothing to bind
- * with. Each kind of directory says it in attributes of its own. A lock after wrong passwords does not count: any
- * stranger can bring one about.
+ * Reads from a directory entry whether its account is enabled, because a login by app password has nothing to bind
+ * with. Each kind of directory has its own attributes. A lockout after wrong passwords is ignored: any stranger can
+ * cause one.
  */
 
 import type { Entry } from 'ldapts';
@@ -30,7 +30,7 @@ export const stateAttributes: readonly string[] = ['sAMAccountName', ...Object.k
 
 export function isEnabled(entry: Entry, nowMs: number): boolean {
   const has = (name: string): boolean => valuesOf(entry, name).length > 0;
-  // Every account of Active Directory has it: we may not read it, and would never see that he has left.
+  // Every Active Directory account has this attribute. Without read access to it, a disabled account goes unnoticed.
   if (has('sAMAccountName') && !has('userAccountControl')) return false;
   return !Object.entries(endsWhen).some(([name, ends]) => valuesOf(entry, name).some((value) => ends(value, nowMs)));
 }

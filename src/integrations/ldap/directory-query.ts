@@ -1,4 +1,4 @@
-/** One question to the directory of people from this host, for an administrator: nothing is remembered of it. */
+/** Runs one uncached LDAP query from this host on behalf of an administrator. */
 import type { hostMethods } from '../../admin/host-methods.ts';
 import type { DirectoryResponse } from '../../admin/recipients/ldap-directory.ts';
 import type { Clock } from '../../base/clock.ts';

@@ -1,4 +1,4 @@
-/** Errors of single entries that a host has met lately. The directory answers, so nothing else would show them. */
+/** Recent errors of individual LDAP entries. The directory itself is healthy, so no other check would report them. */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

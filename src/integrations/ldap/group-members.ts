@@ -1,7 +1,7 @@
 /**
- * Everybody in a group of the directory, each once, also where groups stand in one another in a circle. An error of one
- * member is that member's: he is left out, with the reason, and the others get their mail. Only when the list itself
- * cannot be read, the whole group fails: nobody could say who is missing.
+ * Expands an LDAP group into its distinct members, even if nested groups form a cycle. A member with an error is left
+ * out, with the reason, and the others get their mail. The whole group fails only if a member list cannot be read,
+ * because it is then unknown who is missing.
  */
 import type { Entry, Filter } from 'ldapts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';

@@ -1,8 +1,7 @@
 /**
- * One connection to one directory server. The library (ldapts) speaks the protocol; what it leaves open is closed here.
- * It would gather an endless answer, and what it throws while it reads would end the process. And when a connection has
- * ended, it makes another one by itself, without StartTLS: a password would leave in the clear. So here a connection
- * ends once.
+ * One connection to one LDAP server, with guards around the library ldapts. The library would buffer an endless
+ * response, and an exception while it reads would terminate the process. It also reconnects by itself without StartTLS,
+ * which would send a password in the clear, so a closed connection is never reopened here.
  */
 
 import net from 'node:net';
@@ -26,7 +25,7 @@ const NO_SUCH_OBJECT = 32;
 const REFERRAL = 10;
 /** Those that speak of the server, whatever was asked: its protocol, its wish for TLS, that it is busy. */
 const OF_SERVER = new Set([2, 8, 13, 51]);
-/** Of one entry it may be said by a server that asks another one for it. */
+/** A server that chains to another server may return this code for a single entry. */
 const UNAVAILABLE = 52;
 
 export interface LdapQuery {
@@ -73,7 +72,7 @@ export class LdapConnection {
     return this.#state === 'begun' && this.#client.isConnected;
   }
 
-  /** As whoever looks people up. Problem('DirectoryAway') */
+  /** Connects and binds as the lookup account. Problem('DirectoryAway') */
   async open(): Promise<void> {
     const { user, password } = this.#settings;
     await this.#secure();
@@ -219,7 +218,7 @@ function isOfEntry(error: unknown): error is ResultCodeError {
   return error instanceof ResultCodeError && !OF_SERVER.has(error.code);
 }
 
-/** A referral is not followed: the password of whoever looks would go to a server that no administrator has named. */
+/** Referrals are not followed: the lookup account's password would go to a server that no administrator has named. */
 function unreadable(what: string, error: ResultCodeError): Problem {
   const why =
     error.code === REFERRAL ? 'the server refers to another one' : `the server returns ${error.name} (${error.code})`;

@@ -1,6 +1,6 @@
 /**
- * People, aliases and groups of an LDAP directory. Several servers hold the same; one that does not answer is left
- * alone for a while. Whoever logs in proves his password to the directory itself, on a connection of his own.
+ * Looks up users, aliases and groups in an LDAP directory. Its servers are replicas, and one that does not respond is
+ * skipped for a while. A login is checked by binding as the user, on a separate connection.
  */
 import { AndFilter, type Entry, type Filter, FilterParser, PresenceFilter } from 'ldapts';
 import { assert } from '../../base/assert.ts';
@@ -55,7 +55,7 @@ export class LdapDirectory implements UserDirectory {
     return person && { kind: 'person', person };
   }
 
-  /** Whoever does not match the administrator's filter, perhaps for a time, has not left. */
+  /** An entry that fails the administrator's filter, perhaps temporarily, still owns its address. */
   async ownerOf(address: string): Promise<AddressOwner | undefined> {
     const entry = await this.#findOne(address, addressFilter(address), hasAddress);
     if (entry !== undefined) return { identity: identityOf(entry), person: isGroup(entry) ? undefined : userOf(entry) };
@@ -88,7 +88,7 @@ export class LdapDirectory implements UserDirectory {
     return isRight ? person : 'wrong';
   }
 
-  /** Problem('DirectoryAway') unless it answers, and has what everybody is looked for below. */
+  /** Throws Problem('DirectoryAway') unless the directory responds and has the base DN. */
   async check(): Promise<void> {
     const { baseDn } = this.#settings;
     this.#only();
@@ -116,7 +116,7 @@ export class LdapDirectory implements UserDirectory {
     this.#open.clear();
   }
 
-  /** What everybody must match, if the administrator has said something. Problem('FilterInvalid') */
+  /** The administrator's filter, if any, which every entry must match. Problem('FilterInvalid') */
   #only(): readonly Filter[] {
     const { filter } = this.#settings;
     try {

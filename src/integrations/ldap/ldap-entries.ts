@@ -1,8 +1,7 @@
 /**
- * What entries of a directory say, whoever made it: Active Directory, OpenLDAP with inetOrgPerson, or one of the older
- * schemas for mail. A filter may name attributes that a directory does not know: those match nobody (RFC 4511 4.5.1.7).
- *
- * Filters are built as trees, and never as text: what somebody types is a value in them, whatever it looks like.
+ * Interprets entries of Active Directory, OpenLDAP with inetOrgPerson, and the older mail schemas. A filter may name
+ * attributes that a directory does not know: they match nothing (RFC 4511 4.5.1.7). Filters are built as trees, never
+ * as text, so user input is always a value and cannot inject filter syntax.
  */
 import { AndFilter, type Entry, EqualityFilter, type Filter, OrFilter } from 'ldapts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -19,7 +18,7 @@ const PRIMARY_KIND = 'SMTP:';
 const USER_ATTRIBUTES = ['uid', 'sAMAccountName', 'userPrincipalName'];
 /** By the name of an entry; by a uid (RFC 2307); by an address, or a uid as in /etc/aliases. */
 const MEMBER_ATTRIBUTES = ['member', 'uniqueMember', 'memberUid', 'rfc822MailMember', 'mgrpRFC822MailMember'];
-/** Of a dynamic group: a search in place of a list. */
+/** A dynamic group has a search in these attributes instead of a member list. */
 const SEARCH_ATTRIBUTES = ['memberURL', 'msExchDynamicDLFilter'];
 
 const GROUP_CLASS = /^(group(of.+)?|(posix|mail|ipauser|univention)group|nismailalias|msexchdynamicdistributionlist)$/i;
@@ -58,7 +57,7 @@ export interface Member {
   readonly name: string;
 }
 
-/** Of whoever has the address, in any of its forms. */
+/** Matches the entries that have the address, in any of its forms. */
 export function addressFilter(address: string): Filter {
   const filters = addressKeys(address).flatMap((value) => [
     ...ADDRESS_ATTRIBUTES.map((attribute) => new EqualityFilter({ attribute, value })),
@@ -95,11 +94,11 @@ export function isGroup(entry: Entry): boolean {
   return hasClass(entry, GROUP_CLASS) && !hasClass(entry, ACCOUNT_CLASS);
 }
 
-/** Undefined: whoever it is has no address. */
+/** Returns undefined if the entry has no address. */
 export function userOf(entry: Entry): DirectoryUser | undefined {
   const isContact = hasClass(entry, CONTACT_CLASS) && !hasClass(entry, ACCOUNT_CLASS);
   const hasName = USER_ATTRIBUTES.some((name) => valuesOf(entry, name).length > 0);
-  // Of an account, mailRoutingAddress names the host that has its mailbox, which is ours now.
+  // In an account, mailRoutingAddress names the host that has its mailbox, which is now this server.
   const targets = ['targetAddress', ...(hasName ? [] : ['mailRoutingAddress'])].flatMap((name) =>
     valuesOf(entry, name),
   );
@@ -144,7 +143,7 @@ function memberCalled(attribute: string, name: string): Member {
   return { by: isAddress(name) ? 'address' : 'uid', name };
 }
 
-/** Whoever has a group as his primary one is a member, and does not stand in its list. */
+/** Matches the users whose primary group this is. They are members, but are not in its member list. */
 export function primaryMembersFilter(group: Entry): Filter | undefined {
   const [token] = valuesOf(group, 'primaryGroupToken');
   if (token !== undefined) return new EqualityFilter({ attribute: 'primaryGroupID', value: token });

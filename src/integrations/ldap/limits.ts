@@ -1,4 +1,4 @@
-/** Every bound towards a directory server, with its unit. */
+/** The limits of the LDAP client. */
 import { HOUR_MS, MIB, MINUTE_MS } from '../../base/units.ts';
 export const ldapLimits = {
   connectTimeoutMs: 3_000,
@@ -6,7 +6,7 @@ export const ldapLimits = {
   answerTimeoutMs: 5_000,
   /** A server that did not answer is left alone for so long: nobody else waits for it. */
   pauseMs: 10_000,
-  /** Of one answer; a server that sends more talks nonsense. */
+  /** A server that sends more in one response is malfunctioning. */
   maxAnswerBytes: 8 * MIB,
   /** Questions on the way at the same time, for the members of a group. */
   maxAtOnce: 20,

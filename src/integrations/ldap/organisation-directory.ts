@@ -1,6 +1,6 @@
 /**
- * The directory of people as administrators have set it (Set-LdapDirectory), followed while this process runs. Where
- * none is set, nobody is known there, and nothing is asked but the active copy.
+ * The LDAP directory as configured by Set-LdapDirectory, following changes of the settings while the process runs. If
+ * none is configured, lookups find no users, and only the active copy is queried.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -68,7 +68,7 @@ export class OrganisationDirectory implements UserDirectory {
     return this.#current === undefined && this.#askedMs >= 0;
   }
 
-  /** Looks now and then whether it answers, so that somebody is told before people notice. */
+  /** Starts probing the directory periodically, so that an outage is reported before users notice it. */
   start(): void {
     this.#cancelLook = this.#options.clock.after(directoryLimits.peopleSettingsMs, () => this.#look());
   }
@@ -138,7 +138,7 @@ export class OrganisationDirectory implements UserDirectory {
     this.#bindAtMs = isWhole ? clock.monotonicMs() + ldapLimits.bindEveryMs : 0;
   }
 
-  /** Of what the directory itself says, and not of what is remembered. */
+  /** Records the outcome of a query that went to the directory itself, not to the cache. */
   async #noting<T>(response: Promise<T>, name?: string): Promise<T> {
     try {
       const result = await response;

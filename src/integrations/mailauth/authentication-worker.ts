@@ -1,6 +1,6 @@
 /**
- * The thread for mailauth. The library takes 40 MB and a third of a second to load, and a large message keeps a
- * processor busy for as long; so it is loaded there, and with the first question.
+ * Runs mailauth in a worker thread, started by the first request. The library takes 40 MB and a third of a second to
+ * load, and a large message keeps a processor busy for as long.
  */
 
 import type { Worker } from 'node:worker_threads';

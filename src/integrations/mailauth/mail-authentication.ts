@@ -1,4 +1,4 @@
-/** Proofs of whose mail it is: signatures under what leaves, and what others say of what comes in. */
+/** Signs outgoing mail with DKIM, and checks SPF, DKIM and DMARC of incoming mail. */
 
 import { withTimeout } from '../../base/async/timeout.ts';
 import { runInTurns } from '../../base/async/turns.ts';
@@ -16,7 +16,7 @@ import type { AuthenticationWorker } from './authentication-worker.ts';
 import { MESSAGE_WORK_MS } from './limits.ts';
 import { PublishedKeys, type TextLookup } from './published-keys.ts';
 
-/** A sender waits for his answer meanwhile. */
+/** The sending server waits for its SMTP reply during this time. */
 const DNS_MS = 3_000;
 /** Behind it, a thread that has too much to do is not waited for. */
 const CHECK_MS = DNS_MS + 1_000;
@@ -27,7 +27,7 @@ const UNREADABLE = ['dmarc=permerror', 'spf=permerror', 'dkim=permerror'];
 const TOO_LATE = ['dmarc=temperror', 'spf=temperror', 'dkim=temperror'];
 const MAX_HEADER_BYTES = 128 * KIB;
 const MAX_HEADER_LINES = 4_000;
-/** Of all fields together that it reads as addresses. */
+/** The total size of the fields that mailauth parses as addresses. */
 const MAX_SENDERS_BYTES = 4 * KIB;
 const SENDER_FIELDS: ReadonlySet<string> = new Set(['from', 'return-path']);
 

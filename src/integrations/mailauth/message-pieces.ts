@@ -1,7 +1,7 @@
 /**
- * A message as mailauth is given it. By itself the library cuts anywhere, and reads an unfinished line again with each
- * piece: a line of 8 MiB takes it seconds, one of 50 MiB minutes. So pieces end where lines do, and between two of them
- * other messages have their turn.
+ * Feeds a message to mailauth in pieces that end at line ends, and yields to other messages between them. By itself the
+ * library cuts anywhere and rereads an unfinished line with each piece: a line of 8 MiB takes it seconds, one of 50 MiB
+ * minutes.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../base/clock.ts';

@@ -1,6 +1,6 @@
 /**
- * Which DKIM keys others can see. Asked with every message that leaves, so an answer is remembered for a while; and as
- * long as DNS does not answer, what was seen last is true.
+ * Checks which DKIM keys are published in DNS. Every outgoing message needs this, so results are cached, and the last
+ * result stays valid while DNS does not respond.
  */
 
 import { BoundedMap } from '../../base/bounded-map.ts';

@@ -1,7 +1,6 @@
 /**
- * What domains say of the servers that may take their mail (MTA-STS). An answer holds for a few minutes; a policy that
- * was seen once holds for as long as it says, also when nobody can read it any more, because that is what an attacker
- * would see to.
+ * Fetches the MTA-STS policies of domains, and caches each result for a few minutes. A policy that was seen once stays
+ * valid for its stated lifetime even if it can no longer be fetched, because an attacker would block that fetch.
  */
 
 import { BoundedMap } from '../../base/bounded-map.ts';
@@ -14,7 +13,7 @@ import type { AuthenticationWorker } from './authentication-worker.ts';
 const FRESH_MS = 10 * MINUTE_MS;
 const MAX_DOMAINS = 5_000;
 
-/** Of the library's policy, what is needed here. */
+/** The parts of the library's policy that are used here. */
 interface KnownPolicy {
   readonly mode: string;
   readonly mx?: readonly string[];

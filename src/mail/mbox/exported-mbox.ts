@@ -1,4 +1,4 @@
-/** What marks an mbox file as an export of ours, so that an import gives each message back as it was. */
+/** Recognises an mbox file that Holdfast exported, so that an import restores each message unchanged. */
 import { findHeaderEnd } from '../message/header.ts';
 
 /** In the place of a sender. Other programs have a date of their own time zone there. */
@@ -10,7 +10,7 @@ export function exportedDateMs(before: string): number | undefined {
   return date?.[1] === WRITER ? Date.parse(`${date[2]} UTC`) : undefined;
 }
 
-/** Of a message that was written here, with CR LF again: so much was put in front of it. Undefined: changed since. */
+/** The size of the status fields that the export prepended, with CR LF. Undefined if they have changed since. */
 export function exportedStateBytes(kept: Buffer): number | undefined {
   const header = kept.toString('latin1', 0, findHeaderEnd(kept));
   return /^Status: R?O\r\n(?:X-Status: [AFTD]+\r\n)?(?:X-Keywords: \S.*\r\n)?/.exec(header)?.[0].length;

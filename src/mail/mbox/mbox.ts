@@ -1,9 +1,8 @@
 /**
- * Many messages in one file, as Unix, Thunderbird, Apple Mail and the exports of large providers have them (RFC 4155).
- * The dialects disagree on what stands in the line that begins a message, and on whether a line of text that begins
- * with `From ` is quoted. So a message begins at a line `From …` behind an empty one when a header field follows: that
- * is true of all of them, and of hardly any text. Some programs leave the empty line out. Then the line needs
- * a time as ctime prints it, or Thunderbird's own fields behind it.
+ * Splits an mbox file (RFC 4155) as Unix, Thunderbird, Apple Mail and large providers write it. The dialects disagree
+ * on the separator line and on quoting text lines that begin with `From `. So a message begins at a `From …` line that
+ * follows an empty line and precedes a header field, which holds for all dialects and for hardly any text. If the empty
+ * line is missing, the separator needs a ctime date, or Thunderbird's own fields after it.
  */
 import { parseMessageDate } from '../internal-date.ts';
 

@@ -1,7 +1,4 @@
-/**
- * What a message from a file says about its own past: when it came, and how its owner had marked it. Mail programs that
- * keep mail in plain files write that into the header.
- */
+/** Reads a message's arrival time and flags from the header fields in which file-based mail programs store them. */
 import { addKeywords, FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, isKeyword } from '../flags.ts';
 import { parseMessageDate } from '../internal-date.ts';
 import { MAX_KEYWORDS } from '../limits.ts';
@@ -18,7 +15,7 @@ export interface Marks {
 
 export const FORWARDED = '$Forwarded';
 
-/** Of Status and X-Status (mutt, Dovecot, pine). */
+/** The letters in Status and X-Status (mutt, Dovecot, pine). */
 const LETTERS: readonly (readonly [string, number])[] = [
   ['R', FLAG_SEEN],
   ['A', FLAG_ANSWERED],
@@ -26,7 +23,7 @@ const LETTERS: readonly (readonly [string, number])[] = [
   ['D', FLAG_DELETED],
   ['T', FLAG_DRAFT],
 ];
-/** Of X-Mozilla-Status (Thunderbird). */
+/** The bits in X-Mozilla-Status (Thunderbird). */
 const MOZILLA: readonly (readonly [number, number])[] = [
   [0x1, FLAG_SEEN],
   [0x2, FLAG_ANSWERED],
@@ -34,9 +31,9 @@ const MOZILLA: readonly (readonly [number, number])[] = [
 ];
 const MOZILLA_GONE = 0x8;
 const MOZILLA_FORWARDED = 0x1000;
-/** Of X-Mozilla-Status2: marked as deleted on its IMAP server. */
+/** The bit in X-Mozilla-Status2 that means "marked as deleted on the IMAP server". */
 const MOZILLA_DELETED: readonly (readonly [number, number])[] = [[0x20_0000, FLAG_DELETED]];
-/** Of X-Evolution, behind the UID. */
+/** The bits in X-Evolution, after the UID. */
 const EVOLUTION: readonly (readonly [number, number])[] = [
   [0x1, FLAG_ANSWERED],
   [0x2, FLAG_DELETED],

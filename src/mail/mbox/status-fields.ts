@@ -1,8 +1,7 @@
 /**
- * Programs that keep mail in mbox files write into each header how the message stands. That changes when somebody reads
- * it, and is no part of the message: with it the same mail would be another one at the next import.
- *
- * Where such fields lead the header, a program has put them there, and what stands further down came with the message.
+ * Removes the status fields that mbox programs write into each header. They change when the message is read, and would
+ * make it look like another message at the next import. If such fields lead the header, a program has put them there,
+ * and the ones further down came with the message.
  */
 import { parseHeader } from '../message/header.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Address lists of header fields (RFC 5322 3.4 with the obsolete forms of 4.4) as IMAP's ENVELOPE shows them: groups
- * become a start and an end mark in a flat list (RFC 3501 7.4.2). It reads whatever is there and never refuses; one
- * pass over the text, no recursion, so neither nested comments nor nested groups can cost more than their length.
+ * Parses header address lists (RFC 5322 3.4 and 4.4) into the form of IMAP's ENVELOPE, where a group is a start and an
+ * end marker in a flat list (RFC 3501 7.4.2). It accepts any input, in one pass without recursion, so nested comments
+ * and groups cost no more than their length.
  */
 import { MAX_ADDRESSES } from '../limits.ts';
 import { readQuotedString } from './quoted-string.ts';

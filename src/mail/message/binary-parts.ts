@@ -1,6 +1,6 @@
 /**
- * A message that came as binary (RFC 3516 4.4), in a form that can be stored and sent to everybody. Mending it
- * (repaired-content.ts) would spoil a picture, so such parts get base64 first. No others do: that breaks signatures.
+ * Converts a binary message (RFC 3516 4.4) into one that can be stored and sent anywhere. Repairing line ends
+ * (repaired-content.ts) would corrupt an image, so binary parts get base64 first. Others do not: it breaks signatures.
  */
 
 import { BYTES_PER_TURN, runInTurns, type YieldTurn } from '../../base/async/turns.ts';

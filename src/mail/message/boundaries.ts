@@ -1,10 +1,7 @@
 /**
- * Which of the open multiparts a line delimits. RFC 2046 5.1.1 compares a boundary with the beginning
- * of the line, and whatever stands behind it means nothing; of several that fit, the longest is
- * meant, so that b and bb may be open together.
- *
- * The boundaries are the paths of a tree whose steps are bytes. A line is compared with all of them in one walk that
- * ends at the first byte that none has, so a hundred boundaries that begin alike cost no more than one.
+ * Finds which open multipart a line delimits. RFC 2046 5.1.1 compares a boundary with the start of the line and ignores
+ * the rest. The longest match wins, so that b and bb may both be open. The boundaries form a trie of bytes, and one
+ * walk compares a line with all of them, so a hundred with a common prefix cost no more than one.
  */
 
 const ROOT = 0;
@@ -14,7 +11,7 @@ export class OpenBoundaries<Owner> {
   readonly #steps = new Map<number, number>();
   /** How many open boundaries go through a node. */
   readonly #uses = new Map<number, number>();
-  /** Of equal boundaries the innermost, which was opened last, is meant. */
+  /** If boundaries are equal, the innermost one, which was opened last, wins. */
   readonly #owners = new Map<number, Owner[]>();
   #lastNode = ROOT;
 

@@ -1,7 +1,7 @@
 /**
- * Bytes in a named charset, as text. TextDecoder knows most of the names in use (and the stateful ISO-2022-JP);
- * iconv-lite knows code pages that the web forgot (CP437, CP850, VISCII, UTF-7). Nothing here throws: what is invalid
- * becomes U+FFFD, and an unknown name is read as UTF-8 if that fits and as Windows-1252 if not.
+ * Decodes bytes in a named charset. TextDecoder knows most names (and the stateful ISO-2022-JP), and iconv-lite adds
+ * CP437, CP850, VISCII and UTF-7. Nothing throws: invalid input becomes U+FFFD, and an unknown charset is read as UTF-8
+ * if that is valid, otherwise as Windows-1252.
  */
 
 import { isUtf8 } from 'node:buffer';

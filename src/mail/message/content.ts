@@ -1,7 +1,6 @@
 /**
- * Message content on its way in. Bare CR, bare LF and NUL are what SMTP smuggling is made of (bytes that one server
- * takes for the end of a message and another does not), so they are found here, in bytes cut anywhere, before anything
- * is accepted. Counting and looking only: nothing is ever repaired and passed on.
+ * Scans incoming content, in chunks cut anywhere, before it is accepted. Bare CR, bare LF and NUL enable SMTP
+ * smuggling, where two servers disagree on the end of a message. The scanner only counts and detects: it never repairs.
  */
 import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from '../limits.ts';
 import { ControlBytes } from './control-bytes.ts';
@@ -18,7 +17,7 @@ export class ContentScanner {
   #isClean = true;
   #afterCr = false;
   #inHeader = true;
-  /** Of the header's lines that have ended, without the empty one. */
+  /** The size of the complete header lines so far, without the empty line. */
   #headerBytes = 0;
   /** Lines that are no fields count, too. */
   #fieldCount = 0;

@@ -1,7 +1,6 @@
 /**
- * Finds line ends in mail, four bytes at a step, or sixteen where many lines are looked at together. Lines are short,
- * and a call of `Buffer.indexOf` costs more than to look through one: three such calls for each line were a third of a
- * hub's work for large mail.
+ * Finds line ends four bytes at a time, or sixteen when it scans many lines. Lines are short, and a `Buffer.indexOf`
+ * call costs more than scanning one: three calls per line were a third of a hub's work for large mail.
  */
 import { type Vectors, vectorLimits, vectors } from '../../base/vectors.ts';
 

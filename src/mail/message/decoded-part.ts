@@ -1,6 +1,6 @@
 /**
- * The body of a part without its transfer encoding, of any size. It is gone through once, to measure it and to note
- * where steps begin that decode by themselves. A read then decodes only the steps that it needs.
+ * Random access to the decoded body of a part of any size. One pass measures it and records the offsets at which
+ * decoding can start. A read then decodes only the steps that it needs.
  */
 
 import type { YieldTurn } from '../../base/async/turns.ts';

@@ -1,7 +1,6 @@
 /**
- * Encoded words (RFC 2047), for searching and showing. Words that follow one another in the same charset are decoded
- * as one run of bytes: writers cut them in the middle of a character although the RFC forbids it. What is not a valid
- * encoded word stays as it is. Each character is looked at a bounded number of times, whatever the text looks like.
+ * Decodes and encodes encoded words (RFC 2047). Adjacent words in the same charset are decoded as one run of bytes,
+ * because senders split characters although the RFC forbids it. Invalid words stay as they are. The time is linear.
  */
 import { type Charset, decodeCharset, decodeRawText, isShiftedCharset } from './charset.ts';
 import { decodeBase64, decodeQ } from './transfer-encoding.ts';

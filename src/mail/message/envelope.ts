@@ -1,7 +1,4 @@
-/**
- * The envelope of a message as IMAP shows it (RFC 3501 7.4.2): a few fields of the header, addresses taken apart, text
- * unfolded but not decoded.
- */
+/** Reads IMAP's ENVELOPE (RFC 3501 7.4.2) from a header: addresses are parsed, text is unfolded but not decoded. */
 import { MAX_ADDRESSES, MAX_HEADER_TEXT_BYTES, MAX_WHOLE_ADDRESSES, MAX_WHOLE_TEXT_BYTES } from '../limits.ts';
 import { type EnvelopeAddress, parseAddressList } from './address-list.ts';
 import { FieldNames } from './field-names.ts';
@@ -42,9 +39,9 @@ export function readWholeEnvelope(header: Buffer): Envelope {
 export const LONG_TEXT_CHARACTERS = MAX_HEADER_TEXT_BYTES / 4;
 
 interface EnvelopeBounds {
-  /** Of one list. */
+  /** The maximum per address list. */
   readonly addresses: number;
-  /** Of one text. */
+  /** The maximum per text. */
   readonly textBytes: number;
 }
 

@@ -1,11 +1,11 @@
 /**
- * Names of header fields that somebody looks for, told from a message's bytes without making a string. A header may
- * have 100,000 fields, and two strings for each would hold the thread up for a fifth of a second.
+ * Matches header field names against a set without creating strings. A header may have 100,000 fields, and two strings
+ * for each would block the thread for a fifth of a second.
  */
 
 export class FieldNames {
   readonly #names: ReadonlySet<string>;
-  /** Of names with the same hash, one. The others cost a string, so that nobody can make a long chain of them. */
+  /** Holds one name per hash. Colliding names cost a string instead, so that an attacker cannot build a long chain. */
   readonly #byHash = new Map<number, string>();
 
   constructor(lowerNames: Iterable<string>) {

@@ -1,7 +1,7 @@
 /**
- * A header block cut into fields, as byte ranges of the message: IMAP hands out the very bytes (HEADER.FIELDS), and
- * only few of the values are ever read as text. What is no field (a line without a colon, an mbox "From " line, a
- * continuation of nothing) is passed over: stored mail cannot be refused any more. Lines may end in a bare LF.
+ * Splits a header into fields as byte ranges, because IMAP returns the exact bytes (HEADER.FIELDS) and few values are
+ * read as text. Lines that are not fields (no colon, an mbox "From " line, a continuation of nothing) are skipped,
+ * since stored mail can no longer be refused. Lines may end in a bare LF.
  */
 import { BYTES_PER_TURN, runToEnd, type Steps } from '../../base/async/turns.ts';
 import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from '../limits.ts';

@@ -1,18 +1,18 @@
 /**
- * The id of a message and of its thread (RFC 8474), made from the message alone. So they are the same in every folder
- * and storage group, after a restore, and after a takeover that lost the record which had noted them: a counter would
- * be given out twice then. Clients keep these ids, so how they are made stays as it is for ever.
+ * Derives the ids of a message and its thread (RFC 8474) from the message alone. They are therefore the same in every
+ * folder and storage group, after a restore, and after a lossy failover, where a counter would be issued twice. Clients
+ * store these ids, so the derivation must never change.
  *
- * A thread is named by its first message, which replies name first in References (RFC 5322 3.6.4). A reply to a reply
- * that has only In-Reply-To is put with the other answers to its parent. Looking parents up would mend that, and make
- * the id depend on what else the mailbox had at the time.
+ * A thread is named after its first message, which replies list first in References (RFC 5322 3.6.4). A reply to a
+ * reply that has only In-Reply-To is grouped with the other replies to its parent. Looking up parents would fix that,
+ * but would make the id depend on what else the mailbox held at the time.
  */
 import { sha256 } from '../../base/checksum.ts';
 import { FieldNames } from './field-names.ts';
 import { findField, findFields, findHeaderEnd } from './header.ts';
 
 export const IDENTITY_BYTES = 16;
-/** Of a longer header only so much counts. */
+/** The rest of a longer header is ignored. */
 export const IDENTIFYING_BYTES = 65_536;
 
 export interface MessageIdentity {

@@ -1,16 +1,12 @@
 /**
- * The MIME structure of a message as a tree of byte ranges. One scan from the first byte to the last: the parts that
- * are open stand on a stack, a line that starts with `--` is looked up among their boundaries, and whatever it ends is
- * closed. Nothing is copied or decoded, and no line is visited again, so a message costs time in proportion to its
- * length whatever its author intended.
+ * Parses the MIME structure of a message into a tree of byte ranges, in one scan. Open parts are on a stack, and a line
+ * that starts with `--` is looked up among their boundaries. Nothing is copied, decoded or revisited, so the time is
+ * linear for any input. The scan reads one window at a time, and rereads only a header that spans windows, so a message
+ * in a file is never in memory as a whole.
  *
- * The scan sees a window of the message, and asks for the next one. Only a header that does not lie in one window is
- * asked for again, as a whole. So a message in a file is never in memory.
- *
- * A message is parsed once, when it is accepted, and its structure is stored with it for good. A better parser
- * does not touch what an older one has stored: RFC 3501 2.3.1.1 lets nothing but the flags of a UID change,
- * and clients have kept the old numbers of its parts. Searching reads the bytes again (search-text.ts), so what
- * a person looks for is found there, too.
+ * A message is parsed once, on acceptance, and its structure is stored permanently. A newer parser must not replace it:
+ * RFC 3501 2.3.1.1 lets only the flags of a UID change, and clients have cached the part numbers. Search parses the
+ * bytes again (search/decoded-text.ts), so it also finds what an older parser missed.
  */
 import { assert, present } from '../../base/assert.ts';
 import { BYTES_PER_TURN, type YieldTurn } from '../../base/async/turns.ts';
@@ -143,7 +139,7 @@ const NO_LEAP_BYTES = 512;
 const LINES_A_TURN = 16_384;
 const PARTS_A_TURN = 128;
 const READ_FIELDS = new FieldNames([...MIME_FIELDS, ...ENVELOPE_FIELDS]);
-/** Of a line the scan sees the line end before it, and as much as a closing delimiter may have. */
+/** For each line, the scan needs the preceding line end and the length of the longest closing delimiter. */
 const BEFORE_LINE_BYTES = 2;
 const DELIMITER_BYTES = 2 + MAX_BOUNDARY_BYTES + 2;
 const MARGIN_BYTES = BEFORE_LINE_BYTES + DELIMITER_BYTES;
@@ -199,7 +195,7 @@ class StructureScanner {
     return this.#windowStart + this.#window.length;
   }
 
-  /** Of a line that begins here or later, the window may show too little. */
+  /** A line that starts here or later may not be sufficiently inside the window. */
   get #lastLineStart(): number {
     return this.#windowEnd === this.#sizeBytes ? this.#sizeBytes : this.#windowEnd - DELIMITER_BYTES;
   }

@@ -1,8 +1,7 @@
 /**
- * Values with parameters: Content-Type (RFC 2045 5.1) and Content-Disposition (RFC 2183), with the continuations and
- * charsets of RFC 2231. Continuations are joined at once, as RFC 2231 section 6 asks of an IMAP server; a charset is
- * not decoded there, but kept under the starred name, so that nothing is lost and the client sees standard syntax.
- * One pass, a bounded number of parameters, joined through a map: many small pieces cost no more than their length.
+ * Parses Content-Type (RFC 2045 5.1) and Content-Disposition (RFC 2183), with the extensions of RFC 2231. Continuations
+ * are joined, as its section 6 requires of an IMAP server. A value with a charset stays encoded under the starred name,
+ * so that nothing is lost and the client sees standard syntax. The time is linear, even for many small continuations.
  */
 import { MAX_LANGUAGES, MAX_PARAMETER_VALUE_CHARACTERS, MAX_PARAMETERS } from '../limits.ts';
 import { type Charset, decodeCharset } from './charset.ts';
@@ -181,7 +180,7 @@ function joinSections(parts: readonly Piece[], extended: boolean): string {
   }
 }
 
-/** Of bytes, so that raw ones come through. */
+/** Encodes bytes, not characters, so that raw 8-bit bytes survive. */
 function percentEncode(value: string): string {
   return rawTextBytes(value)
     .toString('latin1')

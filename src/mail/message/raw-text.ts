@@ -1,11 +1,9 @@
 /**
- * Text that may hold bytes of an unknown charset. Raw 8-bit bytes in a header are against the RFCs and common; nobody
- * knows for sure what they mean, so IMAP hands them out as they came, and a search reads them by the charset that the
- * message names. In between they are part of ordinary strings.
+ * Strings that may hold bytes of an unknown charset. Raw 8-bit bytes in headers violate the RFCs but are common. IMAP
+ * returns them unchanged, and search decodes them with the charset that the message names.
  *
- * A value that is valid UTF-8 is that text. In every other value a byte above 127 stands as a lone
- * surrogate from U+DC80 to U+DCFF, which no text has (Python does the same, PEP 383). Guessing a
- * charset here would lose the bytes for good.
+ * A value that is valid UTF-8 is that text. In any other value, a byte above 127 becomes a lone surrogate from U+DC80
+ * to U+DCFF, which no text contains (as in Python's PEP 383). Guessing a charset here would lose the bytes.
  */
 import { isUtf8 } from 'node:buffer';
 

@@ -1,8 +1,7 @@
 /**
- * Messages that were kept elsewhere for years, made fit to be stored here: what is kept must be sendable later,
- * by IMAP and by SMTP, and both know one line end, CR LF, and no NUL (RFC 5322 2.3, RFC 3501 9, CHAR8). For
- * content that somebody puts into his own mailbox and for local files, never for what is relayed: there it
- * would be a way to smuggle (content.ts).
+ * Repairs line ends and NULs, because IMAP and SMTP allow only CR LF and no NUL (RFC 5322 2.3, RFC 3501 9, CHAR8). It
+ * is for local files and for messages that users put into their own mailbox. It must never be used on relayed mail,
+ * where it would enable smuggling (content.ts).
  *
  *   LF alone                 a line end: files of Unix
  *   CR CR LF                 one line end: a file that was converted twice

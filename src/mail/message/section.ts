@@ -1,7 +1,4 @@
-/**
- * IMAP's section numbers (RFC 3501 6.4.5) on a message's structure: which part `1.2` is, and which bytes `1.2.HEADER`,
- * `1.2.MIME` and `TEXT` are.
- */
+/** Resolves IMAP section specifiers such as `1.2`, `1.2.MIME` and `TEXT` to parts and byte ranges (RFC 3501 6.4.5). */
 import type { MessageStructure, Part } from './mime.ts';
 
 /**

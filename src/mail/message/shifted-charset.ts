@@ -1,7 +1,6 @@
 /**
- * Two seven-bit charsets that neither TextDecoder nor iconv-lite knows: ISO-2022-KR (RFC 1557) and HZ (RFC 1843). Both
- * are ASCII in which a mark begins a run of two-byte characters and another one ends it. With the highest bit set the
- * run is EUC-KR and GBK, which TextDecoder reads.
+ * Decodes ISO-2022-KR (RFC 1557) and HZ (RFC 1843), which neither TextDecoder nor iconv-lite knows. Both are ASCII with
+ * delimited runs of two-byte characters. With the high bit set, a run is EUC-KR or GBK, which TextDecoder reads.
  */
 
 const ESCAPE = 0x1b;

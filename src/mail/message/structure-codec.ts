@@ -1,9 +1,8 @@
 /**
- * A message's structure in bytes, as it stands in the transaction log and in the database: made once by whoever accepts
- * the message, so that neither replay nor FETCH ever parses MIME. Offsets are differences, common words are one byte.
- *
- * The decoder trusts nothing: counts and depths have the parser's own limits, and ranges must lie inside one another.
- * It works with a stack of its own, for the tree may be as deep as a message's author liked.
+ * The binary form of a message's structure in the transaction log and the database. It is encoded once, on acceptance,
+ * so that neither replay nor FETCH parses MIME. Offsets are deltas, and common words are one byte. The decoder trusts
+ * nothing: counts and depths have the parser's limits, and ranges must nest. It uses an explicit stack, because the
+ * sender controls the depth of the tree.
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { Problem } from '../../base/problem.ts';
@@ -68,7 +67,7 @@ export function decodeStructure(bytes: Uint8Array, addedBytes = 0): MessageStruc
   reader.end();
   let envelope: Envelope | undefined;
   return {
-    // Whoever asks for the parts of many messages does not need it.
+    // Decoded lazily: a request for the parts of many messages does not need it.
     get envelope() {
       envelope ??= decodeEnvelope(bytes);
       return envelope;
@@ -77,7 +76,7 @@ export function decodeStructure(bytes: Uint8Array, addedBytes = 0): MessageStruc
   };
 }
 
-/** Of the structure's beginning alone: what a list of messages needs of each. Problem('Malformed') */
+/** Decodes only the start of the structure, which is all that a message list needs. Problem('Malformed') */
 export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const reader = new ByteReader(bytes);
   checkVersion(reader);
@@ -113,7 +112,7 @@ type PartDraft = { -readonly [Key in keyof Part]: Part[Key] } & { children: Part
 
 interface OpenPart {
   readonly part: PartDraft;
-  /** Of the message inside, when the part is a message/rfc822. */
+  /** The envelope of the enclosed message, if the part is a message/rfc822. */
   readonly envelope: Envelope | null;
   /** Parts that are still to come inside it. */
   missing: number;

@@ -1,15 +1,13 @@
 /**
- * Goes through a structure as it is kept (structure-codec.ts) and makes no text and no object of it. Mail programs ask
- * for the envelopes of a whole folder: what stands in these bytes is then copied into the answer as it is.
- *
- * It checks that it stays inside the bytes, and leaves everything else to the decoder: a structure was decoded when the
- * message came, and its row has a checksum.
+ * Walks an encoded structure (structure-codec.ts) without creating strings or objects, so that the envelopes of a whole
+ * folder can be copied straight into a response. It checks only that it stays inside the bytes: the structure was
+ * decoded when the message arrived, and its row has a checksum.
  */
 import { Problem } from '../../base/problem.ts';
 import { FIRST_WORD_CODE, LIST, NULL_CODE, STRING_CODE, VERSION, WORDS } from './structure-words.ts';
 
 const WORD_BYTES = Buffer.from(WORDS.join(''));
-/** Of each word, and where the last one ends. */
+/** The start offset of each word, followed by the end of the last one. */
 const WORD_PLACES = Uint16Array.from([0, ...WORDS.map((_, index) => WORDS.slice(0, index + 1).join('').length)]);
 const TEXT_CODE = FIRST_WORD_CODE + WORDS.indexOf('text');
 

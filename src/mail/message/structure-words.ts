@@ -1,4 +1,4 @@
-/** How a message's structure is written down (structure-codec.ts), for those who read it. */
+/** The constants of the encoded structure (structure-codec.ts), shared by its writer and readers. */
 
 /** 0 stays free: the store marks with it what has no structure of its own. */
 export const VERSION = 1;

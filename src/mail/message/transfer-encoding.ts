@@ -1,6 +1,6 @@
 /**
- * Content-Transfer-Encodings (RFC 2045 6) read the tolerant way: bytes that have no meaning are passed over or kept,
- * nothing throws, the output is never longer than the input.
+ * Decodes Content-Transfer-Encodings (RFC 2045 6) leniently: meaningless bytes are skipped or kept, nothing throws, and
+ * the output is never longer than the input.
  */
 
 const EQUALS = 0x3d;

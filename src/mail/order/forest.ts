@@ -1,13 +1,13 @@
 /**
- * Trees whose nodes are linked and cut in any order, and never into a loop. To see a loop coming by walking up to the
- * root is quadratic in a deep thread, and a stranger can send one. So these are link-cut trees (Sleator and Tarjan):
- * each tree is kept as paths, each path as a splay tree by depth, and a root is found in amortised logarithmic time.
+ * A forest whose nodes can be linked and cut in any order without forming a cycle. Walking up to the root to detect a
+ * cycle is quadratic in a deep thread, which an attacker can send. So these are link-cut trees (Sleator and Tarjan):
+ * each tree is stored as paths, each path as a splay tree by depth, and finding a root is amortised logarithmic.
  */
 
 export const NONE = -1;
 
 export class Forest {
-  /** Of each node; NONE for a root. */
+  /** A root has NONE. */
   readonly parents: Int32Array;
   readonly #hadChild: Uint8Array;
   /** In the splay tree of its path: what is nearer to the root, and what is farther. */

@@ -1,9 +1,7 @@
 /**
- * One key (search/sort-keys.ts) of many messages of a folder, in arrays of numbers. Each different text is kept once,
- * in a sorted list, and a message has its rank there. So texts are compared when a message is new, and never again:
- * sorting and threading go by numbers.
- *
- * A column never changes. New messages make a new one, so work that is under way in turns needs no lock.
+ * One sort key (search/sort-keys.ts) of many messages, in typed arrays. Each distinct text is stored once in a sorted
+ * list, and messages hold ranks in it, so texts are compared only when a message is added. A column is immutable: new
+ * messages produce a new column, so work that yields needs no lock.
  */
 import { type Steps, stepThrough } from '../../base/async/turns.ts';
 import type { MessageKey } from '../search/sort-keys.ts';
@@ -16,7 +14,7 @@ export interface KeyColumn {
   /** Ascending: a row for each. */
   readonly uids: Uint32Array;
   readonly numbers: Float64Array;
-  /** Of each row in `ranks`, and behind the last one. */
+  /** The start of each row in `ranks`, followed by the end of the last one. */
   readonly starts: Uint32Array;
   /** Places in `texts`. */
   readonly ranks: Uint32Array;
@@ -110,7 +108,7 @@ function* joinedTexts(known: TextList, added: TextList, ranks: Uint32Array): Ste
     const index = isKnown ? inKnown++ : (order[inOrder++] ?? 0);
     const rank = isKnown ? index : known.length + index;
     if (newRanks[rank] === UNUSED) return;
-    // Of equal texts the known one comes first.
+    // If two texts are equal, the known one comes first.
     if (isKnown) texts.pushFrom(known, index);
     else if (texts.length === 0 || texts.compare(texts.length - 1, added, index) !== 0) texts.pushFrom(added, index);
     newRanks[rank] = texts.length - 1;

@@ -1,7 +1,4 @@
-/**
- * The order of messages by their keys. All keys are whole numbers by now, so it is a radix sort: linear, stable as RFC
- * 5256 3 wants it, and able to pause anywhere.
- */
+/** Sorts messages by their integer keys with a radix sort, which is linear, stable (RFC 5256 3) and can pause. */
 import { type Steps, stepThrough } from '../../base/async/turns.ts';
 import { firstRank, type KeyColumn } from './key-column.ts';
 

@@ -1,16 +1,16 @@
 /**
- * Many short texts, as UTF-8 behind each other in one piece of memory: a hundred thousand strings that are kept would
- * make every collection of garbage longer, for everybody. They compare by their bytes.
+ * Many short texts as consecutive UTF-8 in one buffer, compared by their bytes. Keeping a hundred thousand strings
+ * instead would slow down every garbage collection in the process.
  */
 import type { Steps } from '../../base/async/turns.ts';
 
 const COMPARISONS_A_STEP = 1_024;
-/** Of one UTF-16 unit. */
+/** The most UTF-8 bytes that one UTF-16 unit needs. */
 const MAX_UNIT_BYTES = 3;
 
 export class TextList {
   #bytes: Buffer;
-  /** Of each text, and behind the last one. */
+  /** The start of each text, followed by the end of the last one. */
   #starts: Uint32Array;
   #length = 0;
 
@@ -127,7 +127,7 @@ export class TextList {
 interface Merge {
   readonly from: Uint32Array;
   readonly to: Uint32Array;
-  /** Of the runs that are sorted: a power of two. */
+  /** The length of the sorted runs: a power of two. */
   readonly width: number;
   left: number;
   right: number;

@@ -1,8 +1,7 @@
 /**
- * The two ways to thread of RFC 5256 3, on columns that have the same messages. Nothing here calls itself or sorts
- * siblings: each way only finds every message's parent, and the messages are then hung there by date.
- *
- * Nodes are numbers: first the rows of the messages, then the dummies, each for a common parent that is not there.
+ * The two threading algorithms of RFC 5256 3, on columns of the same messages. Neither recurses or sorts siblings: each
+ * finds every message's parent, and the messages are then attached in date order. Nodes are numbers: first the message
+ * rows, then the dummies that represent missing common parents.
  */
 import { type Steps, stepThrough } from '../../base/async/turns.ts';
 import { Forest, NONE } from './forest.ts';
@@ -73,7 +72,7 @@ function* linked({ uids, numbers, starts, ranks, texts }: KeyColumn): Steps<Link
 interface Family {
   /** With room for a dummy for each message. */
   readonly parents: Int32Array;
-  /** Of messages and dummies. */
+  /** Includes the dummies. */
   count: number;
 }
 

@@ -6,7 +6,7 @@
  */
 import { Buffer } from 'node:buffer';
 
-/** Anybody can make a front end check a hash. At these limits a check takes one core a few seconds. */
+/** Any client can make a front end check a hash. At these limits a check takes one core a few seconds. */
 export const importedHashLimits = {
   characters: 500,
   bcryptCost: 14,

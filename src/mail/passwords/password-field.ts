@@ -1,7 +1,7 @@
 /**
- * Decides what the password field of a list holds. A hash that is mistaken for a password lets in everybody who has
- * seen the list, but `openssl rand -hex 16` and MD5 have the same form. So a bare digest is a hash only if its column
- * has other hashes, and either reading gets a warning. `{PLAIN}` before a password removes all doubt.
+ * Decides whether the password field of an imported list holds a password or a hash. A hash that is mistaken for a
+ * password admits anyone who has seen the list, but `openssl rand -hex 16` and MD5 look alike. So a bare digest is a
+ * hash only if its column has other hashes, and either reading gets a warning. A `{PLAIN}` prefix removes the doubt.
  */
 import { Buffer, isUtf8 } from 'node:buffer';
 import { decodeValue, isSupportedScheme, parseImportedHash, splitScheme, type UnusableHash } from './imported-hash.ts';
@@ -46,7 +46,7 @@ const BASE64_SIZES: Readonly<Record<string, readonly number[]>> = {
   SSHA256: [36, 40, 48],
   SSHA512: [68, 72, 80],
 };
-/** Of these sizes, those that people also ask a password generator for. */
+/** The digest sizes that are also common sizes of generated passwords. */
 const GENERATED_BYTES = [16, 20, 24, 32, 48, 64];
 /** The last character encodes only four bits. */
 const DES_CRYPT = /^[./A-Za-z0-9]{12}[.26AEIMQUYcgkosw]$/;

@@ -1,11 +1,9 @@
 /**
- * A message as a person reads it, for searching: fields with their encoded words decoded; texts without
- * transfer encoding, charset and markup; reports; the names of what is attached. Bounded, because base64 and
- * multi-byte charsets make work out of very little.
+ * Decodes a message for searching: header fields, texts without transfer encoding, charset and markup, reports, and
+ * attachment names. The work is bounded, because base64 and multi-byte charsets make small input expensive.
  *
- * Everything comes from the message's bytes, nothing from the structure that is stored with it: that one is as old as
- * the message, and mail that an older parser misunderstood is to be found, too. The index and a search without it both
- * ask here, so they always say the same.
+ * It parses the message's bytes and ignores the stored structure, so that mail that an older parser misread is found
+ * too. The index and the search without an index both use this file, so they always agree.
  */
 import { MAX_HEADER_BYTES, MAX_HTML_CHARACTERS, MAX_SEARCH_TEXT_CHARACTERS, MAX_WHOLE_ADDRESSES } from '../limits.ts';
 import { addressesAsText, parseAddressList } from '../message/address-list.ts';
@@ -23,7 +21,7 @@ export interface DecodedField {
   readonly lowerName: string;
   /** Unfolded and decoded. */
   readonly value: string;
-  /** Of From, To, Cc and Bcc: the addresses as ENVELOPE has them, decoded. Few searches ask for it. */
+  /** For From, To, Cc and Bcc: the decoded addresses as in ENVELOPE. Lazy, because few searches need them. */
   readonly addresses?: () => string;
 }
 
@@ -33,7 +31,7 @@ const SEARCHED_ADDRESS_FIELDS = new Set(['from', 'to', 'cc', 'bcc']);
 const APART = '\0';
 /** As far as browsers look for a page's charset. */
 const META_BYTES = 1_024;
-/** Of a long text so much is read for each character that is wanted; the second if the first was too little. */
+/** Bytes of a long text to read per wanted character. If that is too little, MAX_CHARACTER_BYTES applies. */
 const USUAL_CHARACTER_BYTES = 2;
 /** A quoted-printable UTF-8 character: no encoding in use needs more. */
 const MAX_CHARACTER_BYTES = 12;
@@ -192,7 +190,7 @@ function decodedField(header: Buffer, field: HeaderField, charset: Charset): Dec
   return { lowerName, value, addresses };
 }
 
-/** Of the first text that names one: a multipart has none itself. */
+/** Returns the charset of the first text part that names one, since a multipart has none. */
 export function textCharset(root: Part): string | undefined {
   const pending: Part[] = [root];
   for (let part = pending.pop(); part !== undefined; part = pending.pop()) {

@@ -1,10 +1,8 @@
 /**
- * What a person reads of an HTML mail, for searching: the letters that entities stand for, words whole although markup
- * begins in the middle of them, and blanks where a paragraph, a cell or a line ends. Behind the text come the texts
- * that pictures and links carry, because people look for an address that they have clicked on.
- *
- * Only the tokenizer of htmlparser2 is used. Its parser keeps a stack of open elements and looks through it at each end
- * of one, which a mail with half a million open elements turns into minutes.
+ * Extracts the visible text of HTML for searching. Entities are decoded, words that markup splits are joined, and a
+ * paragraph, cell or line ends in a space. The texts of images and links are appended, because users search for
+ * addresses that they have clicked. Only the tokenizer of htmlparser2 is used: its parser scans the stack of open
+ * elements at each end tag, which takes minutes for half a million open elements.
  */
 import { Tokenizer } from 'htmlparser2';
 

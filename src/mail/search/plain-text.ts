@@ -1,8 +1,7 @@
 /**
- * Plain text for searching: paragraphs that a mail program has broken into lines are in one piece again. What quotes
- * another mail begins each line with `>`, which stands in the middle of a phrase as soon as the phrase is longer than
- * the line; so the marks of a line go when the line before has as many. With `delsp=yes` (RFC 3676 4.2) the blank in
- * front of a soft line break is not the writer's either: programs use it for scripts that write no blanks.
+ * Rejoins wrapped paragraphs of plain text for searching. Quote marks (`>`) would interrupt a phrase that spans lines,
+ * so a line loses its marks if the previous line has as many. With `delsp=yes` (RFC 3676 4.2) the space before a soft
+ * line break is removed too: mail programs add it in scripts that have no spaces.
  */
 
 const LINE_END = /( ?)\r?\n((?:> ?)*)( ?)/g;

@@ -1,6 +1,6 @@
 /**
- * The first words of a message, for a list of messages (RFC 8970 3.3). Only the beginning of its first texts is read,
- * so a preview is little work, and is made again each time instead of being stored.
+ * The preview text of a message (RFC 8970 3.3). Only the start of its first text parts is read, so it is cheap enough
+ * to compute on each request instead of being stored.
  */
 import {
   MAX_PREVIEW_CHARACTERS,
@@ -44,7 +44,7 @@ function fromHtml(bytes: MessageBytes, part: Part): string {
   return oneLine(shownHtmlText(beginning(bytes, part, MAX_PREVIEW_HTML_BYTES)));
 }
 
-/** What the writer says himself, if he says anything. */
+/** Leaves out quoted lines, unless there is no other text. */
 function fromPlain(bytes: MessageBytes, part: Part): string {
   const text = beginning(bytes, part, MAX_PREVIEW_PLAIN_BYTES);
   return oneLine(plainText(text.replace(QUOTED_LINES, ''), isDelSp(part))) || oneLine(plainText(text, isDelSp(part)));

@@ -1,15 +1,13 @@
 /**
- * What a search compares: text without regard to case, accents, width and ligatures, to the kind of quotes and dashes,
- * and to where a line ends. One folding for the scan of a message and for the index of a storage group, so that both
- * always give the same answer. RFC 3501 6.4.4 asks for a substring without regard to case; that `cafe` finds `café` is
- * what RFC 5051's casemap does too, and what people want.
+ * Folds text for searching, ignoring case, accents, width, ligatures, kinds of quotes and dashes, and line breaks. The
+ * message scan and the index share it, so that they always agree. RFC 3501 6.4.4 requires a case-insensitive substring
+ * match. That `cafe` finds `café` is what RFC 5051's casemap does too, and what users expect.
  *
- * Which characters are accents and which are part of a word is listed by blocks and not by Unicode's properties: the
- * index outlives the program, and a newer table must not change what was written by an older one. For the same reason
- * nothing here depends on a locale. Accents are the marks of Latin, Greek and Cyrillic, and the vowel points of Hebrew
- * and Arabic, which most people leave out; the marks of other scripts are letters, and stay.
+ * Accents and word characters are listed by block, not by Unicode property or locale, because the index outlives the
+ * program and a newer table must not change the result. Accents are the marks of Latin, Greek and Cyrillic, and the
+ * usually omitted vowel points of Hebrew and Arabic. The marks of other scripts are letters, and stay.
  *
- * Whoever changes the result for any text raises INDEX_VERSION of store/index/search-index.ts.
+ * If you change the result for any text, raise INDEX_VERSION in store/index/search-index.ts.
  */
 
 const ASCII = /^\p{ASCII}*$/u;

@@ -1,10 +1,8 @@
 /**
- * Folded text as words, for an index that can answer substring searches exactly.
- *
- * A word is a longest run of letters and digits. Scripts that write no spaces (Chinese, Japanese, Thai …) and Hangul
- * are cut into overlapping pairs instead: 東京都 is 東京 and 京都. So a search text that lies inside one word, or is one or
- * two characters of such a script, is in a message exactly if one of the message's words contains it; every other
- * search text has several pieces, and what the index finds for it is a superset, to be looked at.
+ * Splits folded text into words for an index that supports exact substring search. A word is a maximal run of letters
+ * and digits. Hangul and scripts without spaces (Chinese, Japanese, Thai …) are cut into overlapping pairs: 東京都 is 東京
+ * and 京都. A search text that lies inside one word, or is one or two characters of such a script, is in a message
+ * exactly if one of its words contains it. For any other search text the index returns a superset to check.
  */
 
 /** Chinese, Japanese, Korean; Thai, Lao, Burmese, Khmer. */
@@ -22,7 +20,7 @@ const ASCII = /^\p{ASCII}*$/u;
 /** Longer words are cut, and the message is looked at whenever the index cannot tell. */
 export const MAX_WORD_CHARACTERS = 64;
 
-/** Of a text that is not plain, where each word takes memory. Further ones are left out. A long novel has fewer. */
+/** Limits memory for text that is not plain. Further words are dropped. A long novel has fewer. */
 export const MAX_WORDS = 250_000;
 
 export interface Words {
@@ -32,7 +30,7 @@ export interface Words {
   readonly isWhole: boolean;
 }
 
-/** Of UTF-16 or UTF-8, in the text of Words: as FTS5's tokenizer `ascii` has it. */
+/** Whether a UTF-16 or UTF-8 unit in `Words.text` belongs to a word, as in FTS5's `ascii` tokenizer. */
 export function isWordUnit(unit: number): boolean {
   return unit >= 0x61 ? unit <= 0x7a || unit >= 0x80 : unit >= 0x30 && unit <= 0x39;
 }

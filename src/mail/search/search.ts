@@ -1,7 +1,6 @@
 /**
- * SEARCH as data (RFC 3501 6.4.4, RFC 7162 for MODSEQ): what the parser makes, and what one message is held against.
- * Texts compare as search-fold.ts folds them, on decoded text. Whatever needs the message's bytes is asked for last,
- * lazily, through `header` and `foldedText`.
+ * SEARCH criteria (RFC 3501 6.4.4, RFC 7162 for MODSEQ), and their evaluation on one message. Texts are decoded and
+ * folded (search-fold.ts). Criteria that need the message's bytes run last, lazily, through `header` and `foldedText`.
  */
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, hasKeyword } from '../flags.ts';
 import { parseMessageDay, startOfDayMs } from '../internal-date.ts';
@@ -31,7 +30,7 @@ export type SearchKey =
   | { readonly key: 'older' | 'younger'; readonly timeSeconds: number }
   | { readonly key: 'saved'; readonly when: 'before' | 'on' | 'since'; readonly dayMs: number }
   | { readonly key: 'larger' | 'smaller'; readonly sizeBytes: number }
-  /** `*` was resolved by whoever knows the folder. */
+  /** The caller has already resolved `*`. */
   | { readonly key: 'uid' | 'sequence'; readonly set: UidSet }
   /** Changed at or after. */
   | { readonly key: 'modseq'; readonly modseq: number }
@@ -217,7 +216,7 @@ function compareDay(relation: string, dayMs: number | undefined, wantedMs: numbe
   return relation === 'on' ? dayMs === wantedMs : dayMs >= wantedMs;
 }
 
-/** A message without a readable Date field was sent when it came in, as far as anybody knows. */
+/** Falls back to the arrival date if the Date field is missing or unreadable. */
 function sentDayMs(message: MessageContent): number {
   const date = message.header().find((field) => field.lowerName === 'date');
   return (date && parseMessageDay(date.value)) ?? startOfDayMs(message.internalDateMs);

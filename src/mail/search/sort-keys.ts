@@ -1,7 +1,6 @@
 /**
- * What a message is sorted and threaded by (RFC 5256 3, RFC 5957 3). Every key has the same shape, a number and some
- * texts, so that one kind of column keeps them all (order/key-column.ts). Strangers write these fields: each key has a
- * small bound, whatever the field's length.
+ * The keys for sorting and threading (RFC 5256 3, RFC 5957 3). Every key is a number and some texts, so that one kind
+ * of column holds them all (order/key-column.ts). The fields are untrusted, so each key has a small size limit.
  */
 import { parseMessageDate } from '../internal-date.ts';
 import { MAX_SORT_FIELD_CHARACTERS, MAX_SORT_KEY_CHARACTERS, MAX_THREAD_REFERENCES } from '../limits.ts';
@@ -106,7 +105,7 @@ function caseMapped(text: string): string {
   });
 }
 
-/** Of very many references the first, which names the thread, and the nearest ones. */
+/** If there are too many references, it keeps the first, which names the thread, and the nearest ones. */
 function referencesKey(message: SortedMessage): MessageKey {
   const { messageId, inReplyTo } = message.envelope();
   const header = message.header();
@@ -129,8 +128,8 @@ function idsIn(text: string): string[] {
 }
 
 /**
- * 63 bits of a hash, as nine characters of a byte each, in place of an id of any length. Quotes and folds do not count
- * (RFC 5256 3). Whoever makes two ids collide gains nothing: he could have written the other one.
+ * Replaces an id of any length with 63 bits of a hash, as nine one-byte characters. Quotes and folding are ignored (RFC
+ * 5256 3). A sender gains nothing from a collision, since it could have written the other id directly.
  */
 function shortId(id: string): string {
   let [one, other] = [0x811c_9dc5, 0x9e37_79b9];

@@ -1,4 +1,4 @@
-/** What a script has decided. Nothing is done before it has ended, so one that fails has done nothing. */
+/** Collects the actions of a script. None is executed before the script ends, so a script that fails has no effect. */
 import { canonicalAddress } from '../address.ts';
 import { INBOX, normaliseMailboxName } from '../mailbox-name.ts';
 import { sieveLimits } from './limits.ts';
@@ -157,7 +157,7 @@ export class ActionList {
   }
 }
 
-/** Of the organisation's script, and of the owner's, which counts if the first has kept the message. */
+/** Combines the organisation's actions with the owner's, which count only if the former keep the message. */
 export function joinActions(first: Actions, second: Actions): Actions {
   if (first.keep === undefined) return first;
   const isDelivered = first.filings.length + first.redirects.length > 0;

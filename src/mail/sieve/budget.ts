@@ -1,6 +1,6 @@
 /**
- * Counts the work of scripts in steps, not in time: a script that fails for being too slow does so on every machine,
- * and in the simulation. The scripts of one delivery share their turns, and each has its own total.
+ * Counts the work of scripts in steps, not in time, so that a script that is too slow fails on every machine and in the
+ * simulation. The scripts of one delivery share the count between yields, and each has its own total.
  */
 import { sieveLimits } from './limits.ts';
 import { ScriptError } from './script-error.ts';

@@ -1,6 +1,6 @@
 /**
- * What can be seen to be wrong in the arguments of a command or test before there is a message, so that it is refused
- * on upload. A string with variables in it is checked when it runs, by the same functions.
+ * Checks the arguments of a command or test without a message, so that errors are refused on upload. The same functions
+ * check strings that contain variables at run time.
  */
 import { formatAddress, parseAddress } from '../address.ts';
 import { parseAddressList } from '../message/address-list.ts';
@@ -89,7 +89,7 @@ export function envelopePartOf(part: string): 'from' | 'to' {
 
 const MAX_ADDRESS_CHARACTERS = 1_000;
 
-/** Of `anna@example.org` or `Anna <anna@example.org>` (RFC 5228 2.4.2.3). */
+/** Parses `anna@example.org` or `Anna <anna@example.org>` (RFC 5228 2.4.2.3). */
 export function singleAddressOf(text: string): { readonly address: string; readonly name: string | null } {
   const isOneLine = text.length <= MAX_ADDRESS_CHARACTERS && !/\p{Cc}/u.test(text);
   const [first, second] = isOneLine ? parseAddressList(text, 2) : [];

@@ -1,4 +1,4 @@
-/** The tests of Sieve. Most of them only say which values of the message are held against the keys (match.ts). */
+/** Evaluates Sieve tests. Most only select the values of the message that match.ts compares with the keys. */
 import { parseAddress } from '../address.ts';
 import { parseMessageDate, parseMessageZone } from '../internal-date.ts';
 import { checkSpecialUse, envelopePartOf } from './check-arguments.ts';

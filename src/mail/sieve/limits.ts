@@ -1,10 +1,10 @@
-/** The bounds of Sieve. Scripts are written by users and run on the thread that serves everybody. */
+/** The limits of Sieve. Users write the scripts, which run on the thread that serves all mailboxes. */
 import { DAY_SECONDS, KIB } from '../../base/units.ts';
 
 export const sieveLimits = {
   /** A script is parsed in one turn. */
   scriptBytes: 256 * KIB,
-  /** Of one mailbox, or of the organisation. */
+  /** Per mailbox, and for the organisation. */
   scripts: 32,
   allScriptsBytes: 1024 * KIB,
   /** RFC 5804 1.6 asks for 128. */
@@ -21,24 +21,24 @@ export const sieveLimits = {
   /** Instructions of one pattern, with its repetitions written out. */
   patternSize: 4_000,
   patternDepth: 32,
-  /** Of all patterns that a process has cached. */
+  /** The total for all patterns that a process has cached. */
   cachedInstructions: 50_000,
   /** Folders and redirects for one message. */
   actions: 32,
   redirects: 10,
-  /** Of all notifications about one message. */
+  /** The total for all notifications about one message. */
   notifiedAddresses: 10,
-  /** Of a notification's URI, and of its :message. */
+  /** Applies to a notification's URI, and to its :message. */
   notificationCharacters: 16 * KIB,
   duplicateTests: 16,
 
   /** A step takes some tens of nanoseconds. A script that needs more fails. */
   steps: 10_000_000,
   stepsPerTurn: 10_000,
-  /** Of one command or test that cannot stop in the middle: enough for the largest header. */
+  /** Limits one command or test that cannot yield. It is enough for the largest header. */
   stepsAtOnce: 600_000,
 
-  /** Of a message, tests see so much of the header, of each part, and of all parts together. */
+  /** How much tests see of a message's header, of each part, and of all parts together. */
   headerBytes: 256 * KIB,
   partBytes: 128 * KIB,
   bodyBytes: 1024 * KIB,

@@ -1,4 +1,4 @@
-/** Holds values against keys: match types (RFC 5228 2.7.1, RFC 5231) and comparators (RFC 4790). */
+/** Compares values with keys: match types (RFC 5228 2.7.1, RFC 5231) and comparators (RFC 4790). */
 import type { Steps } from '../../base/async/turns.ts';
 import { cutText } from '../message/raw-text.ts';
 import type { Budget } from './budget.ts';

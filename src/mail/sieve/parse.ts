@@ -1,6 +1,6 @@
 /**
- * Reads a script (RFC 5228 8.2) and holds it against the signatures in the same pass. The first mistake ends it, with
- * its line. Time is linear in the script's size, and the recursion is bounded by `sieveLimits.depth`.
+ * Parses a script (RFC 5228 8.2) and checks it against the signatures in one pass. It stops at the first error and
+ * reports its line. The time is linear, and `sieveLimits.depth` bounds the recursion.
  */
 import { checkArguments } from './check-arguments.ts';
 import { sieveLimits } from './limits.ts';

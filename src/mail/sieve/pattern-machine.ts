@@ -1,10 +1,7 @@
 /**
- * Runs a pattern over a text in time proportional to their two sizes, whatever they are: all ways through the pattern
- * advance together, one character at a time, and two that meet are one (Pike's machine). The
- * RegExp of JavaScript backtracks, and one pattern could stop a storage group.
- *
- * The match is the longest of those that begin leftmost, as POSIX has it. Groups are filled as by the first way that
- * reaches it.
+ * Runs a pattern over a text with Pike's VM: all paths advance together, one character at a time, and paths that meet
+ * merge. The time is proportional to the two sizes. JavaScript's RegExp backtracks, so one pattern could stall a
+ * storage group. The match is leftmost-longest, as in POSIX, and its groups are those of the first path to reach it.
  */
 import type { Steps } from '../../base/async/turns.ts';
 import type { Budget } from './budget.ts';

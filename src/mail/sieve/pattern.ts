@@ -1,6 +1,6 @@
 /**
- * The keys of :regex (extended regular expressions of POSIX, with the word escapes of GNU) and of :matches, as one kind
- * of tree for pattern-machine.ts. Back references are refused: no machine runs them in linear time.
+ * Parses the keys of :regex (POSIX extended expressions with GNU word escapes) and of :matches into one kind of tree
+ * for pattern-machine.ts. Back references are refused, because they cannot be matched in linear time.
  */
 import { sieveLimits } from './limits.ts';
 import { ScriptError, shown } from './script-error.ts';

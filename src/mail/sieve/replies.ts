@@ -1,6 +1,6 @@
 /**
- * The messages that a script writes: an absence note (RFC 5230), the notice of a rejection (RFC 5429) or a notification
- * (RFC 5436), and who gets no reply (RFC 3834). They are signed as ours, so the author is always an address of the
+ * Builds the messages that a script sends: automatic replies (RFC 5230), rejections (RFC 5429) and notifications (RFC
+ * 5436), and decides who gets no reply (RFC 3834). This server signs them, so the author is always an address of the
  * mailbox, whatever the script says.
  */
 
@@ -21,7 +21,7 @@ export interface Answered {
   readonly fields: Fields;
   /** As a person reads it. */
   readonly subject: string;
-  /** Of the envelope. */
+  /** The envelope sender. */
   readonly sender: string;
 }
 
@@ -65,7 +65,7 @@ export function isAutoSubmitted(fields: Fields): boolean {
   return fields.written('auto-submitted').some((value) => !/^no\b/i.test(value));
 }
 
-/** An absence note answers only mail that somebody else has addressed to its owner in person (RFC 5230 4.5). */
+/** An automatic reply goes only to mail from another sender that is addressed to the owner directly (RFC 5230 4.5). */
 export function whyNoVacation(answered: Answered, answerer: Answerer, { addresses }: Vacation): string | undefined {
   const own = new Set([...answerer.addresses, answerer.namedAs ?? [], ...addresses].flat().map(canonicalAddress));
   if (own.has(canonicalAddress(answered.sender))) return 'it came from the mailbox itself';
@@ -242,7 +242,7 @@ function inBase64(bytes: Buffer): readonly string[] {
   return ['Content-Transfer-Encoding: base64', '', bytes.toString('base64').replace(/.{1,76}/g, `$&${CRLF}`)];
 }
 
-/** Of its header only what describes the content: a script names no further authors or recipients. */
+/** Keeps only the content fields of the header, so that a script cannot add authors or recipients. */
 function mimeEntity(text: string): readonly string[] {
   const bytes = Buffer.from(inLines(text));
   const fields = parseHeader(bytes).filter(({ lowerName }) => lowerName.startsWith('content-'));

@@ -1,6 +1,6 @@
 /**
- * Runs a script on a message: circumstances in, actions out. It changes nothing, and stops wherever others should have
- * a turn or bytes of the message are missing.
+ * Runs a script on a message and returns its actions, without side effects. It yields to let other work run, and when
+ * it needs more bytes of the message.
  */
 import { DAY_SECONDS } from '../../base/units.ts';
 import { removeKeywords } from '../flags.ts';

@@ -1,4 +1,4 @@
-/** What the commands and tests of one script share while it runs, and what they may know of the world. */
+/** The state that the commands and tests of a running script share, and the delivery context that they can read. */
 import { addKeywords, flagNames, parseFlag } from '../flags.ts';
 import { MAX_KEYWORDS } from '../limits.ts';
 import type { ActionList } from './actions.ts';
@@ -15,7 +15,7 @@ export interface DeliveryContext {
   readonly message: TestedMessage;
   /** The fields that the delivery puts in front of it. */
   readonly head: Buffer;
-  /** Of the envelope; '' is the null sender. */
+  /** The envelope sender, or '' for the null sender. */
   readonly sender: string;
   readonly recipient: string;
   /** Between user and detail (RFC 5233); '': addresses have no detail. */
@@ -76,7 +76,7 @@ export class ScriptRun {
     return tags[group] && this.text(tags[group].value);
   }
 
-  /** Of a variable, or without a name the internal one. */
+  /** Reads the named variable, or the internal flags variable if there is no name. */
   flagsOf(variable: string | undefined): readonly string[] {
     const { flags, budget } = this.execution;
     budget.charge(8 * flags.length);

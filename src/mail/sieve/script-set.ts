@@ -1,6 +1,6 @@
 /**
- * The scripts of one owner, of which at most one is active, and what can be done to them (RFC 5804 2). A change gives
- * the whole set as it is to be, so one record holds it, whatever the protocol.
+ * The operations on one owner's scripts, of which at most one is active (RFC 5804 2). Each returns the whole new set,
+ * so one record holds a change, whatever the protocol.
  */
 
 import { neededLevel } from '../../base/format-levels.ts';

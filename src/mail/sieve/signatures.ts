@@ -41,7 +41,7 @@ export function extensionsAt(formatLevel: number): readonly Extension[] {
 export type ArgumentKind = 'string' | 'list' | 'number';
 
 export interface TagSignature {
-  /** Of the tags of one group a command takes one. Absent: its own name. */
+  /** A command takes at most one tag of each group. The default is the tag's own name. */
   readonly group?: string;
   readonly takes?: ArgumentKind;
   readonly needs?: Extension;

@@ -1,9 +1,8 @@
 /**
- * An absence note, forwarding and simple rules, as a form has them, and the Sieve script that they are. The script
- * carries the form's values in a comment. It is ours only if printing those gives its very text, so the form never
- * shows something else than what runs. What is printed for given values therefore never changes.
- *
- * A script that somebody else wrote is not touched: when it is active, ours takes its place and includes it.
+ * Converts between a form's automatic reply, forwarding and simple rules, and their Sieve script. The script carries
+ * the form's values in a comment, and counts as generated only if printing them reproduces its exact text, so the form
+ * always shows what runs. The output for given values must therefore never change. A script from another program is not
+ * modified: if it is active, the generated script takes its place and includes it.
  */
 import * as v from 'valibot';
 import { crc32 } from '../../base/checksum.ts';
@@ -94,7 +93,7 @@ const REQUIRED = 'body copy date envelope fileinto imap4flags include mailbox re
 export interface RulesInEffect {
   /** All are off while another script is active in place of ours. */
   readonly rules: SimpleRules;
-  /** A script of somebody else's that runs: alone, or behind ours. */
+  /** A script from another program that runs alone or after the generated one. */
   readonly other: NamedScript | undefined;
 }
 
@@ -148,7 +147,7 @@ function storedIn(script: string): Stored | undefined {
     const stored = v.parse(storedSchema, JSON.parse(script.split('\r\n', 2)[1]?.slice(1) ?? ''));
     return print(stored) === script ? stored : undefined;
   } catch {
-    return undefined; // Somebody has edited the comment.
+    return undefined; // The comment has been edited.
   }
 }
 
@@ -175,7 +174,7 @@ function printAbsence(absence: Absence): readonly string[] {
       ? []
       : [`currentdate :zone "+0000" :value "${relation}" "iso8601" "${new Date(ms).toISOString().slice(0, 19)}Z"`];
   const times = [...bound('ge', fromMs), ...bound('lt', untilMs)];
-  // With the times in its handle, whoever was answered in the last absence is answered in this one too.
+  // The handle includes the times, so that a sender who got a reply in the last absence gets one in this one too.
   const reply = (words: string): string => {
     const handle = crc32(Buffer.from(JSON.stringify([fromMs, untilMs, words])));
     return `vacation ${subject === '' ? '' : `:subject ${quoted(subject)} `}:handle "${handle}" ${quoted(words)};`;

@@ -1,6 +1,6 @@
 /**
- * A message as the tests of scripts see it. What was read and decoded is kept for all its recipients. A large message
- * is not in memory: a script stops for the bytes that it needs, and whoever runs it brings them.
+ * A message as Sieve tests see it. Decoded values are cached for all its recipients. A large message is not in memory:
+ * a script yields the range that it needs, and the caller supplies the bytes.
  */
 import { type EnvelopeAddress, parseAddressList } from '../message/address-list.ts';
 import { decodeCharset } from '../message/charset.ts';
@@ -28,7 +28,7 @@ export interface MessageToTest {
   readonly root: () => Part;
 }
 
-/** Header fields by their names. Values are unfolded, and decoded only when somebody asks. */
+/** Header fields by name. Values are unfolded, and decoded on demand. */
 export class Fields {
   readonly bytes: Buffer;
   readonly #byName: ReadonlyMap<string, readonly HeaderField[]>;
@@ -55,7 +55,7 @@ export class TestedMessage {
   #fields: Fields | undefined;
   #raw: string | undefined;
   readonly #addresses = new Map<string, readonly EnvelopeAddress[]>();
-  /** Of the parts that were read. */
+  /** Caches the parts that were read. */
   readonly #texts = new Map<Part, readonly string[]>();
   readonly #shown = new Map<Part, readonly string[]>();
 
@@ -93,7 +93,7 @@ export class TestedMessage {
     return bodyStart === bodyEnd ? [] : [this.#raw];
   }
 
-  /** Of the parts of these types, decoded (5.2). `isAsShown`: HTML without its markup (5.3). */
+  /** Returns the decoded parts of these types (5.2). With `isAsShown`, HTML loses its markup (5.3). */
   *contents(types: readonly string[], isAsShown: boolean, budget: Budget): Reading<readonly string[]> {
     const wanted = new Set(types.map((type) => type.toLowerCase()));
     const found: string[] = [];
@@ -139,7 +139,7 @@ const { partBytes } = sieveLimits;
 /** For bytes that come over the network: so a script asks at most 200 times. */
 const STEPS_TO_ASK = sieveLimits.steps / 200;
 
-/** Of a multipart what stands before and behind its parts, of an enclosed message its header. */
+/** A multipart contributes its preamble and epilogue, and an enclosed message its header. */
 function rangesOf({ bodyStart, bodyEnd, children, message }: Part): readonly WantedBytes[] {
   const [first, last] = [children[0], children.at(-1)];
   if (first === undefined || last === undefined) return [{ start: bodyStart, end: message?.root.headerEnd ?? bodyEnd }];

@@ -1,6 +1,6 @@
 /**
- * The words of a script (RFC 5228 8.1). Editors save scripts with LF or with a byte-order mark, so both are accepted.
- * In strings every line ends in CR LF, however the file has it.
+ * The Sieve tokenizer (RFC 5228 8.1). It accepts LF line ends and a byte-order mark, because editors save those. Inside
+ * strings, every line end becomes CR LF.
  */
 import { ScriptError, shown } from './script-error.ts';
 

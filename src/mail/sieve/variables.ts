@@ -30,7 +30,7 @@ export function checkVariableName(name: string, extensions: ReadonlySet<Extensio
 }
 
 export class Variables {
-  /** Of the last :matches or :regex that matched. */
+  /** The match variables of the last successful :matches or :regex. */
   matched: readonly string[] = [];
   readonly #own = new Map<string, string>();
   readonly #shared: Map<string, string>;

@@ -1,4 +1,4 @@
-/** What has happened between two pictures of the cluster, in sentences: so a takeover can be followed as it goes. */
+/** Describes the changes between two overviews of the cluster, so that an administrator can follow a failover. */
 
 import type { ClusterOverview, GroupOverview } from '../../admin/monitoring/cluster-overview.ts';
 import { abbreviatedList } from './format.ts';

@@ -2,7 +2,7 @@
 
 export type Given = Readonly<Record<string, unknown>>;
 
-/** Words in single quotes where a shell would read them otherwise. Passwords are left for whoever types it. */
+/** Quotes the words that a shell would interpret. Passwords are left for the administrator to type. */
 export function commandLine(command: string, given: Given): string {
   const words = Object.entries(given).flatMap(([name, value]) => {
     if (value === true) return [`-${name}`];

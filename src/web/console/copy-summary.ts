@@ -1,6 +1,6 @@
 /**
- * The copies of one machine in a few lines, for a cluster that has too many to show each. What is well is counted. What
- * is not is told once for each state, with some names.
+ * Summarises the copies of one machine when there are too many to list. Healthy copies are counted. The others get one
+ * line for each state, with some names.
  */
 import type { CopyOverview } from '../../admin/monitoring/cluster-overview.ts';
 import { abbreviatedList, describeCopy } from './format.ts';

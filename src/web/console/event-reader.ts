@@ -1,4 +1,4 @@
-/** Server-sent events out of a stream of text that is cut anywhere (HTML standard, 9.2.6). */
+/** Parses server-sent events from text chunks that are cut anywhere (HTML standard, 9.2.6). */
 
 export interface ServerEvent {
   readonly kind: string;
@@ -11,7 +11,7 @@ const MAX_EVENT_CHARACTERS = 128 * 1024 * 1024;
 export class EventTooLong extends Error {}
 
 export class EventReader {
-  /** Of the event that has begun. They are joined once, when it ends. */
+  /** The chunks of the unfinished event. They are joined once, when it ends. */
   #parts: string[] = [];
   #characters = 0;
 

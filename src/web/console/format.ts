@@ -65,7 +65,7 @@ const stories: Readonly<Record<string, string>> = {
   NotSupported: 'Not replicated',
 };
 
-/** Of what a command says while it works, such as `1200 of 20000 messages` or `45 %`; undefined: it does not say. */
+/** Reads the progress from a line such as `1200 of 20000 messages` or `45 %`. Undefined if the line has none. */
 export function progressIn(line: string): number | undefined {
   const [, done, total] = /(\d+) of (\d+)/.exec(line) ?? [];
   if (done !== undefined && Number(total) > 0) return Math.min(1, Number(done) / Number(total));

@@ -1,4 +1,4 @@
-/** Whether anybody can see the page: one in another tab, or in a window that is put away, asks the host for nothing. */
+/** Tracks whether the page is visible. A page in a background tab or a minimised window sends no requests. */
 import { useLayoutEffect, useState } from 'preact/hooks';
 
 export function useIsVisible(): boolean {

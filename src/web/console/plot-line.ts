@@ -1,4 +1,4 @@
-/** What a plot draws of one measure, apart from the drawing: a line that is broken wherever nothing is known. */
+/** Computes the line of one measure for a plot, with gaps where there is no data. */
 import type { HistoryPoint, Measure } from '../../admin/monitoring/history.ts';
 
 export type Line = [timesMs: number[], values: (number | null)[]];
@@ -24,7 +24,7 @@ export function loneValues([, values]: Line): number[] {
   return [...values.keys()].filter((index) => isKnown(index) && !isKnown(index - 1) && !isKnown(index + 1));
 }
 
-/** For who does not see the line, or has no time for it. */
+/** Summarises the line for screen readers and for a quick glance. */
 export function describeLine([timesMs, values]: Line, gapMs: number, show: (value: number) => string): string {
   const known = values.filter((value) => value !== null);
   const last = known.at(-1);

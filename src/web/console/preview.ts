@@ -8,7 +8,7 @@ import type { Task } from './task.ts';
 
 export interface Preview {
   readonly whatIf: string;
-  /** Of the thing that a Set- command changes. */
+  /** The current settings of the object that a Set- command changes. */
   readonly settings?: Settings;
   /** Why they cannot be read. That holds nobody up: the command may be the one that mends it. */
   readonly unread?: string;

@@ -1,4 +1,4 @@
-/** What the page asks of the host that it came from, always with the token or the session that it has. */
+/** The console's API client. It sends the token or the session to the host that served the page. */
 import type { FailoverSummary } from '../../admin/cluster/failover-summaries.ts';
 import type { Permission, Row } from '../../admin/command.ts';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
@@ -39,7 +39,7 @@ export interface CommandResult {
   readonly warnings?: readonly string[];
 }
 
-/** Who is logged in; without a name it is whoever has the token. */
+/** The logged-in administrator. `name` is null for the cluster token. */
 export interface Account {
   readonly name: string | null;
   readonly permission: Permission;
@@ -85,7 +85,7 @@ export class Server {
     return (await (await this.#ask('/api/v1/takeovers')).json()) as FailoverSummary[];
   }
 
-  /** `onProgress`: hears how far it is, in words. */
+  /** `onProgress` receives the command's progress lines. */
   async run(
     command: string,
     parameters: Readonly<Record<string, unknown>>,

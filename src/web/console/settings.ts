@@ -1,6 +1,6 @@
 /**
- * Whether somebody else has changed a thing between the preview of a Set- command and its button: the Get- command of
- * the thing is asked both times. Only settings are compared; sizes, states and who serves change by themselves.
+ * Detects a concurrent change between the preview of a Set- command and its execution, by running the object's Get-
+ * command both times. Only settings are compared: sizes, states and the active copy change by themselves.
  */
 import { labelOf } from './labels.ts';
 

@@ -66,7 +66,7 @@ export function Shell({ server, name, isLoggedIn, onLeave }: ShellProps) {
 }
 
 interface HeaderProps extends Pick<ShellProps, 'name' | 'onLeave'> {
-  /** Whoever is bound to them does not watch the cluster. */
+  /** An administrator who is bound to domains gets no live cluster status. */
   readonly domains: readonly string[] | undefined;
   readonly seenBy: string | undefined;
 }

@@ -36,9 +36,9 @@ export interface ShownRecipient {
 }
 
 export interface Task {
-  /** Of the button. */
+  /** The text of the button that starts the task. */
   readonly label: string;
-  /** Of the dialog; by default the label. */
+  /** The dialog's title. The default is the label. */
   readonly title?: string;
   /** The name of the object, shown below the title. */
   readonly subject?: string;
@@ -50,14 +50,14 @@ export interface Task {
   readonly initial?: Typed;
   /** The object as the page shows it. Its values fill the fields, and only changed fields are sent. */
   readonly current?: Row;
-  /** Of a task that was started on the page of a user or group. */
+  /** Set if the task was started on the page of a user or group. */
   readonly recipient?: ShownRecipient;
-  /** Of the dialog's button; by default Save. */
+  /** The text of the dialog's button. The default is Save. */
   readonly submit?: string;
   readonly isDestructive?: boolean;
   /** Shown on success. `row`: the first that the command returned, or an empty one. */
   readonly done: string | ((row: Row) => string);
-  /** Of a command that tests something and returns the verdict: why `row` is no success. */
+  /** For a command that returns a test result: the reason why `row` is a failure, if it is one. */
   readonly failure?: (row: Row) => string | undefined;
   /** The page to open on success. */
   readonly next?: (given: Given, row: Row) => string;

@@ -1,6 +1,6 @@
 /**
- * For people without a mouse: the focus stays where they work. A browser takes it from a button that is disabled, and
- * from what is removed, and then they would begin at the top of the page again.
+ * Keeps the focus in place for keyboard users. A browser drops it from a disabled button or a removed element, and the
+ * user would have to start at the top of the page again.
  */
 import type { ButtonHTMLAttributes, RefObject } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';

@@ -1,4 +1,4 @@
-/** Keys in the browser (WebAuthn). Its own words for one that was not used are for developers. */
+/** Uses security keys in the browser (WebAuthn), and replaces the browser's errors, which are meant for developers. */
 import { browserSupportsWebAuthn, startAuthentication, startRegistration } from '@simplewebauthn/browser';
 import { Refusal } from './request.ts';
 

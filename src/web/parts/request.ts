@@ -1,4 +1,4 @@
-/** How a page asks the host that it came from. */
+/** Sends a page's requests to the host that served it. */
 
 /** What the host refused, in its words. */
 export class Refusal extends Error {

@@ -1,6 +1,6 @@
 /**
- * What the page asks of the front end that it came from, and the session with which it asks. The session is kept in
- * this tab alone: on a shared computer it is gone when the tab is closed.
+ * The self-service page's API client and its session. The session is stored only in this tab, so that closing the tab
+ * on a shared computer discards it.
  */
 import { Refusal, ask as request } from '../parts/request.ts';
 import type { ActionName, InputOf, OutputOf } from '../server/self-service/actions.ts';

@@ -1,4 +1,4 @@
-/** Questions and changes as the state of a view. A question that fails for a takeover is asked again by itself. */
+/** Queries and changes as the state of a view. A query that fails during a failover is retried automatically. */
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import {
   ask,

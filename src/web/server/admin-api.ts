@@ -1,8 +1,7 @@
 /**
- * Where the HTTP interface listens. Inside TLS at the clients' address, with the certificate that mail clients see;
- * plain on loopback, where nobody listens in, and beyond it only while the configuration allows that. With a
- * public name, the plain port is open at the clients' address for the public routes alone. The self-service page has a
- * port of its own, inside TLS.
+ * Opens the HTTP ports. The API uses TLS at the client address, with the certificate that mail clients see. Plain HTTP
+ * is served on loopback, and elsewhere only if the configuration allows it. If the cluster has a public name, the plain
+ * port is also open at the client address, for the public routes only. The self-service page has its own TLS port.
  */
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -23,9 +22,7 @@ export interface ApiEndpoint {
   readonly isTls: boolean;
 }
 
-/**
- * Of a host that has ports for clients. `allowPlaintextApi` is absent where the configuration is older than TLS here.
- */
+/** `allowPlaintextApi` defaults to true, because configurations from before the TLS port lack it. */
 export function apiEndpoints(
   { address, api, apiTls }: ClientPorts,
   { allowPlaintextApi = true }: Pick<HostConfig, 'allowPlaintextApi'>,
@@ -39,15 +36,15 @@ export function isLoopback(address: string): boolean {
 }
 
 export interface AdminApi {
-  /** To whoever connects from now on. */
+  /** Presents this certificate on new connections. */
   showCertificate(certificate: Identity): void;
-  /** Those that may be open at further addresses. */
+  /** The ports that may also be opened at further addresses. */
   readonly ports: readonly ListeningPort[];
-  /** All further addresses by which people call it. */
+  /** Replaces the further addresses that are accepted in the Host header. */
   isAlsoAt(addresses: readonly string[]): void;
-  /** Of the self-service page, if its port should be open and is not. */
+  /** Reports the self-service port if it should be open and is not. */
   faults(): readonly string[];
-  /** The public name may have come or gone, and so may the self-service page. */
+  /** Opens or closes ports after the public name or the self-service setting has changed. */
   followSettings(): Promise<void>;
   close(): Promise<void>;
 }
@@ -69,14 +66,14 @@ type StartOptions = Pick<
   readonly clients: ClientPorts;
   readonly certificate: Identity;
   readonly clock: Clock;
-  /** Is given each server before it listens. */
+  /** Called with each server before it listens. */
   readonly prepare?: HttpPortOptions['prepare'];
-  /** A port was opened or closed. */
+  /** Called when the self-service port was opened or closed. */
   readonly onChange?: () => void;
   readonly selfService?: SelfServiceOptions;
 };
 
-/** A port that is in use is tried again and again: mail clients and the other port do not wait for it. */
+/** A port that is in use is retried in the background, so that mail clients and the other ports do not wait. */
 export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
   const { config, clients, clock, certificate: first, prepare, onChange, selfService, ...common } = options;
   const { logger, site, certificateFor } = common;
@@ -146,10 +143,7 @@ function selfServiceProblems({ place: { address, port }, fault }: HttpPort): rea
   return fault === undefined ? [] : [`${protocolLabels.selfService} at ${address}:${port}: ${fault}. ${next}`];
 }
 
-/**
- * What the certificate says that this server is called: so an administrator's own
- * names count without being listed twice.
- */
+/** Accepts the certificate's names, so that an administrator does not have to configure them a second time. */
 function namesIn(certificate: string): (name: string) => boolean {
   const parsed = new X509Certificate(certificate);
   return (name) => (isIP(name) === 0 ? parsed.checkHost(name) : parsed.checkIP(name)) !== undefined;

@@ -1,8 +1,7 @@
 /**
- * The login service for administrators who come by name: their passwords are checked as those of mailboxes are, in
- * turns and with the same delays after a wrong one. Then comes their key, if they have registered one.
- *
- * A name that nobody has costs as much time as a wrong password, and is answered with the same words.
+ * Logs administrators in by name. Passwords are checked like those of mailboxes, through a queue and with the same
+ * delays after a wrong one. A registered security key is checked next. An unknown name takes as long as a wrong
+ * password and gets the same response.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -1,7 +1,6 @@
 /**
- * How a command over HTTP is answered: as JSON when it is done; or, to whoever asks for `text/event-stream`, with a
- * line each time that it says how far it is. A move or an import takes hours, and its answer comes at the end of the
- * same response.
+ * Streams a command's progress to a client that accepts `text/event-stream`. Other clients get only the JSON result. A
+ * move or an import takes hours, and its result is the last event of the same response.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { adminLimits } from '../../admin/limits.ts';
@@ -16,14 +15,14 @@ export function wantsProgress({ headers }: FastifyRequest): boolean {
   return /\btext\/event-stream\b/i.test(headers.accept ?? '');
 }
 
-/** Whoever leaves ends nothing: the command goes on. `refused` makes of an error what the caller hears. */
+/** The command continues if the client disconnects. `refused` converts an error into the response. */
 export async function sendWithProgress(
   reply: FastifyReply,
   run: (onProgress: (line: string) => void) => Promise<AdminResponse>,
   refused: (error: unknown) => ErrorResponse,
 ): Promise<void> {
   const raw = openEventStream(reply);
-  // Whoever hears no more from now on knows that the command may go on.
+  // A client that loses the connection after the headers knows that the command may still be running.
   raw.flushHeaders();
   const send = (kind: string, data: object): void => {
     if (!raw.destroyed) raw.write(`event: ${kind}\ndata: ${JSON.stringify(data)}\n\n`);

@@ -1,7 +1,6 @@
 /**
- * How many connections to the HTTP interface there may be of people who have not shown the token. When there are too
- * many the oldest of them goes, not the newcomer: whoever sits there and says nothing then keeps nobody out, and an
- * administrator speaks at once. How long silence may last is the server's own bound.
+ * Limits unauthenticated HTTP connections. At the limit the oldest one is closed, not the new one, so idle connections
+ * cannot lock out an administrator, who sends a request at once. The server has its own idle timeout.
  */
 export interface BoundedConnection {
   /** Unique among those that are open. */

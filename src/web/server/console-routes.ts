@@ -1,8 +1,7 @@
 /**
- * The console: a page for browsers, served by every host with the HTTP interface, so that it is there while any one
- * host is dead. It sends the administrator's token as a header, like every other program.
- *
- * Its pictures come as server-sent events, read by `fetch`, because an EventSource can send no header.
+ * The routes of the console. Every host with the HTTP interface serves it, so it survives the loss of any one host. The
+ * page sends its token in a header like any other client, and reads the server-sent events with `fetch`, because an
+ * EventSource cannot set headers.
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { adminLimits } from '../../admin/limits.ts';
@@ -19,10 +18,10 @@ export const consolePage: Page = {
   withoutScript: 'This page needs JavaScript. The commands work without it: bin/holdfast Test-ReplicationHealth',
 };
 
-/** Those that need no token. */
+/** These paths need no token. */
 export const consolePaths: readonly string[] = ['/console.js', '/console.css'];
 
-/** Programs that do not ask for a page get text. */
+/** Clients that do not accept HTML get plain text. */
 export function wantsPage(accept: string | undefined): boolean {
   return /\btext\/html\b/i.test(accept ?? '');
 }
@@ -34,7 +33,7 @@ export interface ConsoleRoutes {
   readonly picture: () => Promise<ClusterOverview>;
   readonly live: LiveSource;
   readonly history: () => History;
-  /** Whether whoever asked may still ask: he was removed, or his session has ended. */
+  /** False once the caller has been removed or its session has ended. */
   readonly isStill: (request: FastifyRequest) => boolean;
 }
 
@@ -52,7 +51,7 @@ export function addConsoleRoutes(
     throw new Problem('NotFound', `Cannot show the history of this period. Use one of: ${known}.`);
   });
   app.get('/api/v1/takeovers', async () => {
-    // While the service of this host is down, what is remembered is all that there is.
+    // While the service of this host is down, only the recorded history is available.
     const current = await picture().then(
       ({ takeOvers }) => takeOvers,
       () => [],
@@ -72,22 +71,22 @@ export function addConsoleRoutes(
   });
 }
 
-/** A picture when it is another one than before, and a sign of life in between. */
+/** Sends each overview that differs from the previous one, and keep-alive comments in between. */
 async function sendEvents(reply: FastifyReply, live: LiveSource, isStill: () => boolean): Promise<void> {
   const raw = openEventStream(reply);
-  // Whoever opens a page has a reason, and is not shown the last look of a quiet one.
+  // Request a poll, so that a newly opened page does not get a stale overview.
   live.noticed();
   let last: OverviewEvent | undefined;
   while (!raw.destroyed && isStill()) {
     const event = await nextEvent(live, last);
-    // One who does not read is not written to: what waits in memory is one event at most.
+    // Skip a client that is not reading, so that at most one event is buffered.
     if (!raw.writableNeedDrain) {
       raw.write(event.text === last?.text ? ': nothing new\n\n' : `event: ${event.kind}\ndata: ${event.data}\n\n`);
       last = event;
     }
     await live.rest(adminLimits.watcherSignMs);
   }
-  // Whoever asks again hears why.
+  // A client that has lost its access gets the reason when it reconnects.
   raw.end();
 }
 
@@ -95,11 +94,11 @@ interface OverviewEvent {
   readonly kind: 'picture' | 'fault';
   readonly seen?: ClusterOverview;
   readonly data: string;
-  /** Without the time, which is always another one. */
+  /** The data without its timestamp, which always differs, for comparison. */
   readonly text: string;
 }
 
-/** `last`: while nobody has looked again, it is not rewritten to be compared. */
+/** Returns `last` if there was no poll since, which saves serialising the overview again. */
 async function nextEvent(live: LiveSource, last: OverviewEvent | undefined): Promise<OverviewEvent> {
   try {
     const seen = await live.latest();

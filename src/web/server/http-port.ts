@@ -1,4 +1,4 @@
-/** One port of HTTP. If another program has it, it is tried again and again, and nothing else waits for it. */
+/** One HTTP listener. If another program has the port, it keeps retrying, and nothing else waits for it. */
 import { Server as TlsServer } from 'node:https';
 import type { Server } from 'node:net';
 import type { FastifyInstance } from 'fastify';

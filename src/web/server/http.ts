@@ -1,15 +1,11 @@
 /**
- * The commands over HTTP, for programs and for the console. Everything below /api comes from the registry: one route
- * runs any command, the list and the OpenAPI document say which there are.
+ * The HTTP API for programs and the console, one app per port. One route runs any command of the registry, and the
+ * command list and the OpenAPI document describe them. A caller sends the cluster token or an administrator's session
+ * as a bearer token, on loopback too.
  *
- * Whoever calls shows the token of the cluster, or the session that he got for his name and password, in the same
- * header.
- *
- * A browser must not be made to speak for an administrator: there is no cookie, the bearer token is a header that no
- * foreign page can set without a preflight that nobody here answers, the Host must be one of ours (DNS rebinding), a
- * foreign Origin is refused, and only application/json is read. Loopback is no authentication.
- *
- * One app for each port: with a certificate it speaks TLS, without one plain HTTP.
+ * A foreign page must not be able to act through an administrator's browser. So there is no cookie, CORS preflights are
+ * not answered (a foreign page needs one to set the token's header), the Host must be one of ours (DNS rebinding), a
+ * foreign Origin is refused, and only application/json is parsed.
  */
 
 import { createServer, type RequestListener, type Server } from 'node:http';
@@ -49,23 +45,23 @@ export interface AdminApiOptions {
     caller: ApiCaller,
     onProgress?: (line: string) => void,
   ) => Promise<AdminResponse>;
-  /** Of those who come by name. Without it the token is the only way. */
+  /** Logs administrators in by name. Without it, only the cluster token is accepted. */
   readonly administrators?: LoginService;
   readonly picture: () => Promise<ClusterOverview>;
-  /** The same for pages that stay open. */
+  /** Supplies the overviews that are streamed to open pages. */
   readonly live: LiveSource;
-  /** What the host remembers of the pictures. */
+  /** The measurements and failovers that this host has recorded. */
   readonly history: () => History;
-  /** Without it browsers get what programs get. */
+  /** The console's files. Without them, browsers get the same text as programs. */
   readonly console?: PageFiles | undefined;
   /** SHA-256 of the bearer token, as hex: the server never needs the token itself. */
   readonly tokenSha256: string;
   readonly port: number;
-  /** Whether this server is called so: a name or an address, in lower case and without brackets. */
+  /** Whether a name or address, in lower case and without brackets, is one of this server's. */
   readonly isOurs: OwnHost['isOurs'];
-  /** PEM; without it the port is plain. */
+  /** In PEM format. Without it, the port serves plain HTTP. */
   readonly certificate?: ServerCertificate;
-  /** For the name that a client asks for; undefined: `certificate`. */
+  /** Selects a certificate by the SNI name. If it returns undefined, `certificate` is used. */
   readonly certificateFor?: (name: string) => Promise<SecureContext | undefined>;
   readonly site?: PublicSite;
   readonly logger: Logger;
@@ -76,7 +72,7 @@ export interface ServerCertificate {
   readonly key: string;
 }
 
-/** At the start, and again when the certificate is renewed. */
+/** The TLS options, used at startup and after each renewal of the certificate. */
 export function secureOptions({ certificate: cert, key }: ServerCertificate): SecureContextOptions {
   return { cert, key, minVersion: 'TLSv1.2' };
 }
@@ -99,7 +95,7 @@ const statusOfProblem: Readonly<Record<string, number>> = {
   MoveRefused: 409,
 };
 
-/** The app, not yet listening; `inject` and `listen` are Fastify's. */
+/** Returns the app, which is not listening yet. */
 export function createAdminApi(options: AdminApiOptions): FastifyInstance {
   const { certificate, port, isOurs } = options;
   const own = {
@@ -127,7 +123,7 @@ export function createAdminApi(options: AdminApiOptions): FastifyInstance {
   return app;
 }
 
-/** Port 80 beyond loopback: the public routes, and for everything else the way to HTTPS. */
+/** The app for port 80 outside loopback. It serves the public routes and redirects everything else to HTTPS. */
 export function createPublicApi(options: Pick<AdminApiOptions, 'logger'> & { site: PublicSite }): FastifyInstance {
   const { app } = openApp(options);
   app.setNotFoundHandler((_request, reply) => {
@@ -141,7 +137,7 @@ export function createPublicApi(options: Pick<AdminApiOptions, 'logger'> & { sit
 
 export type ServerOptions = Pick<AdminApiOptions, 'certificate' | 'certificateFor' | 'site' | 'logger'>;
 
-/** With its bounds, its errors and the public routes. */
+/** Creates a Fastify app with the connection limits, the error handler and the public routes. */
 export function openApp(options: ServerOptions): { app: FastifyInstance; bounds: ConnectionBounds } {
   const bounds = new ConnectionBounds({
     strangers: adminLimits.httpStrangers,
@@ -151,7 +147,7 @@ export function openApp(options: ServerOptions): { app: FastifyInstance; bounds:
     bodyLimit: adminLimits.requestBytes,
     forceCloseConnections: true,
     logger: false,
-    // With its own, Fastify loads two compilers of JSON schemas.
+    // Without these stubs, Fastify loads two JSON schema compilers.
     schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
     serverFactory: (response) => openServer(response, options, bounds),
   });
@@ -168,7 +164,7 @@ function noSchemas(): never {
   throw new AssertionError('No route has a JSON schema: requests are checked by their commands');
 }
 
-/** Not by Fastify's options: its own server would wait a minute for somebody who says nothing. */
+/** Replaces Fastify's own server, which would wait a minute for a silent client. */
 function openServer(
   response: RequestListener,
   { certificate, certificateFor }: ServerOptions,
@@ -194,7 +190,7 @@ function openServer(
           response,
         );
   server.maxConnections = httpConnections;
-  // Before a handshake as well: the connection below it.
+  // This event has the TCP socket, so connections count even before their TLS handshake.
   server.on('connection', (socket: Socket) => {
     const key = connectionKey(socket);
     bounds.opened({ key, address: socket.remoteAddress ?? '', end: () => socket.destroy() });
@@ -203,7 +199,7 @@ function openServer(
   return server;
 }
 
-/** The same of a connection and of the TLS on it. */
+/** The key is the same for a TCP socket and for the TLS socket on top of it. */
 export function connectionKey({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }
@@ -240,7 +236,7 @@ function addRoutes(
     const caller = { ...callerOf(request), address: request.ip, isBrowser: request.headers.origin !== undefined };
     const run = async (onProgress?: (line: string) => void): Promise<AdminResponse> => {
       const response = await options.execute(name, parameters, caller, onProgress);
-      // Not every change is news of the register: a backup is not.
+      // Refresh open consoles: some changes, such as a backup, cause no update of the register.
       if (change !== undefined) options.live.noticed();
       return response;
     };
@@ -252,7 +248,7 @@ function addRoutes(
   });
 }
 
-/** For people who know the name of the server and no port. */
+/** The target of /account, for users who know the server's name but not the self-service port. */
 function selfServiceUrl(site: PublicSite | undefined, { hostname }: FastifyRequest): string {
   const port = site && publicPorts(site.settings(), site.ports).selfService;
   if (port !== undefined) return `https://${hostname}:${port}/`;
@@ -277,7 +273,7 @@ Except for /, /health, /health/serving and the login, these need the header "Aut
 is in admin/token, in the folder where the cluster was created. An administrator's session can be used in its place.
 `;
 
-/** Need no token: what they say a port scan says, and whoever logs in has none yet. */
+/** These need no token: they reveal no more than a port scan, or they are the login itself. */
 const openPaths: Readonly<Record<string, ReadonlySet<string>>> = {
   GET: new Set(['/', '/account', '/health', ...consolePaths]),
   POST: new Set(loginPaths),
@@ -287,7 +283,7 @@ function isOpen({ method, routeOptions }: FastifyRequest): boolean {
   return openPaths[method]?.has(routeOptions.url ?? '') ?? false;
 }
 
-/** Empty: nothing that could be one. */
+/** Returns an empty string if the header is missing or malformed. */
 export function bearerTokenOf({ headers }: FastifyRequest): string {
   return /^Bearer ([\x21-\x7e]{1,512})$/i.exec(headers.authorization ?? '')?.[1] ?? '';
 }
@@ -302,7 +298,7 @@ function callerBy(
     : administrators?.callerOf(secret);
 }
 
-/** Undefined: he may use the route. */
+/** Returns undefined if the caller may use the route. */
 function refusalOf({ routeOptions, is404 }: FastifyRequest, caller: ApiCaller | undefined): Problem | undefined {
   if (caller === undefined) return unauthorized();
   const isAllowed = caller.domains === undefined || is404 || 'isForDomains' in routeOptions.config;
@@ -351,7 +347,7 @@ function errorOf(error: unknown): HttpError {
     const known = Object.hasOwn(statusOfProblem, code) ? statusOfProblem[code] : undefined;
     return { status: known ?? (temporary ? 503 : 422), code, message, temporary };
   }
-  // Fastify's own refusals (a body that is no JSON, too large, of another type) carry their status.
+  // Fastify's own errors (a body that is not JSON, too large, or of another type) carry their status.
   const status = error instanceof Error && 'statusCode' in error ? Number(error.statusCode) : 500;
   if (status >= 400 && status < 500) {
     return {

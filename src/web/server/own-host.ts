@@ -1,10 +1,7 @@
 /**
- * Whether a request of HTTP was meant for this server, by its headers. A foreign page can lead its own
- * name to our address (DNS rebinding) and then speaks with a Host that is not ours; it can send a request
- * here, and then its Origin is another one.
- *
- * Names are compared as URLs have them: in any case of letters, with the dot at the end or without, IPv6 in any
- * spelling, and the default port said or not.
+ * Checks by its headers that a request is meant for this server. A foreign page can point its own name at our address
+ * (DNS rebinding), which shows in Host, or send a request here, which shows in Origin. Names are compared as in URLs:
+ * regardless of case, a trailing dot, the spelling of an IPv6 address, and an explicit default port.
  */
 import { Problem } from '../../base/problem.ts';
 

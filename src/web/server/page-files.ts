@@ -1,4 +1,4 @@
-/** A page as scripts/build.mjs leaves it beside the program. Sources that run as they are have none. */
+/** Reads a page's files, which scripts/build.mjs puts beside the program. A run from source has none. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { PageFiles } from './pages.ts';
 

@@ -1,6 +1,6 @@
 /**
- * How a page for browsers is served: the console, and the self-service page. A page holds no secret and is open to all.
- * What it shows it asks for with a session in a header: there is no cookie that a foreign page could make use of.
+ * Serves the files of the console and the self-service page. They hold no secret and need no login. A page fetches its
+ * data with a session in a header, so there is no cookie that a foreign page could exploit.
  */
 import type { FastifyInstance, FastifyReply } from 'fastify';
 
@@ -12,7 +12,7 @@ export interface PageFiles {
 
 /** All of it is ours, and is not escaped. */
 export interface Page {
-  /** Of its files, and of the element that it fills. */
+  /** The base name of its files, and the id of the element that it fills. */
   readonly name: string;
   readonly title: string;
   readonly withoutScript: string;

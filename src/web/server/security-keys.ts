@@ -1,15 +1,13 @@
 /**
- * Passkeys and security keys, as browsers offer them (WebAuthn). A question is good for one answer and a few minutes;
- * what it was about stays here, so that a page can answer but not change it.
+ * Passkeys and security keys (WebAuthn). A challenge is valid for one response and a few minutes, and its context stays
+ * on the server, where a page cannot change it. An administrator's key is a second factor. A user's passkey is the only
+ * factor, so it must identify its owner, and its device must have checked a PIN or a fingerprint.
  *
- * An administrator's key comes after his password. A user's passkey stands alone: so it must know whose it is, and its
- * device must have checked a PIN or a fingerprint.
+ * A browser binds a key to a site. So that one key opens every host's console, the site is the accepted domain that
+ * contains the host's name, if there is one. Browsers offer no keys at an IP address.
  *
- * A browser ties a key to a site. So that one key opens the console of every host, the site is the accepted domain in
- * which the host's name lies, where there is one. An address is no site: there browsers offer no keys.
- *
- * The counter that some keys have is not kept. To write it down would take a majority of the votes with every login,
- * and an administrator who comes because they are missing must get in.
+ * Signature counters are not stored. That would need a quorum for every login, and an administrator must be able to log
+ * in when the quorum is lost.
  */
 
 import { isIP } from 'node:net';
@@ -28,7 +26,7 @@ const limits = {
   answerMs: 5 * MINUTE_MS,
   /** Questions that wait for an answer; the oldest go first. */
   questions: 5_000,
-  /** Of one name, so that nobody pushes those of others out. */
+  /** Per name, so that one client cannot evict the challenges of others. */
   questionsOfName: 20,
 };
 
@@ -39,7 +37,7 @@ type Key = Pick<SecurityKey, 'id' | 'publicKey' | 'site'>;
 
 export interface KeyOwner {
   readonly name: string;
-  /** Of the time of the question. */
+  /** The credential at the time of the challenge. */
   readonly credential: string;
   readonly keys: readonly Key[];
   /** For a key that stands alone: what it says of its owner at a login. */

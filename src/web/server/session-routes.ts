@@ -1,8 +1,6 @@
 /**
- * Logging in by name and password, over HTTP: `POST /api/v1/session` gives a session, which is then shown like the
- * token. Whoever has registered a key is given a question for it first, and the session with the answer.
- *
- * Who may log in, and how passwords and keys are checked, is the business of `LoginService`.
+ * The login routes. `POST /api/v1/session` takes a name and password and returns a session, which is used like the
+ * token. An administrator with a security key first gets a challenge. `LoginService` checks passwords and keys.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { z } from 'zod';
@@ -48,10 +46,10 @@ export interface LoginService {
   ): Promise<void>;
 }
 
-/** Those that need no token: who calls them is about to show who he is. */
+/** These need no token, because their callers are about to authenticate. */
 export const loginPaths: readonly string[] = ['/api/v1/session', '/api/v1/session/key'];
 
-/** Of a route that tells nothing of other domains. Every other one is closed to whoever is bound to some (http.ts). */
+/** Marks a route that reveals nothing about other domains. Callers bound to domains can use no other (http.ts). */
 export const forDomains = { config: { isForDomains: true } };
 
 const text = z.string().max(adminLimits.passwordCharacters);

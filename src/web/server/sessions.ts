@@ -1,9 +1,7 @@
 /**
- * Sessions of administrators who have logged in by name. A session is a secret like the token, shown in the same
- * header, and ends by itself. What its owner may do is looked up at each request: whoever is removed, or gets another
- * password or role, has that at once and not with his next login.
- *
- * They are in the memory of one process. At another host, and after a restart, people log in again.
+ * Sessions of administrators who have logged in by name. A session is a bearer secret like the token, but expires. Its
+ * account is looked up on each request, so a removal or a new password or role takes effect at once. Sessions are in
+ * the memory of one process, so administrators log in again at another host or after a restart.
  */
 
 import { createHash } from 'node:crypto';
@@ -18,15 +16,14 @@ import type { AdministratorRecord } from '../../cluster/register/administrators.
 import { member } from '../../cluster/register/register-document.ts';
 
 export const sessionLimits = {
-  /** A working day. */
   lengthMs: 12 * HOUR_MS,
-  /** Of all administrators; the oldest go first. */
+  /** The total for all administrators. The oldest session is evicted first. */
   count: 1_000,
 };
 
 export type Administrators = Readonly<Record<string, AdministratorRecord>>;
 
-/** Who asks for something over HTTP. */
+/** The authenticated caller of an HTTP request. */
 export interface ApiCaller extends CommandCaller {
   readonly permission: Permission;
   /** For the audit log. */
@@ -35,7 +32,7 @@ export interface ApiCaller extends CommandCaller {
 }
 
 export interface NewSession {
-  /** Shown as a bearer token from now on. */
+  /** The bearer token for further requests. */
   readonly session: string;
   readonly name: string;
   readonly permission: Permission;
@@ -44,7 +41,7 @@ export interface NewSession {
 
 interface Session {
   readonly name: string;
-  /** It ends with the password that it began with, unless its owner sets another one by it. */
+  /** The credential at login. A new password ends the session, unless it was set through this session. */
   readonly credential: string;
   readonly endsMs: number;
 }
@@ -57,14 +54,13 @@ export interface SessionsOptions {
 
 export class Sessions {
   readonly #options: SessionsOptions;
-  /** Oldest first. */
   readonly #sessions = new BoundedMap<string, Session>(sessionLimits.count);
 
   constructor(options: SessionsOptions) {
     this.#options = options;
   }
 
-  /** For somebody who has just proved who he is. */
+  /** The caller must have authenticated the administrator. */
   begin(name: string, { credential, role }: AdministratorRecord): NewSession {
     const { clock, random } = this.#options;
     const session = newSession(random);
@@ -76,7 +72,7 @@ export class Sessions {
     return { session, name, permission: permissionOf[role], lengthMs: sessionLimits.lengthMs };
   }
 
-  /** undefined: it is none, or has ended. */
+  /** Returns undefined if the session is unknown or has ended. */
   callerOf(session: string): ApiCaller | undefined {
     const key = keyOfSession(session);
     const known = this.#sessions.get(key);
@@ -103,7 +99,7 @@ export function newSession(random: Random): string {
   return random.bytes(32).toString('base64url');
 }
 
-/** Sessions are kept by the hash of the secret, so that no comparison tells how much of it was right. */
+/** Sessions are stored by the hash of their secret, so that lookup times do not reveal a partly correct guess. */
 export function keyOfSession(session: string): string {
   return createHash('sha256').update(session).digest('base64');
 }

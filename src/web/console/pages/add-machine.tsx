@@ -1,6 +1,6 @@
 /**
- * "Add a machine": a token for a new one, as the line to type there. Most clusters keep the key of their authority off
- * the machines. Then the person has it in a file, which is read here and sent with this one request.
+ * "Add a machine": creates a join token and shows the command to run on the new machine. Most clusters keep the CA key
+ * off the machines. The administrator then selects its file, which is sent with this one request.
  */
 import { useState } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';

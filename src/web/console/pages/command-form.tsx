@@ -127,7 +127,7 @@ function useAnswer(server: Server, name: string) {
   });
   const run = (given: Given) => ask(() => answerTo(given));
   const show = (given: Given) => ask(async () => ({ preview: await previewOf(server, name, given) }));
-  /** Where somebody else has changed what was `told`, it is told again instead. */
+  /** If the settings have changed since the preview `told`, it shows a new preview instead of running the command. */
   const act = (given: Given, told: Preview, hasForce: boolean) =>
     ask(async () => {
       if (!hasForce && told.settings === undefined) return await answerTo(given);

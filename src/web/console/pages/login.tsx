@@ -1,6 +1,6 @@
 /**
- * The login: by an administrator's name and password, and his key if he has registered one, or by the token of the
- * cluster. Both give a secret that the page shows with every request.
+ * The login page: name, password and a security key if one is registered, or the cluster token. Either way the page
+ * gets a secret that it sends with every request.
  */
 import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
@@ -9,7 +9,7 @@ import { askKey } from '../../parts/keys.ts';
 import { Fault } from '../../parts/layout.tsx';
 import { answerKey, errorMessageOf, logIn } from '../server.ts';
 
-/** Whom the page speaks for; `name` is empty for whoever has the token. */
+/** The current login. `name` is empty for the cluster token. */
 export interface Login {
   readonly name: string;
   readonly secret: string;

@@ -1,6 +1,6 @@
 /**
- * A card for each machine, with its copies, front ends and vote, and one for each vote that is not a machine's. In a
- * large cluster a card counts what is well and names what is not, so that the eye finds the one machine that needs it.
+ * A card for each machine, with its copies, front ends and vote, and one for each other vote. In a large cluster a card
+ * counts what is healthy and names what is not, so that a machine with a problem stands out.
  */
 import type { FrontEndReport } from '../../../admin/context.ts';
 import type { ClusterOverview, CopyOverview, HostOverview } from '../../../admin/monitoring/cluster-overview.ts';

@@ -1,6 +1,6 @@
 /**
- * One measure over time, drawn by uPlot. A canvas knows no style sheet and says nothing to a screen reader: so its
- * colours are read from the element around it at each drawing, and that element tells the line in words.
+ * Plots one measure over time with uPlot. A canvas ignores style sheets and screen readers, so the surrounding element
+ * supplies the colours at each drawing and describes the line in words.
  */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import UPlot from 'uplot';

@@ -1,4 +1,4 @@
-/** Rows as a table. Every value is rendered as text, whoever wrote it. On a narrow screen each row becomes a card. */
+/** Rows as a table. Every value is rendered as text, never as HTML. On a narrow screen each row becomes a card. */
 import type { ComponentChildren } from 'preact';
 import type { Row } from '../../../admin/command.ts';
 import { labelOf, shownValue, textOf } from '../labels.ts';

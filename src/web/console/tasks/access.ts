@@ -1,4 +1,4 @@
-/** Tasks for who gets into a mailbox without its password: shared mailboxes, full access and app passwords. */
+/** Tasks for access to a mailbox without its password: shared mailboxes, full access and app passwords. */
 import type { Row } from '../../../admin/command.ts';
 import { textOf } from '../labels.ts';
 import { addressOf } from '../route.ts';

@@ -1,4 +1,4 @@
-/** Who has opened the mailbox, from where and with what. */
+/** The recent logins to the mailbox, with their addresses and methods. */
 import { PageHead } from '../../parts/layout.tsx';
 import { moment } from '../format.ts';
 import { Answered } from '../forms.tsx';

@@ -1,4 +1,4 @@
-/** The absence note and its dates. */
+/** Automatic replies and their schedule. */
 import { PageHead } from '../../parts/layout.tsx';
 import { localText, moment, msOf, timeZone } from '../format.ts';
 import { Answered, CheckField, Form, TextField, useFields } from '../forms.tsx';

@@ -38,7 +38,7 @@ function documentOf({ xml }: Markup, type = ''): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n${type}${xml}`;
 }
 
-/** Of several servers the first is preferred. */
+/** Clients prefer the first of several servers. */
 export function autoconfig({ fqdn, ports, domain }: ClientSettings): string {
   const server = (name: string, type: string, port: number | undefined, socketType: string): Markup[] => {
     const login = { username: '%EMAILADDRESS%', authentication: 'password-cleartext' };

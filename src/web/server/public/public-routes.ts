@@ -1,6 +1,6 @@
 /**
- * What everybody may ask without a login, by any name that leads here: certificate authorities, other mail servers,
- * mail clients and load balancers. Every front end answers from its own files, also while no copy serves.
+ * The routes that need no login and accept any host name, for certificate authorities, other mail servers, mail clients
+ * and load balancers. Every front end responds from its own files, even while no copy is active.
  */
 
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';

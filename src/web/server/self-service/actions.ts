@@ -1,6 +1,6 @@
 /**
- * All that somebody who has logged in can do on the self-service page. The routes and the page's types follow from
- * this table. No action takes the name of a mailbox: each is given that of the session, and can reach no other.
+ * The actions of a logged-in user on the self-service page. The routes and the page's types derive from this table. No
+ * action takes a mailbox name: each gets the session's mailbox, and can reach no other.
  */
 import * as v from 'valibot';
 import { publicPorts } from '../../../admin/internet/public-services.ts';
@@ -50,7 +50,7 @@ const action = declaring<Visit>();
 const entrance = declaring<Pick<Visit, 'logins' | 'place'>>();
 
 const typed = text(4_096);
-/** The store has the bound that people hear of. */
+/** The store enforces the limit that users see. */
 const name = text(200);
 const keyAnswer = { ticket: text(64), response: v.record(v.string(), v.unknown()) };
 

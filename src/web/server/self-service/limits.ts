@@ -7,11 +7,11 @@ export const selfServiceLimits = {
   /** The oldest go first: of that mailbox, so that nobody pushes others out. */
   sessionsOfMailbox: 10,
   sessions: 10_000,
-  /** Of one mailbox, at this front end. */
+  /** Per mailbox and front end. */
   requestsAtOnce: 8,
-  /** Of somebody who has logged in: all his rules are one request. */
+  /** Applies after the login. All rules of a user are saved in one request. */
   requestBytes: 512 * KIB,
-  /** Of a password that somebody chooses for himself. NIST SP 800-63B asks for no less. */
+  /** Applies to passwords that users choose. It is the minimum of NIST SP 800-63B. */
   leastPasswordCharacters: 8,
   /** The newest deleted messages that are listed. */
   deletedItems: 1_000,

@@ -1,9 +1,8 @@
 /**
- * The self-service page over HTTP. It has a port and an app of its own, so that a firm can open it to the internet
- * alone: no route of administration exists here, and nothing here knows the cluster's token or an administrator. The
- * public routes are here too, for a firm that leads the port 443 of its router to this one.
- *
- * Each action is `POST /my/NAME` with JSON. Browsers are kept from speaking for somebody as in http.ts.
+ * The HTTP app of the self-service page. It has its own port, so that it alone can be exposed to the Internet: it has
+ * no administration routes, and knows neither the cluster token nor any administrator. It also serves the public
+ * routes, for sites that forward port 443 to it. Each action is `POST /my/NAME` with JSON, protected against cross-site
+ * requests as in http.ts.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as v from 'valibot';

@@ -1,9 +1,7 @@
 /**
- * How people get into the self-service page, and how they change their password. Passwords go through the same
- * Authenticator as those of IMAP, so guesses here and there count together.
- *
- * An app password does not open the page: a stolen telephone must not make itself further ones. Nor does full access
- * to a mailbox, which is to its mail and not to its account.
+ * Logins and password changes on the self-service page. Passwords go through the same Authenticator as for IMAP, so
+ * wrong guesses count together. An app password does not open the page, because a stolen phone must not create further
+ * ones. Nor does full access, which covers a mailbox's mail and not its account.
  */
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { CopyFinder } from '../../../copy-api/copy-finder.ts';
@@ -31,7 +29,7 @@ export interface UserLoginsOptions {
 }
 
 export interface Entered {
-  /** Shown as a bearer token from now on. Empty: he has to log in. */
+  /** The bearer token for further requests. If it is empty, the user has to log in. */
   readonly session: string;
 }
 
@@ -135,7 +133,7 @@ export class UserLogins {
     const { authenticator, finders } = this.#options;
     if (login.outcome !== 'ok') throw login.outcome === 'wrong' ? refused(whyNot) : unavailable();
     const { guid, phc = null } = authenticator.heldBy(login)[0] ?? {};
-    if (guid === undefined) throw unavailable(); // Its copy has not yet heard of the format level.
+    if (guid === undefined) throw unavailable(); // Its copy does not know the new format level yet.
     const owner: Owner = { guid, phc, passkey };
     const mailbox = new OwnMailbox(owner, () => finders.find((each) => each.storageGroup === login.storageGroup));
     const watch = (end: () => void) => this.#options.watch(login, end);

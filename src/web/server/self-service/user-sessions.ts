@@ -1,8 +1,7 @@
 /**
- * Sessions of people on the self-service page. They have nothing in common with those of administrators but their
- * shape, so neither is ever taken for the other. Each is watched like a session of IMAP, and ends with its account.
- *
- * They are in the memory of one process. At another front end, and after a restart, people log in again.
+ * User sessions on the self-service page. They share only their format with administrators' sessions, so neither is
+ * accepted as the other. Each is watched like an IMAP session, and ends with its account. They are in the memory of one
+ * process, so users log in again at another front end or after a restart.
  */
 import type { Cancel, Clock } from '../../../base/clock.ts';
 import type { Random } from '../../../base/random.ts';
