@@ -55,14 +55,14 @@ void test('etcd gateway: a connection breaks after writes were sent: none is rep
 void test('etcd gateway: answers that are not those of etcd: each is a failure, and none a lost comparison', async (t) => {
   const foreign = { kvs: [{ key: btoa('/other/a'), mod_revision: '1' }] };
   const responses: readonly (readonly [number, string, string, RegExp])[] = [
-    [200, '<html>', 'EtcdFailed', /not that of etcd/],
-    [200, '{}', 'EtcdFailed', /not that of etcd/],
-    [200, '{"header":{"revision":"9007199254740993"}}', 'EtcdFailed', /not that of etcd/],
+    [200, '<html>', 'EtcdFailed', /not an etcd response/],
+    [200, '{}', 'EtcdFailed', /not an etcd response/],
+    [200, '{"header":{"revision":"9007199254740993"}}', 'EtcdFailed', /not an etcd response/],
     [
       200,
       JSON.stringify({ header: { revision: '1' }, responses: [{ response_range: foreign }] }),
       'EtcdFailed',
-      /not that of etcd/,
+      /not an etcd response/,
     ],
     [200, ' '.repeat(etcdLimits.maxReplyBytes + 1), 'EtcdFailed', /its response exceeds/],
     [404, 'Not Found', 'EtcdNotAsked', /HTTP status 404, .* client URL/],
@@ -91,7 +91,7 @@ void test('etcd gateway: a watch gets its messages byte by byte, and then nonsen
   const event = { kv: { key: btoa('/p/a'), value: btoa('1'), mod_revision: '8' } };
   const lines = `{"result":{"created":true}}\n${JSON.stringify({ result: { events: [event] } })}\n`;
   for (const [last, reason] of [
-    ['nonsense\nmore\n', /not that of etcd/],
+    ['nonsense\nmore\n', /not an etcd response/],
     [' '.repeat(etcdLimits.maxReplyBytes + 1), /exceeds/],
     ['', /closed the connection/],
   ] as const) {

@@ -34,7 +34,7 @@ test('sieve: where Pigeonhole differs: it goes by the RFC', () => {
     'header :matches "subject" "[news] Gr??e*"',
   ];
   for (const condition of conditions) assert.deepEqual(linesOf(`if ${condition} { discard; }`), [], condition);
-  assert.throws(() => linesOf(`fileinto "\${some.thing}";`), /no name of a variable/);
+  assert.throws(() => linesOf(`fileinto "\${some.thing}";`), /not a valid variable name/);
 });
 
 test('sieve: commands and variables: give their actions', () => {
@@ -98,7 +98,7 @@ test('sieve: beyond a limit: a clear refusal', () => {
   const failures: readonly (readonly [readonly string[], RegExp])[] = [
     [many(33, (index) => `fileinto "f${index}";`), /more than 32 actions/],
     [many(11, (index) => `redirect "${index}@far.test";`), /at most 10 addresses/],
-    [many(11, (index) => `notify "mailto:${index}@far.test";`), /at most 10 addresses are notified/],
+    [many(11, (index) => `notify "mailto:${index}@far.test";`), /at most 10 addresses can be notified/],
     [many(256, (index) => `set "v${index}" "";`), /more than 255 variables/],
     [['set "a" "x";', ...many(3, () => `set "a" "${`\${a}`.repeat(100)}";`)], /grows too long/],
   ];
