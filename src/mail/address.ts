@@ -5,6 +5,7 @@
  */
 import { domainToASCII, domainToUnicode } from 'node:url';
 import { MAX_ADDRESS_BYTES, MAX_DOMAIN_BYTES, MAX_DOMAIN_LABEL_CHARACTERS, MAX_LOCAL_PART_BYTES } from './limits.ts';
+import { hasControl } from './mailbox-name.ts';
 
 export interface Address {
   /** What the quotes meant, not the quotes: `"a b"@x` has the local part `a b`. Never empty. */
@@ -86,14 +87,6 @@ const HAS_TWO_FORMS = /[^\0-\x7f]|(^|\.)xn--/;
 /** Folding once more changes nothing: lower-casing may leave a decomposed letter, which NFC then joins. */
 function fold(text: string): string {
   return BEYOND_ASCII.test(text) ? text.normalize('NFC').toLowerCase().normalize('NFC') : text.toLowerCase();
-}
-
-function hasControl(text: string): boolean {
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index);
-    if (code < 0x20 || (code >= 0x7f && code < 0xa0) || code === 0x2028 || code === 0x2029) return true;
-  }
-  return false;
 }
 
 const ATEXT_SPECIALS = "!#$%&'*+-/=?^_`{|}~";

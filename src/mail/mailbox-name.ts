@@ -87,7 +87,7 @@ function withInbox(name: string): string {
 }
 
 /** C0, DEL, C1 and the two separators of Unicode: what could end a line or move a cursor. */
-function hasControl(text: string): boolean {
+export function hasControl(text: string): boolean {
   for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index);
     if (code < 0x20 || (code >= 0x7f && code < 0xa0) || code === 0x2028 || code === 0x2029) return true;
