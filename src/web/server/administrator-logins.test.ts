@@ -63,7 +63,7 @@ test('administrator logins: with a key: the password alone opens nothing, and ea
   assert.equal((asked.options as { rpId?: string }).rpId, 'example.org', 'for every host in the domain');
   const response = { ticket: asked.ticket, response: { id: 'other' } };
   const first = logins.answerKey(response, place);
-  const refusedAgain = assert.rejects(logins.answerKey(response, place), /asked for challenge has expired/);
+  const refusedAgain = assert.rejects(logins.answerKey(response, place), /challenge has expired/);
   void first.catch(() => undefined);
   await refusedAgain;
   assert.equal((await refusal('anna', 'wrong'))[0], 'Cannot log in: wrong name or password.');
@@ -75,7 +75,7 @@ test('administrator logins: a key of another site, or a page opened by an addres
   const login = (origin: string) => logins.logIn({ name: 'anna', password: PASSWORD }, { ...place, origin });
   await assert.rejects(login(place.origin), /are for old\.test\. Open the console by such a name, or use the token/);
   for (const origin of ['https://192.0.2.1', 'https://[2001:db8::1]', 'null'])
-    await assert.rejects(login(origin), /Open this page by the name of a host/);
+    await assert.rejects(login(origin), /Open this page by host name/);
 });
 
 test('security keys: the site: the accepted domain that the host lies in, else the host', () => {

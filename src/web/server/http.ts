@@ -147,7 +147,7 @@ export function openApp(options: ServerOptions): { app: FastifyInstance; bounds:
     bodyLimit: adminLimits.requestBytes,
     forceCloseConnections: true,
     logger: false,
-    // Without these stubs, Fastify loads two JSON schema compilers.
+    // By default, Fastify loads two JSON schema compilers.
     schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
     serverFactory: (response) => openServer(response, options, bounds),
   });
