@@ -4,13 +4,18 @@
  * cannot be used is said once, and clients go on being shown the one before.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { type Identity, periodFault, readIdentity } from './identity.ts';
-import { keepCertificate, keptCertificate } from './kept-certificate.ts';
 
+/** The last good certificate. A bad renewal does no harm until a process restarts, which then falls back on this. */
+const LAST_SHOWN_FILE = 'last-shown.json';
+const identitySchema = z.object({ certificate: z.string(), key: z.string(), ca: z.string() });
 const LOOK_INTERVAL_MS = 5_000;
 const ONE_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
@@ -140,4 +145,28 @@ export function watchClientCertificate(
 
 function isSame(left: Identity, right: Identity): boolean {
   return left.certificate === right.certificate && left.key === right.key;
+}
+
+/** undefined: none was kept, or what is there cannot be read. */
+function keptCertificate(folder: string): Identity | undefined {
+  try {
+    return identitySchema.parse(JSON.parse(readFileSync(join(folder, LAST_SHOWN_FILE), 'utf8')));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Several processes of a host do it, each with the whole file. */
+function keepCertificate(folder: string, shown: Identity, logger: Logger): void {
+  const kept = keptCertificate(folder);
+  if (kept?.certificate === shown.certificate && kept.key === shown.key) return;
+  const path = join(folder, LAST_SHOWN_FILE);
+  const beside = `${path}.${process.pid}`;
+  try {
+    writeFileSync(beside, Buffer.from(JSON.stringify(shown)), { mode: 0o600, flush: true });
+    renameSync(beside, path);
+  } catch (error) {
+    rmSync(beside, { force: true });
+    logger.warn({ folder, reason: messageOf(error) }, 'the certificate for clients is not kept for the next start');
+  }
 }

@@ -27,14 +27,10 @@ import { addHost } from './add-host.ts';
 import { findCorpus } from './corpus.ts';
 import { etcdEndpoint, etcdPortFrom, etcdPorts, findEtcd } from './demo-etcd.ts';
 import { describePorts, readProcessGroup, removeDescription, writeDescription } from './demo-file.ts';
-import { setFence } from './fence.ts';
-import { firstGroup } from './first-group.ts';
+import { firstGroup, makeLocalCopy, setFence } from './first-group.ts';
 import { DemoHosts } from './hosts.ts';
-import { killHost } from './kill-host.ts';
 import { demoLimits } from './limits.ts';
-import { makeLocalCopy } from './local-copy.ts';
 import { DEFAULT_BASE_PORT, type DemoOptions, demoUsage, parseDemoOptions } from './options.ts';
-import { onOtherPorts } from './other-ports.ts';
 import {
   checkPorts,
   clientPortsAt,
@@ -42,6 +38,7 @@ import {
   hasAddresses,
   holdBlock,
   type ListenedPort,
+  onOtherPorts,
   portsOf,
   withAllPorts,
 } from './ports.ts';
@@ -50,7 +47,7 @@ import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
 import { sendMail } from './send-mail.ts';
 import { DEFAULT_NODES, demoSpecification, HUB_NAME, onOneAddress, PASSWORD } from './specification.ts';
-import { machinesOf, startHost } from './start-host.ts';
+import { killHost, machinesOf, startHost } from './start-host.ts';
 import { type Summary, summaryText } from './summary.ts';
 import { makeUsers } from './users.ts';
 

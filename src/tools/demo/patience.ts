@@ -1,5 +1,5 @@
 /** Trying again while the cluster is between two states: only what is temporary, and never for ever. */
-import { sleep } from '../../base/clock.ts';
+import { retry } from '../../base/async/retry.ts';
 import { isProblem } from '../../base/problem.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 
@@ -10,14 +10,9 @@ export async function untilDone<T>(
 ): Promise<T> {
   const deadlineMs = machineClock.monotonicMs() + options.withinMs;
   const isTemporary = options.isTemporary ?? ((error) => isProblem(error) && error.temporary);
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (!isTemporary(error) || options.stopped?.() || machineClock.monotonicMs() > deadlineMs) throw error;
-    }
-    await sleep(machineClock, options.pauseMs);
-  }
+  return await retry(machineClock, attempt, (error) =>
+    !isTemporary(error) || options.stopped?.() || machineClock.monotonicMs() > deadlineMs ? undefined : options.pauseMs,
+  );
 }
 
 /**

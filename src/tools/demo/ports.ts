@@ -2,7 +2,7 @@
 import { createServer, type Server } from 'node:net';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
-import { locateEndpoint } from '../../platform/network/endpoints.ts';
+import { locateEndpoint, NO_OWN_PORT } from '../../platform/network/endpoints.ts';
 import { switchedPortsOf } from '../../settings/switched-protocols.ts';
 
 export interface ListenedPort {
@@ -137,4 +137,22 @@ function portProblem(place: ListenedPort, error: NodeJS.ErrnoException): Problem
     default:
       return new Problem('CannotListen', `${cannot}: ${messageOf(error)}.`);
   }
+}
+
+/** Shifts every port by the same offset, and keeps all other settings, which may have been edited since. */
+export function onOtherPorts(config: HostConfig, by: number): HostConfig {
+  const hosts = config.hosts.map((host) => ({
+    ...host,
+    clusterPort: host.clusterPort + by,
+    copyPorts: movedPorts(host.copyPorts, by),
+  }));
+  if (config.clients === undefined) return { ...config, hosts };
+  const { address, ...ports } = config.clients;
+  return { ...config, hosts, clients: { address, ...movedPorts(ports, by) } };
+}
+
+function movedPorts<P extends Readonly<Record<string, number>>>(ports: P, by: number): P {
+  return Object.fromEntries(
+    Object.entries(ports).map(([name, port]) => [name, port === NO_OWN_PORT ? port : port + by]),
+  ) as P;
 }

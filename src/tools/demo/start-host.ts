@@ -12,7 +12,7 @@ import { etcdAnswers, findEtcd, spawnEtcd } from './demo-etcd.ts';
 import { updateProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
 import { parseHostOptions } from './options.ts';
-import { exitReason, isServiceRunning, runningGroup, spawnHost } from './processes.ts';
+import { exitReason, isServiceRunning, runningGroup, signalHost, spawnHost } from './processes.ts';
 
 export async function startHost(words: readonly string[]): Promise<void> {
   const { folder, host } = parseHostOptions('start', words);
@@ -85,4 +85,21 @@ async function startAndWait(folder: string, host: string, etcdPort: number | und
     await sleep(machineClock, demoLimits.startPollMs);
   }
   return group;
+}
+
+/** Also the demo's fence command. A host that is not running is no error. Problem('HostUnknown' | 'HostRuns') */
+export async function killHost(words: readonly string[]): Promise<void> {
+  const { folder, host } = parseHostOptions('kill', words);
+  const hosts = machinesOf(formedDemo(folder));
+  if (!hosts.includes(host))
+    throw new Problem('HostUnknown', `Cannot kill ${host}: there is no such host. Hosts: ${hosts.join(', ')}.`);
+  const dataFolder = clusterFiles.host(folder, host);
+  const deadlineMs = machineClock.monotonicMs() + demoLimits.endingTimeoutMs;
+  for (let group = runningGroup(dataFolder); group !== undefined; group = runningGroup(dataFolder)) {
+    if (machineClock.monotonicMs() > deadlineMs)
+      throw new Problem('HostRuns', `Cannot kill ${host}: its processes (group ${group}) do not end. Try again.`);
+    signalHost(group, 'SIGKILL');
+    await sleep(machineClock, demoLimits.stopPollMs);
+  }
+  process.stdout.write(`${host} is killed.\n`);
 }

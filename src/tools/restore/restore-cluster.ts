@@ -8,7 +8,9 @@ import { join, resolve } from 'node:path';
 import { Problem } from '../../base/problem.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { type ClusterMarker, readMarker } from '../../platform/config/cluster-marker.ts';
+import { FileSystemDisk } from '../../platform/disk/disk.ts';
 import { FOLDER_LOCK_NAME, lockFolder } from '../../platform/disk/folder-lock.ts';
+import { noteMoveRepairs } from '../../replication/maintenance/move-repairs.ts';
 import { forgetCluster } from '../../service/formation/form-cluster.ts';
 import { readPlan } from '../../service/formation/plan-file.ts';
 import { etcdIn } from '../../service/formation/reach-etcd.ts';
@@ -22,6 +24,9 @@ import {
 } from '../../service/restore/restored-folders.ts';
 import { withBeginning } from '../../service/restore/restored-register.ts';
 import { restoredSite } from '../../service/restore/restored-site.ts';
+import { findMoveRepairs, type MoveRepair, mailboxStates } from '../../store/moves/interrupted-moves.ts';
+import { Queries } from '../../store/queries.ts';
+import { inDatabase } from '../../transfer/restore/replay-copy.ts';
 import { parseRestorePoint } from '../../transfer/restore/restore-point.ts';
 import { type ArchiveValues, archiveOptions, isBucket, openNamedArchive } from '../archive-options.ts';
 import { invalid, parseWords } from '../setup/words.ts';
@@ -30,7 +35,6 @@ import { archiveSource } from './archive-source.ts';
 import { backupSource } from './backup-source.ts';
 import { type Restore, restoreReport } from './restore-report.ts';
 import { type FetchedGroup, isoTime, type Print, type RestoreSource, type SourceWish } from './restore-source.ts';
-import { noteTornMoves } from './restored-moves.ts';
 
 const usage =
   'holdfast restore-cluster --from DIR|s3://BUCKET/PATH [--key FILE [--endpoint URL] [--region NAME] [--history ID]]' +
@@ -139,4 +143,25 @@ async function fill(restore: Restore, print: Print): Promise<readonly string[]> 
   const steps = await makeRestoredFolders({ folder, founding: { ...site, document }, description, fetched, isDrill });
   rmSync(work, { recursive: true, force: true });
   return restoreReport(restore, { groups, moves, copySteps: steps });
+}
+
+/**
+ * Writes a repair file into each fetched storage group that an interrupted move has left with an extra or a missing
+ * mailbox. A storage group that is not in `groups` did not exist at `describedMs`.
+ */
+async function noteTornMoves(
+  groups: ReadonlyMap<string, FetchedGroup>,
+  placeOf: (storageGroup: string) => string,
+  describedMs: number,
+): Promise<readonly MoveRepair[]> {
+  const fetched = [...groups].flatMap(([name, { signature }]) => (signature === undefined ? [] : { name, signature }));
+  const states = fetched.flatMap(({ name, signature }) =>
+    inDatabase(placeOf(name), signature, (database) => mailboxStates(new Queries(database), name)),
+  );
+  const repairs = findMoveRepairs(states, (name) => groups.get(name)?.reachedMs ?? describedMs);
+  for (const { name } of fetched) {
+    const own = repairs.filter(({ storageGroup }) => storageGroup === name);
+    await noteMoveRepairs(new FileSystemDisk(placeOf(name)), own);
+  }
+  return repairs;
 }

@@ -7,7 +7,8 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { z } from 'zod';
-import { sleep } from '../../base/clock.ts';
+import type { Row } from '../../admin/command.ts';
+import { retry } from '../../base/async/retry.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { type JoinToken, parseJoinToken } from '../../cluster/join/join-token.ts';
@@ -33,7 +34,6 @@ import { obstaclesTo, refuseObstacles } from './obstacles.ts';
 import { OwnCluster, type Print } from './own-cluster.ts';
 import { isOwnOnly } from './setup-answers.ts';
 import { dataFolderFrom, isSystemService, keepRunning, startService } from './start-service.ts';
-import { takeCopies } from './take-copies.ts';
 import { invalid, parseWords, type Values } from './words.ts';
 
 const usage = 'holdfast join TOKEN [--data DIR] [--name NAME] [--address ADDRESS] [--network NETWORK=ADDRESS …]';
@@ -116,15 +116,12 @@ function askForPlan(joining: Joining): Promise<JoinPlan> {
 
 /** The lines for the witness and the second node may be typed in any order. The token's hour bounds the wait. */
 async function planWithWitness(joining: Joining): Promise<JoinPlan> {
-  for (let isFirst = true; ; isFirst = false) {
-    try {
-      return await askForPlan(joining);
-    } catch (error) {
-      if (!isProblem(error, 'WitnessMissing')) throw error;
-      if (isFirst) joining.print('Waiting for the witness: run its join command on the third machine');
-      await sleep(machineClock, joinLimits.pauseMs);
-    }
-  }
+  const attempt = (): Promise<JoinPlan> => askForPlan(joining);
+  return await retry(machineClock, attempt, (error, retries) => {
+    if (!isProblem(error, 'WitnessMissing')) return undefined;
+    if (retries === 0) joining.print('Waiting for the witness: run its join command on the third machine');
+    return joinLimits.pauseMs;
+  });
 }
 
 /** Only systemd's service must be given the right before it starts. */
@@ -219,4 +216,33 @@ async function finish({ dataFolder, print }: Joining, { storageGroups, kind }: A
   if (kind !== undefined) return;
   print('It has no copy of the mail yet. To add one, run this where you administer the cluster:');
   for (const group of storageGroups) print(`  holdfast Enable-StorageGroupCopy '${group}' -StandbyMachine ${host}`);
+}
+
+/**
+ * For -WithCopies: seeds this node and tests a failover to it. `storageGroups` are given as `server\name`. Each step
+ * may be repeated. Problem('FailoverTestFailed'), or a command's
+ */
+async function takeCopies(cluster: OwnCluster, host: string, storageGroups: readonly string[], print: Print) {
+  const has = (row: Row | undefined, column: string): boolean => [row?.[column]].flat().includes(host);
+  for (const Identity of storageGroups) {
+    try {
+      await cluster.run('Enable-StorageGroupCopy', { Identity, StandbyMachine: host }, print);
+    } catch (error) {
+      if (!isProblem(error, 'CopyRefused')) throw error;
+      if (!has((await cluster.run('Get-StorageGroup', { Identity }))[0], 'Copies')) throw error;
+    }
+  }
+  const isHealthy = (row: Row): boolean => row['CCRTargetNode'] !== host || row['SummaryCopyStatus'] === 'Healthy';
+  const isInSync = (row: Row): boolean => row['Mode'] === 'async' || has(row, 'InSyncCopies');
+  await cluster.until('Get-StorageGroup', (rows) => rows.every(isInSync), `the copies on ${host} are not in sync`);
+  await cluster.until('Get-StorageGroupCopyStatus', (rows) => rows.every(isHealthy), 'a copy is not Healthy');
+  print(`${host} has all mail. Testing a failover, which takes some seconds`);
+  for (const server of new Set(storageGroups.map((group) => group.slice(0, group.indexOf('\\'))))) {
+    const moves = await cluster.run('Test-Failover', { Identity: server });
+    if (moves.some((move) => move['Lost'] !== 0 || move['Doubled'] !== 0)) {
+      const state = 'messages were lost or came twice in Test-Failover. Get-FailoverTest has the result';
+      throw new Problem('FailoverTestFailed', `Cannot say that ${server} fails over: ${state}.`);
+    }
+    print(`Test-Failover has passed: ${server} moved to ${String(moves[0]?.['To'])} and back without loss`);
+  }
 }
