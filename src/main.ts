@@ -33,7 +33,7 @@ async function run(words: readonly string[]): Promise<void> {
     case 'setup':
       return await (await import('./tools/setup/setup.ts')).runSetup(rest, printLine);
     case 'form-cluster':
-      return await (await import('./tools/setup/form.ts')).runFormCluster(rest, printLine);
+      return await (await import('./tools/setup/form-cluster.ts')).runFormCluster(rest, printLine);
     case 'init-host':
       return await (await import('./tools/setup/init-host.ts')).runInitHost(rest, printLine);
     case 'join':

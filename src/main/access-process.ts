@@ -12,7 +12,7 @@ import { FIRST_LEVEL } from '../base/format-levels.ts';
 import { encodeBody } from '../base/wire/method.ts';
 import { domainCertificates } from '../platform/certificates/domain-certificates.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
-import { FurtherListeners } from '../platform/network/further-listeners.ts';
+import { FurtherListeners } from '../platform/network/extra-listeners.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { selfServiceParts } from '../processes/access/self-service-parts.ts';
 import { switchedFronts } from '../processes/access/switched-fronts.ts';

@@ -27,7 +27,7 @@ import { LocalSockets } from '../platform/network/local-sockets.ts';
 import { receiveSockets } from '../platform/network/socket-pipe.ts';
 import { TlsNetwork } from '../platform/network/tls-network.ts';
 import { endProcess } from '../platform/process/end-process.ts';
-import { tuneGarbageCollection } from '../platform/process/garbage.ts';
+import { tuneGarbageCollection } from '../platform/process/gc-tuning.ts';
 import { machineClock, machineRandom, yieldTurn } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
 import { sendExitReason } from '../platform/process/pulse.ts';

@@ -24,7 +24,7 @@ import { webRequest } from '../platform/http-client/web-request.ts';
 import { clientNames } from '../platform/network/client-name.ts';
 import { dnsLookup } from '../platform/network/dns-lookup.ts';
 import { hubRank, otherHubs } from '../platform/network/endpoints.ts';
-import { FurtherListeners } from '../platform/network/further-listeners.ts';
+import { FurtherListeners } from '../platform/network/extra-listeners.ts';
 import { httpPost } from '../platform/network/http-post.ts';
 import { DnsMailExchangers, lookUpAddresses } from '../platform/network/mail-exchangers.ts';
 import { endProcess } from '../platform/process/end-process.ts';

@@ -20,7 +20,7 @@ import { copiesIn, locateEndpoint } from '../platform/network/endpoints.ts';
 import { LocalSockets } from '../platform/network/local-sockets.ts';
 import { ProxiedConnections } from '../platform/network/proxied-connections.ts';
 import { TlsNetwork } from '../platform/network/tls-network.ts';
-import { tuneGarbageCollection } from '../platform/process/garbage.ts';
+import { tuneGarbageCollection } from '../platform/process/gc-tuning.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
 import { countedLogins } from '../processes/access/counted-logins.ts';

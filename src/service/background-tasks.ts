@@ -5,8 +5,8 @@ import { accessOf } from '../platform/archive/archive-access.ts';
 import { openForSending } from '../platform/archive/open-archive.ts';
 import { ageFileOf } from '../platform/config/age-file.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
-import { ArrivalKeeper } from '../transfer/arrival-keeper.ts';
 import type { MailboxMoves } from '../transfer/mailbox-moves.ts';
+import { MoveFinisher } from '../transfer/move-finisher.ts';
 import { AuditLog } from './audit/audit-log.ts';
 import type { CommandContextOptions, CommandContexts } from './commands/command-context.ts';
 import { DescriptionArchiver } from './description/description-archiver.ts';
@@ -31,7 +31,7 @@ export function openBackgroundTasks(options: Options) {
     contexts.askActiveCopy(await contexts.peekRegister(), storageGroup, method, request);
   const common = { ...options, host: config.host, ask, context: contexts.forBackground };
   const organisation = new OrganisationSync({ ...common, changeRegister: contexts.changeRegister });
-  const arrivals = new ArrivalKeeper(common);
+  const arrivals = new MoveFinisher(common);
   const references = new ReferenceMigrator(common);
   const internet = new InternetTasks(common);
   const description = new DescriptionArchiver({

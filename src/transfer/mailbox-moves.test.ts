@@ -13,8 +13,8 @@ import { handlersOver } from '../mailbox/testing/handlers.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage } from '../store/testing/store-world.ts';
-import { ArrivalKeeper } from './arrival-keeper.ts';
 import { MailboxMove } from './mailbox-moves.ts';
+import { MoveFinisher } from './move-finisher.ts';
 
 const ANNA = 'anna@example.test';
 
@@ -53,7 +53,7 @@ async function story(onAsked: Asked = () => undefined, messages = 700, largeByte
   const port = { askSource: askOf(here), askTarget: askOf(there), passSource, clock };
   const told: string[] = [];
   const run = () => new MailboxMove(order, port).run((line) => told.push(line));
-  const keeper = new ArrivalKeeper({
+  const keeper = new MoveFinisher({
     host: 'A',
     ask: (storageGroup, method, request) => askOf(storageGroup === 'First' ? here : there)(method, request),
     mailboxMoves: { run: (given) => new MailboxMove(given, port).run(() => undefined) },

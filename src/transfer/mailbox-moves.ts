@@ -3,7 +3,7 @@
  * copied while it is in use, again and again what has changed since, until nothing has; then it leaves the one storage
  * group by one record and is in use in the other by the next. One that changes all the time leaves as soon as little is
  * left to copy, which is done while nobody serves it. Whoever is killed in between has only to be told again,
- * which arrival-keeper.ts does.
+ * which move-finisher.ts does.
  */
 import type { transferMethods } from '../admin/transfer-methods.ts';
 import { type Clock, sleep } from '../base/clock.ts';
@@ -22,7 +22,7 @@ import { mayHelp, patiently } from './merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts } from './merge/merge-threads.ts';
 import { MoveProgress } from './move-progress.ts';
 
-export type MoveOrder = RequestOf<typeof transferMethods.moveMailbox>;
+export type MoveJob = RequestOf<typeof transferMethods.moveMailbox>;
 
 export type MoveResult = ResponseOf<typeof transferMethods.moveMailbox>;
 
@@ -30,7 +30,7 @@ export type MoveResult = ResponseOf<typeof transferMethods.moveMailbox>;
 const MAX_MOVES = 4;
 /** A takeover takes seconds. */
 const MAX_ATTEMPTS = 30;
-const REST_MS = 1_000;
+const RETRY_PAUSE_MS = 1_000;
 /** Looks at a mailbox that changes all the time, before it leaves although something is left to copy. */
 const ROUNDS_IN_USE = 10;
 /** Only if that was copied as quickly the last time. */
@@ -61,7 +61,7 @@ export class MailboxMoves {
   }
 
   /** Problem('MoveBusy' | 'MailboxTied' | 'MailboxInUse' | 'AddressTaken' | 'MailboxNotFound' | …) */
-  async run(order: MoveOrder, onProgress: (line: string) => void): Promise<MoveResult> {
+  async run(order: MoveJob, onProgress: (line: string) => void): Promise<MoveResult> {
     const { guid, from, to } = order;
     if (this.#guids.has(guid) || this.#guids.size >= MAX_MOVES) throw busy();
     this.#guids.add(guid);
@@ -72,7 +72,7 @@ export class MailboxMoves {
       (copy: ActiveCopy): Ask =>
       (method, request) =>
         patiently(
-          () => sleep(clock, REST_MS),
+          () => sleep(clock, RETRY_PAUSE_MS),
           () => call(copy, method, request),
         );
     try {
@@ -86,7 +86,7 @@ export class MailboxMoves {
   }
 
   /** Its copy begins a new epoch, and whoever is connected to it connects once more. */
-  async #pass({ from, to }: MoveOrder): Promise<void> {
+  async #pass({ from, to }: MoveJob): Promise<void> {
     await changeRegister(this.#parts.register, (document) =>
       passEpoch(document, to, member(document.storageGroups, from)?.epoch ?? 0),
     );
@@ -94,7 +94,7 @@ export class MailboxMoves {
 }
 
 export class MailboxMove {
-  readonly #order: MoveOrder;
+  readonly #order: MoveJob;
   readonly #askSource: Ask;
   readonly #askTarget: Ask;
   readonly #port: MovePort;
@@ -103,7 +103,7 @@ export class MailboxMove {
   readonly #copied = new Map<number, Pick<MovedFolder, 'version' | 'modseq' | 'uidValidity'>>();
   #deliveriesAfterMs = 0;
 
-  constructor(order: MoveOrder, port: MovePort) {
+  constructor(order: MoveJob, port: MovePort) {
     this.#order = order;
     this.#port = port;
     this.#askSource = port.askSource;
@@ -221,7 +221,7 @@ export class MailboxMove {
       } catch (error) {
         if (!isProblem(error, 'EpochTooLow') || attempt >= MAX_ATTEMPTS) throw error;
         await this.#port.passSource();
-        await sleep(this.#clock, REST_MS);
+        await sleep(this.#clock, RETRY_PAUSE_MS);
       }
     }
   }

@@ -10,7 +10,7 @@ import { handlersOver } from '../mailbox/testing/handlers.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeWorld, newDelivery, TestClock } from '../store/testing/store-world.ts';
-import { MailboxMove, type MoveOrder } from './mailbox-moves.ts';
+import { MailboxMove, type MoveJob } from './mailbox-moves.ts';
 
 const [ANNA, BO, INFO] = ['anna@own.test', 'bo@own.test', 'info@own.test'] as const;
 const GROUPS = [GROUP, 'Second', 'Third'] as const;
@@ -37,7 +37,7 @@ async function story() {
       return call({ ask }, method, request);
     };
   cluster.askActiveCopy = (group, method, request) => askOf(group)(method, request);
-  const runMove = (order: MoveOrder) => {
+  const runMove = (order: MoveJob) => {
     // Records of any kind bring the target's LSN past the source's, as a new epoch does.
     const passSource = async () => {
       for (let count = 0; count < 10; count++) await stores[order.to]?.settings.setLimits(0, { messages: 1_000 });
@@ -45,7 +45,7 @@ async function story() {
     const port = { askSource: askOf(order.from), askTarget: askOf(order.to), passSource, clock: new TestClock() };
     return new MailboxMove(order, port).run(() => undefined);
   };
-  cluster.answerHost = async (_host, method, body) => (method === 'move-mailbox' ? runMove(body as MoveOrder) : []);
+  cluster.answerHost = async (_host, method, body) => (method === 'move-mailbox' ? runMove(body as MoveJob) : []);
   const [created] = await hoster('New-Mailbox', { Identity: ANNA, StorageGroup: GROUP });
   await hoster('Set-Mailbox', { Identity: ANNA, AddEmailAddress: [INFO] });
   const move = (to: string) => hoster('Move-Mailbox', { Identity: [ANNA], TargetDatabase: to });

@@ -11,11 +11,11 @@ import { hasProgram } from '../../scripts/peers.ts';
 import { FLAG_FLAGGED } from '../../src/mail/flags.ts';
 import { handlersOver } from '../../src/mailbox/testing/handlers.ts';
 import { makeMailbox, makeWorld } from '../../src/store/testing/store-world.ts';
+import { ReadBefore } from '../../src/transfer/import/content-cache.ts';
 import { Downloads } from '../../src/transfer/import/downloads.ts';
 import { MailSearch, readFound } from '../../src/transfer/import/found-mail.ts';
 import { ImapMail } from '../../src/transfer/import/imap-mail.ts';
 import { importMail } from '../../src/transfer/import/import-mail.ts';
-import { ReadBefore } from '../../src/transfer/import/read-before.ts';
 import type { SourceFolder } from '../../src/transfer/import/source-folders.ts';
 import { type PrivateDovecot, startDovecot } from '../support/dovecot.ts';
 

@@ -19,7 +19,7 @@ const FETCH = /(await|return|void|[=>(,]|globalThis\.)\s*fetch\(/;
 
 const EXEMPT: Readonly<Record<string, string>> = {
   'src/platform/network/tls-network.ts': "it trusts the cluster's authority alone",
-  'src/tools/setup/ask-cluster.ts': 'it trusts the authority that the token names',
+  'src/tools/setup/join-client.ts': 'it trusts the authority that the token names',
   'src/platform/network/probe-port.ts': 'its caller passes the store, if the certificate matters',
   'src/integrations/etcd/member-connections.ts': 'its context comes from credential-files.ts',
   'src/service/failover-test/failover-drill.ts': "it connects to the cluster's own ports",

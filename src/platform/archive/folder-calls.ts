@@ -8,7 +8,7 @@ import { FOLDER_SILENCE_MS, MAX_CALLS_OF_FOLDER, MAX_CALLS_OF_PROCESS } from './
 import { ProgressLimit } from './progress-limit.ts';
 
 /** Called between system calls. It tells of progress, and throws if the caller has given up. */
-export type GoOn = () => void;
+export type ContinueWork = () => void;
 
 interface Call {
   readonly root: string;
@@ -21,7 +21,7 @@ const waiting = new Set<Call>();
 const running = new Set<Call>();
 
 /** `work` makes one system call at a time. */
-export function callFolder<T>(root: string, clock: Clock, work: (goOn: GoOn) => Promise<T>): Promise<T> {
+export function callFolder<T>(root: string, clock: Clock, work: (goOn: ContinueWork) => Promise<T>): Promise<T> {
   const { promise, resolve, reject } = Promise.withResolvers<T>();
   let timeout: Error | undefined;
   const limit = new ProgressLimit(clock, FOLDER_SILENCE_MS, (error) => {

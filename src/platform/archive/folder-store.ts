@@ -14,7 +14,7 @@ import { errorCode, isMissing, messageOf, Problem } from '../../base/problem.ts'
 import type { ObjectStore, StoredObject } from '../../replication/archive/object-store.ts';
 import { makeFolderOnPool } from '../disk/folders.ts';
 import { syncPathOnPool } from '../disk/synced-files.ts';
-import { callFolder, type GoOn } from './folder-calls.ts';
+import { type ContinueWork, callFolder } from './folder-calls.ts';
 import { FILE_PIECE_BYTES, LEFTOVER_AGE_MS, MAX_OBJECT_BYTES, MAX_RENAME_ATTEMPTS, SIZES_A_CALL } from './limits.ts';
 import { assertFolder, assertName, isObjectName } from './object-names.ts';
 
@@ -108,7 +108,7 @@ export class FolderStore implements ObjectStore {
     return join(this.location, name);
   }
 
-  #call<T>(action: string, work: (goOn: GoOn) => Promise<T>): Promise<T> {
+  #call<T>(action: string, work: (goOn: ContinueWork) => Promise<T>): Promise<T> {
     return callFolder(this.location, this.#clock, work).catch((error: unknown) => {
       throw folderProblem(`Cannot ${action} ${this.location}`, error);
     });
@@ -138,7 +138,7 @@ export class FolderStore implements ObjectStore {
   }
 
   /** All of them: whoever has made one may not have synced its parent yet. */
-  async #syncFoldersAbove(name: string, goOn: GoOn): Promise<void> {
+  async #syncFoldersAbove(name: string, goOn: ContinueWork): Promise<void> {
     for (const folder of ['', ...foldersAbove(name)].reverse()) {
       goOn();
       await unless(CANNOT_SYNC, syncPathOnPool(this.#path(folder)));
@@ -146,7 +146,7 @@ export class FolderStore implements ObjectStore {
   }
 
   /** Removes what crashes have left. */
-  async #sweep(goOn: GoOn): Promise<void> {
+  async #sweep(goOn: ContinueWork): Promise<void> {
     if (this.#clock.monotonicMs() < this.#sweepDueMs) return;
     this.#sweepDueMs = this.#clock.monotonicMs() + LEFTOVER_AGE_MS;
     for (const name of (await this.#ifThere(readdir(this.#path(UNFINISHED)))) ?? []) {
@@ -166,7 +166,7 @@ export class FolderStore implements ObjectStore {
       .sort();
   }
 
-  async #withSizes(names: readonly string[], goOn: GoOn): Promise<StoredObject[]> {
+  async #withSizes(names: readonly string[], goOn: ContinueWork): Promise<StoredObject[]> {
     const objects: StoredObject[] = [];
     for (const name of names) {
       goOn();
@@ -176,7 +176,7 @@ export class FolderStore implements ObjectStore {
     return objects;
   }
 
-  async #hasObject(folder: string, goOn: GoOn): Promise<boolean> {
+  async #hasObject(folder: string, goOn: ContinueWork): Promise<boolean> {
     goOn();
     const entries = await this.#entries(folder);
     if (!entries.every(isFolder)) return true;
@@ -213,7 +213,7 @@ async function unless(codes: readonly string[], work: Promise<unknown>): Promise
   }
 }
 
-async function writeSynced(path: string, bytes: Uint8Array, goOn: GoOn): Promise<void> {
+async function writeSynced(path: string, bytes: Uint8Array, goOn: ContinueWork): Promise<void> {
   const file = await open(path, 'wx', 0o600);
   try {
     for (let at = 0; at < bytes.length; ) {
@@ -227,7 +227,7 @@ async function writeSynced(path: string, bytes: Uint8Array, goOn: GoOn): Promise
   }
 }
 
-async function readWhole(path: string, goOn: GoOn): Promise<Uint8Array> {
+async function readWhole(path: string, goOn: ContinueWork): Promise<Uint8Array> {
   const file = await open(path, 'r');
   try {
     const { size } = await file.stat();

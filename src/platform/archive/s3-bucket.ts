@@ -11,7 +11,7 @@ import { AwsV4Signer } from 'aws4fetch';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { StoreProblemCode } from '../../replication/archive/object-store.ts';
-import { connectionFault } from '../http-client/https-agent.ts';
+import { connectionError } from '../http-client/https-agent.ts';
 import {
   FIRST_RETRY_MS,
   MAX_QUOTED_CHARACTERS,
@@ -20,8 +20,8 @@ import {
   REQUEST_RETRY_LIMIT_MS,
   SUSPECT_SKEW_MS,
 } from './limits.ts';
+import { classifyError, isTemporary, s3ErrorOf } from './s3-errors.ts';
 import { exchange, type HttpReply, type HttpRequest } from './s3-exchange.ts';
-import { isTemporary, judge, refusalOf } from './s3-refusal.ts';
 import { isCutShort } from './s3-xml.ts';
 
 export interface BucketAccess {
@@ -82,7 +82,7 @@ export class S3Bucket {
       const isLast = (): boolean => attempt >= attempts || this.#clock.monotonicMs() + pauseMs > endMs;
       try {
         const reply = await this.#sendRenewing(request);
-        if (!isFailure(reply) || !isTemporary(refusalOf(reply))) return reply;
+        if (!isFailure(reply) || !isTemporary(s3ErrorOf(reply))) return reply;
         pauseMs = Math.max(pauseMs, Number(reply.headers['retry-after']) * 1000 || 0);
         if (isLast()) return reply;
       } catch (error) {
@@ -111,7 +111,7 @@ export class S3Bucket {
     if (reply.status !== 400 && reply.status !== 403) return reply;
     const skewMs = Date.parse(reply.headers.date ?? '') - this.#clock.wallMs();
     const isSkewed =
-      Math.abs(skewMs - usedSkewMs) > SUSPECT_SKEW_MS || refusalOf(reply).code === 'RequestTimeTooSkewed';
+      Math.abs(skewMs - usedSkewMs) > SUSPECT_SKEW_MS || s3ErrorOf(reply).code === 'RequestTimeTooSkewed';
     if (Number.isNaN(skewMs) || !isSkewed) return reply;
     this.#skewMs = skewMs;
     return await this.#sendSigned(request);
@@ -119,9 +119,9 @@ export class S3Bucket {
 
   /** For a reply that is not the one wanted. */
   refused(action: string, reply: HttpReply): Problem {
-    const refusal = refusalOf(reply);
+    const refusal = s3ErrorOf(reply);
     const isRenewable = this.#options.renew !== undefined && this.#access.sessionToken !== undefined;
-    const { code, advice } = judge(refusal, this.#access.region, isRenewable);
+    const { code, advice } = classifyError(refusal, this.#access.region, isRenewable);
     const response = this.#quoted(`${refusal.status} ${refusal.code}`);
     const reason = refusal.message === '' ? '' : ` (${this.#quoted(refusal.message)})`;
     return this.problem(code, action, `answers ${response}${reason}. ${advice}`);
@@ -153,7 +153,7 @@ export class S3Bucket {
         throw new Error('the list is cut short');
       return reply;
     } catch (error) {
-      const reason = this.#quoted(connectionFault(error));
+      const reason = this.#quoted(connectionError(error));
       throw this.problem('archive-unreachable', action, `gives no usable reply (${reason}). ${adviceFor(reason)}`);
     }
   }

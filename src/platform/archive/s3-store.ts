@@ -15,9 +15,9 @@ import { yieldTurn } from '../process/machine.ts';
 import { FOLDER_LOOKS_AT_ONCE, KEYS_OF_A_LOOK, MAX_OBJECT_BYTES } from './limits.ts';
 import { assertFolder, assertName, isObjectName } from './object-names.ts';
 import type { S3Bucket } from './s3-bucket.ts';
+import { s3ErrorOf } from './s3-errors.ts';
 import type { HttpReply } from './s3-exchange.ts';
 import { OBJECTS, pagesOf, type Query, VERSIONS } from './s3-pages.ts';
-import { refusalOf } from './s3-refusal.ts';
 import { childrenOf, textOf, type XmlElement } from './s3-xml.ts';
 
 export interface S3StoreOptions {
@@ -178,7 +178,7 @@ function isNoSuchObject(reply: HttpReply): boolean {
   // What SeaweedFS answers for a folder.
   if (reply.status === 200) return reply.headers.etag === '""' && reply.body.length === 0;
   if (reply.status === 404 && reply.headers['x-amz-delete-marker'] === 'true') return true;
-  return reply.status === 404 && ['NoSuchKey', 'NoSuchVersion'].includes(refusalOf(reply).code);
+  return reply.status === 404 && ['NoSuchKey', 'NoSuchVersion'].includes(s3ErrorOf(reply).code);
 }
 
 async function md5Of(bytes: Uint8Array): Promise<string> {

@@ -11,7 +11,7 @@ const LINGER_MS = 30_000;
 /** A round trip to the thread costs more than the work on so few bytes, and a quiet cluster needs no thread. */
 const SHORT_BYTES = 32 * 1024;
 
-export type SealingOrder =
+export type SealingRequest =
   | { readonly what: 'seal'; readonly args: Parameters<Sealer['seal']> }
   | { readonly what: 'keyedHash'; readonly args: Parameters<Sealer['keyedHash']> };
 
@@ -29,7 +29,7 @@ export class ThreadSealer implements Sealer {
     return args[2].length < SHORT_BYTES ? keyedHash(...args) : this.#order({ what: 'keyedHash', args });
   }
 
-  #order(order: SealingOrder): Promise<Uint8Array> {
+  #order(order: SealingRequest): Promise<Uint8Array> {
     const response = Promise.withResolvers<Uint8Array>();
     clearTimeout(this.#linger);
     this.#waiting.push(response);

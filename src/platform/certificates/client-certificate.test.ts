@@ -8,7 +8,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../cluster/testing/manual-clock.ts';
 import { reportCertificate } from './certificate-report.ts';
 import { createAuthority, issueCertificate } from './certificates.ts';
-import { objectionTo, readClientCertificate, unusable, watchClientCertificate } from './client-certificate.ts';
+import { readClientCertificate, watchClientCertificate, whyClientsReject, whyUnusable } from './client-certificate.ts';
 import { type Identity, writeIdentity } from './identity.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
@@ -36,7 +36,7 @@ test('certificate for clients: as programs and people write it: taken, or refuse
     `Certificate:\n    Data:\n${chain}`,
     chain.replaceAll('\n', '\r\n'),
   ])
-    assert.equal(unusable({ ...first, certificate }), undefined);
+    assert.equal(whyUnusable({ ...first, certificate }), undefined);
   const der = new X509Certificate(first.certificate).raw.toString('latin1');
   for (const [faulty, words] of [
     [{ ...first, key: second.key }, /^key\.pem is not the key of the certificate/],
@@ -51,10 +51,10 @@ test('certificate for clients: as programs and people write it: taken, or refuse
     [{ ...first, key: derOf(first.key) }, /openssl pkey -inform der/],
     [{ ...first, key: withPassword(first.key) }, /is protected by a passphrase.* Remove it: openssl pkey -in/],
   ] as const)
-    assert.match(unusable(faulty) ?? 'taken', words);
-  assert.match(objectionTo(first, clock.wallMs() + 50 * YEAR_MS) ?? '', /^it expired on 20\d\d-/);
-  assert.equal(objectionTo(first, clock.wallMs()), undefined);
-  assert.match(objectionTo(authority, clock.wallMs()) ?? '', /^it names no server/);
+    assert.match(whyUnusable(faulty) ?? 'taken', words);
+  assert.match(whyClientsReject(first, clock.wallMs() + 50 * YEAR_MS) ?? '', /^it expired on 20\d\d-/);
+  assert.equal(whyClientsReject(first, clock.wallMs()), undefined);
+  assert.match(whyClientsReject(authority, clock.wallMs()) ?? '', /^it names no server/);
 });
 
 test('certificate for clients: renewed while it runs: shown when key and certificate fit together, and never before', async () => {
@@ -113,7 +113,7 @@ test('certificate for clients: what was put there is wrong, and the process star
     const { fault } = reportCertificate(
       folder,
       'clients',
-      (found) => unusable(found) ?? objectionTo(found, clock.wallMs()),
+      (found) => whyUnusable(found) ?? whyClientsReject(found, clock.wallMs()),
     );
     assert.match(fault ?? '', words);
   }

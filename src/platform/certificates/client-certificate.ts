@@ -11,16 +11,16 @@ import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-ta
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { type Identity, periodFault, readIdentity } from './identity.ts';
+import { type Identity, readIdentity, validityError } from './identity.ts';
 
 /** The last good certificate. A bad renewal does no harm until a process restarts, which then falls back on this. */
 const LAST_SHOWN_FILE = 'last-shown.json';
 const identitySchema = z.object({ certificate: z.string(), key: z.string(), ca: z.string() });
-const LOOK_INTERVAL_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 const ONE_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /** Why clients cannot be shown it at all, with what to do. */
-export function unusable({ certificate, key }: Pick<Identity, 'certificate' | 'key'>): string | undefined {
+export function whyUnusable({ certificate, key }: Pick<Identity, 'certificate' | 'key'>): string | undefined {
   const chain = certificate.match(ONE_CERTIFICATE) ?? [];
   if (chain.length === 0) {
     return 'cert.pem has no certificate in PEM form. If it is in DER form, convert it: openssl x509 -inform der -in FILE -out cert.pem';
@@ -54,9 +54,9 @@ function chainFault(chain: readonly X509Certificate[], key: KeyObject): string |
 }
 
 /** Clients will complain of it, and those that do not look will be served. */
-export function objectionTo({ certificate }: Pick<Identity, 'certificate'>, nowMs: number): string | undefined {
+export function whyClientsReject({ certificate }: Pick<Identity, 'certificate'>, nowMs: number): string | undefined {
   const shown = new X509Certificate(certificate);
-  const fault = periodFault(shown, nowMs);
+  const fault = validityError(shown, nowMs);
   if (fault !== undefined) return `it ${fault}. Renew it, or set the clock`;
   return shown.subjectAltName === undefined
     ? 'it names no server (subjectAltName). Get one for the name that users connect to'
@@ -65,8 +65,8 @@ export function objectionTo({ certificate }: Pick<Identity, 'certificate'>, nowM
 
 /** One that names no server is no worse than one to which clients object already. */
 function objectionToRenewal(found: Identity, shown: Identity, nowMs: number): string | undefined {
-  const isInDate = periodFault(new X509Certificate(found.certificate), nowMs) === undefined;
-  return isInDate && objectionTo(shown, nowMs) !== undefined ? undefined : objectionTo(found, nowMs);
+  const isInDate = validityError(new X509Certificate(found.certificate), nowMs) === undefined;
+  return isInDate && whyClientsReject(shown, nowMs) !== undefined ? undefined : whyClientsReject(found, nowMs);
 }
 
 export interface ClientCertificateOptions {
@@ -82,26 +82,26 @@ export interface ClientCertificateOptions {
 export function readClientCertificate({ folder, clock, logger }: ClientCertificateOptions): Identity {
   const nowMs = clock.wallMs();
   const isGood = (identity: Identity | undefined): identity is Identity =>
-    identity !== undefined && unusable(identity) === undefined && objectionTo(identity, nowMs) === undefined;
-  const kept = keptCertificate(folder);
+    identity !== undefined && whyUnusable(identity) === undefined && whyClientsReject(identity, nowMs) === undefined;
+  const kept = readLastShown(folder);
   let identity: Identity;
   try {
     identity = readUsable(folder);
   } catch (error) {
-    if (kept === undefined || !isProblem(error) || unusable(kept) !== undefined) throw error;
+    if (kept === undefined || !isProblem(error) || whyUnusable(kept) !== undefined) throw error;
     logger.error({ reason: error.message }, 'clients are shown the certificate from before');
     return kept;
   }
-  if (isGood(identity)) keepCertificate(folder, identity, logger);
+  if (isGood(identity)) saveLastShown(folder, identity, logger);
   else if (isGood(kept)) return kept;
-  const warning = objectionTo(identity, nowMs);
+  const warning = whyClientsReject(identity, nowMs);
   if (warning !== undefined) logger.warn({ folder, warning }, 'mail programs object to the certificate for clients');
   return identity;
 }
 
 function readUsable(folder: string): Identity {
   const identity = readIdentity(folder);
-  const fault = unusable(identity);
+  const fault = whyUnusable(identity);
   if (fault === undefined) return identity;
   throw new Problem('CertificateUnusable', `Cannot use the certificate for clients in ${folder}: ${fault}.`);
 }
@@ -119,7 +119,7 @@ export function watchClientCertificate(
     seen = found;
     // Written a moment ago, it may be half of what is coming.
     if (!isSettled || isSame(found, shown)) return;
-    const fault = unusable(found) ?? objectionToRenewal(found, shown, clock.wallMs());
+    const fault = whyUnusable(found) ?? objectionToRenewal(found, shown, clock.wallMs());
     if (fault !== undefined)
       throw new Problem(
         'CertificateUnusable',
@@ -127,10 +127,10 @@ export function watchClientCertificate(
       );
     shown = found;
     onRenewed(found);
-    keepCertificate(folder, found, logger);
+    saveLastShown(folder, found, logger);
     logger.info({ until: new X509Certificate(found.certificate).validTo }, 'clients are shown a new certificate');
   };
-  const period = { clock, logger, name: 'certificate for clients', intervalMs: LOOK_INTERVAL_MS };
+  const period = { clock, logger, name: 'certificate for clients', intervalMs: POLL_INTERVAL_MS };
   const loop = runPeriodically(period, async () => look(false));
   const lookNow = (): void => {
     try {
@@ -148,7 +148,7 @@ function isSame(left: Identity, right: Identity): boolean {
 }
 
 /** undefined: none was kept, or what is there cannot be read. */
-function keptCertificate(folder: string): Identity | undefined {
+function readLastShown(folder: string): Identity | undefined {
   try {
     return identitySchema.parse(JSON.parse(readFileSync(join(folder, LAST_SHOWN_FILE), 'utf8')));
   } catch {
@@ -157,8 +157,8 @@ function keptCertificate(folder: string): Identity | undefined {
 }
 
 /** Several processes of a host do it, each with the whole file. */
-function keepCertificate(folder: string, shown: Identity, logger: Logger): void {
-  const kept = keptCertificate(folder);
+function saveLastShown(folder: string, shown: Identity, logger: Logger): void {
+  const kept = readLastShown(folder);
   if (kept?.certificate === shown.certificate && kept.key === shown.key) return;
   const path = join(folder, LAST_SHOWN_FILE);
   const beside = `${path}.${process.pid}`;

@@ -10,7 +10,7 @@ import { listenOnLoopback } from '../http-client/testing/tunnel-proxy.ts';
 import { webRequest } from '../http-client/web-request.ts';
 import { reportCertificate } from './certificate-report.ts';
 import { createAuthority, provenKey, requestKey } from './certificates.ts';
-import { objectionTo, unusable } from './client-certificate.ts';
+import { whyClientsReject, whyUnusable } from './client-certificate.ts';
 import { type Identity, writeIdentity } from './identity.ts';
 import { trustedAuthorities } from './trusted-authorities.ts';
 
@@ -40,7 +40,11 @@ test('certificate: its subject is empty: it is shown to clients, and reported as
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-subject-'));
   t.after(() => rmSync(folder, { recursive: true }));
   writeIdentity(folder, await withoutSubject());
-  const report = reportCertificate(folder, 'clients', (each) => unusable(each) ?? objectionTo(each, Date.now()));
+  const report = reportCertificate(
+    folder,
+    'clients',
+    (each) => whyUnusable(each) ?? whyClientsReject(each, Date.now()),
+  );
   assert.deepEqual([report.fault, report.subject, report.names], [null, '', [LONG_NAME, '127.0.0.1']]);
 });
 

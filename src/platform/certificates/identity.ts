@@ -58,7 +58,7 @@ export function keyOfCertificate({ publicKey }: X509Certificate): string {
 }
 
 /** Why it does not count now; undefined: it does. `nowMs`: milliseconds since 1970. */
-export function periodFault({ validFromDate, validToDate }: X509Certificate, nowMs: number): string | undefined {
+export function validityError({ validFromDate, validToDate }: X509Certificate, nowMs: number): string | undefined {
   if (nowMs >= validToDate.getTime()) return `expired on ${dateOf(validToDate)}`;
   return nowMs < validFromDate.getTime() ? `is valid only from ${dateOf(validFromDate)} on` : undefined;
 }

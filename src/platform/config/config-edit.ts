@@ -13,7 +13,7 @@ import {
   type HostConfig,
   type HostEntry,
   needsWitness,
-  networkFaults,
+  networkErrors,
   parseConfig,
   parseWrittenConfig,
 } from './config.ts';
@@ -169,7 +169,7 @@ function edited(
  */
 function readable(document: Document, before: HostConfig, path: string): string {
   const text = document.toString();
-  if (networkFaults(before).length === 0) parseConfig(text, path);
+  if (networkErrors(before).length === 0) parseConfig(text, path);
   else parseWrittenConfig(text, path);
   return text;
 }

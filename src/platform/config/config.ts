@@ -24,8 +24,8 @@ import { DEFAULT_PREFIX } from '../../cluster/register/etcd-settings.ts';
 import { type AcceptorPlace, placesOf, votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import { CONFIG_FILE_NAME } from './config-file-name.ts';
 import { networkHosts } from './config-lookups.ts';
-import { fieldFault } from './field-fault.ts';
-import { writtenNumber, writtenTruth, writtenWord, writtenWords } from './written-values.ts';
+import { fieldError } from './field-error.ts';
+import { writtenBoolean, writtenNumber, writtenWord, writtenWords } from './written-values.ts';
 import { parseYaml, textOf } from './yaml-text.ts';
 
 export { hostEntry, networkHosts, networksOf } from './config-lookups.ts';
@@ -158,7 +158,7 @@ const configSchema = z.strictObject({
   /** A directory on shared storage that is the only vote, then. */
   quorumDisk: z.string().min(1).optional(),
   /** An eviction has left an even number of nodes without a witness, which no cluster may be formed with. */
-  lacksWitness: writtenTruth().exactOptional(),
+  lacksWitness: writtenBoolean().exactOptional(),
   clusteredMailboxServer: z.strictObject({ name, storageGroups: z.array(z.string()).min(1) }),
   /** Where clients connect; only on hosts with the role hub or access. */
   clients: clientPortsSchema.optional(),
@@ -170,9 +170,9 @@ const configSchema = z.strictObject({
     .regex(/^[-+=_#]?$/, 'one of + - = _ # is expected, or nothing')
     .exactOptional(),
   /** Log in without TLS: only sensible where clients connect over loopback. */
-  allowPlaintextLogin: writtenTruth(),
+  allowPlaintextLogin: writtenBoolean(),
   /** The HTTP interface without TLS beyond loopback. Absent: so it was before there was a choice. */
-  allowPlaintextApi: writtenTruth().exactOptional(),
+  allowPlaintextApi: writtenBoolean().exactOptional(),
   alerts: alertsSchema.exactOptional(),
 });
 
@@ -231,7 +231,7 @@ export function parseWrittenConfig(text: string, path: string): HostConfig {
   if (!result.success) {
     throw new Problem(
       'ConfigInvalid',
-      `Cannot use the configuration ${path}: ${fieldFault(result.error)}. Correct it and start again.`,
+      `Cannot use the configuration ${path}: ${fieldError(result.error)}. Correct it and start again.`,
     );
   }
   const config = result.data;
@@ -282,7 +282,7 @@ export function needsWitness({ hosts, witness, quorumDisk }: Pick<HostConfig, 'h
 }
 
 function judged(config: HostConfig, path: string): HostConfig {
-  const faults = networkFaults(config);
+  const faults = networkErrors(config);
   if (faults.length === 0) return config;
   throw new Problem(
     'NetworksUnfit',
@@ -291,6 +291,6 @@ function judged(config: HostConfig, path: string): HostConfig {
 }
 
 /** Why its networks cannot be used; none: they can. */
-export function networkFaults(config: HostConfig): readonly string[] {
+export function networkErrors(config: HostConfig): readonly string[] {
   return config.networks === undefined ? [] : checkNetworks(config.networks, networkHosts(config)).refused;
 }

@@ -11,7 +11,7 @@ export function writtenNumber<T extends z.ZodType<number>>(schema: T) {
   );
 }
 
-export function writtenTruth() {
+export function writtenBoolean() {
   return z.union([z.boolean(), z.stringbool({ truthy: ['true', 'yes', 'on'], falsy: ['false', 'no', 'off'] })]);
 }
 

@@ -18,7 +18,7 @@ export function diskProblem(error: unknown, action: string): Problem {
 }
 
 /** For a `catch`: throws the file system's errors in our words, and others as they are. */
-export function inOurWords(action: string): (error: unknown) => never {
+export function withDiskProblems(action: string): (error: unknown) => never {
   return (error) => {
     throw errorCode(error) === undefined ? error : diskProblem(error, action);
   };

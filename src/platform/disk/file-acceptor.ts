@@ -21,7 +21,7 @@ import {
 } from '../../cluster/votes/acceptor.ts';
 import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
-import { inOurWords } from './disk-problem.ts';
+import { withDiskProblems } from './disk-problem.ts';
 import { syncPathOnPool, writeSyncedOnPool } from './synced-files.ts';
 
 /** Requests that may wait for one vote. All registers ask some fifty times a second, so more is a disk that hangs. */
@@ -57,7 +57,7 @@ export class FileAcceptor extends AskedAcceptor {
     const answer = Promise.withResolvers<AcceptorReply>();
     this.#waiting.push({ request, answer });
     if (!this.#isAnswering) void this.#answerAll();
-    return answer.promise.catch(inOurWords(`use the vote in ${this.#path}`));
+    return answer.promise.catch(withDiskProblems(`use the vote in ${this.#path}`));
   }
 
   async #answerAll(): Promise<void> {

@@ -25,7 +25,7 @@ import { isMissing, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type AcceptorReply, type AcceptorRequest, AskedAcceptor, asksToWrite } from '../../cluster/votes/acceptor.ts';
 import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
-import { inOurWords } from './disk-problem.ts';
+import { withDiskProblems } from './disk-problem.ts';
 import type { AcceptorFolder } from './file-acceptor.ts';
 import { syncPathOnPool, writeSyncedOnPool } from './synced-files.ts';
 
@@ -69,7 +69,9 @@ export class ShareAcceptor extends AskedAcceptor {
    * Problem('AcceptorUnreachable') when the directory is not there, Problem('AcceptorRace') when others were faster.
    */
   ask(request: AcceptorRequest): Promise<AcceptorReply> {
-    return this.#turns.run(() => this.#ask(request)).catch(inOurWords(`use the vote on the share ${this.#folder}`));
+    return this.#turns
+      .run(() => this.#ask(request))
+      .catch(withDiskProblems(`use the vote on the share ${this.#folder}`));
   }
 
   async #ask(request: AcceptorRequest): Promise<AcceptorReply> {

@@ -57,7 +57,7 @@ function openTunnel({ origin, authorization }: HttpProxy, target: string): Promi
   return new Promise<Duplex>((resolve, reject) => {
     const fail = (reason: string): void =>
       reject(new Error(`the proxy ${origin} opens no tunnel to ${target}: ${reason}`));
-    request.on('error', (error) => fail(connectionFault(error)));
+    request.on('error', (error) => fail(connectionError(error)));
     request.once('connect', ({ statusCode = 0, statusMessage }, socket) => {
       if (statusCode >= 200 && statusCode < 300) return resolve(socket);
       socket.destroy();
@@ -70,7 +70,7 @@ function openTunnel({ origin, authorization }: HttpProxy, target: string): Promi
 }
 
 /** A network error in words for an administrator. */
-export function connectionFault(error: unknown): string {
+export function connectionError(error: unknown): string {
   // If several addresses refuse, Node makes one error without a message.
   return messageOf(error instanceof AggregateError ? error.errors[0] : error);
 }

@@ -4,7 +4,7 @@
  */
 import http from 'node:http';
 import https from 'node:https';
-import { connectionFault, HttpsAgent } from './https-agent.ts';
+import { connectionError, HttpsAgent } from './https-agent.ts';
 import type { Environment } from './proxy-choice.ts';
 
 export interface WebRequest {
@@ -45,7 +45,7 @@ export async function webRequest(request: WebRequest, environment: Environment =
   try {
     return await promise;
   } catch (cause) {
-    throw new Error(connectionFault(cause), { cause });
+    throw new Error(connectionError(cause), { cause });
   } finally {
     clearTimeout(timer);
     outgoing.destroy();

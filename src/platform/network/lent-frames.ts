@@ -9,8 +9,8 @@ import { checkFrameLength, LENGTH_BYTES } from './frame-decoder.ts';
 
 const BLOCK_BYTES = 512 * 1024;
 /** Behind what waits for its end a read has at least this much room. */
-const LEAST_ROOM_BYTES = 128 * 1024;
-const LEAST_LENT_BYTES = 16 * 1024;
+const MIN_FREE_BYTES = 128 * 1024;
+const MIN_LENT_BYTES = 16 * 1024;
 /** Of one connection, with frames that are not back. */
 const MAX_LENT_BLOCKS = 4;
 
@@ -44,7 +44,7 @@ export class LentFrames {
   #room(): Buffer {
     const isLent = this.#lent.has(this.#block.buffer);
     if (this.#start === this.#end && !isLent) this.#start = this.#end = 0;
-    if (this.#block.length - this.#end < LEAST_ROOM_BYTES) this.#moveOn(isLent);
+    if (this.#block.length - this.#end < MIN_FREE_BYTES) this.#moveOn(isLent);
     return this.#block.subarray(this.#end);
   }
 
@@ -54,7 +54,7 @@ export class LentFrames {
     const waitingBytes = this.#end - this.#start;
     if (waitingBytes < LENGTH_BYTES) return undefined;
     const length = this.#block.readUInt32LE(this.#start);
-    if (LENGTH_BYTES + length > BLOCK_BYTES - LEAST_ROOM_BYTES) return this.#beginLong(length);
+    if (LENGTH_BYTES + length > BLOCK_BYTES - MIN_FREE_BYTES) return this.#beginLong(length);
     if (waitingBytes < LENGTH_BYTES + length) return undefined;
     const start = this.#start + LENGTH_BYTES;
     this.#start = start + length;
@@ -73,7 +73,7 @@ export class LentFrames {
 
   #lend(frame: Buffer): Buffer {
     const lent = this.#lent.get(frame.buffer);
-    if (frame.length < LEAST_LENT_BYTES) return Buffer.from(frame);
+    if (frame.length < MIN_LENT_BYTES) return Buffer.from(frame);
     if (lent === undefined && this.#lent.size >= MAX_LENT_BLOCKS) return copyOf(frame);
     if (lent === undefined) this.#lent.set(frame.buffer, { block: this.#block, frames: 1 });
     else lent.frames += 1;

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { messageOf, Problem } from '../../base/problem.ts';
 
 /** Listens there for a moment, on any port. Problem('AddressNotHere') */
-export function mustBeHere(address: string): Promise<void> {
+export function requireLocalAddress(address: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const server = createServer();
     server.once('error', (error) => reject(notHere(address, error)));

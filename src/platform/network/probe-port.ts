@@ -28,12 +28,12 @@ const MAX_GREETING_BYTES = 1_024;
 
 /** What is wrong, or undefined. */
 export async function probePort(port: MailPort, timeoutMs: number): Promise<string | undefined> {
-  const fault = await portFault(port, timeoutMs);
+  const fault = await portError(port, timeoutMs);
   return fault && `${port.name} at ${port.address}:${port.port}: ${fault}`;
 }
 
 /** The same without saying where. */
-export function portFault(port: Omit<MailPort, 'name'>, timeoutMs: number): Promise<string | undefined> {
+export function portError(port: Omit<MailPort, 'name'>, timeoutMs: number): Promise<string | undefined> {
   const { greeting, goodbye } = protocols[port.protocol];
   const place = { host: reachable(port.address), port: port.port };
   return new Promise((resolve) => {

@@ -12,7 +12,7 @@ import { type ProxiedClient, parseProxyHeader } from './proxy-header.ts';
 /** A balancer sends its header at once. */
 const HEADER_MS = 5_000;
 const MAX_WAITING = 1_000;
-const TELL_EVERY_MS = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 
 export interface ProxiedConnectionsOptions {
   /** Addresses and networks; asked at each connection. */
@@ -81,7 +81,7 @@ export class ProxiedConnections {
     if (clock.monotonicMs() >= this.#tellAgainMs) {
       const place = { from: socket.remoteAddress, port: socket.localPort };
       logger.warn({ ...place, reason }, 'a connection from a load balancer is closed: it has no PROXY header');
-      this.#tellAgainMs = clock.monotonicMs() + TELL_EVERY_MS;
+      this.#tellAgainMs = clock.monotonicMs() + LOG_INTERVAL_MS;
     }
     socket.destroy();
   }

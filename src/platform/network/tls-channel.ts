@@ -36,11 +36,11 @@ const AT_ONCE_BYTES = 32 * 1024;
 const AT_ONCE_FRAMES = 4;
 
 /** Less is copied into one piece as quickly. */
-const LEAST_GATHERED_BYTES = 16 * 1024;
+const MIN_GATHERED_BYTES = 16 * 1024;
 /** For all connections of the process. */
 const blocks = new BufferPool(TURN_BYTES, 4);
 
-interface FrameOnItsWay {
+interface PendingFrame {
   /** Where it ends, in bytes since the connection's beginning. */
   readonly endBytes: number;
   readonly letGo: () => void;
@@ -68,7 +68,7 @@ export class TlsChannel implements Channel {
   readonly #decoder: FrameDecoder | LentFrames;
   readonly #outgoing = new ByteQueue();
   /** Oldest first. */
-  readonly #toBeTaken: FrameOnItsWay[] = [];
+  readonly #toBeTaken: PendingFrame[] = [];
   #queuedBytes = 0;
   #writtenBytes = 0;
   #isFlushPlanned = false;
@@ -165,7 +165,7 @@ export class TlsChannel implements Channel {
     const taken = (): void => this.#onWritten(length, isLast);
     const [first] = parts;
     if (parts.length === 1 && first !== undefined) return void this.#socket.write(first, taken);
-    if (length < LEAST_GATHERED_BYTES) return void this.#socket.write(Buffer.concat(parts, length), taken);
+    if (length < MIN_GATHERED_BYTES) return void this.#socket.write(Buffer.concat(parts, length), taken);
     if (this.#socket instanceof TLSSocket) return this.#writeJoined(parts, length, taken);
     // The system gathers them, and nothing is copied here.
     this.#socket.cork();
@@ -255,7 +255,7 @@ export class TlsChannel implements Channel {
 
   /** Node would read 2 MiB in one turn, and a short answer needs several turns. */
   #countRead(bytes: number): void {
-    if (bytes < LEAST_GATHERED_BYTES) return;
+    if (bytes < MIN_GATHERED_BYTES) return;
     if (this.#readBytes === 0) setImmediate(() => this.#readOn());
     this.#readBytes += bytes;
     if (this.#readBytes >= TURN_BYTES) this.#socket.pause();

@@ -32,7 +32,7 @@ import { type Holder, keyOf, TlsChannel } from './tls-channel.ts';
 
 const HANDSHAKE_LIMIT_MS = 5_000;
 /** A way that has not come about for this long gets company from the next one. */
-const NEXT_WAY_MS = 250;
+const NEXT_ROUTE_DELAY_MS = 250;
 const MAX_CHANNELS_PER_ENDPOINT = 4_096;
 /** Of the handshake, for those who have no certificate yet. */
 export const GUEST_PROTOCOL = 'holdfast-join';
@@ -70,7 +70,7 @@ export interface TlsNetworkOptions {
   readonly onListenError: (endpoint: EndpointName, problem: Problem) => void;
 }
 
-interface Dialling {
+interface DialOptions {
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
   /** Whatever key it shows. */
@@ -112,7 +112,7 @@ export class TlsNetwork implements Network {
       const ways = places.map(
         (place) => (signal: AbortSignal) => this.#dial(endpoint, place, { timeoutMs, signal, isAnyKey }),
       );
-      const channel = await firstToConnect(ways, NEXT_WAY_MS, attempts.signal);
+      const channel = await firstToConnect(ways, NEXT_ROUTE_DELAY_MS, attempts.signal);
       if (options.network === undefined) {
         this.#freelyMade.set(channel, { endpoint, networks: all.map(({ network }) => network) });
       }
@@ -194,7 +194,7 @@ export class TlsNetwork implements Network {
     return this.#options.locate(endpoint).map((place) => place.network);
   }
 
-  #dial(endpoint: EndpointName, place: Place, { timeoutMs, signal, isAnyKey }: Dialling): Promise<TlsChannel> {
+  #dial(endpoint: EndpointName, place: Place, { timeoutMs, signal, isAnyKey }: DialOptions): Promise<TlsChannel> {
     const expectedHost = hostAt(endpoint);
     return new Promise((resolve, reject) => {
       const { certificate, key, ca } = this.#options.identity;
@@ -218,7 +218,7 @@ export class TlsNetwork implements Network {
         reject(unreachable(endpoint, state));
       };
       signal.addEventListener('abort', onAbort);
-      const onError = (error: Error): void => fail(dialFault(place, error));
+      const onError = (error: Error): void => fail(dialError(place, error));
       socket.once('error', onError);
       socket.once('secureConnect', () => {
         const imposture = isAnyKey ? undefined : this.#impostureOf({ host: expectedHost }, keyOf(socket));
@@ -379,7 +379,7 @@ function hostAt(endpoint: EndpointName): string {
 }
 
 /** A service hangs up on whoever names a process that is not there. */
-function dialFault({ serverName }: Place, error: Error): string {
+function dialError({ serverName }: Place, error: Error): string {
   const isHungUp = serverName !== undefined && errorCode(error) === 'ECONNRESET';
   return isHungUp ? 'its host answers, but its process does not' : messageOf(error);
 }

@@ -19,8 +19,8 @@ import {
   networkSchema,
   rolesSchema,
 } from '../../platform/config/config.ts';
-import { fieldFault } from '../../platform/config/field-fault.ts';
-import { writtenNumber, writtenTruth, writtenWord } from '../../platform/config/written-values.ts';
+import { fieldError } from '../../platform/config/field-error.ts';
+import { writtenBoolean, writtenNumber, writtenWord } from '../../platform/config/written-values.ts';
 import { parseYaml, textOf } from '../../platform/config/yaml-text.ts';
 import type { ClusterSpecification, HostSpecification } from './cluster-specification.ts';
 import { plannedFault } from './plan-addresses.ts';
@@ -103,17 +103,17 @@ const planSchema = z.strictObject({
   quorumDisk: z.string().startsWith('/', 'an absolute path, such as /mnt/quorum').exactOptional(),
   /** Added to every port; 0 = the well-known ones. */
   basePort: writtenNumber(z.int().min(0).max(HIGHEST_BASE_PORT)).default(0),
-  allowPlaintextLogin: writtenTruth().default(false),
-  allowPlaintextApi: writtenTruth().default(false),
-  pop3: writtenTruth().exactOptional(),
-  manageSieve: writtenTruth().exactOptional(),
-  selfService: writtenTruth().exactOptional(),
+  allowPlaintextLogin: writtenBoolean().default(false),
+  allowPlaintextApi: writtenBoolean().default(false),
+  pop3: writtenBoolean().exactOptional(),
+  manageSieve: writtenBoolean().exactOptional(),
+  selfService: writtenBoolean().exactOptional(),
 });
 
 function witnessFault(written: unknown): string {
   if (typeof written === 'object' && written !== null && 'etcd' in written) {
     const { error } = z.strictObject({ etcd: etcdSchema }).safeParse(written);
-    if (error !== undefined) return fieldFault(error);
+    if (error !== undefined) return fieldError(error);
   }
   if (written === 'etcd') return 'write { etcd: { endpoints: [https://etcd1.example.org:2379] } }';
   if (typeof written === 'string' && written.startsWith('/')) return `write { share: ${written} }`;
@@ -232,7 +232,7 @@ function parsePlan(bytes: Buffer, path: string): z.infer<typeof planSchema> {
   }
   const result = planSchema.safeParse(value);
   if (result.success) return result.data;
-  throw invalid(path, fieldFault(result.error));
+  throw invalid(path, fieldError(result.error));
 }
 
 function mustBeWitness(hosts: ClusterSpecification['hosts'], name: string, path: string): void {

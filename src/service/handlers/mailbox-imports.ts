@@ -7,10 +7,10 @@ import { isProblem, messageOf } from '../../base/problem.ts';
 import { call, type ResponseOf } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { freeBytesIn } from '../../platform/disk/folders.ts';
-import type { ExportOrder } from '../../transfer/export/export-thread.ts';
+import type { ExportJob } from '../../transfer/export/export-thread.ts';
 import type { DownloadsOwner } from '../../transfer/import/downloads.ts';
 import type { ImportResult } from '../../transfer/import/import-mail.ts';
-import type { ImportOrder, ImportPlaces } from '../../transfer/import/import-thread.ts';
+import type { ImportJob, ImportPlaces } from '../../transfer/import/import-thread.ts';
 import { importLimits } from '../../transfer/import/limits.ts';
 import { ImportQueue } from '../../transfer/import-queue.ts';
 import { nameInRequests } from '../../transfer/merge/merge-mailbox.ts';
@@ -44,11 +44,11 @@ export class MailboxImports {
   }
 
   /** Problem('ImportBusy' | 'SourceMissing' | 'SourceRefused' | 'MailboxFull' | …) */
-  run(request: ImportOrder, onProgress: (line: string) => void): Promise<ImportResult> {
+  run(request: ImportJob, onProgress: (line: string) => void): Promise<ImportResult> {
     return this.#turns.take(request.target.address, () => this.#import(request, onProgress), onProgress);
   }
 
-  async #import(request: ImportOrder, onProgress: (line: string) => void): Promise<ImportResult> {
+  async #import(request: ImportJob, onProgress: (line: string) => void): Promise<ImportResult> {
     const copy = new ActiveCopy(this.#parts, request.storageGroup);
     const places = this.#placesOf(request);
     const thread = new URL('../../transfer/import/import-thread.ts', import.meta.url);
@@ -101,7 +101,7 @@ export class MailboxImports {
   }
 
   /** Problem('FolderNotEmpty' | 'MailboxNotFound' | …) */
-  async export(request: ExportOrder, onProgress: (line: string) => void): Promise<ExportResult> {
+  async export(request: ExportJob, onProgress: (line: string) => void): Promise<ExportResult> {
     const copy = new ActiveCopy(this.#parts, request.storageGroup);
     try {
       const thread = new URL('../../transfer/export/export-thread.ts', import.meta.url);
@@ -111,7 +111,7 @@ export class MailboxImports {
     }
   }
 
-  #placesOf({ from, target }: ImportOrder): ImportPlaces {
+  #placesOf({ from, target }: ImportJob): ImportPlaces {
     const folder = join(this.#parts.dataFolder, FOLDER);
     const account = 'account' in from ? `${from.account.host}:${from.account.port} ${from.account.user}` : '';
     return {

@@ -11,7 +11,7 @@ import { requireArchive } from '../../cluster/register/archive-record.ts';
 import { renewedAccessOf } from '../../platform/archive/archive-access.ts';
 import type { MergeResult } from '../../transfer/merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
-import type { RecoveryOrder } from '../../transfer/restore/recovery-thread.ts';
+import type { RecoveryJob } from '../../transfer/restore/recovery-thread.ts';
 
 const FOLDER = 'recovery';
 const REGISTER_TIMEOUT_MS = 3_000;
@@ -48,7 +48,7 @@ export class MailboxRestores {
       // Remove the files of a restore that was interrupted by a stop of the host.
       rmSync(folder, { recursive: true, force: true });
       mkdirSync(folder, { mode: 0o700 });
-      const workerData: RecoveryOrder = { ...request, from: await this.#sourceOf(request), to: join(folder, 'copy') };
+      const workerData: RecoveryJob = { ...request, from: await this.#sourceOf(request), to: join(folder, 'copy') };
       const thread = new URL('../../transfer/restore/recovery-thread.ts', import.meta.url);
       return (await runMergeThread(thread, workerData, copy, onProgress)) as MergeResult & { lsn: number };
     } finally {
@@ -58,7 +58,7 @@ export class MailboxRestores {
     }
   }
 
-  async #sourceOf({ path }: MailboxRestoreRequest): Promise<RecoveryOrder['from']> {
+  async #sourceOf({ path }: MailboxRestoreRequest): Promise<RecoveryJob['from']> {
     const { register, dataFolder } = this.#parts;
     if (path !== null) return path;
     const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type HostConfig, networkFaults, parseConfig } from '../../platform/config/config.ts';
+import { type HostConfig, networkErrors, parseConfig } from '../../platform/config/config.ts';
 import { editsOf, startOf } from './config-edits.ts';
 
 const agreed: HostConfig = parseConfig(
@@ -138,7 +138,7 @@ test('edited configuration: a copy loses its port by command only', () => {
 
 test('edited configuration: networks that are unfit: the earlier ones hold, and the reason is said', () => {
   const written = edited(({ networks = [] }) => Object.assign(networks[0] ?? {}, { priority: 2, prefixLength: 0 }));
-  assert.notDeepEqual(networkFaults(written), []);
+  assert.notDeepEqual(networkErrors(written), []);
   const { config, refused } = startOf(agreed, written);
   assert.deepEqual([config.hosts, config.networks], [agreed.hosts, agreed.networks]);
   assert.match(refused.join(), /both have priority 2/);

@@ -13,7 +13,7 @@ import { isSameLocation, NO_LOCATION } from '../../cluster/placement/placement-c
 import type { HostPlace, RegisterDocument } from '../../cluster/register/register-document.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
-import { type HostConfig, type HostEntry, hostEntry, networkFaults } from '../../platform/config/config.ts';
+import { type HostConfig, type HostEntry, hostEntry, networkErrors } from '../../platform/config/config.ts';
 
 export interface ConfigEdit {
   /** As an administrator would type it. */
@@ -52,9 +52,9 @@ export function startOf(agreed: HostConfig, written: HostConfig): Start {
     ...common,
     networks,
   }));
-  const config = possible.find((each) => networkFaults(each).length === 0);
+  const config = possible.find((each) => networkErrors(each).length === 0);
   if (config !== undefined) return { config, refused };
-  const unfit = `its networks are invalid: ${networkFaults(written).join('; ')}. Correct networks`;
+  const unfit = `its networks are invalid: ${networkErrors(written).join('; ')}. Correct networks`;
   return { config: { ...common, hosts: agreed.hosts, networks: agreed.networks }, refused: [...refused, unfit] };
 }
 
@@ -62,7 +62,7 @@ export function startOf(agreed: HostConfig, written: HostConfig): Start {
 export function editsOf(now: HostConfig, written: HostConfig): readonly ConfigEdit[] {
   return [
     ...domainEdits(now, written),
-    ...(networkFaults(written).length > 0 ? [] : networkEdits(now.networks ?? [], written.networks ?? [])),
+    ...(networkErrors(written).length > 0 ? [] : networkEdits(now.networks ?? [], written.networks ?? [])),
     ...storageGroupEdits(now, written),
     ...serverEdits(now, written),
     ...locationEdits(now, written),

@@ -11,7 +11,7 @@ import { isProblem, messageOf } from '../../base/problem.ts';
 import { placeNode } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type HostConfig, hostEntry, loadConfig, loadWrittenConfig } from '../../platform/config/config.ts';
-import { mustBeHere } from '../../platform/network/own-address.ts';
+import { requireLocalAddress } from '../../platform/network/own-address.ts';
 import { type Agreed, readAgreed, writeAgreed } from './agreed-config.ts';
 import { addressesOf, type ConfigEdit, editsOf, movedHosts, ownPlace, type Start, startOf } from './config-edits.ts';
 import type { HostList } from './host-list.ts';
@@ -60,7 +60,7 @@ function isElsewhere(before: HostConfig, after: HostConfig): boolean {
 async function placeFault(config: HostConfig): Promise<string | undefined> {
   const { address } = hostEntry(config, config.host);
   try {
-    for (const each of [address, ...Object.values(addressesOf(config, config.host))]) await mustBeHere(each);
+    for (const each of [address, ...Object.values(addressesOf(config, config.host))]) await requireLocalAddress(each);
     return undefined;
   } catch (error) {
     return messageOf(error);

@@ -28,7 +28,7 @@ import {
 } from '../../platform/config/config-edit.ts';
 import { textOf } from '../../platform/config/yaml-text.ts';
 import { replaceFile, replaceFileOnPool } from '../../platform/disk/synced-files.ts';
-import { mustBeHere } from '../../platform/network/own-address.ts';
+import { requireLocalAddress } from '../../platform/network/own-address.ts';
 import { type Agreed, changeAgreed, readAgreed } from './agreed-config.ts';
 import { updatesOf } from './config-updates.ts';
 
@@ -130,7 +130,8 @@ export class HostList {
 
   /** Problem('ConfigInvalid' | 'NetworksUnfit' | 'NetworksNotListed' | 'ConfigNotWritten' | 'AddressNotHere') */
   async changeNetworks(change: NetworkChange): Promise<void> {
-    if (change.what === 'enable-name' && change.host === this.#options.config.host) await mustBeHere(change.address);
+    if (change.what === 'enable-name' && change.host === this.#options.config.host)
+      await requireLocalAddress(change.address);
     await this.#change(change.what, (text, path) => textWithNetworks(text, path, change));
   }
 

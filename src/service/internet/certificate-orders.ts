@@ -11,7 +11,7 @@ import { DAY_MS } from '../../base/units.ts';
 import type { StoredCertificate } from '../../copy-api/settings-methods.ts';
 import type { AcmeClient } from '../../integrations/acme/acme-client.ts';
 import { AcmeFailure } from '../../integrations/acme/acme-request.ts';
-import { unusable } from '../../platform/certificates/client-certificate.ts';
+import { whyUnusable } from '../../platform/certificates/client-certificate.ts';
 import {
   isDue,
   keptUntilMs,
@@ -202,7 +202,7 @@ export class CertificateOrders {
     const { order } = note;
     const certificate = order.certificate ?? (await (await round.client()).complete(order));
     const issued = { certificate, key: order.key };
-    const fault = unusable(issued);
+    const fault = whyUnusable(issued);
     if (fault !== undefined)
       throw new AcmeFailure(`what the authority has issued cannot be used (${fault})`, { kind: 'refused' });
     order.certificate = certificate;

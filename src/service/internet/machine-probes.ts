@@ -5,7 +5,7 @@ import { AuthenticationWorker } from '../../integrations/mailauth/authentication
 import { trustedAuthorities } from '../../platform/certificates/trusted-authorities.ts';
 import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
 import { dnsLookup } from '../../platform/network/dns-lookup.ts';
-import { portFault } from '../../platform/network/probe-port.ts';
+import { portError } from '../../platform/network/probe-port.ts';
 import { clientPortsOf } from '../formation/cluster-specification.ts';
 
 const PORT_TIMEOUT_MS = 5_000;
@@ -18,7 +18,7 @@ export function machineProbes(config: HostConfig, logger: Logger): InternetProbe
     spfResults: spfEvaluator(logger),
     portFault: ({ tlsName, ...place }) => {
       const trust = tlsName === undefined ? undefined : { servername: tlsName, secureContext: trustedAuthorities() };
-      return portFault({ ...place, isTls: trust !== undefined, trust }, PORT_TIMEOUT_MS);
+      return portError({ ...place, isTls: trust !== undefined, trust }, PORT_TIMEOUT_MS);
     },
   };
 }

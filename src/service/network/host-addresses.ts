@@ -12,7 +12,7 @@ import { type FrontEndState, isFrontEnd, SteadyFrontEnd } from '../../cluster/ad
 import { OutageHold } from '../../cluster/addresses/outage-hold.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { type HostConfig, networksOf } from '../../platform/config/config.ts';
-import { addressFault } from '../../platform/network/address-fitness.ts';
+import { addressError } from '../../platform/network/address-checks.ts';
 import { runAddressCommand } from '../../platform/network/address-program.ts';
 import { HeldAddresses } from '../../platform/network/held-addresses.ts';
 import { isConnected } from '../../platform/network/network-cards.ts';
@@ -95,7 +95,7 @@ export class HostAddresses implements AddressPort {
       handler(hostMethods.addressClaim, () => this.#outage.claim()),
       handler(hostMethods.addressCommandRan, (address) => this.#held.commandRanElsewhere(address)),
       handler(hostMethods.checkAddresses, async (request) => ({
-        fault: (await addressFault({ ...request, host })) ?? null,
+        fault: (await addressError({ ...request, host })) ?? null,
       })),
     ];
   }

@@ -10,7 +10,7 @@ import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { member, type StorageGroupRecord, traitsOf } from '../../cluster/register/register-document.ts';
 import type { CertificateAuthority } from '../../platform/certificates/certificates.ts';
-import { unusable } from '../../platform/certificates/client-certificate.ts';
+import { whyUnusable } from '../../platform/certificates/client-certificate.ts';
 import { type Identity, identityFolders, readIdentity, writeIdentity } from '../../platform/certificates/identity.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
@@ -103,7 +103,7 @@ export function givenCertificate(description: ClusterDescription, host: string):
   const authority = new X509Certificate(writerOf(description).authority);
   const isGiven = (identity: Identity | undefined): boolean =>
     identity !== undefined &&
-    unusable(identity) === undefined &&
+    whyUnusable(identity) === undefined &&
     !new X509Certificate(identity.certificate).verify(authority.publicKey);
   const own = member(description.hosts, host)?.clients;
   return (own === undefined ? Object.values(description.hosts).map(({ clients }) => clients) : [own]).find(isGiven);
@@ -112,7 +112,7 @@ export function givenCertificate(description: ClusterDescription, host: string):
 /** `--authority`. Problem('CertificateUnreadable' | 'AuthorityOther') */
 export function oldAuthority(path: string, description: ClusterDescription): CertificateAuthority {
   const identity = readIdentity(existsSync(clusterFiles.authority(path)) ? clusterFiles.authority(path) : path);
-  if (identity.certificate.trim() === writerOf(description).authority.trim() && unusable(identity) === undefined)
+  if (identity.certificate.trim() === writerOf(description).authority.trim() && whyUnusable(identity) === undefined)
     return { certificate: identity.certificate, key: identity.key };
   const state = "it is not this cluster's certificate authority with its key";
   throw new Problem('AuthorityOther', `Cannot use ${path}: ${state}. Give its folder ca, or leave --authority out.`);

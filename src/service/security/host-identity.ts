@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { messageOf, Problem } from '../../base/problem.ts';
-import { type Identity, identityFolders, periodFault, readIdentity } from '../../platform/certificates/identity.ts';
+import { type Identity, identityFolders, readIdentity, validityError } from '../../platform/certificates/identity.ts';
 
 /** `nowMs`: milliseconds since 1970. Problem('CertificateUnreadable' | 'CertificateUnusable') */
 export function readHostIdentity(dataFolder: string, host: string, nowMs: number): Identity {
@@ -31,7 +31,7 @@ export function hostCertificateFault(identity: Identity, host: string, nowMs: nu
   }
   const name = certificate.toLegacyObject().subject.CN;
   if (name !== host) return `is that of ${String(name)}`;
-  const fault = periodFault(certificate, nowMs);
+  const fault = validityError(certificate, nowMs);
   if (fault !== undefined) return fault;
   return certificate.verify(authority.publicKey) ? undefined : 'was not issued by the authority in ca.pem';
 }

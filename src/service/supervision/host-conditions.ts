@@ -10,7 +10,7 @@ import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { reportCertificate } from '../../platform/certificates/certificate-report.ts';
-import { objectionTo, unusable } from '../../platform/certificates/client-certificate.ts';
+import { whyClientsReject, whyUnusable } from '../../platform/certificates/client-certificate.ts';
 import { identityFolders } from '../../platform/certificates/identity.ts';
 import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
 import { freeBytesIn } from '../../platform/disk/folders.ts';
@@ -134,5 +134,8 @@ function certificatesOf(config: HostConfig, dataFolder: string, nowMs: number): 
   });
   if (config.clients === undefined) return [own];
   const clients = join(dataFolder, identityFolders.clients);
-  return [own, reportCertificate(clients, 'clients', (identity) => unusable(identity) ?? objectionTo(identity, nowMs))];
+  return [
+    own,
+    reportCertificate(clients, 'clients', (identity) => whyUnusable(identity) ?? whyClientsReject(identity, nowMs)),
+  ];
 }

@@ -9,8 +9,9 @@ import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts'
 import { type ClusterMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { hostEntry, loadConfig } from '../../platform/config/config.ts';
-import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
+import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { makeNodeFolder, type NewNode } from '../../service/formation/make-node.ts';
+import { formedDemo } from './host-commands.ts';
 import { parseHostOptions } from './options.ts';
 import {
   type DemoNode,
@@ -22,7 +23,6 @@ import {
   SERVER_NAME,
   STORAGE_GROUP,
 } from './specification.ts';
-import { formedDemo } from './start-host.ts';
 import { dataOption } from './summary.ts';
 
 export async function addHost(words: readonly string[]): Promise<void> {

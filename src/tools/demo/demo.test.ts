@@ -14,11 +14,11 @@ import { configurationsOf } from '../../service/formation/cluster-specification.
 import { findCorpus, readMessage, toWireFormat } from './corpus.ts';
 import { removeDescription, updateProcessGroup, writeDescription, writeProcessGroup } from './demo-file.ts';
 import { parseDemoOptions, parseHostOptions } from './options.ts';
-import { forEachAtATime, untilDone } from './patience.ts';
 import { checkPorts, firstFreeBase, portsOf } from './ports.ts';
 import { exitReason, isServiceRunning, runningGroup, signalHost } from './processes.ts';
 import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
+import { forEachConcurrently, retryWithin } from './retries.ts';
 import { demoSpecification, MAX_NODES } from './specification.ts';
 import { shellWord, summaryText } from './summary.ts';
 
@@ -200,13 +200,13 @@ test('demo processes: a group: seen while it runs, also without its first proces
   writeProcessGroup(dataFolder, group);
   // For a moment a process that has just begun has no command line.
   const soon = { withinMs: HANG_LIMIT_MS, pauseMs: 10, isTemporary: () => true };
-  await untilDone(async () => assert.equal(runningGroup(dataFolder), group), soon);
+  await retryWithin(async () => assert.equal(runningGroup(dataFolder), group), soon);
   await ended;
   assert.equal(isServiceRunning(group, dataFolder), false);
   assert.equal(runningGroup(dataFolder), group);
   assert.equal(runningGroup(join(root, 'other')), undefined);
   signalHost(group, 'SIGKILL');
-  await untilDone(async () => assert.equal(runningGroup(dataFolder), undefined), soon);
+  await retryWithin(async () => assert.equal(runningGroup(dataFolder), undefined), soon);
   signalHost(group, 'SIGKILL');
 });
 
@@ -310,18 +310,18 @@ test('demo patience: temporary failures are tried again, others and late ones ar
     return attempts;
   };
   const temporary = new Problem('Busy', 'Cannot yet', { temporary: true });
-  assert.equal(await untilDone(failing(temporary, 3), { withinMs: HANG_LIMIT_MS, pauseMs: 0 }), 4);
-  await assert.rejects(untilDone(failing(new Problem('No', 'Cannot'), 99), { withinMs: HANG_LIMIT_MS, pauseMs: 0 }), {
+  assert.equal(await retryWithin(failing(temporary, 3), { withinMs: HANG_LIMIT_MS, pauseMs: 0 }), 4);
+  await assert.rejects(retryWithin(failing(new Problem('No', 'Cannot'), 99), { withinMs: HANG_LIMIT_MS, pauseMs: 0 }), {
     code: 'No',
   });
-  await assert.rejects(untilDone(failing(temporary, 99), { withinMs: -1, pauseMs: 0 }), { code: 'Busy' });
+  await assert.rejects(retryWithin(failing(temporary, 99), { withinMs: -1, pauseMs: 0 }), { code: 'Busy' });
 });
 
 test('demo patience: many at a time: all of them once, never more than the bound', async () => {
   let running = 0;
   let most = 0;
   const done: number[] = [];
-  await forEachAtATime([1, 2, 3, 4, 5, 6, 7], 3, async (item) => {
+  await forEachConcurrently([1, 2, 3, 4, 5, 6, 7], 3, async (item) => {
     most = Math.max(most, ++running);
     await Promise.resolve();
     running -= 1;

@@ -28,6 +28,7 @@ import { findCorpus } from './corpus.ts';
 import { etcdEndpoint, etcdPortFrom, etcdPorts, findEtcd } from './demo-etcd.ts';
 import { describePorts, readProcessGroup, removeDescription, writeDescription } from './demo-file.ts';
 import { firstGroup, makeLocalCopy, setFence } from './first-group.ts';
+import { killHost, machinesOf, startHost } from './host-commands.ts';
 import { DemoHosts } from './hosts.ts';
 import { demoLimits } from './limits.ts';
 import { DEFAULT_BASE_PORT, type DemoOptions, demoUsage, parseDemoOptions } from './options.ts';
@@ -47,7 +48,6 @@ import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
 import { sendMail } from './send-mail.ts';
 import { DEFAULT_NODES, demoSpecification, HUB_NAME, onOneAddress, PASSWORD } from './specification.ts';
-import { killHost, machinesOf, startHost } from './start-host.ts';
 import { type Summary, summaryText } from './summary.ts';
 import { makeUsers } from './users.ts';
 

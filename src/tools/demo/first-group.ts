@@ -17,7 +17,9 @@ export async function firstGroup(client: AdminClient): Promise<Row> {
 
 const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
 
-/** With shared storage, a host fences another before it opens the files. The paths may change, so each start sets it. */
+/**
+ * With shared storage, a host fences another before it opens the files. The paths may change, so each start sets it.
+ */
 export async function setFence(client: AdminClient, folder: string): Promise<void> {
   const { Identity, SharedStoragePath: path = null } = await firstGroup(client);
   if (path === null) return;

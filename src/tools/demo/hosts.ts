@@ -9,7 +9,7 @@ import { Problem } from '../../base/problem.ts';
 import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { readMarker } from '../../platform/config/cluster-marker.ts';
-import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
+import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { etcdAnswers, spawnEtcd } from './demo-etcd.ts';
 import { readProcessGroup } from './demo-file.ts';

@@ -6,7 +6,7 @@ import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { type Corpus, readMessage } from './corpus.ts';
 import { demoLimits } from './limits.ts';
-import { forEachAtATime, untilDone } from './patience.ts';
+import { forEachConcurrently, retryWithin } from './retries.ts';
 
 const SENDER = 'corpus@example.org';
 
@@ -34,7 +34,7 @@ export async function sendMail(corpus: Corpus, options: MailOptions): Promise<vo
     return sender;
   };
   try {
-    await forEachAtATime(queue, demoLimits.mailConnections, async ({ path, recipient }, isOver) => {
+    await forEachConcurrently(queue, demoLimits.mailConnections, async ({ path, recipient }, isOver) => {
       if (options.stopped()) return;
       const sender = idle.pop() ?? take();
       await sendOne(sender, recipient, path, () => options.stopped() || isOver());
@@ -50,7 +50,7 @@ export async function sendMail(corpus: Corpus, options: MailOptions): Promise<vo
 async function sendOne(sender: SmtpSender, recipient: string, path: string, stopped: () => boolean): Promise<void> {
   const message = readMessage(path);
   try {
-    await untilDone(() => sender.send(recipient, message), {
+    await retryWithin(() => sender.send(recipient, message), {
       withinMs: demoLimits.mailRetryMs,
       pauseMs: demoLimits.mailRetryPauseMs,
       isTemporary: (error) => responseCode(error) < 500,

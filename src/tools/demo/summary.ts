@@ -4,7 +4,7 @@ import { isOn } from '../../cluster/copy-name.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import type { ClientPorts } from '../../platform/config/config.ts';
 import { DEFAULT_DATA_FOLDER } from '../../platform/config/default-data-folder.ts';
-import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
+import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { PASSWORD, SERVER_NAME, STORAGE_GROUP } from './specification.ts';
 
 export interface Summary {

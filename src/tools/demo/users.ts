@@ -3,7 +3,7 @@ import { isProblem } from '../../base/problem.ts';
 import type { AdminClient } from '../shell/admin-client.ts';
 import { firstGroup } from './first-group.ts';
 import { demoLimits } from './limits.ts';
-import { forEachAtATime, untilDone } from './patience.ts';
+import { forEachConcurrently, retryWithin } from './retries.ts';
 import { PASSWORD, storageGroupName, userAddress } from './specification.ts';
 
 const RETRY = { withinMs: demoLimits.mailRetryMs, pauseMs: demoLimits.mailRetryPauseMs };
@@ -15,7 +15,7 @@ export async function makeUsers(client: AdminClient, count: number): Promise<rea
   const missing = wanted.filter((address) => !existing.has(address));
   const groups = await ownGroups(client);
   const groupOf = (address: string): string => groups[wanted.indexOf(address) % groups.length] ?? '';
-  await forEachAtATime(missing, demoLimits.usersAtATime, (address) => makeUser(client, address, groupOf(address)));
+  await forEachConcurrently(missing, demoLimits.usersAtATime, (address) => makeUser(client, address, groupOf(address)));
   return wanted;
 }
 
@@ -28,7 +28,7 @@ async function ownGroups(client: AdminClient): Promise<readonly string[]> {
 
 async function existingAddresses(client: AdminClient): Promise<ReadonlySet<string>> {
   const request = { command: 'Get-Mailbox', parameters: { ResultSize: 1_000_000 } };
-  const { rows } = await untilDone(() => client.run(request), RETRY);
+  const { rows } = await retryWithin(() => client.run(request), RETRY);
   return new Set(rows.map((row) => String(row['PrimarySmtpAddress'])));
 }
 
@@ -36,7 +36,7 @@ async function makeUser(client: AdminClient, address: string, storageGroup: stri
   const displayName = `User ${/\d+/.exec(address)?.[0] ?? ''}`;
   const parameters = { Identity: address, DisplayName: displayName, Password: PASSWORD, StorageGroup: storageGroup };
   try {
-    await untilDone(() => client.run({ command: 'New-Mailbox', parameters }), RETRY);
+    await retryWithin(() => client.run({ command: 'New-Mailbox', parameters }), RETRY);
   } catch (error) {
     // An attempt whose outcome was unknown may have made it.
     if (!isProblem(error, 'MailboxExists')) throw error;

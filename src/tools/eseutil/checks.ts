@@ -18,8 +18,8 @@ import { describeDatabase, describePacks } from '../../store/maintenance/describ
 import type { Finding } from '../../store/maintenance/finding.ts';
 import { packName, packNumber } from '../../store/maintenance/pack-name.ts';
 import { walkPack } from '../../store/maintenance/walk-pack.ts';
-import { type CopyPlace, locateCopy, wholeCopy } from './copy-place.ts';
 import type { Print } from './dumps.ts';
+import { type CopyPlace, locateCopy, wholeCopy } from './locate-copy.ts';
 import type { Progress } from './progress.ts';
 
 interface Check {

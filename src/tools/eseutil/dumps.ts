@@ -16,7 +16,7 @@ import {
   type LogFileFacts,
 } from '../../store/maintenance/describe-copy.ts';
 import type { Finding } from '../../store/maintenance/finding.ts';
-import { type CopyPlace, locateCopy, wholeCopy } from './copy-place.ts';
+import { type CopyPlace, locateCopy, wholeCopy } from './locate-copy.ts';
 import type { Progress } from './progress.ts';
 
 export type Print = (line: string) => void;

@@ -27,8 +27,8 @@ import { repairLog } from '../../store/maintenance/repair-log.ts';
 import { forgetRescue, type Rescue, rescueRecords } from '../../store/maintenance/rescue-records.ts';
 import { recoverSoftly } from '../../store/maintenance/soft-recovery.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';
-import { lockCopy, wholeCopy } from './copy-place.ts';
 import type { Print } from './dumps.ts';
+import { lockCopy, wholeCopy } from './locate-copy.ts';
 import type { Progress } from './progress.ts';
 
 const BYTES_PER_COMMIT = 64 * MIB;

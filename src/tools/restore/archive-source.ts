@@ -32,7 +32,7 @@ import {
   PARTIAL_HINT,
   type Print,
   type RestoreSource,
-  type SourceWish,
+  type SourceOptions,
 } from './restore-source.ts';
 
 /** Of a storage group that a history cannot give, or not all of it. */
@@ -41,14 +41,14 @@ const LACKING = ['ArchiveEmpty', 'ArchiveIncomplete', 'ArchiveDamaged', 'Restore
 const TEMPORARY =
   'The archive continues with the temporary credentials of this restore. Run Set-Archive with new ones after the start.';
 
-interface Line extends SourceWish {
+interface Line extends SourceOptions {
   readonly top: Archive;
   /** The chosen history, then the one that it comes from, and so on. */
   readonly ids: readonly string[];
 }
 
 /** Problem('DescriptionMissing' | 'DescriptionFormat'), or of the store */
-export async function archiveSource(opened: OpenedArchive, wish: SourceWish): Promise<RestoreSource> {
+export async function archiveSource(opened: OpenedArchive, wish: SourceOptions): Promise<RestoreSource> {
   const { top, history, access } = opened;
   const { histories } = await historiesIn(top);
   const chosen = histories.find(({ id }) => id === history);

@@ -16,11 +16,11 @@ import {
   PARTIAL_HINT,
   type Print,
   type RestoreSource,
-  type SourceWish,
+  type SourceOptions,
 } from './restore-source.ts';
 
 /** `from`: absolute. Problem('DescriptionMissing' | 'DescriptionFormat' | 'BackupAmbiguous') */
-export async function backupSource(from: string, wish: SourceWish): Promise<RestoreSource> {
+export async function backupSource(from: string, wish: SourceOptions): Promise<RestoreSource> {
   const { untilMs = Number.POSITIVE_INFINITY } = wish;
   const { descriptions, damage } = await readBesideBackups(from);
   const failed = (code: string, why: string): Problem => new Problem(code, `Cannot restore from ${from}: ${why}.`);
@@ -43,7 +43,7 @@ export async function backupSource(from: string, wish: SourceWish): Promise<Rest
   };
 }
 
-async function fetchGroup(from: string, to: string, wish: SourceWish, onProgress: Print): Promise<FetchedGroup> {
+async function fetchGroup(from: string, to: string, wish: SourceOptions, onProgress: Print): Promise<FetchedGroup> {
   const until = wish.untilMs === undefined ? undefined : { timeMs: wish.untilMs };
   rmSync(to, { recursive: true, force: true });
   try {

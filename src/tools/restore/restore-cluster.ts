@@ -29,12 +29,12 @@ import { Queries } from '../../store/queries.ts';
 import { inDatabase } from '../../transfer/restore/replay-copy.ts';
 import { parseRestorePoint } from '../../transfer/restore/restore-point.ts';
 import { type ArchiveValues, archiveOptions, isBucket, openNamedArchive } from '../archive-options.ts';
-import { invalid, parseWords } from '../setup/words.ts';
+import { parseArguments, usageError } from '../setup/arguments.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { archiveSource } from './archive-source.ts';
 import { backupSource } from './backup-source.ts';
 import { type Restore, restoreReport } from './restore-report.ts';
-import { type FetchedGroup, isoTime, type Print, type RestoreSource, type SourceWish } from './restore-source.ts';
+import { type FetchedGroup, isoTime, type Print, type RestoreSource, type SourceOptions } from './restore-source.ts';
 
 const usage =
   'holdfast restore-cluster --from DIR|s3://BUCKET/PATH [--key FILE [--endpoint URL] [--region NAME] [--history ID]]' +
@@ -84,12 +84,12 @@ async function restoreCluster(given: Given, print: Print): Promise<void> {
 function parseGiven(words: readonly string[]): Given {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
   const options = { ...archiveOptions, to: text, until: text, plan: text, authority: text, drill: flag, partial: flag };
-  const { values, positionals } = parseWords(words, usage, options, ['from', 'to']);
-  if (positionals.length > 0) throw invalid(`${positionals[0]} belongs to no option`, usage);
+  const { values, positionals } = parseArguments(words, usage, options, ['from', 'to']);
+  if (positionals.length > 0) throw usageError(`${positionals[0]} belongs to no option`, usage);
   const given = values as unknown as Given;
   const { from, key, endpoint, region, history } = given;
   if (key === undefined && (isBucket(from) || (endpoint ?? region ?? history) !== undefined))
-    throw invalid('an archive cannot be read without --key', usage);
+    throw usageError('an archive cannot be read without --key', usage);
   return given;
 }
 
@@ -97,10 +97,13 @@ function timeOf(until: string | undefined): number | undefined {
   if (until === undefined) return undefined;
   const point = parseRestorePoint(until);
   if ('timeMs' in point) return point.timeMs;
-  throw invalid('--until is a time such as 2026-11-22T14:30:00Z, since each storage group has LSNs of its own', usage);
+  throw usageError(
+    '--until is a time such as 2026-11-22T14:30:00Z, since each storage group has LSNs of its own',
+    usage,
+  );
 }
 
-async function openSource(given: Given, wish: SourceWish, print: Print): Promise<RestoreSource> {
+async function openSource(given: Given, wish: SourceOptions, print: Print): Promise<RestoreSource> {
   const { key, from } = given;
   if (key === undefined) return await backupSource(resolve(from), wish);
   const until = wish.untilMs === undefined ? undefined : { timeMs: wish.untilMs };
@@ -139,7 +142,7 @@ async function fill(restore: Restore, print: Print): Promise<readonly string[]> 
   const document = withBeginning(site.document, { logs, epoch, archive: isDrill ? undefined : source.archive });
   const fetched = Object.fromEntries(Object.keys(logs).map((name) => [name, placeOf(name)]));
   const { description } = source;
-  const moves = await noteTornMoves(groups, placeOf, description.takenMs);
+  const moves = await recordInterruptedMoves(groups, placeOf, description.takenMs);
   const steps = await makeRestoredFolders({ folder, founding: { ...site, document }, description, fetched, isDrill });
   rmSync(work, { recursive: true, force: true });
   return restoreReport(restore, { groups, moves, copySteps: steps });
@@ -149,7 +152,7 @@ async function fill(restore: Restore, print: Print): Promise<readonly string[]> 
  * Writes a repair file into each fetched storage group that an interrupted move has left with an extra or a missing
  * mailbox. A storage group that is not in `groups` did not exist at `describedMs`.
  */
-async function noteTornMoves(
+async function recordInterruptedMoves(
   groups: ReadonlyMap<string, FetchedGroup>,
   placeOf: (storageGroup: string) => string,
   describedMs: number,

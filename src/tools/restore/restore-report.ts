@@ -1,6 +1,6 @@
 /** The last words of `restore-cluster`: how far each storage group came, what is different now, and what to do next. */
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
-import { PROGRAM_NAME, START_COMMAND } from '../../platform/config/own-name.ts';
+import { PROGRAM_NAME, START_COMMAND } from '../../platform/config/program-name.ts';
 import { etcdIn, etcdSteps } from '../../service/formation/reach-etcd.ts';
 import { givenCertificate } from '../../service/restore/restored-folders.ts';
 import { type RestoredSite, wasInEtcd } from '../../service/restore/restored-site.ts';

@@ -6,7 +6,7 @@ import type { RestoredLog } from '../../service/restore/restored-epoch.ts';
 
 export type Print = (line: string) => void;
 
-export interface SourceWish {
+export interface SourceOptions {
   /** Absent: as late as possible. */
   readonly untilMs: number | undefined;
   /** Less than was asked for will do. */

@@ -10,21 +10,21 @@ import { Problem } from '../../base/problem.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { readIdentity } from '../../platform/certificates/identity.ts';
 import { type HostConfig, hostEntry, hostNameSchema, loadConfig, rolesSchema } from '../../platform/config/config.ts';
-import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
+import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { makeNodeFolder, type NewNode } from '../../service/formation/make-node.ts';
 import { etcdIn } from '../../service/formation/reach-etcd.ts';
 import { explainSystemError } from '../shell/error-line.ts';
-import { invalid, parseWords } from './words.ts';
+import { parseArguments, usageError } from './arguments.ts';
 
 const usage =
   'holdfast init-host NAME --from HOST_FOLDER --authority CA_FOLDER --to DIR [--address ADDRESS] [--network NETWORK=ADDRESS …] [--roles hub,access]';
 
 /** Problem('ArgumentInvalid' | 'HostFolderExists' | 'ConfigInvalid' | 'NetworksUnfit'), or what its files have. */
 export async function runInitHost(words: readonly string[], print: (line: string) => void): Promise<void> {
-  const { values, positionals } = parseWords(words, usage, optionsOf, ['from', 'authority', 'to']);
+  const { values, positionals } = parseArguments(words, usage, optionsOf, ['from', 'authority', 'to']);
   const [name = ''] = positionals;
   if (positionals.length !== 1 || !hostNameSchema.safeParse(name).success)
-    throw invalid('one host name is expected', usage);
+    throw usageError('one host name is expected', usage);
   const knownFolder = resolve(String(values['from']));
   const known = loadConfig(knownFolder);
   const authority = readIdentity(resolve(String(values['authority'])));
@@ -59,17 +59,21 @@ const optionsOf = {
 
 function newNode(known: HostConfig, name: string, values: Readonly<Record<string, unknown>>): NewNode {
   const { address, network: given = [], roles } = values as NewNodeValues;
-  if (address === undefined) throw invalid('--address is missing', usage);
+  if (address === undefined) throw usageError('--address is missing', usage);
   const place = addressOfMachine('Where the others find it.').safeParse(address);
-  if (!place.success) throw invalid(`--address ${address}: ${place.error.issues[0]?.message}`, usage);
+  if (!place.success) throw usageError(`--address ${address}: ${place.error.issues[0]?.message}`, usage);
   const read = rolesSchema.safeParse(roles);
-  if (roles !== undefined && !read.success) throw invalid(`--roles ${roles}: ${read.error.issues[0]?.message}`, usage);
+  if (roles !== undefined && !read.success)
+    throw usageError(`--roles ${roles}: ${read.error.issues[0]?.message}`, usage);
   const names = (known.networks ?? []).map((network) => network.name);
   const addresses = given.map((each) => {
     const [called = '', there = ''] = each.split('=');
     const network = names.find((one) => one.toLowerCase() === called.toLowerCase());
     if (network === undefined || there === '') {
-      throw invalid(`--network ${each} is not NETWORK=ADDRESS with one of ${names.join(', ') || 'no networks'}`, usage);
+      throw usageError(
+        `--network ${each} is not NETWORK=ADDRESS with one of ${names.join(', ') || 'no networks'}`,
+        usage,
+      );
     }
     return [network, there] as const;
   });

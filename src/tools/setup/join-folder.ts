@@ -37,7 +37,7 @@ export async function keysFor(dataFolder: string): Promise<JoinKeys> {
 }
 
 /** Before the cluster is told of them: whoever is interrupted then goes on with the same ones. */
-export function noteKeys(dataFolder: string, keys: JoinKeys): void {
+export function saveKeys(dataFolder: string, keys: JoinKeys): void {
   replaceFile(hostFiles.joining(dataFolder), JSON.stringify({ format: 1, host: keys.host, clients: keys.clients }));
 }
 

@@ -28,13 +28,13 @@ import {
   planSchema,
 } from '../../service/join/join-protocol.ts';
 import { greetAt } from '../../service/join/reachability-check.ts';
-import { askCluster, ownAddress } from './ask-cluster.ts';
-import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, noteKeys } from './join-folder.ts';
-import { obstaclesTo, refuseObstacles } from './obstacles.ts';
+import { parseArguments, usageError, type Values } from './arguments.ts';
+import { askCluster, ownAddress } from './join-client.ts';
+import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, saveKeys } from './join-folder.ts';
 import { OwnCluster, type Print } from './own-cluster.ts';
+import { obstaclesTo, refuseObstacles } from './preflight-checks.ts';
 import { isOwnOnly } from './setup-answers.ts';
 import { dataFolderFrom, isSystemService, keepRunning, startService } from './start-service.ts';
-import { invalid, parseWords, type Values } from './words.ts';
 
 const usage = 'holdfast join TOKEN [--data DIR] [--name NAME] [--address ADDRESS] [--network NETWORK=ADDRESS …]';
 const GREETING_BYTES = 16;
@@ -52,7 +52,7 @@ type Self = Pick<JoinRequest, 'name' | 'machineName' | 'address' | 'networks' | 
 
 /** Ends when the machine is a node and the system's service runs it, or else with the host that it has started. */
 export async function runJoin(words: readonly string[], print: Print): Promise<void> {
-  const { values, positionals } = parseWords(words, usage, optionsOf, []);
+  const { values, positionals } = parseArguments(words, usage, optionsOf, []);
   // A line that was wrapped when it was copied comes as several words.
   const token = parseJoinToken(positionals.join(''));
   const dataFolder = dataFolderFrom(values['data'], usage);
@@ -78,7 +78,7 @@ async function describeSelf(values: Values, token: JoinToken): Promise<Self> {
   const { name, address, network = [] } = values as { name?: string; address?: string; network?: readonly string[] };
   const networks = network.map((each) => {
     const [called = '', there = ''] = each.split('=');
-    if (called === '' || there === '') throw invalid(`--network ${each} is not NETWORK=ADDRESS`, usage);
+    if (called === '' || there === '') throw usageError(`--network ${each} is not NETWORK=ADDRESS`, usage);
     return [called, there] as const;
   });
   const cards = cardAddresses().filter((card) => !isOwnOnly(card.address));
@@ -179,7 +179,7 @@ async function certified({ token, dataFolder, ...joining }: Joining, plan: JoinP
   const request = requestOf({ token, dataFolder, ...joining });
   const stopGreeting = await greetAt(placesIn(plan), plan.clusterPort, request.greeting);
   try {
-    noteKeys(dataFolder, joining.keys);
+    saveKeys(dataFolder, joining.keys);
     const question = { method: 'certify', request, answer: certifiedSchema, timeoutMs: joinLimits.answerMs } as const;
     return await askCluster(token, question);
   } finally {

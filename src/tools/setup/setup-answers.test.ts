@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clockObstacle } from './obstacles.ts';
+import { clockObstacle } from './preflight-checks.ts';
 import { gatherAnswers } from './setup-answers.ts';
 
 const machine = { address: '192.0.2.11', 'private-address': 'none', host: 'node1' };

@@ -12,7 +12,7 @@ import { hostNameSchema } from '../../platform/config/config.ts';
 import { cardAddresses } from '../../platform/network/network-cards.ts';
 import { sourceAddresses } from '../../platform/network/source-addresses.ts';
 import { HIGHEST_PORT_OFFSET } from '../../service/formation/cluster-specification.ts';
-import { invalid, type Values } from './words.ts';
+import { usageError, type Values } from './arguments.ts';
 
 export const setupUsage =
   'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS] [--private-address ADDRESS] [--address ADDRESS] [--host HOST] [--data DIR] [--port BASE]';
@@ -135,7 +135,7 @@ async function answerTo(question: Question, values: Values, ask: Ask | undefined
   const given = values[flag] ?? byDefault;
   const answer = given === undefined ? undefined : read(String(given).trim());
   if (answer !== undefined) return answer;
-  throw invalid(given === undefined ? `--${flag} is missing` : `--${flag} must be ${wanted}`, setupUsage);
+  throw usageError(given === undefined ? `--${flag} is missing` : `--${flag} must be ${wanted}`, setupUsage);
 }
 
 async function asked({ flag, text, byDefault, read, wanted }: Question, ask: Ask): Promise<string> {

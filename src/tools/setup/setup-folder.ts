@@ -19,7 +19,7 @@ import { answersSchema, type SetupAnswers } from './setup-answers.ts';
 const STAGING = 'forming';
 
 /** Undefined: no setup was begun here, or it is complete. Problem('SetupNoteUnreadable') */
-export function begunAnswers(dataFolder: string): SetupAnswers | undefined {
+export function savedAnswers(dataFolder: string): SetupAnswers | undefined {
   const path = hostFiles.setup(dataFolder);
   try {
     return existsSync(path) ? answersSchema.parse(JSON.parse(readFileSync(path, 'utf8'))) : undefined;
@@ -30,7 +30,7 @@ export function begunAnswers(dataFolder: string): SetupAnswers | undefined {
 }
 
 /** What is in a folder that has no host, and that no interrupted setup has left. */
-export function strangersIn(dataFolder: string): readonly string[] {
+export function foreignFilesIn(dataFolder: string): readonly string[] {
   if (!existsSync(dataFolder) || existsSync(hostFiles.setup(dataFolder))) return [];
   return contentOf(dataFolder).filter((name) => name !== 'lost+found');
 }

@@ -10,18 +10,18 @@ import { Problem } from '../../base/problem.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { loadConfig } from '../../platform/config/config.ts';
-import { addressFault } from '../../platform/network/address-fitness.ts';
+import { addressError } from '../../platform/network/address-checks.ts';
 import { portsOf } from '../../platform/network/endpoints.ts';
 import { configurationsOf } from '../../service/formation/cluster-specification.ts';
 import { networkFindings } from '../../service/formation/form-cluster.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { readSecrets } from '../shell/secret-input.ts';
-import { isClockUnsynchronised, obstaclesTo, refuseObstacles } from './obstacles.ts';
+import { parseArguments, usageError, type Values } from './arguments.ts';
 import { OwnCluster, type Print } from './own-cluster.ts';
+import { isClockUnsynchronised, obstaclesTo, refuseObstacles } from './preflight-checks.ts';
 import { type Ask, gatherAnswers, type SetupAnswers, setupUsage } from './setup-answers.ts';
-import { begunAnswers, endSetup, formInPlace, specificationOf, strangersIn } from './setup-folder.ts';
+import { endSetup, foreignFilesIn, formInPlace, savedAnswers, specificationOf } from './setup-folder.ts';
 import { dataFolderFrom, keepRunning, startService } from './start-service.ts';
-import { invalid, parseWords, type Values } from './words.ts';
 
 const flags = ['domain', 'name', 'admin', 'floating-address', 'private-address', 'address', 'host', 'data', 'port'];
 
@@ -33,8 +33,8 @@ interface Passwords {
 /** Ends when the system's service runs the host, or else with the host that it has started. */
 export async function runSetup(words: readonly string[], print: Print): Promise<void> {
   const options = Object.fromEntries(flags.map((flag) => [flag, { type: 'string' } as const]));
-  const { values, positionals } = parseWords(words, setupUsage, options, []);
-  if (positionals.length > 0) throw invalid('setup takes only flags', setupUsage);
+  const { values, positionals } = parseArguments(words, setupUsage, options, []);
+  if (positionals.length > 0) throw usageError('setup takes only flags', setupUsage);
   const dataFolder = dataFolderFrom(values['data'], setupUsage);
   const isFormed = existsSync(hostFiles.config(dataFolder));
   const answers = isFormed ? formedAnswers(dataFolder, values, print) : await newAnswers(dataFolder, values, print);
@@ -64,7 +64,7 @@ function formedAnswers(dataFolder: string, values: Values, print: Print): SetupA
     const next = 'Add-AcceptedDomain adds a domain; to begin again, stop the service and empty that folder';
     throw new Problem('AlreadySetUp', `Cannot set up ${wanted}: ${dataFolder} has ${host} of ${first}. ${next}.`);
   }
-  const answers = begunAnswers(dataFolder);
+  const answers = savedAnswers(dataFolder);
   print(answers ? `Continuing the setup of ${first} with its first answers` : `${host} is already set up for ${first}`);
   return answers;
 }
@@ -76,14 +76,14 @@ async function newAnswers(dataFolder: string, values: Values, print: Print): Pro
   const specification = specificationOf(answers);
   const configs = configurationsOf(dataFolder, specification, '');
   const addresses = floatingAddress === '' ? [] : [floatingAddress];
-  const strangers = strangersIn(dataFolder).slice(0, 3).join(', ');
+  const strangers = foreignFilesIn(dataFolder).slice(0, 3).join(', ');
   const cluster = configs.flatMap((config) => config.hosts.map(({ clusterPort }) => clusterPort));
   const needs = { dataFolder, address, ports: [...cluster, ...configs.flatMap(portsOf)], movesAddress: false };
   const obstacles = [
     strangers && `${dataFolder} is not empty (${strangers}). Give another folder with --data`,
     ...(await obstaclesTo(needs)),
     ...(privateAddress === '' ? [] : await obstaclesTo({ ...needs, address: privateAddress, ports: cluster })),
-    await addressFault({ host, addresses, command: null, present: [] }),
+    await addressError({ host, addresses, command: null, present: [] }),
     ...networkFindings(specification).refused,
   ];
   refuseObstacles('Cannot set up this machine', [...new Set(obstacles.flatMap((each) => each || []))]);

@@ -10,11 +10,11 @@ import { promisify } from 'node:util';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { SERVICE_DATA_FOLDER } from '../../platform/config/default-data-folder.ts';
-import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
+import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { lockFolder } from '../../platform/disk/folder-lock.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { exitReason } from '../demo/processes.ts';
-import { invalid } from './words.ts';
+import { usageError } from './arguments.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
 const SERVICE = 'holdfast';
@@ -35,7 +35,7 @@ export interface StartedService {
 export function dataFolderFrom(given: unknown, usage: string): string {
   const folder = given ?? (existsSync(SERVICE_DATA_FOLDER) ? SERVICE_DATA_FOLDER : undefined);
   if (typeof folder === 'string' && folder !== '') return resolve(folder);
-  throw invalid('--data is missing; it names a new folder for the data of this machine', usage);
+  throw usageError('--data is missing; it names a new folder for the data of this machine', usage);
 }
 
 export function isSystemService(dataFolder: string): boolean {

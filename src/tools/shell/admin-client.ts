@@ -17,7 +17,7 @@ import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { readMarker } from '../../platform/config/cluster-marker.ts';
 import { type HostEntry, loadConfig, loadWrittenConfig } from '../../platform/config/config.ts';
 import { CONFIG_FILE_NAME } from '../../platform/config/config-file-name.ts';
-import { PROGRAM_NAME, START_COMMAND } from '../../platform/config/own-name.ts';
+import { PROGRAM_NAME, START_COMMAND } from '../../platform/config/program-name.ts';
 import { type TlsIdentity, TlsNetwork } from '../../platform/network/tls-network.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { refuseEvicted } from '../../service/host-config/host-list.ts';

@@ -12,10 +12,10 @@ import { filesOf, foldersOf, messagesOf } from './mailbox-reader.ts';
 import { type MailboxWriter, MaildirWriter } from './maildir-writer.ts';
 import { MboxWriter } from './mbox-writer.ts';
 
-export type ExportOrder = RequestOf<typeof transferMethods.exportMailbox>;
+export type ExportJob = RequestOf<typeof transferMethods.exportMailbox>;
 
 await runThread(async (port, onProgress) => {
-  const { path, format, ...mailbox } = workerData as ExportOrder;
+  const { path, format, ...mailbox } = workerData as ExportJob;
   const address = nameInRequests(mailbox);
   const target = freshFolder(path);
   try {

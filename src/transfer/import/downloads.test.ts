@@ -4,9 +4,9 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
+import { ReadBefore } from './content-cache.ts';
 import { Downloads } from './downloads.ts';
 import { ImapMail } from './imap-mail.ts';
-import { ReadBefore } from './read-before.ts';
 import { importWorld } from './testing/import-world.ts';
 import { folderWith } from './testing/old-files.ts';
 

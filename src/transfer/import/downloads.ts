@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { crc32, sha256 } from '../../base/checksum.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
+import { type KnownContent, readNotes } from './content-cache.ts';
 import { importLimits } from './limits.ts';
-import { type KnownContent, readNotes } from './read-before.ts';
 
 /** The hash of the message's place on the server, then its size, checksum and date. */
 const NAME = /^([0-9a-f]{32})_(\d+)_(\d+)_(-?\d+)$/;

@@ -10,10 +10,10 @@ import { isProblem } from '../../base/problem.ts';
 import { FLAG_FLAGGED } from '../../mail/flags.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { makeMailbox, makeWorld as makeStore, newMessage } from '../../store/testing/store-world.ts';
+import { ReadBefore } from './content-cache.ts';
 import { Downloads } from './downloads.ts';
 import { ImapMail } from './imap-mail.ts';
 import { importMail } from './import-mail.ts';
-import { ReadBefore } from './read-before.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-imap-import-'));
 after(() => rmSync(root, { recursive: true }));

@@ -13,6 +13,7 @@ import { MAX_KEYWORDS } from '../../mail/limits.ts';
 import { repairedContent } from '../../mail/message/repaired-content.ts';
 import type { UidlFormat } from '../../mail/uidl-format.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
+import type { KnownContent, ReadBefore } from './content-cache.ts';
 import type { Downloads } from './downloads.ts';
 import { type ImapNumbers, imapIds } from './ids/imap-ids.ts';
 import { type OldFolder, oldFolders, showsAll } from './imap-folders.ts';
@@ -20,7 +21,6 @@ import type { OldMail, OldMessage } from './import-mail.ts';
 import { importLimits } from './limits.ts';
 import { type ImapAccount, OldServer } from './old-server.ts';
 import { progressLine } from './progress-line.ts';
-import type { KnownContent, ReadBefore } from './read-before.ts';
 import type { SourceFolder } from './source-folders.ts';
 import { Tally, TOO_LARGE } from './tally.ts';
 

@@ -15,9 +15,9 @@ import {
 import { folderOf } from '../merge/merge-plan.ts';
 import { IdKeeper, type ImportTarget } from './ids/id-keeper.ts';
 import type { OldIds } from './ids/old-ids.ts';
-import { ImportedBefore } from './imported-before.ts';
+import { ImportedBefore } from './import-history.ts';
 import type { SieveFiles } from './sieve-files.ts';
-import { bringFolders, type SourceFolder } from './source-folders.ts';
+import { importFolders, type SourceFolder } from './source-folders.ts';
 import type { LeftOut, Tally } from './tally.ts';
 
 export interface OldMessage extends SourceMessage {
@@ -55,7 +55,7 @@ export async function importMail<M extends OldMessage>(
 ): Promise<ImportResult> {
   const { tally, folders = [] } = source;
   const run = { target, port, tally, before };
-  await bringFolders(folders, run);
+  await importFolders(folders, run);
   const brought = new Set<string>();
   const failed = new Map<string, string>();
   const fitting = source.messages.filter((message) => {

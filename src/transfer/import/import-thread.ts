@@ -11,16 +11,16 @@ import { DAY_MS } from '../../base/units.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../mail/uidl-format.ts';
 import { runThread } from '../merge/merge-thread.ts';
+import { ReadBefore } from './content-cache.ts';
 import { Downloads } from './downloads.ts';
 import { MailSearch } from './found-mail.ts';
 import { filesAsSource } from './ids/file-ids.ts';
+import { ImportedBefore } from './import-history.ts';
 import { type ImportResult, importMail, type OldMail, type OldMessage } from './import-mail.ts';
-import { ImportedBefore } from './imported-before.ts';
 import { importLimits } from './limits.ts';
 import { progressLine } from './progress-line.ts';
-import { ReadBefore } from './read-before.ts';
 
-export type ImportOrder = RequestOf<typeof transferMethods.importMailbox>;
+export type ImportJob = RequestOf<typeof transferMethods.importMailbox>;
 
 /** Where what is fetched lies meanwhile, what is remembered of it, and a report that is too long for an answer. */
 export interface ImportPlaces {
@@ -32,7 +32,7 @@ export interface ImportPlaces {
 }
 
 await runThread(async (port, onProgress) => {
-  const { from, target, places, ids: wishes } = workerData as ImportOrder & { readonly places: ImportPlaces };
+  const { from, target, places, ids: wishes } = workerData as ImportJob & { readonly places: ImportPlaces };
   const pop3 = {
     format: parseUidlFormat(wishes?.uidlFormat ?? DEFAULT_UIDL_FORMAT),
     reusesXUidl: wishes?.reusesXUidl === true,

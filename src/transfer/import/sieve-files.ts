@@ -16,7 +16,7 @@ import { nameInRequests, patiently } from '../merge/merge-mailbox.ts';
 import { type OldScript, type RewrittenScript, rewriteScripts, runningScripts } from './imported-rules.ts';
 import { importLimits } from './limits.ts';
 import type { OldLayout } from './old-names.ts';
-import { bringFolders, type ImportRun } from './source-folders.ts';
+import { type ImportRun, importFolders } from './source-folders.ts';
 
 interface ScriptFile extends OldScript {
   readonly path: string;
@@ -71,7 +71,7 @@ export class SieveFiles {
         for (const remark of isStored ? script.remarks : []) tally.remark(script.path, remark);
         // Dovecot is often set to create such a folder at delivery. Here the script would fail.
         const missing = isStored && running.includes(script) ? script.missingFolders : [];
-        await bringFolders(
+        await importFolders(
           missing.map((folderName) => ({ folderName })),
           run,
         );

@@ -12,7 +12,7 @@ import { messageMethods } from '../../copy-api/message-methods.ts';
 import { INBOX, normaliseMailboxName } from '../../mail/mailbox-name.ts';
 import { type MergePort, type MergeTarget, nameInRequests, patiently } from '../merge/merge-mailbox.ts';
 import { folderOf } from '../merge/merge-plan.ts';
-import type { ImportedBefore } from './imported-before.ts';
+import type { ImportedBefore } from './import-history.ts';
 import type { Tally } from './tally.ts';
 
 export interface SourceFolder {
@@ -33,7 +33,7 @@ export interface ImportRun {
 }
 
 /** A folder that cannot be created is a remark in the report. */
-export async function bringFolders(
+export async function importFolders(
   folders: readonly SourceFolder[],
   { target, port, tally, before }: ImportRun,
 ): Promise<void> {

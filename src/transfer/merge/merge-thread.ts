@@ -11,7 +11,7 @@ import { backoffMs } from '../../base/async/retry.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { MergePort } from './merge-mailbox.ts';
 
-export interface ToldProblem {
+export interface SerializedProblem {
   readonly code: string;
   readonly message: string;
   readonly temporary: boolean;
@@ -27,8 +27,8 @@ export type FromThread =
   | { readonly progress: string }
   | ThreadRequest
   | { readonly result: unknown }
-  | { readonly problem: ToldProblem };
-export type ToThread = { readonly answer: Uint8Array } | { readonly problem: ToldProblem };
+  | { readonly problem: SerializedProblem };
+export type ToThread = { readonly answer: Uint8Array } | { readonly problem: SerializedProblem };
 
 const FIRST_PAUSE_MS = 1_000;
 const PAUSE_GROWTH = 1.25;

@@ -3,7 +3,7 @@ import type { Worker } from 'node:worker_threads';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { FromThread, ThreadRequest, ToThread } from './merge-thread.ts';
 
-interface ThreadTalk {
+interface ThreadHandlers {
   readonly onProgress: (line: string) => void;
   /** Absent: it asks nothing. */
   readonly answer?: (request: ThreadRequest) => Promise<ToThread>;
@@ -12,7 +12,7 @@ interface ThreadTalk {
 }
 
 /** The thread is ended afterwards, whatever it waits for. Problem: the thread's, or that of `failed` */
-export async function resultOf(worker: Worker, { onProgress, answer, failed }: ThreadTalk): Promise<unknown> {
+export async function resultOf(worker: Worker, { onProgress, answer, failed }: ThreadHandlers): Promise<unknown> {
   const done = Promise.withResolvers<unknown>();
   const carryOut = async (message: FromThread): Promise<void> => {
     if ('progress' in message) return onProgress(message.progress);

@@ -20,7 +20,7 @@ import {
 import { scanRecords } from '../../log/scan.ts';
 import { openBackupFolder } from '../../platform/disk/backup-folder.ts';
 import { FileSystemDisk } from '../../platform/disk/disk.ts';
-import { inOurWords } from '../../platform/disk/disk-problem.ts';
+import { withDiskProblems } from '../../platform/disk/disk-problem.ts';
 import { freshFolder } from '../../platform/disk/folders.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { type BackupManifest, planRestore } from '../../replication/backup/backup-manifest.ts';
@@ -58,7 +58,7 @@ export async function assembleCopy(options: AssembleOptions): Promise<AssembledC
   if (full === undefined || last === undefined) throw new Problem('BackupMissing', `Cannot restore: ${from} is empty.`);
   const folder = openBackupFolder(resolve(from), machineClock);
   const retried = (step: () => Promise<void>) =>
-    retryDiskErrors({ clock: machineClock, onProgress }, () => step().catch(inOurWords(`restore from ${from}`)));
+    retryDiskErrors({ clock: machineClock, onProgress }, () => step().catch(withDiskProblems(`restore from ${from}`)));
   for (const backup of chain) {
     onProgress(`checking ${backup.id}`);
     for (const file of backup.files) await retried(() => folder.check(backup.id, file));

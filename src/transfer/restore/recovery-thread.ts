@@ -28,7 +28,7 @@ interface OwnArchive {
   readonly history: string;
 }
 
-export interface RecoveryOrder extends RequestOf<typeof transferMethods.restoreMailbox> {
+export interface RecoveryJob extends RequestOf<typeof transferMethods.restoreMailbox> {
   /** A folder of backups, or the archive. */
   readonly from: string | OwnArchive;
   /** The recovery copy's folder: not there, or empty. */
@@ -36,7 +36,7 @@ export interface RecoveryOrder extends RequestOf<typeof transferMethods.restoreM
 }
 
 await runThread(async (port, onProgress) => {
-  const order = workerData as RecoveryOrder;
+  const order = workerData as RecoveryJob;
   const { from, to } = order;
   const until = order.until === null ? undefined : parseRestorePoint(order.until);
   const assembly = { to, until, onProgress };
@@ -58,7 +58,7 @@ await runThread(async (port, onProgress) => {
 });
 
 /** A position means something in one storage group's log only. With a path they are the names of folders in it. */
-async function storageGroupsOf(order: RecoveryOrder, isPosition: boolean): Promise<readonly string[]> {
+async function storageGroupsOf(order: RecoveryJob, isPosition: boolean): Promise<readonly string[]> {
   const { from, storageGroup, sourceGroup, otherGroups = [] } = order;
   const likely = [storageGroup, ...otherGroups];
   if (typeof from !== 'string') return isPosition || sourceGroup !== undefined ? [sourceGroup ?? storageGroup] : likely;

@@ -8,7 +8,7 @@ import { isIP } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import type { Identity } from '../../platform/certificates/identity.ts';
 import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
-import type { ListeningPort } from '../../platform/network/further-listeners.ts';
+import type { ListeningPort } from '../../platform/network/extra-listeners.ts';
 import { protocolLabels, switchedPortsOf } from '../../settings/switched-protocols.ts';
 import { type AdminApiOptions, createAdminApi, createPublicApi } from './http.ts';
 import { HttpPort, type HttpPortOptions } from './http-port.ts';

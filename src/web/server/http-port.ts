@@ -5,7 +5,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
-import type { ListeningPort } from '../../platform/network/further-listeners.ts';
+import type { ListeningPort } from '../../platform/network/extra-listeners.ts';
 import { type ServerCertificate, secureOptions } from './http.ts';
 
 const RETRY_MS = 5_000;

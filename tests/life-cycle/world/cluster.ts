@@ -12,7 +12,7 @@ import { call, type Method, type Peer, type RequestOf } from '../../../src/base/
 import { formatRange } from '../../../src/cluster/register/format-level.ts';
 import type { CopyFinder } from '../../../src/copy-api/copy-finder.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
-import { MailboxMove, type MoveOrder, type MovePort } from '../../../src/transfer/mailbox-moves.ts';
+import { MailboxMove, type MoveJob, type MovePort } from '../../../src/transfer/mailbox-moves.ts';
 import { restoreMailbox } from '../../../src/transfer/restore/restore-mailbox.ts';
 import { type HostedGroup, replayed } from './hosted-group.ts';
 import { CUSTOMERS, SECOND, STORAGE_GROUPS } from './names.ts';
@@ -70,7 +70,7 @@ export class Cluster extends FakeCluster {
   }
 
   override answerHost(host: string, method: string, body: object): Promise<unknown> {
-    if (method === transferMethods.moveMailbox.name) return this.#move(body as MoveOrder);
+    if (method === transferMethods.moveMailbox.name) return this.#move(body as MoveJob);
     if (method === transferMethods.restoreMailbox.name) return this.#restore(body as RestoreOrder);
     return super.answerHost(host, method, body);
   }
@@ -85,7 +85,7 @@ export class Cluster extends FakeCluster {
     };
   }
 
-  #move(order: MoveOrder): Promise<unknown> {
+  #move(order: MoveJob): Promise<unknown> {
     const [source, target] = [this.hosted(order.from), this.hosted(order.to)];
     const crash = Promise.withResolvers<never>();
     const asking =

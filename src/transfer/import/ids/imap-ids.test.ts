@@ -7,10 +7,10 @@ import { present } from '../../../base/assert.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
 import { parseUidlFormat } from '../../../mail/uidl-format.ts';
 import { makeMailbox, newMessage } from '../../../store/testing/store-world.ts';
+import { ReadBefore } from '../content-cache.ts';
 import { Downloads } from '../downloads.ts';
 import { ImapMail } from '../imap-mail.ts';
 import { importMail } from '../import-mail.ts';
-import { ReadBefore } from '../read-before.ts';
 import { ANNA, emptyStore, portTo, viewOf } from '../testing/dovecot-world.ts';
 import { folderWith } from '../testing/old-files.ts';
 

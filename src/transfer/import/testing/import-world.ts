@@ -2,8 +2,8 @@
 import { handlersOver } from '../../../mailbox/testing/handlers.ts';
 import { ANNA, idOf, rulesWorld } from '../../../store/testing/rules-world.ts';
 import { readFound } from '../found-mail.ts';
+import { ImportedBefore } from '../import-history.ts';
 import { importMail, type OldMail, type OldMessage } from '../import-mail.ts';
-import { ImportedBefore } from '../imported-before.ts';
 import { folderWith, found } from './old-files.ts';
 
 export async function importWorld() {

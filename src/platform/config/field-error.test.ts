@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
-import { fieldFault } from './field-fault.ts';
+import { fieldError } from './field-error.ts';
 import { writtenNumber } from './written-values.ts';
 
 const schema = z.strictObject({
@@ -37,6 +37,6 @@ test('fields of a file: what is wrong: said in our words, with the place', () =>
   for (const [value, fault] of wrong) {
     const { error } = schema.safeParse(value);
     assert.ok(error);
-    assert.equal(fieldFault(error), fault);
+    assert.equal(fieldError(error), fault);
   }
 });

@@ -12,7 +12,7 @@ const KINDS: Readonly<Record<string, string>> = {
 };
 
 /** `hosts.1.address: it is missing`, as the middle of a sentence. */
-export function fieldFault(error: z.ZodError): string {
+export function fieldError(error: z.ZodError): string {
   const [issue] = error.issues;
   const place = issue?.path.join('.') || 'the whole file';
   return `${place}: ${issue === undefined ? 'it is invalid' : faultOf(issue)}`;

@@ -4,7 +4,7 @@ import { isProblem } from '../../base/problem.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 
 /** The first success of `attempt`, or its last failure once `withinMs` are over or `stopped()` says so. */
-export async function untilDone<T>(
+export async function retryWithin<T>(
   attempt: () => Promise<T>,
   options: { withinMs: number; pauseMs: number; isTemporary?: (error: unknown) => boolean; stopped?: () => boolean },
 ): Promise<T> {
@@ -19,7 +19,7 @@ export async function untilDone<T>(
  * Runs `work` on every item, at most `atATime` at once. After the first failure nothing more is begun, what is under
  * way is waited for (`isOver` tells it), and the failure is thrown.
  */
-export async function forEachAtATime<T>(
+export async function forEachConcurrently<T>(
   items: readonly T[],
   atATime: number,
   work: (item: T, isOver: () => boolean) => Promise<void>,

@@ -8,7 +8,7 @@ import { stringify } from 'yaml';
 import { Problem } from '../../base/problem.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { parseConfig } from '../../platform/config/config.ts';
-import { PROGRAM_NAME } from '../../platform/config/own-name.ts';
+import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { lockFolder } from '../../platform/disk/folder-lock.ts';
 import { type ClusterSpecification, configurationsOf } from '../../service/formation/cluster-specification.ts';
 import { formClusterIn, inspectFolder, networkFindings } from '../../service/formation/form-cluster.ts';
@@ -16,7 +16,7 @@ import { readPlan } from '../../service/formation/plan-file.ts';
 import { etcdSteps } from '../../service/formation/reach-etcd.ts';
 import { etcdWarnings } from '../../service/register/etcd-warnings.ts';
 import { explainSystemError } from '../shell/error-line.ts';
-import { parseWords } from './words.ts';
+import { parseArguments } from './arguments.ts';
 
 const NO_CLUSTER_ID = '0'.repeat(32);
 
@@ -27,7 +27,7 @@ const usage = 'holdfast form-cluster --plan FILE --to DIR';
  * | 'NetworksUnfit' | 'ClusterFormed' | …)
  */
 export async function runFormCluster(words: readonly string[], print: (line: string) => void): Promise<void> {
-  const { values } = parseWords(words, usage, { plan: { type: 'string' }, to: { type: 'string' } }, ['plan', 'to']);
+  const { values } = parseArguments(words, usage, { plan: { type: 'string' }, to: { type: 'string' } }, ['plan', 'to']);
   const plan = String(values['plan']);
   const specification = readPlan(plan);
   const folder = resolve(String(values['to']));

@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import * as v from 'valibot';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
-import { readNotes } from './read-before.ts';
+import { readNotes } from './content-cache.ts';
 
 const script = v.object({ path: v.string(), sha256: v.string() });
 const schema = v.object({

@@ -20,7 +20,7 @@ export interface FitnessQuery {
 }
 
 /** Undefined: nothing is in the way. */
-export async function addressFault({ host, addresses, command, present }: FitnessQuery): Promise<string | undefined> {
+export async function addressError({ host, addresses, command, present }: FitnessQuery): Promise<string | undefined> {
   if (command !== null) {
     return (await isProgram(command))
       ? undefined
@@ -48,7 +48,7 @@ async function isProgram(path: string): Promise<boolean> {
 async function faultOf(host: string, moving: WrittenAddress, isPresent: boolean): Promise<string | undefined> {
   if (isLoopback(moving.ip)) return undefined;
   const cards = cardAddresses();
-  const fault = placeFault(host, moving, cards, isPresent);
+  const fault = subnetError(host, moving, cards, isPresent);
   if (fault !== undefined) return fault;
   if (!(await mayChangeAddresses())) {
     return `${host} may not change its addresses. Give its service the capability CAP_NET_ADMIN ("systemctl edit holdfast", AmbientCapabilities=CAP_NET_ADMIN) and restart it, or let a program do it with -AddressCommand`;
@@ -60,7 +60,7 @@ async function faultOf(host: string, moving: WrittenAddress, isPresent: boolean)
 }
 
 /** By what the network cards of the host have. */
-export function placeFault(
+export function subnetError(
   host: string,
   moving: WrittenAddress,
   cards: readonly CardAddress[],

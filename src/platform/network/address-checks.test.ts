@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseFloatingAddress } from '../../cluster/addresses/floating-address.ts';
-import { addressFault, placeFault } from './address-fitness.ts';
+import { addressError, subnetError } from './address-checks.ts';
 
 const ask = (address: string, command: string | null = null) =>
-  addressFault({ host: 'node1', addresses: [address], command, present: [] });
+  addressError({ host: 'node1', addresses: [address], command, present: [] });
 
 test('moving address: a machine says why it could not have it, and what to do', async () => {
   // RFC 5737: no machine is in this subnet.
@@ -26,7 +26,7 @@ test('moving address: what no machine can have beside its own, and its own: refu
   const faultOf = (written: string, isPresent = false) => {
     const moving = parseFloatingAddress(written);
     assert(moving !== undefined);
-    return placeFault('node1', moving, cards, isPresent);
+    return subnetError('node1', moving, cards, isPresent);
   };
   for (const end of ['192.0.2.0', '192.0.2.255', '192.0.2.255/24'])
     assert.match(faultOf(end) ?? '', /means the whole subnet of 192\.0\.2\.11\/24.* Use a free host address in/);

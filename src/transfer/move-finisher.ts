@@ -23,7 +23,7 @@ const LONGEST_RETRY_MS = 30_000;
 /** While none is: a host that began a move just before this one took over may have died since. */
 const LOOK_MS = 120_000;
 
-export interface ArrivalKeeperOptions {
+export interface MoveFinisherOptions {
   readonly host: string;
   /** Of the active copy. */
   readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
@@ -34,8 +34,8 @@ export interface ArrivalKeeperOptions {
 
 type Arriving = ResponseOf<typeof moveMethods.arrivingMailboxes>[number];
 
-export class ArrivalKeeper {
-  readonly #options: ArrivalKeeperOptions;
+export class MoveFinisher {
+  readonly #options: MoveFinisherOptions;
   /** By GUID: why a mailbox that has left has not arrived. */
   readonly #stuck = new Map<string, string>();
   /** The epochs at the last look that is begun. */
@@ -44,7 +44,7 @@ export class ArrivalKeeper {
   #retryMs = FIRST_RETRY_MS;
   #isLooking = false;
 
-  constructor(options: ArrivalKeeperOptions) {
+  constructor(options: MoveFinisherOptions) {
     this.#options = options;
   }
 

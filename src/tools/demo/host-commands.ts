@@ -5,7 +5,7 @@ import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { type ClusterMarker, readMarker } from '../../platform/config/cluster-marker.ts';
 import { loadConfig } from '../../platform/config/config.ts';
-import { START_COMMAND } from '../../platform/config/own-name.ts';
+import { START_COMMAND } from '../../platform/config/program-name.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { hostAnswers } from '../shell/admin-client.ts';
 import { etcdAnswers, findEtcd, spawnEtcd } from './demo-etcd.ts';

@@ -5,7 +5,7 @@ import { messageOf, Problem } from '../../base/problem.ts';
 export type Values = Readonly<Record<string, string | boolean | readonly (string | boolean)[] | undefined>>;
 
 /** Problem('ArgumentInvalid') */
-export function parseWords(
+export function parseArguments(
   words: readonly string[],
   usage: string,
   options: NonNullable<ParseArgsConfig['options']>,
@@ -15,13 +15,13 @@ export function parseWords(
   try {
     parsed = parseArgs({ args: [...words], options, allowPositionals: true, strict: true });
   } catch (error) {
-    throw invalid(messageOf(error).split(/\.\s/)[0] ?? '', usage, error);
+    throw usageError(messageOf(error).split(/\.\s/)[0] ?? '', usage, error);
   }
   const missing = needed.find((name) => (parsed.values[name] ?? '') === '');
-  if (missing !== undefined) throw invalid(`--${missing} is missing`, usage);
+  if (missing !== undefined) throw usageError(`--${missing} is missing`, usage);
   return parsed;
 }
 
-export function invalid(state: string, usage: string, cause?: unknown): Problem {
+export function usageError(state: string, usage: string, cause?: unknown): Problem {
   return new Problem('ArgumentInvalid', `Cannot use these arguments: ${state}. Usage: ${usage}`, { cause });
 }

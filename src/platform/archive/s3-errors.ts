@@ -4,7 +4,7 @@ import { MAX_ERROR_PAGE_BYTES } from './limits.ts';
 import type { HttpReply } from './s3-exchange.ts';
 import { readXml, textOf } from './s3-xml.ts';
 
-export interface Refusal {
+export interface S3Error {
   readonly status: number;
   /** Such as `NoSuchKey`. Empty if the reply is not S3's. */
   readonly code: string;
@@ -41,7 +41,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   InvalidObjectState: 'Restore the object from cold storage, and keep the archive in a class that can be read at once.',
 };
 
-export function refusalOf({ status, headers, body }: HttpReply): Refusal {
+export function s3ErrorOf({ status, headers, body }: HttpReply): S3Error {
   const error = readXml(body, 'Error');
   const region = String(headers['x-amz-bucket-region'] ?? textOf(error, 'Region'));
   return {
@@ -64,7 +64,7 @@ function plainText(body: Buffer): string {
 }
 
 /** Whether the same request may succeed at once. */
-export function isTemporary({ status, code, message }: Refusal): boolean {
+export function isTemporary({ status, code, message }: S3Error): boolean {
   // Some stores call their rate limit a quota.
   if (status === 429 || TEMPORARY.has(code)) return true;
   if (status === 507 || (code !== '' && FULL.test(`${code} ${message}`))) return false;
@@ -72,8 +72,8 @@ export function isTemporary({ status, code, message }: Refusal): boolean {
 }
 
 /** `ownRegion`: the one that the request was signed for. `isRenewable`: work can wait for a new session token. */
-export function judge(
-  refusal: Refusal,
+export function classifyError(
+  refusal: S3Error,
   ownRegion: string,
   isRenewable: boolean,
 ): { code: StoreProblemCode; advice: string } {
