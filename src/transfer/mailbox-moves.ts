@@ -298,6 +298,6 @@ function undone(address: string): Problem {
 function busy(): Problem {
   return temporaryProblem(
     'MoveBusy',
-    `Cannot move the mailbox: this host moves it already, or ${MAX_MOVES} others. Wait for one.`,
+    `Cannot move the mailbox: this host is already moving it, or ${MAX_MOVES} others. Wait for a move to finish.`,
   );
 }

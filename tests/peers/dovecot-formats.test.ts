@@ -135,7 +135,7 @@ suite('old mail, from a Maildir of Dovecot', { concurrency: true }, () => {
       await makeMailbox(world.store, ANNA);
       const counts = { inSource: 3, imported: 2, alreadyThere: 0, leftOut: 1, named: ['INBOX, UID 2'] };
       assert.deepEqual(await bring(dovecot, root, world, { accessToken: 'good' }), counts);
-      await assert.rejects(bring(dovecot, root, world, { accessToken: 'stale' }), /the token has run out/);
+      await assert.rejects(bring(dovecot, root, world, { accessToken: 'stale' }), /the token has expired/);
     });
   }
 

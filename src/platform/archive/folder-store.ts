@@ -261,7 +261,7 @@ function folderProblem(cannot: string, cause: unknown): Problem {
     case 'EROFS':
       return problem('refused', 'the file system is read-only (EROFS). Mount it for writing.');
     case 'ENOTDIR':
-      return problem('refused', 'a file is in the place of a folder (ENOTDIR). Check the path.');
+      return problem('refused', 'part of the path is a file, not a folder (ENOTDIR). Check the path.');
     default:
       return problem('unreachable', `${messageOf(cause)}. Check the file system.`);
   }

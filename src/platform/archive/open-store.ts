@@ -59,7 +59,8 @@ export async function probeStore(store: ObjectStore, clock: Clock): Promise<void
   await store.put(name, bytes);
   try {
     const found = await store.get(name);
-    if (found === undefined || !bytes.equals(found)) throw unfit(store, 'does not give back what was written to it');
+    if (found === undefined || !bytes.equals(found))
+      throw unfit(store, 'does not return the data that was written to it');
     await untilListed(store, folder, clock);
   } catch (error) {
     // The first error tells more.

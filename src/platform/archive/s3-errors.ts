@@ -86,9 +86,9 @@ export function classifyError(
   if (region !== '' && region !== ownRegion)
     return {
       code: 'archive-refused',
-      advice: `The bucket is in the region ${region}, not ${ownRegion}: name that one.`,
+      advice: `The bucket is in the region ${region}, not ${ownRegion}: specify that region.`,
     };
-  if (code === '') return { code: 'archive-refused', advice: 'That is no reply of S3: check the endpoint.' };
+  if (code === '') return { code: 'archive-refused', advice: 'That is not an S3 response: check the endpoint.' };
   const advice = Object.hasOwn(ADVICE, code) ? ADVICE[code] : undefined;
   return { code: 'archive-refused', advice: advice ?? 'Check the endpoint, the region and the credentials.' };
 }

@@ -45,7 +45,7 @@ export async function* pagesOf(
     const token = Object.values(markers).join('');
     emptyPages = page.children.some(({ name }) => ENTRIES.has(name)) ? 0 : emptyPages + 1;
     if (token === '' || seen.has(token) || emptyPages > MAX_EMPTY_PAGES)
-      throw bucket.problem('archive-unreachable', action, 'gives a list that does not go on. Check the server.');
+      throw bucket.problem('archive-unreachable', action, 'returns a list that cannot be continued. Check the server.');
     seen.add(token);
   }
 }

@@ -83,7 +83,7 @@ test('s3 store: a list that is cut off, goes in a circle or is too deep or large
   for (const responses of scripts) {
     const { store } = await scripted(t, responses);
     await assert.rejects(namesIn(store, 'a/'), {
-      message: /no reply of S3|cut short|does not go on|more than \d+ bytes/,
+      message: /not an S3 response|cut short|cannot be continued|more than \d+ bytes/,
     });
   }
 });

@@ -44,7 +44,7 @@ function bucketPlace(rest: string, address: StoreAddress): StorePlace {
   const [bucket = '', ...further] = rest.split('/');
   const parts = further.filter((part) => part !== '');
   if (!/^[a-z\d][\w.-]{1,253}[a-z\d]$/i.test(bucket))
-    throw wrong('no name of a bucket follows s3://. That has 3 or more letters, digits, dots or hyphens.');
+    throw wrong('no bucket name follows s3://. A bucket name has 3 or more letters, digits, dots or hyphens.');
   if (parts.some((part) => part === '.' || part === '..')) throw wrong('its path has . or .. in it. Leave that out.');
   const region = address.region?.trim() || DEFAULT_REGION;
   if (!/^[a-z\d][\w-]{0,63}$/i.test(region)) throw wrong('the region is not a name such as eu-central-1. Correct it.');

@@ -45,7 +45,7 @@ function chainFault(chain: readonly X509Certificate[], key: KeyObject): string |
   if (chain[0]?.checkPrivateKey(key) !== true) {
     return chain.some((each) => each.checkPrivateKey(key))
       ? "the certificates in cert.pem are in the wrong order. Put the server's own first, then each one's issuer"
-      : 'key.pem is not the key of the certificate in cert.pem. Put the two that belong together there';
+      : 'key.pem is not the key of the certificate in cert.pem. Install a matching key and certificate';
   }
   const isInOrder = chain.slice(1).every((issuer, index) => chain[index]?.checkIssued(issuer) === true);
   return isInOrder
@@ -89,13 +89,13 @@ export function readClientCertificate({ folder, clock, logger }: ClientCertifica
     identity = readUsable(folder);
   } catch (error) {
     if (kept === undefined || !isProblem(error) || whyUnusable(kept) !== undefined) throw error;
-    logger.error({ reason: error.message }, 'clients are shown the certificate from before');
+    logger.error({ reason: error.message }, 'clients are shown the previous certificate');
     return kept;
   }
   if (isGood(identity)) saveLastShown(folder, identity, logger);
   else if (isGood(kept)) return kept;
   const warning = whyClientsReject(identity, nowMs);
-  if (warning !== undefined) logger.warn({ folder, warning }, 'mail programs object to the certificate for clients');
+  if (warning !== undefined) logger.warn({ folder, warning }, 'mail clients will reject the certificate for clients');
   return identity;
 }
 
@@ -167,6 +167,6 @@ function saveLastShown(folder: string, shown: Identity, logger: Logger): void {
     renameSync(beside, path);
   } catch (error) {
     rmSync(beside, { force: true });
-    logger.warn({ folder, reason: messageOf(error) }, 'the certificate for clients is not kept for the next start');
+    logger.warn({ folder, reason: messageOf(error) }, 'cannot save the certificate for clients for the next start');
   }
 }

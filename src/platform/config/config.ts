@@ -120,7 +120,7 @@ const alertsSchema = z
     command: z.string().min(1).max(1_000).exactOptional(),
   })
   .refine(({ mail, webhook, command }) => [mail, webhook, command].some((way) => way !== undefined), {
-    error: 'none of mail, webhook and command is there',
+    error: 'one of mail, webhook or command is required',
   });
 
 const etcdSetting = z.string().min(1).max(MAX_ETCD_SETTING_LENGTH);

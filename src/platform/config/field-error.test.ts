@@ -24,7 +24,7 @@ test('fields of a file: what is wrong: said in our words, with the place', () =>
     [{ name: 'a', port: 1.5 }, 'port: a whole number is expected'],
     [{ name: 'a', hosts: 'b' }, 'hosts: a list such as [one, another] is expected'],
     [{ name: 'a', hosts: [{ address: 'b' }, {}] }, 'hosts.1.address: it is missing'],
-    [{ name: 'a', speed: 3 }, 'the whole file: nothing is known of speed'],
+    [{ name: 'a', speed: 3 }, 'the whole file: unknown field speed'],
     [{ name: 'a', mode: 'fast' }, 'mode: write sync or async'],
     [{ name: 'a', folder: 'mail' }, 'folder: it must begin with /'],
     [{ name: 'a', folder: '/mnt/mailbox' }, 'folder: at most 9 characters'],
@@ -32,7 +32,7 @@ test('fields of a file: what is wrong: said in our words, with the place', () =>
     [{ name: 'a', domains: [] }, 'domains: it is empty'],
     [{ name: 'a', domains: [''] }, 'domains.0: it is empty'],
     [{ name: 'a', domains: ['a', 'b', 'c'] }, 'domains: at most 2 entries'],
-    [{ name: 'a', witness: {} }, 'witness: it has none of the forms that are known'],
+    [{ name: 'a', witness: {} }, 'witness: it matches none of the allowed forms'],
   ];
   for (const [value, fault] of wrong) {
     const { error } = schema.safeParse(value);

@@ -22,7 +22,7 @@ export function fieldError(error: z.ZodError): string {
 const LIBRARY = /^(Invalid (input|option|string)|Too (small|big))\b/;
 
 function faultOf(issue: z.core.$ZodIssue): string {
-  if (issue.code === 'unrecognized_keys') return `nothing is known of ${issue.keys.join(', ')}`;
+  if (issue.code === 'unrecognized_keys') return `unknown field ${issue.keys.join(', ')}`;
   // Whoever wrote the schema may have said it better.
   if (!LIBRARY.test(issue.message)) return issue.message;
   if (issue.message.endsWith('received undefined')) return 'it is missing';
@@ -34,7 +34,7 @@ function faultOf(issue: z.core.$ZodIssue): string {
       : boundOf('at least', issue.minimum, issue.origin);
   if (issue.code === 'too_big') return boundOf('at most', issue.maximum, issue.origin);
   if (issue.code === 'invalid_format' && 'prefix' in issue) return `it must begin with ${String(issue.prefix)}`;
-  return 'it has none of the forms that are known';
+  return 'it matches none of the allowed forms';
 }
 
 const UNITS: Readonly<Record<string, string>> = { string: ' characters', array: ' entries' };

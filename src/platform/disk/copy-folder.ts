@@ -93,7 +93,7 @@ export class CopyFolder implements CopyStorage {
     try {
       return await freeBytesIn(this.#root);
     } catch (error) {
-      throw diskProblem(error, `look for room in ${this.#root}`);
+      throw diskProblem(error, `check the free space in ${this.#root}`);
     }
   }
 

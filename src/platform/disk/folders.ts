@@ -92,7 +92,7 @@ export function freshFolder(path: string): FreshFolder {
   if (existsSync(target) && readdirSync(target).length > 0) {
     throw new Problem(
       'FolderNotEmpty',
-      `Cannot write to ${target}: there is something in it. Move it away, or name a new folder.`,
+      `Cannot write to ${target}: it is not empty. Move its contents away, or name a new folder.`,
     );
   }
   const temporary = `${target}.unfinished`;

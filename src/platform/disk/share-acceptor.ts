@@ -183,7 +183,7 @@ export class ShareAcceptor extends AskedAcceptor {
   #raced(): Problem {
     return temporaryProblem(
       'AcceptorRace',
-      `Cannot change the vote in ${this.#folder}: others were faster. Try again.`,
+      `Cannot change the vote in ${this.#folder}: other hosts changed it first. Try again.`,
     );
   }
 }

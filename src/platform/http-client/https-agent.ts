@@ -56,7 +56,7 @@ function openTunnel({ origin, authorization }: HttpProxy, target: string): Promi
   );
   return new Promise<Duplex>((resolve, reject) => {
     const fail = (reason: string): void =>
-      reject(new Error(`the proxy ${origin} opens no tunnel to ${target}: ${reason}`));
+      reject(new Error(`the proxy ${origin} did not open a tunnel to ${target}: ${reason}`));
     request.on('error', (error) => fail(connectionError(error)));
     request.once('connect', ({ statusCode = 0, statusMessage }, socket) => {
       if (statusCode >= 200 && statusCode < 300) return resolve(socket);

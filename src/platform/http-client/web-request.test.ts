@@ -97,9 +97,9 @@ test('proxy: it refuses, or its URL is malformed: the error says so, without the
   for (const [value, reason] of [
     [
       `http://al:s3cret@${address}`,
-      /the proxy http:\/\/127.0.0.1:\d+ opens no tunnel to service.test:443: it responds 407/,
+      /the proxy http:\/\/127.0.0.1:\d+ did not open a tunnel to service.test:443: it responds 407/,
     ],
-    [`http://al:s3cret@127.0.0.1:${hangsUp}`, /opens no tunnel/],
+    [`http://al:s3cret@127.0.0.1:${hangsUp}`, /did not open a tunnel/],
     [`socks5://al:s3cret@${address}`, /HTTPS_PROXY is not of the form/],
     [`http://al:s3cret/x@${address}`, /HTTPS_PROXY is not of the form/],
     [`http://localhost:1#s3cret@${address}`, /HTTPS_PROXY is not of the form/],

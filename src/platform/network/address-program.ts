@@ -167,7 +167,9 @@ export async function otherV6Holder(address: string, card: string): Promise<stri
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === NOBODY_ANSWERED) return undefined;
     const state = `${messageOf(error).trim()}. Install ndisc6, and give the service CAP_NET_RAW`;
-    throw new Problem('AddressNotWatched', `Cannot ask who else has ${address}: ${state}.`, { cause: error });
+    throw new Problem('AddressNotWatched', `Cannot check for another machine with ${address}: ${state}.`, {
+      cause: error,
+    });
   }
 }
 

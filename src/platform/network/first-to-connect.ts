@@ -23,7 +23,7 @@ export function firstToConnect<T extends { close(reason: string): void }>(
       way(signal).then(
         (found) => {
           clearTimeout(headStart);
-          if (isDecided) return found.close('another way was faster');
+          if (isDecided) return found.close('another route connected first');
           isDecided = true;
           resolve(found);
         },

@@ -156,7 +156,7 @@ export class HeldAddresses {
       await work();
     } catch (error) {
       const text = messageOf(error);
-      if (this.fault !== text) logger.error({ reason: text }, 'an address is not as it should be');
+      if (this.fault !== text) logger.error({ reason: text }, 'cannot add, renew or remove an address');
       this.#fault = { text, atMs: clock.monotonicMs() };
     }
   }

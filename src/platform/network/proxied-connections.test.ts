@@ -42,5 +42,5 @@ test('proxied connections: a balancer that sends no header, or is silent: closed
   await once(server, 'connection');
   await clock.advance(5_000);
   assert.equal(await silent, '');
-  assert.deepEqual(reasons, ['it has sent something else', 'it has sent none']);
+  assert.deepEqual(reasons, ['the header is invalid', 'no header arrived in time']);
 });

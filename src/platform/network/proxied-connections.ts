@@ -56,7 +56,7 @@ export class ProxiedConnections {
     this.#waiting += 1;
     let bytes = Buffer.alloc(0);
     const close = (): void => void socket.destroy();
-    const cancel = this.#options.clock.after(HEADER_MS, () => this.#refuse(socket, 'it has sent none'));
+    const cancel = this.#options.clock.after(HEADER_MS, () => this.#refuse(socket, 'no header arrived in time'));
     const stop = (): void => {
       cancel();
       this.#waiting -= 1;
@@ -65,7 +65,7 @@ export class ProxiedConnections {
     const onReadable = (): void => {
       bytes = Buffer.concat([bytes, (socket.read() as Buffer | null) ?? Buffer.alloc(0)]);
       const header = parseProxyHeader(bytes);
-      if (header.kind === 'invalid') this.#refuse(socket, 'it has sent something else');
+      if (header.kind === 'invalid') this.#refuse(socket, 'the header is invalid');
       if (header.kind !== 'whole') return;
       stop();
       socket.unshift(bytes.subarray(header.sizeBytes));

@@ -210,7 +210,7 @@ export class TlsNetwork implements Network {
             : new Error(`it showed the certificate of ${String(shown.subject.CN)}`),
       });
       const timer = setTimeout(() => fail(`no connection within ${timeoutMs} ms`), timeoutMs);
-      const onAbort = (): void => fail('another way was faster');
+      const onAbort = (): void => fail('another route connected first');
       const fail = (state: string): void => {
         clearTimeout(timer);
         signal.removeEventListener('abort', onAbort);

@@ -143,7 +143,7 @@ story('a shared body is damaged that nothing else has: it is lost for both, and 
 story('messages are gone from their folder: they are found again, whole', async (copy) => {
   const before = copy.shown();
   copy.query('DELETE FROM message WHERE uid = 107');
-  assert.match(await copy.repair(), /mailbox of recovered ones: 1/);
+  assert.match(await copy.repair(), /mailbox for recovered messages: 1/);
   const found = copy.shown().get('recovered@repair.invalid Recovered messages 1');
   assert.equal(found, before.get('ann@example.test INBOX 107'));
 });

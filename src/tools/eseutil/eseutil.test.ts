@@ -275,7 +275,7 @@ test('eseutil /p: pages of the database damaged: rows are salvaged and bodies fo
     const kept = Number(/Kept (\d+) messages/.exec(text)?.[1]);
     assert.match(text, /rewritten/);
     assert.equal(kept, 600, text);
-    assert.ok(Number(/mailbox of recovered ones: (\d+)/.exec(text)?.[1]) < 130, text);
+    assert.ok(Number(/mailbox for recovered messages: (\d+)/.exec(text)?.[1]) < 130, text);
     assert.ok(Number(/found again in packs: (\d+)/.exec(text)?.[1]) > 0, text);
     assert.match(text, /not readable: message of folder 1, keys/);
     assert.deepEqual((await integrity(root)).findings, []);

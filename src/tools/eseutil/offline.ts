@@ -213,7 +213,9 @@ async function rescueFromLog({ root, folder, print, progress }: Work): Promise<R
 
 function tellRescue(rescue: Rescue, root: string, print: Print): void {
   const { applied, appliedBehindHole, missing, leftOut } = rescue;
-  print(`Records of the damaged log: ${applied} follow the database, ${appliedBehindHole} behind lost ones were kept.`);
+  print(
+    `Records of the damaged log: ${applied} continue the database, and ${appliedBehindHole} after lost records were kept.`,
+  );
   if (missing.length + leftOut.length > 0) writeList(root, 'repair-log', { missing, leftOut }, print);
   for (const { firstLsn, lastLsn } of missing.slice(0, MAX_PRINTED))
     print(`not readable: records ${formatLsn(firstLsn)} to ${formatLsn(lastLsn)}`);
@@ -263,12 +265,9 @@ async function repairDatabase({ root, folder, print, progress }: Work): Promise<
     print(
       `Message bodies restored from the log: ${result.bodiesFromLog}, found again in packs: ${result.bodiesFromPacks}.`,
     );
-    if (result.rowsFromPages > 0)
-      print(`Rows that no tree leads to any more, found page by page: ${result.rowsFromPages}.`);
+    if (result.rowsFromPages > 0) print(`Unreachable rows, recovered by scanning pages: ${result.rowsFromPages}.`);
     if (result.adoptedMessages > 0) {
-      print(
-        `Messages of which only the bytes are left, now in the mailbox of recovered ones: ${result.adoptedMessages}.`,
-      );
+      print(`Messages without metadata, now in the mailbox for recovered messages: ${result.adoptedMessages}.`);
     }
     for (const { table, firstKey, lastKey, what } of result.lostRows)
       print(`not readable: ${table}, keys ${firstKey} to ${lastKey}: ${what}`);

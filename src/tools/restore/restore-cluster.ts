@@ -85,7 +85,7 @@ function parseGiven(words: readonly string[]): Given {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
   const options = { ...archiveOptions, to: text, until: text, plan: text, authority: text, drill: flag, partial: flag };
   const { values, positionals } = parseArguments(words, usage, options, ['from', 'to']);
-  if (positionals.length > 0) throw usageError(`${positionals[0]} belongs to no option`, usage);
+  if (positionals.length > 0) throw usageError(`${positionals[0]} is an unexpected argument`, usage);
   const given = values as unknown as Given;
   const { from, key, endpoint, region, history } = given;
   if (key === undefined && (isBucket(from) || (endpoint ?? region ?? history) !== undefined))
@@ -136,7 +136,10 @@ async function fill(restore: Restore, print: Print): Promise<readonly string[]> 
   const logs = Object.fromEntries([...groups].flatMap(([name, { log }]) => (log === undefined ? [] : [[name, log]])));
   if (Object.keys(logs).length === 0) {
     const why = [...groups.values()].map(({ shortfall }) => shortfall).join(' ');
-    throw new Problem('NothingToRestore', `Cannot restore the cluster: none of its storage groups can be. ${why}`);
+    throw new Problem(
+      'NothingToRestore',
+      `Cannot restore the cluster: none of its storage groups can be restored. ${why}`,
+    );
   }
   const epoch = restoredEpoch(logs, source.registers, source.unknownEpochs);
   const document = withBeginning(site.document, { logs, epoch, archive: isDrill ? undefined : source.archive });

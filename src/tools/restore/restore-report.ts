@@ -88,7 +88,7 @@ function hostSteps({ folder, site, isDrill }: Restore, copySteps: readonly strin
     ...etcdSteps(etcdIn(site.configurations[0] ?? {})),
     `start each host there, as the user that owns its folder: ${PROGRAM_NAME} host --data FOLDER`,
     `move ${clusterFiles.administrator(folder)} to where you run commands, beside or into a host's folder`,
-    `keep ${clusterFiles.authority(folder)} where only you can read it: whoever has it can add hosts to this cluster`,
+    `keep ${clusterFiles.authority(folder)} where only you can read it: anyone who has it can add hosts to this cluster`,
     ...(isDrill ? [] : [`point DNS to the new site: ${PROGRAM_NAME} Get-DnsRecord lists the records`]),
   ];
 }

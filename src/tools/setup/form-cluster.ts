@@ -75,7 +75,7 @@ function nextSteps(folder: string, specification: ClusterSpecification): readonl
     ...etcdSteps(specification.etcd).map((step) => `  ${step}`),
     `  start each host there, as the user that owns its folder: ${PROGRAM_NAME} host --data FOLDER`,
     `  move ${clusterFiles.administrator(folder)} to where you run commands, beside or into a host's folder`,
-    `  keep ${clusterFiles.authority(folder)} where only you can read it: whoever has it can add hosts to this cluster`,
-    'Delete here what you have moved: two services must not run on copies of one folder.',
+    `  keep ${clusterFiles.authority(folder)} where only you can read it: anyone who has it can add hosts to this cluster`,
+    'Delete the moved folders from this machine: two services must not run on copies of one folder.',
   ];
 }

@@ -119,7 +119,9 @@ function stepsBack(known: HostConfig, node: NewNode, dataFolder: string): readon
   return [
     `${name}, which the cluster knows, is recreated in ${dataFolder}. To bring it back:`,
     `  copy ${dataFolder} to its machine, delete it here, and start it there: ${PROGRAM_NAME} host --data FOLDER`,
-    ...(entry.key === undefined ? [] : [`  ${additionOf({ ...node, addresses })}, so that its new certificate counts`]),
+    ...(entry.key === undefined
+      ? []
+      : [`  ${additionOf({ ...node, addresses })}, so that its new certificate is accepted`]),
     ...(hasCopies
       ? [
           `  ${PROGRAM_NAME} Update-StorageGroupCopy STORAGE_GROUP -DeleteExistingFiles, if its copy is not Healthy after a while`,

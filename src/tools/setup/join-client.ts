@@ -125,6 +125,6 @@ function mustBeOfCluster(socket: TLSSocket, authority: string, token: JoinToken,
   if (isOurs && isHost && shown?.checkIssued(issuer) === true && shown.verify(issuer.publicKey)) return;
   throw new Problem(
     'ClusterForeign',
-    `Cannot join: what answers at ${address}:${port} is not the cluster that this token is for. Create a new token there with New-ClusterToken.`,
+    `Cannot join: the server at ${address}:${port} is not the cluster that this token is for. Create a new token there with New-ClusterToken.`,
   );
 }

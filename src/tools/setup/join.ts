@@ -240,8 +240,8 @@ async function takeCopies(cluster: OwnCluster, host: string, storageGroups: read
   for (const server of new Set(storageGroups.map((group) => group.slice(0, group.indexOf('\\'))))) {
     const moves = await cluster.run('Test-Failover', { Identity: server });
     if (moves.some((move) => move['Lost'] !== 0 || move['Doubled'] !== 0)) {
-      const state = 'messages were lost or came twice in Test-Failover. Get-FailoverTest has the result';
-      throw new Problem('FailoverTestFailed', `Cannot say that ${server} fails over: ${state}.`);
+      const state = 'messages were lost or duplicated in Test-Failover. Get-FailoverTest has the result';
+      throw new Problem('FailoverTestFailed', `Cannot confirm that ${server} fails over: ${state}.`);
     }
     print(`Test-Failover has passed: ${server} moved to ${String(moves[0]?.['To'])} and back without loss`);
   }

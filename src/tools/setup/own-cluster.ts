@@ -36,8 +36,8 @@ export class OwnCluster {
       }
     };
     if (await pollUntil(machineClock, WAIT, look)) return;
-    const next = `${command} says more. Then run this command again: it continues where it stopped`;
-    throw temporaryProblem('NotReady', `Cannot go on: ${state}${reason}. ${next}.`);
+    const next = `${command} shows details. Then run this command again: it continues where it stopped`;
+    throw temporaryProblem('NotReady', `Cannot continue: ${state}${reason}. ${next}.`);
   }
 
   /** Whoever waits gives up. */

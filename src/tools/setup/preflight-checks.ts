@@ -68,7 +68,7 @@ function portObstacle(address: string, port: number): Promise<string | undefined
 export function clockObstacle(nowMs: number, builtMs = statSync(fileURLToPath(import.meta.url)).mtimeMs) {
   if (nowMs > builtMs - DAY_MS) return undefined;
   const [now, built] = [nowMs, builtMs].map((timeMs) => new Date(timeMs).toISOString().slice(0, 10));
-  return `the clock says ${now}, and this program is of ${built}. Set the clock, and enable NTP`;
+  return `the clock shows ${now}, but this program was built on ${built}. Set the clock, and enable NTP`;
 }
 
 /** False also where systemd cannot tell. */

@@ -51,5 +51,5 @@ test('setup: at a terminal it asks for what is missing, offers defaults, and ask
 test('setup: a clock that is before the day of the build is an obstacle', () => {
   const builtMs = Date.UTC(2026, 11, 1);
   assert.equal(clockObstacle(builtMs - 3_600_000, builtMs), undefined);
-  assert.match(clockObstacle(0, builtMs) ?? '', /the clock says 1970-01-01, and this program is of 2026-12-01/);
+  assert.match(clockObstacle(0, builtMs) ?? '', /the clock shows 1970-01-01, but this program was built on 2026-12-01/);
 });

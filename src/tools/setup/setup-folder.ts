@@ -71,7 +71,10 @@ export async function formInPlace(dataFolder: string, answers: SetupAnswers): Pr
   try {
     // Another setup may have ended while this one was asking.
     if (existsSync(hostFiles.config(dataFolder)))
-      throw new Problem('DataFolderInUse', `Cannot set up in ${dataFolder}: it has a host by now. Run setup again.`);
+      throw new Problem(
+        'DataFolderInUse',
+        `Cannot set up in ${dataFolder}: a host was created there in the meantime. Run setup again.`,
+      );
     replaceFile(hostFiles.setup(dataFolder), JSON.stringify(answers));
     for (const name of contentOf(dataFolder))
       if (name !== 'lost+found') rmSync(join(dataFolder, name), { recursive: true });

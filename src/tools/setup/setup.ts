@@ -65,7 +65,11 @@ function formedAnswers(dataFolder: string, values: Values, print: Print): SetupA
     throw new Problem('AlreadySetUp', `Cannot set up ${wanted}: ${dataFolder} has ${host} of ${first}. ${next}.`);
   }
   const answers = savedAnswers(dataFolder);
-  print(answers ? `Continuing the setup of ${first} with its first answers` : `${host} is already set up for ${first}`);
+  print(
+    answers
+      ? `Continuing the setup of ${first} with the answers given earlier`
+      : `${host} is already set up for ${first}`,
+  );
   return answers;
 }
 

@@ -26,7 +26,7 @@ test('apple mail: its own directories, old and new: folders as people see them, 
   const [first, second] = found(folder).messages;
   assert.deepEqual([first?.flags, second?.flags, first?.internalDateMs], [FLAG_FLAGGED, FLAG_SEEN, 1e9]);
   assert.equal(first && readFound(first).toString(), mail('ö').replaceAll('\n', '\r\n'));
-  assert.match(reasons(folder).join('\n'), /^.*4\.emlx: a file of Apple Mail .* truncated.*$/);
+  assert.match(reasons(folder).join('\n'), /^.*4\.emlx: an Apple Mail file .* truncated.*$/);
   assert.deepEqual(subjects(join(folder, 'V10', UUID, 'INBOX.mbox')), ['INBOX: ö']);
 });
 
@@ -53,5 +53,5 @@ test('apple mail: attachments that lie beside their message: are in it again, an
   const { attachments } = await PostalMime.parse(readFound(messages[0] ?? assert.fail()));
   const contents = attachments.map(({ content }) => Buffer.from(content as ArrayBuffer).subarray(0, file.length));
   assert.deepEqual(contents, [file, file, file, file, Buffer.alloc(0)]);
-  assert.match(reasons(folder).join('\n'), /^.*7\.partial\.emlx: it came without the attachment in part 6:.*$/);
+  assert.match(reasons(folder).join('\n'), /^.*7\.partial\.emlx: it was imported without the attachment in part 6:.*$/);
 });

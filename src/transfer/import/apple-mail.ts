@@ -46,7 +46,7 @@ export function readEmlx(path: string, file: Buffer): KeptMail {
   const end = line.length + Number(length);
   const plist = file.toString('latin1', end);
   if (!(end <= file.length) || !/^\s*(<\?xml|<!DOCTYPE|<plist|$)/.test(plist))
-    throw new Error('a file of Apple Mail whose length is not as it states: it is truncated or was changed');
+    throw new Error('an Apple Mail file whose length differs from its header: it is truncated or was changed');
   const numberOf = (key: string): number | undefined => {
     const text = new RegExp(`<key>${key}</key>\\s*<(?:integer|real)>(\\d{1,15})`).exec(plist)?.[1];
     return text === undefined ? undefined : Number(text);
@@ -88,7 +88,7 @@ function withAttachments(path: string, message: Buffer): Pick<KeptMail, 'bytes' 
   if (missing.length === 0) return { bytes };
   return {
     bytes,
-    remark: `it came without the attachment in part ${missing.join(', ')}: Apple Mail has no file of it`,
+    remark: `it was imported without the attachment in part ${missing.join(', ')}: Apple Mail has no file of it`,
   };
 }
 

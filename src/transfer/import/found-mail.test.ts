@@ -85,10 +85,10 @@ test('found mail: what is no message: named with the reason, and the rest is fou
     leftOut.map(({ place, why }) => [place.slice(folder.length + 1), why.split(':')[0]]),
     [
       ['b.pst', 'an Outlook data file'],
-      ['c.pdf', 'it is no message'],
+      ['c.pdf', 'it is not a message'],
       ['d.eml', 'it is empty'],
       ['e.zip', 'an archive'],
-      ['f.mbox', 'no message is in it'],
+      ['f.mbox', 'it contains no messages'],
       ['f1.mbox', 'its lines end in CR alone'],
       ['f2.mbox', 'an mbox file saved as UTF-16'],
       ['g', 'a symbolic link'],
@@ -134,7 +134,10 @@ test('found mail: Maildirs in directories of any name and depth: all come, and t
   ]);
   assert.deepEqual(reasons(folder), []);
   assert.deepEqual(subjects(folderWith({ '.Sent.2019/cur/1:2,': mail('no inbox') })), ['Sent/2019: no inbox']);
-  assert.match(reasons(folderWith({ 'cur/1:2,': mail('a'), 'lost/1': 'half' })).join(), /^lost\/1: it is no message/);
+  assert.match(
+    reasons(folderWith({ 'cur/1:2,': mail('a'), 'lost/1': 'half' })).join(),
+    /^lost\/1: it is not a message/,
+  );
   symlinkSync(join(folder, 'Work'), join(folder, '.Shared'));
   assert.match(reasons(folder).join(), /^\.Shared: a symbolic link/);
 });
@@ -163,7 +166,7 @@ test('found mail: an mbox file that has lost its beginning: what stands there co
     c: `\n${mbox(mail('four'))}`,
   });
   assert.deepEqual(subjects(folder), ['a: one', 'a: two', 'b: three', 'c: four']);
-  assert.match(reasons(folder).join(), /^b\.mbox, message 1: it is no message/);
+  assert.match(reasons(folder).join(), /^b\.mbox, message 1: it is not a message/);
 });
 
 test('found mail: read, unread and starred as each program writes them: stay so', () => {

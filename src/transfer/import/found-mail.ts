@@ -112,7 +112,7 @@ export class MailSearch extends Tally {
     const { path, levels } = found;
     withFile(path, (file) => {
       const ranges = rangesOf(file);
-      if (ranges.length === 0) return mayBeOne ? this.#single(found) : this.passOver(path, 'no message is in it');
+      if (ranges.length === 0) return mayBeOne ? this.#single(found) : this.passOver(path, 'it contains no messages');
       this.inSource += ranges.length;
       let isLabelled = false;
       const unmarked: number[] = [];
@@ -156,7 +156,7 @@ export class MailSearch extends Tally {
     const { path, place } = origin;
     const names = new Set(folders.map(folderNameOf));
     const hasBadName = names.delete(undefined);
-    const fault = faultOf(mail) ?? (names.size === 0 ? 'no folder can be called so' : undefined);
+    const fault = faultOf(mail) ?? (names.size === 0 ? 'the folder name is not valid' : undefined);
     if (fault !== undefined) return this.leaveOut(place, fault);
     const timeMs = mail.dateMs ?? arrivalOf(bytes) ?? mail.roughDateMs ?? statSync(path).mtimeMs;
     // Whole seconds: IMAP knows no others, and a Maildir that was copied keeps no others.
@@ -166,7 +166,8 @@ export class MailSearch extends Tally {
       return;
     }
     if (mail.remark !== undefined) this.remark(place, mail.remark);
-    if (hasBadName) this.remark(place, 'it came without one of its labels: no folder can be called so');
+    if (hasBadName)
+      this.remark(place, 'it was imported without one of its labels: the label is not a valid folder name');
     for (const folderName of names as Set<string>)
       this.messages.push({ ...origin, flags, keywords, folderName, ...content });
   }
@@ -186,7 +187,7 @@ function faultOf({ bytes, marks }: KeptMail): string | undefined {
   if (marks?.isGone === true) return 'it was deleted there';
   if (bytes.length === 0) return 'it is empty';
   if (bytes.length > MAX_MESSAGE_BYTES) return TOO_LARGE;
-  return beginsWithHeader(bytes) ? undefined : 'it is no message: it does not begin with a header';
+  return beginsWithHeader(bytes) ? undefined : 'it is not a message: it does not begin with a header';
 }
 
 /** As it was when it was found. Problem('SourceChanged'), or what keeps the file from being read. */

@@ -157,7 +157,7 @@ test('imap mail: a token for a server that takes none: said with what to give', 
   context.after(() => mail.close());
   await assert.rejects(
     mail.open(() => undefined),
-    /takes no OAuth tokens\. Give -Password/,
+    /does not accept OAuth tokens\. Give -Password/,
   );
 });
 

@@ -42,7 +42,7 @@ interface Listed extends OldFolder, ImapNumbers {
 
 type Listing = Pick<FetchMessageObject, 'uid' | 'flags' | 'size' | 'emailId'>;
 
-const NOT_SENT = 'it sends nothing of it';
+const NOT_SENT = 'the old server returns no data for it';
 /** Exchange sends a notice of its own in place of a message that it cannot convert. */
 const STAND_IN = /^Subject: Retrieval using the IMAP4 protocol failed for the following message/m;
 
@@ -123,7 +123,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
     const { listings, exists, why, ...numbers } = await this.#listingOf(box);
     if (exists === undefined || folderName === undefined) {
       if (exists === undefined) this.tally.failAt(box, `the old server cannot open it: ${why}`);
-      else this.tally.passOver(box, 'no folder can be called so', exists);
+      else this.tally.passOver(box, 'the folder name is not valid', exists);
       return [];
     }
     const unlisted = exists - listings.length;

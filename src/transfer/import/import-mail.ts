@@ -60,7 +60,7 @@ export async function importMail<M extends OldMessage>(
   const failed = new Map<string, string>();
   const fitting = source.messages.filter((message) => {
     const fits = normaliseMailboxName(folderOf(message, target.targetFolder)) !== undefined;
-    if (!fits) failed.set(message.place, `no folder can be called ${folderOf(message, target.targetFolder)}`);
+    if (!fits) failed.set(message.place, `invalid folder name: ${folderOf(message, target.targetFolder)}`);
     return fits;
   });
   const read = async (message: M) => {
@@ -88,7 +88,7 @@ export async function importMail<M extends OldMessage>(
   const places = new Set(source.messages.map(({ place }) => place));
   const alreadyThere = [...places].filter((place) => !brought.has(place) && !failed.has(place)).length;
   const unknown = tally.inSource - brought.size - alreadyThere - tally.notTaken;
-  if (unknown > 0) tally.leaveOut('the source', `it has counted ${unknown} more than it has shown`, unknown);
+  if (unknown > 0) tally.leaveOut('the source', `it counted ${unknown} more messages than it returned`, unknown);
   return {
     inSource: tally.inSource,
     imported: brought.size,

@@ -165,7 +165,7 @@ export class MailFiles {
   }
 
   #directory(here: Directory, entries: readonly Dirent[]): void {
-    if (here.depth > importLimits.depth) return this.#tally.passOver(here.path, 'too many folders are in each other');
+    if (here.depth > importLimits.depth) return this.#tally.passOver(here.path, 'the folders are nested too deeply');
     const parts = maildirParts(here.path, entries);
     const isFolder =
       parts.length > 0 || (here.isInMaildir && (here.depth === 0 || isMaildirFolder(here.path, entries, here.depth)));
@@ -201,7 +201,7 @@ export class MailFiles {
     if (here.isInMaildir && holdsOtherUsers(name, beside, path))
       return this.#tally.remark(
         path,
-        'the mail of other addresses was not imported: import each directory in it by itself',
+        'the mail of other addresses was not imported: import each directory in it separately',
       );
     const entries = this.#entriesOf(path);
     // A copy can lose all files and directories of an empty folder.
@@ -248,7 +248,7 @@ export class MailFiles {
     try {
       return read();
     } catch (error) {
-      this.#tally.remark(path, `its mail came without some flags: ${messageOf(error)}`);
+      this.#tally.remark(path, `its mail was imported without some flags: ${messageOf(error)}`);
       return undefined;
     }
   }
@@ -309,7 +309,7 @@ function isListOf(directory: string, name: string, isBesideCur: boolean): boolea
 }
 
 function whyNoFile(entry: Dirent): string {
-  return entry.isSymbolicLink() ? 'a symbolic link: import what it leads to by itself' : 'neither a file nor a folder';
+  return entry.isSymbolicLink() ? 'a symbolic link: import its target separately' : 'neither a file nor a folder';
 }
 
 function isDirectory(root: string): boolean {

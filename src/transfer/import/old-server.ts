@@ -99,7 +99,7 @@ export class OldServer {
     try {
       return await this.connect();
     } catch (error) {
-      const state = `Cannot go on reading the old server: it has closed the connection${this.farewell}`;
+      const state = `Cannot continue reading the old server: it has closed the connection${this.farewell}`;
       throw new Problem('SourceLost', `${state}. ${messageOf(error)} Then run the command again.`);
     }
   }
@@ -107,7 +107,7 @@ export class OldServer {
   /** For a failure outside of `attempt`. */
   lost(error: unknown): Problem {
     const why = messageOf(error).replace(/\.$/, '') + this.#quoted(responseIn(error) ?? byeOf(this.#client));
-    return new Problem('SourceLost', `Cannot go on reading the old server: ${why}. Run the command again.`);
+    return new Problem('SourceLost', `Cannot continue reading the old server: ${why}. Run the command again.`);
   }
 
   #quoted(said: string | undefined): string {
@@ -157,6 +157,6 @@ function cannotOpen(error: unknown, hasToken: boolean, takesTokens: boolean, sai
 
 function whyRefused(hasToken: boolean, takesTokens: boolean): string {
   if (!hasToken) return `wrong user or password${takesTokens ? '. If it wants a token, give -OAuthToken' : ''}`;
-  if (!takesTokens) return 'it takes no OAuth tokens. Give -Password';
-  return 'the token has run out, or is not for this user and IMAP. Get a new one';
+  if (!takesTokens) return 'it does not accept OAuth tokens. Give -Password';
+  return 'the token has expired, or is not for this user and IMAP. Get a new one';
 }

@@ -186,7 +186,7 @@ test('merge: a mailbox has room for some: these come, the message says how many,
   await limit(33);
   await assert.rejects(
     mergerOf(worlds).run(() => undefined),
-    { code: 'MailboxFull', message: /33 of 50 messages came/ },
+    { code: 'MailboxFull', message: /33 of 50 messages were stored/ },
   );
   assert.equal(live.store.uids(inbox.id).length, 33);
   await limit(null);

@@ -200,7 +200,7 @@ export async function patiently<T>(rest: () => Promise<void>, ask: () => Promise
 function full(address: string, brought: number, missing: number): Problem {
   return new Problem(
     'MailboxFull',
-    `Cannot bring all mail into ${address}: it is full, and ${brought} of ${missing} messages came. Raise its limits with Set-Mailbox, and run the command again: it imports the rest.`,
+    `Cannot store all mail in ${address}: it is full, and ${brought} of ${missing} messages were stored. Raise its limits with Set-Mailbox, and run the command again: it imports the rest.`,
   );
 }
 

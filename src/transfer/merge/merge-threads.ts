@@ -33,7 +33,7 @@ export async function runMergeThread(
   return await resultOf(startThread(thread, { name: 'merge', limitMs: threadLimits.patientMs, workerData }), {
     onProgress,
     answer: (request) => answerOf(copy, request),
-    failed: (reason) => new Problem('MergeFailed', `Cannot bring the mail: ${reason}. Run it again.`),
+    failed: (reason) => new Problem('MergeFailed', `Cannot transfer the mail: ${reason}. Run it again.`),
   });
 }
 
@@ -78,7 +78,7 @@ export class ActiveCopy implements Peer {
     const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
     const active = member(document?.storageGroups ?? {}, this.#storageGroup)?.active ?? null;
     if (active === null) {
-      throw temporaryProblem('NotActive', `Cannot ask ${this.#storageGroup}: no copy of it is known to be active.`);
+      throw temporaryProblem('NotActive', `Cannot reach ${this.#storageGroup}: no copy of it is known to be active.`);
     }
     const channel = await network.connect(copyEndpoint(active, this.#storageGroup), CONNECT_TIMEOUT_MS);
     this.#rpc = new Rpc(channel, { clock });

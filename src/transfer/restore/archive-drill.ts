@@ -109,6 +109,6 @@ async function untilArchived(stream: Archive, lsn: number): Promise<void> {
   const wait = { limitMs: archiveLimits.drillWaitMs, pauseMs: archiveLimits.tickMs };
   if (await pollUntil(machineClock, wait, async () => (await Array.fromAsync(listBatches(stream, lsn))).length > 0))
     return;
-  const message = `Cannot test the archive: it has not reached ${formatLsn(lsn)} yet. Get-Archive says why it is behind.`;
+  const message = `Cannot test the archive: it has not reached ${formatLsn(lsn)} yet. Get-Archive shows why it is behind.`;
   throw temporaryProblem('ArchiveBehind', message);
 }

@@ -145,15 +145,15 @@ function endOf(files: readonly string[], until: RestorePoint | undefined): numbe
 /** Puts zeros over what is behind `endLsn`. */
 function cutFile(bytes: Buffer, before: LogFile | undefined, endLsn: number): { file: LogFile; isLast: boolean } {
   const header = decodeHeader(bytes);
-  if (header === undefined) throw damagedBackup('the header of a log file is not whole');
+  if (header === undefined) throw damagedBackup('the header of a log file is incomplete');
   if (before !== undefined && !follows(header, before))
-    throw damagedBackup(`log file ${header.generation} does not follow`);
+    throw damagedBackup(`log file ${header.generation} does not follow the previous one`);
   const file = emptyLogFile(header, undefined);
   let cutAt: number | undefined;
   const stop = scanRecords(bytes, file, (record, position) => {
     if (cutAt === undefined && record.lsn > endLsn) cutAt = position;
   });
-  if (stop === 'bad') throw damagedBackup(`log file ${header.generation} is damaged behind ${formatLsn(file.lastLsn)}`);
+  if (stop === 'bad') throw damagedBackup(`log file ${header.generation} is damaged after ${formatLsn(file.lastLsn)}`);
   if (cutAt === undefined) return { file, isLast: false };
   bytes.fill(0, cutAt);
   const shorter = emptyLogFile(header, undefined);

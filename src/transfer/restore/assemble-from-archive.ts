@@ -124,7 +124,7 @@ async function checkRoomIn(folder: string, bytes: number): Promise<void> {
   const freeBytes = await freeBytesIn(folder);
   const { roomyBytes } = replicationLimits;
   if (bytes + roomyBytes <= freeBytes) return;
-  const state = `${mebibytes(bytes)} MiB are to be written and ${mebibytes(roomyBytes)} MiB to be left`;
+  const state = `${mebibytes(bytes)} MiB are needed and ${mebibytes(roomyBytes)} MiB must stay free`;
   const free = `the disk has ${mebibytes(freeBytes)} MiB free`;
   throw new Problem('DiskFull', `Cannot restore into ${folder}: ${state}, and ${free}. Make room on it.`);
 }

@@ -147,7 +147,8 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
 
   /** Why mail that the source lacks need not have been deleted there. */
   #doubt(): string | undefined {
-    if (this.#isOtherAccount) return 'its UIDs stand for other mail than in the earlier import: it is another account';
+    if (this.#isOtherAccount)
+      return 'its UIDs refer to other messages than in the earlier import: it is a different account';
     return this.#unread && `${this.#unread} cannot be read. Run the command again when it can`;
   }
 

@@ -54,7 +54,10 @@ test('repeated import: another account has the same UIDVALIDITY: -Mirror deletes
   const other = folderWith({});
   writeFolder(other, 'INBOX', { mail: ['1 other'] });
   writeFolder(other, 'Sent', { next: 9, mail: [] });
-  assert.match(String(await importFrom(other, { mirrors: true })), /-Mirror has deleted nothing, .* another account/);
+  assert.match(
+    String(await importFrom(other, { mirrors: true })),
+    /-Mirror has deleted nothing, .* a different account/,
+  );
   assert.deepEqual(listed('Sent'), ['1 b']);
 });
 
