@@ -1,4 +1,4 @@
-/** How the tools that restore are told of an archive. A secret comes from the environment, where no `ps` shows it. */
+/** The archive options of the restore tools. Secrets come from the environment, where `ps` does not show them. */
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { Problem } from '../base/problem.ts';
@@ -18,7 +18,6 @@ import type { RestorePoint } from '../replication/backup/time-search.ts';
 
 const text = { type: 'string' } as const;
 
-/** For parseArgs. */
 export const archiveOptions = { from: text, key: text, endpoint: text, region: text, history: text };
 
 export type ArchiveValues = { readonly [Name in keyof typeof archiveOptions]?: string | undefined };
@@ -26,7 +25,6 @@ export type ArchiveValues = { readonly [Name in keyof typeof archiveOptions]?: s
 export interface OpenedArchive {
   readonly access: ArchiveAccess;
   readonly top: Archive;
-  /** The id of the history to restore from. */
   readonly history: string;
 }
 
@@ -34,7 +32,7 @@ export function isBucket(from: string): boolean {
   return /^\s*s3:/i.test(from);
 }
 
-/** False also if it cannot be listed: whoever reads it says why. */
+/** Also false if the folder cannot be listed: the later read reports why. */
 export async function isArchiveFolder(from: string): Promise<boolean> {
   const [listed] = await Promise.allSettled([readdir(from)]);
   return listed.status === 'fulfilled' && listed.value.some(isHistoryId);

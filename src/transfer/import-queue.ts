@@ -1,6 +1,6 @@
 /**
- * Imports into mailboxes, a few at a time and never two into one: both would bring what it lacks. The others wait. An
- * import goes on when whoever gave the command has gone, so the same command given again often meets the first one.
+ * Runs a few imports at a time, and never two into one mailbox, since both would add the missing messages. An import
+ * continues after its client disconnects, so a repeated command often finds the first one still running.
  */
 import { KeyedSemaphore } from '../base/async/keyed-semaphore.ts';
 import { type Problem, temporaryProblem } from '../base/problem.ts';

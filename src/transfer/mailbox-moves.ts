@@ -1,9 +1,8 @@
 /**
- * Move-Mailbox as a host's service carries it out, where the storage group is active that the mailbox comes to. It is
- * copied while it is in use, again and again what has changed since, until nothing has; then it leaves the one storage
- * group by one record and is in use in the other by the next. One that changes all the time leaves as soon as little is
- * left to copy, which is done while nobody serves it. Whoever is killed in between has only to be told again,
- * which move-finisher.ts does.
+ * Runs Move-Mailbox in the service of the host where the target storage group is active. The mailbox is copied while in
+ * use, in rounds, until nothing has changed. Then one record releases it from the source, and the next activates it in
+ * the target. A mailbox that keeps changing is released once little is left, and the rest is copied while it is
+ * offline. After a crash between the two records, move-finisher.ts repeats the request.
  */
 import type { transferMethods } from '../admin/transfer-methods.ts';
 import { type Clock, sleep } from '../base/clock.ts';
@@ -28,7 +27,7 @@ export type MoveResult = ResponseOf<typeof transferMethods.moveMailbox>;
 
 /** Each has a mailbox's worth of pages under way. */
 const MAX_MOVES = 4;
-/** A takeover takes seconds. */
+/** A failover takes seconds. */
 const MAX_ATTEMPTS = 30;
 const RETRY_PAUSE_MS = 1_000;
 /** Looks at a mailbox that changes all the time, before it leaves although something is left to copy. */
@@ -38,7 +37,7 @@ const MAX_PAUSE_MS = 2_000;
 /** Looks at one that changes faster than it can be copied. */
 const MAX_ROUNDS = 500;
 const ITEMS_AT_ONCE = 500;
-/** Of two hubs, as far as one may have accepted a message later than another that came before. */
+/** Tolerated clock skew between two hubs, by which a later message may have an earlier time. */
 const CLOCKS_APART_MS = 10 * 60_000;
 
 type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
@@ -85,7 +84,7 @@ export class MailboxMoves {
     }
   }
 
-  /** Its copy begins a new epoch, and whoever is connected to it connects once more. */
+  /** The target begins a new epoch, so its clients reconnect. */
   async #pass({ from, to }: MoveJob): Promise<void> {
     await changeRegister(this.#parts.register, (document) =>
       passEpoch(document, to, member(document.storageGroups, from)?.epoch ?? 0),
@@ -174,7 +173,7 @@ export class MailboxMove {
     }
   }
 
-  /** Who gets whose mail stays as it is, wherever they are. */
+  /** Only shared folders tie a mailbox: mail routing is independent of its storage group. */
   #checkTies({ address, ties: { sharedFolders } }: MovedMailbox): void {
     if (sharedFolders === 0 || this.#order.endsTies) return;
     throw new Problem(

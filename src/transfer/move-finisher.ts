@@ -1,10 +1,10 @@
 /**
- * Finishes moves of mailboxes that were interrupted between leaving and arriving: such a mailbox is in use nowhere.
- * The host that moves it is the one where the target is active, so a death there is followed by a new epoch of the
- * target. Each node looks at the storage groups that it serves when they begin one, and seldom otherwise.
+ * Finishes mailbox moves that were interrupted after the mailbox left its source and before it arrived, so that no
+ * storage group serves it. A move runs on the host where the target is active, so a crash there leads to a new epoch of
+ * the target. Each node therefore checks its active storage groups at each new epoch, and rarely otherwise.
  *
- * A move is finished only if both sides name each other: the target expects the mailbox from the source, and the source
- * has let it go to the target. One that had not left yet is in use where it was, and stays there.
+ * A move is finished only if both sides agree: the target expects the mailbox from the source, and the source has
+ * released it to the target. A mailbox that had not left yet stays where it was.
  */
 import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
@@ -25,7 +25,7 @@ const LOOK_MS = 120_000;
 
 export interface MoveFinisherOptions {
   readonly host: string;
-  /** Of the active copy. */
+  /** Sends a request to the active copy. */
   readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
   readonly mailboxMoves: Pick<MailboxMoves, 'run'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -38,7 +38,7 @@ export class MoveFinisher {
   readonly #options: MoveFinisherOptions;
   /** By GUID: why a mailbox that has left has not arrived. */
   readonly #stuck = new Map<string, string>();
-  /** The epochs at the last look that is begun. */
+  /** The epochs at the start of the last check. */
   #lookedAt = '';
   #dueMs = 0;
   #retryMs = FIRST_RETRY_MS;

@@ -1,6 +1,6 @@
 /**
- * How far the move of a mailbox is. It goes by UIDs, which have gaps, so the messages are counted from the outline of
- * each folder before the first is copied. What comes later is not counted.
+ * Tracks the progress of a mailbox move. The move goes by UIDs, which have gaps, so messages are counted from each
+ * folder's outline before copying starts. Later arrivals are not counted.
  */
 import type { Clock } from '../base/clock.ts';
 import { MAX_UID } from '../mail/limits.ts';

@@ -1,4 +1,4 @@
-/** The archive that the register names, with its secrets opened. */
+/** Builds the access to the archive that the register names, with its secrets decrypted. */
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { openSetting } from '../config/sealed-setting.ts';
 import { openCredentials } from './credentials.ts';

@@ -1,6 +1,6 @@
 /**
- * Where the current credentials for a bucket are. Temporary ones expire after hours, which is less than a base or a
- * restore may take. So a request that is refused reads them again, and whoever renews them interrupts no work.
+ * Finds the current credentials for a bucket. Temporary ones expire after hours, and a base or a restore may take
+ * longer. So a refused request reloads them, and renewing them interrupts no work.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { messageOf, Problem } from '../../base/problem.ts';

@@ -1,7 +1,7 @@
 /**
- * Work on a file system that may hang. A system call cannot be taken back, and holds one of libuv's threads until it
- * returns. So only a few calls run at a time, and one whose caller has given up keeps its place until it really ends.
- * One that is given up while it waits leaves the line with its bytes, which a `Semaphore` cannot do.
+ * Runs work on a file system that may hang. A system call cannot be cancelled and blocks one of libuv's threads until
+ * it returns. So only a few calls run at a time, and one that has timed out keeps its slot until it ends. A call that
+ * times out while queued leaves the queue and frees its bytes, which a `Semaphore` cannot do.
  */
 import type { Clock } from '../../base/clock.ts';
 import { FOLDER_SILENCE_MS, MAX_CALLS_OF_FOLDER, MAX_CALLS_OF_PROCESS } from './limits.ts';
@@ -16,7 +16,7 @@ interface Call {
   start(): void;
 }
 
-/** Of the process, as the threads are. */
+/** Shared by the whole process, like libuv's threads. */
 const waiting = new Set<Call>();
 const running = new Set<Call>();
 

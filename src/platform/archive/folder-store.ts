@@ -137,7 +137,7 @@ export class FolderStore implements ObjectStore {
     }
   }
 
-  /** All of them: whoever has made one may not have synced its parent yet. */
+  /** Syncs every level: the host that created a folder may not have synced its parent yet. */
   async #syncFoldersAbove(name: string, goOn: ContinueWork): Promise<void> {
     for (const folder of ['', ...foldersAbove(name)].reverse()) {
       goOn();
@@ -189,7 +189,7 @@ function isFolder(entry: string): boolean {
   return entry.endsWith('/');
 }
 
-/** Of `a/b/c`: `a` and `a/b`. */
+/** For `a/b/c`, returns `a` and `a/b`. */
 function foldersAbove(name: string): string[] {
   return [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index));
 }

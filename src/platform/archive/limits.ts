@@ -1,10 +1,10 @@
-/** The bounds of the stores that an archive lies in. */
+/** Limits of the archive's object stores. */
 import { DAY_MS, HOUR_MS, KIB, MIB, MINUTE_MS } from '../../base/units.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
 
 /** Compression may add a little to what does not compress. */
 export const MAX_OBJECT_BYTES = archiveLimits.objectBytes + MIB;
-/** Of a call that makes progress: the largest object at 400 kbit/s. */
+/** Bounds even a call that makes progress: enough for the largest object at 400 kbit/s. */
 export const MAX_CALL_MS = HOUR_MS;
 
 /** Longer than for S3: a share may send a whole object within one fsync. */
@@ -14,13 +14,13 @@ export const FILE_PIECE_BYTES = 2 * MIB;
 export const MAX_CALLS_OF_FOLDER = 2;
 export const MAX_CALLS_OF_PROCESS = 3;
 export const SIZES_A_CALL = 128;
-/** Each further attempt needs somebody else to have removed the folder in between. */
+/** An attempt is repeated only if another writer has removed the folder in between. */
 export const MAX_RENAME_ATTEMPTS = 8;
 /** An unfinished file of this age was left by a crash. Far more than a call takes, or than clocks differ by. */
 export const LEFTOVER_AGE_MS = DAY_MS;
 
 export const S3_SILENCE_MS = MINUTE_MS;
-/** Of one request that fails temporarily. The pause doubles, and no attempt starts later than the limit. */
+/** For a request that fails temporarily. The pause doubles, and no attempt starts later than the limit. */
 export const REQUEST_ATTEMPTS = 7;
 export const FIRST_RETRY_MS = 40;
 export const REQUEST_RETRY_LIMIT_MS = 10_000;

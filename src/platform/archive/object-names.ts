@@ -1,6 +1,6 @@
 /**
- * Which names are an archive's. Others may lie among them, such as `lost+found`, `.snapshot` or the empty key by which
- * an S3 console stands for a folder; a store lists none of those.
+ * Recognises the names of an archive's objects. A store never lists foreign names, such as `lost+found`, `.snapshot` or
+ * the empty key with which an S3 console represents a folder.
  */
 import { assert } from '../../base/assert.ts';
 

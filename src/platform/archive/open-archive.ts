@@ -1,4 +1,4 @@
-/** From what an administrator gave to the archive itself. */
+/** Opens an archive from the settings that an administrator gave. */
 import { Archive } from '../../replication/archive/archive.ts';
 import { retryingStore } from '../../replication/archive/reading/retrying-store.ts';
 import { damagedObject } from '../../replication/archive/sealing.ts';

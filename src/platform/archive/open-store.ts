@@ -1,4 +1,4 @@
-/** From an archive's address to its store, and the trial of a store before an archive depends on it. */
+/** Opens the object store at an archive's address, and probes it before an archive depends on it. */
 import { randomBytes, randomUUID } from 'node:crypto';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
@@ -16,7 +16,7 @@ export type { StoreAddress };
 
 /** A folder has no use for any of them. */
 export interface StoreOptions extends S3StoreOptions {
-  /** Of a request that fails temporarily. */
+  /** Attempts for a request that fails temporarily. */
   readonly attempts?: number;
   readonly renewal?: CredentialSource | undefined;
   /** Given: objects that delete markers hide are listed too. */

@@ -1,4 +1,4 @@
-/** A timeout that a slow link survives: it counts from the last progress. One on the whole call stands behind it. */
+/** A timeout that counts from the last progress, so a slow link survives it. A second one bounds the whole call. */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { MAX_CALL_MS } from './limits.ts';
 

@@ -25,17 +25,17 @@ import { exchange, type HttpReply, type HttpRequest } from './s3-exchange.ts';
 import { isCutShort } from './s3-xml.ts';
 
 export interface BucketAccess {
-  /** Of the bucket, without `/` at the end. */
+  /** The bucket's URL, without a trailing `/`. */
   readonly url: string;
   readonly region: string;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
-  /** Of temporary credentials. */
+  /** Only temporary credentials have one. */
   readonly sessionToken?: string;
 }
 
 export interface BucketOptions {
-  /** Of a request that fails temporarily. */
+  /** Attempts for a request that fails temporarily. */
   readonly attempts?: number | undefined;
   /** Gives the current credentials, or undefined if they cannot be read now. */
   readonly renew?: (() => BucketAccess | undefined) | undefined;
@@ -52,7 +52,7 @@ export interface S3Request {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
   readonly maxReplyBytes?: number;
-  /** Of the XML document that a success has. */
+  /** The root element that a successful response must have. */
   readonly xmlRoot?: string;
 }
 

@@ -1,4 +1,4 @@
-/** What a reply of S3 that is no success means for an archive, and what an administrator can do about it. */
+/** Maps S3's error responses to Problem codes and to advice for the administrator. */
 import type { StoreProblemCode } from '../../replication/archive/object-store.ts';
 import { MAX_ERROR_PAGE_BYTES } from './limits.ts';
 import type { HttpReply } from './s3-exchange.ts';
@@ -52,7 +52,7 @@ export function s3ErrorOf({ status, headers, body }: HttpReply): S3Error {
   };
 }
 
-/** Of the error page of a proxy. */
+/** Extracts the text of a proxy's error page. */
 function plainText(body: Buffer): string {
   const text = body.toString('utf8', 0, MAX_ERROR_PAGE_BYTES);
   return text.includes('\uFFFD')

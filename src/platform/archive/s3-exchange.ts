@@ -1,8 +1,7 @@
 /**
- * One HTTP request and its reply, on connections that are kept. `fetch` would copy each body, show no progress of an
- * upload, and say "fetch failed" whatever has happened.
+ * One HTTP request and its response, on keep-alive connections. `fetch` would copy each body, show no upload progress,
+ * and report every error as "fetch failed".
  */
-
 import http from 'node:http';
 import https from 'node:https';
 import type { Cancel, Clock } from '../../base/clock.ts';
@@ -17,7 +16,7 @@ export interface HttpRequest {
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array | undefined;
-  /** Of a reply with status 200. */
+  /** Applies to a response with status 200. */
   readonly maxReplyBytes: number;
 }
 

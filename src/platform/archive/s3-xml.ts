@@ -11,10 +11,7 @@ export interface XmlElement {
   text: string;
 }
 
-/**
- * Undefined unless the bytes are one whole element called `rootName`: a list that is cut off must not pass for a short
- * one.
- */
+/** Undefined unless the bytes are one complete `rootName` element, so a truncated list cannot pass as short. */
 export function readXml(bytes: Buffer, rootName: string): XmlElement | undefined {
   const text = bytes.toString().trimEnd();
   const document: XmlElement = { name: '', children: [], text: '' };
@@ -54,7 +51,7 @@ export function childrenOf(element: XmlElement, name: string): XmlElement[] {
   return element.children.filter((child) => child.name === name);
 }
 
-/** Of the first child of that name; empty if there is none. */
+/** The text of the first child with that name; empty if there is none. */
 export function textOf(element: XmlElement | undefined, name: string): string {
   return element?.children.find((child) => child.name === name)?.text ?? '';
 }

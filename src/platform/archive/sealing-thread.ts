@@ -1,5 +1,4 @@
-/** The thread behind thread-sealer.ts: it answers each order, one after the other. */
-
+/** The worker thread of thread-sealer.ts. It handles one request at a time. */
 import { parentPort } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
 import { discard } from '../../base/discard.ts';

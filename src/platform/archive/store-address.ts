@@ -1,7 +1,4 @@
-/**
- * Where an archive is to lie, as an administrator has typed it. A message repeats nothing of an address that could be a
- * secret in the wrong place.
- */
+/** Parses an archive's address as an administrator typed it. Errors quote nothing that could be a misplaced secret. */
 import { isAbsolute, resolve } from 'node:path';
 import { Problem } from '../../base/problem.ts';
 import type { BucketAccess } from './s3-bucket.ts';
@@ -9,7 +6,7 @@ import type { BucketAccess } from './s3-bucket.ts';
 export interface StoreAddress {
   /** `s3://bucket/path`, or an absolute folder. */
   readonly to: string;
-  /** Of a store that is not Amazon's. Without a scheme it is https. */
+  /** For a store other than Amazon's. The default scheme is https. */
   readonly endpoint?: string | undefined;
   readonly region?: string | undefined;
   readonly accessKeyId?: string | undefined;

@@ -1,6 +1,6 @@
 /**
- * Compresses, encrypts and hashes for the archive in a thread of its own. On libuv's pool a base would stand in line
- * with the syncs of packs. The thread ends when it has had no work for a while.
+ * Compresses, encrypts and hashes archive objects in a worker thread, which exits when idle. On libuv's pool, a base
+ * would compete with the syncs of packs.
  */
 import type { Worker } from 'node:worker_threads';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';

@@ -1,4 +1,4 @@
-/** A certificate in a folder as administrators see it: whom it names, until when, and why it is not taken. */
+/** Describes a certificate for administrators: its names, its expiry, and why it is not in use. */
 import { X509Certificate } from 'node:crypto';
 import type { CertificateReport } from '../../admin/context.ts';
 import { messageOf } from '../../base/problem.ts';

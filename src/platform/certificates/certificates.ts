@@ -18,7 +18,7 @@ const KEY_ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
  * whose certificates end on one day stops on that day.
  */
 const YEARS = 100;
-/** Of what mail programs see. Some of them want no long ones. */
+/** Validity of the certificate for mail clients, some of which reject long periods. */
 const CLIENTS_YEARS = 10;
 /**
  * A machine whose clock is behind, be it at 1970 with a dead battery, must still find its own
@@ -76,7 +76,7 @@ export async function issueCertificate(
   return { certificate, key: await privateKeyPem(keys), ca: authority.certificate };
 }
 
-/** A key that stays where it is made, and what proves to the authority that somebody has it. Both PEM. */
+/** A private key that never leaves this machine, and the request that proves its possession. Both PEM. */
 export interface RequestedKey {
   readonly key: string;
   /** PKCS #10. What is to stand in the certificate is not for it to say. */

@@ -1,7 +1,6 @@
 /**
- * The certificate that clients are shown. A program renews it every few weeks, and writes key and certificate one after
- * the other, whenever it likes. So the files are looked at again and again, and taken when they fit together. What
- * cannot be used is said once, and clients go on being shown the one before.
+ * Loads the certificate shown to clients. A renewal writes key and certificate separately and at any time, so the files
+ * are polled and used once they match. Unusable files are reported once, and the previous certificate stays.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -106,7 +105,7 @@ function readUsable(folder: string): Identity {
   throw new Problem('CertificateUnusable', `Cannot use the certificate for clients in ${folder}: ${fault}.`);
 }
 
-/** `onRenewed` is told of each one that is better than `shown`. `lookNow`: for who knows that the files are whole. */
+/** Calls `onRenewed` for each certificate better than `shown`. Call `lookNow` once the files are complete. */
 export function watchClientCertificate(
   options: ClientCertificateOptions & { readonly shown: Identity; readonly onRenewed: (identity: Identity) => void },
 ): PeriodicTask & { lookNow(): void } {

@@ -1,7 +1,4 @@
-/**
- * A certificate with its key, as files and in memory. Apart from their making (certificates.ts), because every process
- * reads one and only the forming of a cluster makes any.
- */
+/** Reads and writes a certificate with its key. Every process needs this, but few need certificates.ts. */
 import { createHash, type X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,7 +66,6 @@ function dateOf(date: Date): string {
 
 /** The folders of a host's data folder that hold its identities. */
 export const identityFolders = {
-  /** Between hosts. */
   host: 'tls',
   /** What clients are shown (STARTTLS, IMAPS); on hosts with the role hub or access. */
   clients: 'tls-clients',

@@ -12,7 +12,6 @@ import { createSecureContext, getCACertificates, type SecureContext, setDefaultC
 let context: SecureContext | undefined;
 let isDefault = false;
 
-/** For the option `secureContext`. */
 export function trustedAuthorities(): SecureContext {
   context ??= createSecureContext({ ca: knownAuthorities() });
   return context;
@@ -25,10 +24,7 @@ export function knownAuthorities(): string[] {
   return [...new Map(all.map((pem) => [pem.replace(/\s/g, ''), pem])).values()];
 }
 
-/**
- * For a library that takes no TLS options. It affects the calling thread only, and no connection that names its own
- * `ca`.
- */
+/** For libraries without TLS options. Affects only this thread, and no connection with its own `ca`. */
 export function trustAuthoritiesByDefault(): void {
   if (!isDefault) setDefaultCACertificates(knownAuthorities());
   isDefault = true;

@@ -1,14 +1,10 @@
 /**
- * Hosts, storage groups and domains come and go while everything runs. Every part of a process holds the same
- * configuration and asks it when it needs an address, so the lists in it are replaced in place; what is the host's own
- * never changes.
+ * Applies changed lists of hosts, storage groups and domains at run time. All parts of a process share one
+ * configuration object, so the lists are replaced in place. The host's own settings never change.
  */
 import type { HostConfig } from './config.ts';
 
-/**
- * Everything that reads `config` reads the lists of `latest` from now on;
- * `network` listens and connects by them.
- */
+/** Replaces the lists in `config` with those of `latest`, and makes `network` listen and connect by them. */
 export function adoptHosts(
   config: HostConfig,
   latest: Pick<HostConfig, 'hosts' | 'networks'> &

@@ -39,7 +39,7 @@ export const hostFiles = {
   agreed: (dataFolder: string) => join(dataFolder, 'agreed.json'),
   /** The folder of this host's vote in the cluster's register. */
   acceptor: (dataFolder: string) => join(dataFolder, 'acceptor'),
-  /** Who votes on the register, as this host last learned it. */
+  /** The register's voters, as last known to this host. */
   votes: (dataFolder: string) => join(dataFolder, 'votes.json'),
   /** Where the register is in etcd or on a quorum disk: as this host last read it. */
   register: (dataFolder: string) => join(dataFolder, 'register.json'),
@@ -58,13 +58,13 @@ export const hostFiles = {
   copy: (dataFolder: string, storageGroup: string) => join(dataFolder, 'copies', storageGroup),
   /** Logs of messages that a hub has answered for. */
   queues: (dataFolder: string) => join(dataFolder, 'queues'),
-  /** Of long messages, while they come to the hub. */
+  /** Spool for large messages that the hub is receiving. */
   coming: (dataFolder: string) => join(dataFolder, 'coming'),
-  /** Of long messages, while mail programs upload them. */
+  /** Spool for large messages that mail clients are uploading. */
   uploads: (dataFolder: string, storageGroup: string) => join(dataFolder, 'uploads', storageGroup),
   /** The addresses that a hub knows, for when no copy can be asked. */
   recipients: (dataFolder: string) => join(dataFolder, 'recipients'),
-  /** Who takes mail for postmaster, if somebody was named. */
+  /** The recipient of mail for postmaster, if one was set. */
   postmaster: (dataFolder: string) => join(dataFolder, 'postmaster'),
   /** What administrators set for all hubs. */
   transport: (dataFolder: string) => join(dataFolder, 'transport.json'),
@@ -77,7 +77,7 @@ export const hostFiles = {
   acmeOrders: (dataFolder: string) => join(dataFolder, 'acme-orders.json'),
   /** Where the copies send their logs. */
   archive: (dataFolder: string) => join(dataFolder, 'archive.json'),
-  /** Of a cluster that was restored for a drill: its hub sends nothing to other servers. */
+  /** Marks a cluster that was restored for a drill: its hub sends nothing to other servers. */
   drill: (dataFolder: string) => join(dataFolder, 'drill'),
   /** What this host's processes have seen of messages. */
   tracking: (dataFolder: string) => join(dataFolder, 'tracking'),
@@ -88,7 +88,7 @@ export const hostFiles = {
   setup: (dataFolder: string) => join(dataFolder, 'setup.json'),
   /** At which the cluster writes, for the queues. */
   formatLevel: (dataFolder: string) => join(dataFolder, 'format-level.json'),
-  /** Who logs in to the HTTP interface by name. */
+  /** The named accounts of the HTTP interface. */
   administrators: (dataFolder: string) => join(dataFolder, 'administrators.json'),
   /** Those of them who are bound to domains. Earlier versions must not find them among the others. */
   domainAdministrators: (dataFolder: string) => join(dataFolder, 'domain-administrators.json'),
@@ -100,7 +100,7 @@ export const hostFiles = {
   history: (dataFolder: string) => join(dataFolder, 'history.json'),
   /** The register's alert settings, as last seen. */
   alertSettings: (dataFolder: string) => join(dataFolder, 'alert-settings.json'),
-  /** What people were told by alerts. */
+  /** The alerts that were sent. */
   alerts: (dataFolder: string) => join(dataFolder, 'alerts.json'),
   /** SHA-256 of the token of the HTTP API, as hex. */
   apiTokenSha256: (dataFolder: string) => join(dataFolder, 'api-token.sha256'),

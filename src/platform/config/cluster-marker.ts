@@ -1,6 +1,6 @@
 /**
- * cluster.json: the mark that a folder is ours. It is written first, as not yet formed, and last, as formed; so a
- * folder in which forming was interrupted is known to hold nothing of value, and a folder without it is never touched.
+ * cluster.json marks a folder as Holdfast's. It is written first as not formed, and last as formed. So a folder whose
+ * forming was interrupted is known to hold nothing of value, and a folder without the file is never touched.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
@@ -18,7 +18,7 @@ const markerSchema = z.strictObject({
   mode: z.enum(['sync', 'sync-strict', 'async']),
   /** Clusters formed before there was a choice have a share. */
   witness: z.enum(['share', 'process', 'none', 'disk', 'etcd']).default('share'),
-  /** Of the etcd that a demo runs beside its hosts. */
+  /** Set if the demo runs an etcd beside its hosts. */
   etcdPort: z.int().min(1).max(65_534).exactOptional(),
   basePort: z.int().min(0).max(65_535),
   hosts: z

@@ -1,7 +1,6 @@
 /**
- * Changes of holdfast.yaml while its host runs: a node that comes or goes, networks and domains that change. Only
- * what changes is rewritten, so that an administrator's comments and order stay; and what is written
- * has been read as a configuration before.
+ * Edits holdfast.yaml while its host runs, when nodes, networks or domains change. Only the changed parts are
+ * rewritten, so comments and order are preserved. The result is validated before it is written.
  */
 import { Document, parseDocument, visit } from 'yaml';
 import { Problem } from '../../base/problem.ts';
@@ -163,10 +162,7 @@ function edited(
   return readable(document, config, path);
 }
 
-/**
- * Networks that were unfit before, by somebody's edit, may stay so: they do not count
- * (service/host-config/config-edits.ts).
- */
+/** Tolerates networks that were already invalid, since they are ignored (service/host-config/config-edits.ts). */
 function readable(document: Document, before: HostConfig, path: string): string {
   const text = document.toString();
   if (networkErrors(before).length === 0) parseConfig(text, path);

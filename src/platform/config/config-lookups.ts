@@ -1,4 +1,4 @@
-/** What a configuration says of hosts and networks. Apart from its reader, which a copy's process need not load. */
+/** Looks up hosts and networks in a configuration. Separate from the parser, which a copy's process need not load. */
 import { Problem } from '../../base/problem.ts';
 import { type ClusterNetwork, type NetworkHost, onlyNetwork } from '../../cluster/networks/cluster-network.ts';
 import type { HostConfig, HostEntry } from './config.ts';

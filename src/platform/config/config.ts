@@ -46,7 +46,7 @@ const hostSchema = z.strictObject({
   clusterPort: port,
   /** For each copy that this host has, by storage group: its port, or 0 for the cluster port (endpoints.ts). */
   copyPorts: z.record(z.string(), writtenNumber(z.number().int().min(0).max(65535))),
-  /** Of its certificate, as the register has it (base/wire/callers.ts); absent: every one of its name counts. */
+  /** The certificate's key, from the register (base/wire/callers.ts). Absent: any key is accepted for this name. */
   key: z.string().exactOptional(),
 });
 
@@ -106,7 +106,7 @@ const clientPortsSchema = z.strictObject({
 
 const mailAddress = z.string().regex(/^[^\s@<>]+@[^\s@<>]+$/, 'a mail address is expected');
 
-/** Where a person is told what is wrong. */
+/** Where alerts are sent. */
 const alertsSchema = z
   .strictObject({
     mail: z.union([mailAddress.transform((address) => [address]), z.array(mailAddress).min(1).max(20)]).exactOptional(),
@@ -116,7 +116,6 @@ const alertsSchema = z
       .regex(/^(\[[\da-f:.]+\]|[a-z\d][a-z\d.-]*)(:\d{1,5})?$/i, 'a server is expected, such as relay.example.net:25')
       .exactOptional(),
     webhook: z.url({ protocol: /^https?$/ }).exactOptional(),
-    /** For a shell of this host. */
     command: z.string().min(1).max(1_000).exactOptional(),
   })
   .refine(({ mail, webhook, command }) => [mail, webhook, command].some((way) => way !== undefined), {
@@ -140,7 +139,7 @@ const configSchema = z.strictObject({
   format: z.literal(1),
   cluster: z.strictObject({ id: z.string().regex(/^[0-9a-f]{32}$/), name }),
   host: name,
-  /** Of this node, as the register has it (Set-ClusterNode). */
+  /** This node's location, from the register (Set-ClusterNode). */
   location: locationSchema.optional(),
   hosts: z.array(hostSchema).min(1).max(MAX_NODES),
   networks: z.array(networkSchema).min(1).max(8).optional(),
@@ -185,7 +184,7 @@ export function loadConfig(dataFolder: string): HostConfig {
   return judged(loadWrittenConfig(dataFolder), join(dataFolder, CONFIG_FILE_NAME));
 }
 
-/** The same, but its networks may be unfit: somebody has edited them. Problem('ConfigUnreadable' | 'ConfigInvalid') */
+/** Like `loadConfig`, but accepts invalid networks from a manual edit. Problem('ConfigUnreadable' | 'ConfigInvalid') */
 export function loadWrittenConfig(dataFolder: string): HostConfig {
   const path = join(dataFolder, CONFIG_FILE_NAME);
   let bytes: Buffer;
@@ -258,7 +257,7 @@ function checkQuorum(config: HostConfig, path: string): void {
   }
 }
 
-/** Who votes on the register. Problem('QuorumInvalid') */
+/** The register's voters. Problem('QuorumInvalid') */
 export function placesIn({ hosts, witness, quorumDisk, lacksWitness }: HostConfig): readonly AcceptorPlace[] {
   const nodes = hosts.filter((host) => host.roles.includes('mailbox')).map((host) => host.name);
   if (lacksWitness === true && needsWitness({ hosts, witness, quorumDisk })) return votesOfNodes(nodes);

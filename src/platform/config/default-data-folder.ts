@@ -1,7 +1,7 @@
-/** Where a cluster is looked for when nobody says --data. */
+/** Finds the cluster's data folder when --data is not given. */
 import { existsSync } from 'node:fs';
 
-/** Of the demo, below the folder where it was started. */
+/** The demo's data folder, relative to the working directory. */
 export const DEFAULT_DATA_FOLDER = '.holdfast-demo';
 /** Where the package's service has the folder of its host. */
 export const SERVICE_DATA_FOLDER = '/var/lib/holdfast';

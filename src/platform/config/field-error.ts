@@ -1,4 +1,4 @@
-/** What is wrong with a field of a file that a person wrote: a schema's own words speak to programmers. */
+/** Explains an invalid field of a hand-written file, since the schema library's messages are for programmers. */
 import type { z } from 'zod';
 
 const KINDS: Readonly<Record<string, string>> = {
@@ -23,7 +23,7 @@ const LIBRARY = /^(Invalid (input|option|string)|Too (small|big))\b/;
 
 function faultOf(issue: z.core.$ZodIssue): string {
   if (issue.code === 'unrecognized_keys') return `unknown field ${issue.keys.join(', ')}`;
-  // Whoever wrote the schema may have said it better.
+  // Prefer a custom message from the schema.
   if (!LIBRARY.test(issue.message)) return issue.message;
   if (issue.message.endsWith('received undefined')) return 'it is missing';
   if (issue.code === 'invalid_type') return `${KINDS[issue.expected] ?? issue.expected} is expected`;

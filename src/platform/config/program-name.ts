@@ -1,7 +1,4 @@
-/**
- * How the person who reads our messages calls the program: from a clone by its
- * path, installed from a package by its name.
- */
+/** The program's name in messages: its path in a clone, or its command name if installed from a package. */
 const installedAs = process.env['HOLDFAST_NAME'];
 
 export const PROGRAM_NAME = installedAs ?? 'bin/holdfast';

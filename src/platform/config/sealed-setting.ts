@@ -1,7 +1,4 @@
-/**
- * A password among the settings in the register. The register also lies on a witness's share, so it stands there locked
- * with a key that only the hosts have.
- */
+/** Encrypts passwords in the register, which is also stored on a witness's share, with a key that only hosts have. */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { messageOf, Problem } from '../../base/problem.ts';

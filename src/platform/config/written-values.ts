@@ -1,6 +1,6 @@
 /**
- * Values of a file that a person writes: a number may stand in quotes, a word of ours in any letter case, one word
- * where a list is meant. What the schema behind it says still holds.
+ * Lenient schemas for hand-written files: a number may be quoted, a keyword may have any letter case, and a single word
+ * may replace a list. The wrapped schema still applies.
  */
 import { z } from 'zod';
 

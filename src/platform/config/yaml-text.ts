@@ -1,8 +1,7 @@
 /**
- * YAML files as people really save them. An editor on Windows writes a byte-order mark or UTF-16, a chat
- * program wraps the text into a Markdown fence, a web page brings tabs and no-break spaces. What says itself
- * how it is to be read is read; everything else is refused with the line and the cause in a sentence,
- * because a parser's own message names neither.
+ * Reads YAML as users really save it: Windows editors write a byte-order mark or UTF-16, chat programs add a Markdown
+ * fence, and web pages bring tabs and no-break spaces. A file that declares its encoding is read. Anything else is
+ * refused with the line and the cause, which the parser's own message does not name.
  */
 import { isUtf8 } from 'node:buffer';
 import { parse } from 'yaml';

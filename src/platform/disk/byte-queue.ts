@@ -1,4 +1,4 @@
-/** Bytes that wait to be written, taken from the front in pieces of a bounded size. Nothing is copied. */
+/** A queue of bytes to write, taken from the front in pieces of bounded size without copying. */
 export class ByteQueue {
   #parts: Uint8Array[] = [];
   #length = 0;

@@ -34,7 +34,6 @@ export class CopyFolder implements CopyStorage {
   readonly #copyDatabase: CopyDatabase;
   readonly disk: FileSystemDisk;
   readonly databasePath: string;
-  /** A read found this body damaged. */
   onBodyDamaged: (bodyId: number) => void = () => undefined;
   readonly contentIndex?: ContentIndex;
   readonly #checkpoint: DatabaseCheckpoint;

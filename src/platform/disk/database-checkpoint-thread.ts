@@ -1,4 +1,4 @@
-/** The thread behind database-checkpoint.ts: for each message one connection and one checkpoint. */
+/** The worker thread of database-checkpoint.ts. Each message opens one connection and runs one checkpoint. */
 import { DatabaseSync } from 'node:sqlite';
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';

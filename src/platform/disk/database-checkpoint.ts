@@ -1,6 +1,6 @@
 /**
- * SQLite's checkpoints, in a thread of their own with a connection of their own: in the serving thread one stalled it
- * for 150 ms. A passive checkpoint never makes the writer wait; it carries over what is committed and syncs it.
+ * Runs SQLite's checkpoints on a worker thread with its own connection, since one stalled the serving thread for 150
+ * ms. A passive checkpoint never blocks the writer; it copies and syncs what is committed.
  */
 import { basename } from 'node:path';
 import type { Worker } from 'node:worker_threads';

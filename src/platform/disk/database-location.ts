@@ -1,8 +1,7 @@
 /**
- * Where a copy's database is opened. On shared storage it may lie on a network file system, where SQLite's shared
- * memory (a mapped file beside the database) is not to be relied on. All connections are of one process there, threads
- * included, so what they must know of each other can lie in its memory: that is SQLite's VFS `unix-excl`. Elsewhere
- * other processes may read along, as eseutil does.
+ * Chooses how a copy's database is opened. Shared storage may be a network file system, where SQLite's memory-mapped
+ * file is unreliable. All connections are in one process there, so the VFS `unix-excl` keeps that state in process
+ * memory. Elsewhere, other processes such as eseutil may read concurrently.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

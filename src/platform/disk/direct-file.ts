@@ -1,9 +1,9 @@
 /**
- * Writes that go past the system's cache (O_DIRECT), for bytes that are synced at once and seldom read. Through the
- * cache each MiB costs new memory and a copy, and pushes out what people read: 2.3 ms of a processor in place of 0.3.
+ * Writes that bypass the page cache (O_DIRECT), for bytes that are synced at once and rarely read. Through the cache,
+ * each MiB costs new memory and a copy (2.3 ms of CPU instead of 0.3), and evicts what users read.
  *
- * Memory, position and length must all be whole blocks (open(2)). A file system that wants more, or does not know
- * the flag, says EINVAL and has written nothing. Then the same bytes go through the cache. A sync is needed either way.
+ * Memory, position and length must be whole blocks (open(2)). A file system that needs more, or lacks the flag, returns
+ * EINVAL and writes nothing. The bytes then go through the cache. A sync is needed either way.
  */
 import { closeSync, constants, fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { errorCode } from '../../base/problem.ts';
@@ -25,7 +25,7 @@ export function refusesDirect(error: unknown): boolean {
 
 /** A file that is there. Every call waits for the disk, so it is for a thread of its own. Errors are the system's. */
 export class DirectFile {
-  /** Of the file now. */
+  /** The file's current path. */
   path: string;
   #descriptor: number;
   #isDirect: boolean;

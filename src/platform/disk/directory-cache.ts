@@ -1,8 +1,4 @@
-/**
- * The list of recipients in a file of the hub's data folder. Written beside and renamed, so that a crash leaves the old
- * list or the new one; both are good.
- */
-
+/** Caches the recipients in the hub's data folder. A crash leaves the old or the new file; both are valid. */
 import { readFile, stat } from 'node:fs/promises';
 import { isMissing } from '../../base/problem.ts';
 import { MIB } from '../../base/units.ts';

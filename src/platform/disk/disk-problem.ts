@@ -1,7 +1,6 @@
 /**
- * The file system's errors in our words: those that callers tell apart have a code of their own, the rest is a failed
- * disk. The system's own text names calls and paths of ours; of the errors that a disk answers with, it says nothing
- * that a person could use, so they have a text here.
+ * Converts file system errors to Problems. Those that callers distinguish have their own code, and the rest count as a
+ * failed disk. Common errors get their own text, since the system's names only calls and internal paths.
  */
 import { errorCode, messageOf, Problem } from '../../base/problem.ts';
 

@@ -1,6 +1,6 @@
 /**
- * The `Disk` port on the machine's file system, inside one root folder. It may use libuv's pool of threads: nothing
- * that an answer waits for goes through here (that is log-device.ts).
+ * The `Disk` port on the file system, inside one root folder. It may use libuv's thread pool, because no response to a
+ * client waits for it (unlike log-device.ts).
  */
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
@@ -134,7 +134,6 @@ export class FileSystemDisk implements Disk {
     }
   }
 
-  /** For messages. */
   #folderName(folder: string): string {
     return `the folder ${folder === '' || folder === '.' ? this.#root : this.#shown(folder)}`;
   }

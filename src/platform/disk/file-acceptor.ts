@@ -1,12 +1,11 @@
 /**
- * A vote in a local file: a node's own, or a witness process's. Every change replaces the file as a whole: write beside
- * it, sync, rename over it, sync the folder; only then does the answer leave. The lock on the host's data folder keeps
- * other processes away. Requests that came while the file was being replaced are answered from one next replacement: a
- * slow disk makes each of them late, and does not make them queue up.
+ * A vote in a local file, of a node or a witness process. Every change replaces the whole file (write, sync, rename,
+ * sync the folder) before the response is sent. The lock on the data folder excludes other processes. Requests that
+ * arrive during a replacement share the next one, so a slow disk delays them but builds no queue.
  *
- * After a failure past the sync of the new file nobody knows which state the folder holds after a power loss, so the
- * vote is silent until the process starts again and reads what is there (a failed fsync is final). A failure before
- * that leaves the old file as it was.
+ * After a failure later than the sync of the new file, the state after a power loss is unknown. So the vote stops
+ * responding until the process restarts and reads the file (a failed fsync is final). An earlier failure leaves the old
+ * file intact.
  */
 import { mkdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

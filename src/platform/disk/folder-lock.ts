@@ -1,7 +1,6 @@
 /**
- * The lock of a data folder: held by a process, gone with it, however it ends. SQLite's lock on a file of its own
- * serves, for Node has no flock(); a file with a process id would have to be believed after a restart of the machine,
- * when the id belongs to somebody else.
+ * Locks a data folder until the process ends, however it ends. Node has no flock(), so this uses SQLite's lock on a
+ * dedicated file. A PID file would mislead after a reboot, when another process has that id.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Folders made and removed so that a failure says what it was: Node's recursive `mkdir` calls every failure of a parent
- * "no such file", its `rmSync` gives neither the error's code nor its name.
+ * Creates and removes folders with accurate errors. Node's recursive `mkdir` reports every failure of a parent as "no
+ * such file", and its `rmSync` gives neither the error's code nor its name.
  */
 import {
   closeSync,
@@ -70,7 +70,7 @@ export function removeFolder(path: string): void {
   });
 }
 
-/** That error is none. */
+/** Ignores errors with that code. */
 function unless(code: string, change: () => void): void {
   try {
     change();
@@ -80,9 +80,9 @@ function unless(code: string, change: () => void): void {
 }
 
 export interface FreshFolder {
-  /** To be filled. */
+  /** The folder to fill. */
   readonly temporary: string;
-  /** Gives it its name. */
+  /** Renames it to its final name. */
   finish(): void;
 }
 

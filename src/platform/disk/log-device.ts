@@ -1,14 +1,11 @@
 /**
- * The `LogDevice` port: a thread of its own that does nothing but write and fdatasync, synchronously. libuv's pool has
- * four threads for everything; twelve password hashes in it pushed an fdatasync from 0.3 ms to 464 ms.
+ * The `LogDevice` port: a dedicated thread that only writes and calls fdatasync, synchronously. libuv's pool has four
+ * threads for everything; twelve password hashes in it pushed an fdatasync from 0.3 ms to 464 ms.
  *
- * Bytes cross in shared memory: the chunks of one operation are gathered in a staging area that both sides map, and a
- * small message says where they go. What fits into the area beside what the thread has not written yet is told it at
- * once: it begins with the next operation without coming back for it. A long operation crosses in pieces, of which only
- * the last one is synced: memory for all of it at once would be new memory each time, and to fill it would hold this
- * thread for long.
+ * The bytes of an append are copied into a staging area in shared memory, and a small message says where to write them.
+ * Every operation that fits is posted at once, so the thread never waits between operations. A large append is split
+ * into pieces, and only the last is synced: staging it whole would need new memory and block this thread.
  */
-
 import type { Worker } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
 import { asBuffer } from '../../base/bytes.ts';
@@ -28,8 +25,8 @@ import { StagingRing } from './staging-ring.ts';
 /** Several log files of the usual size. */
 const STAGING_BYTES = 4 * MIB;
 /**
- * While one is written, the next one is filled. Whole blocks: a file that is written again from its beginning must not
- * get zeros behind a piece, where it has records.
+ * Half the area, so that one piece is filled while another is written. Whole blocks, because padding a piece with zeros
+ * would overwrite records when a file is rewritten from its start.
  */
 const PIECE_BYTES = STAGING_BYTES / 2 - FILE_BLOCK_BYTES;
 
@@ -38,7 +35,7 @@ interface Operation {
   request: LogWriterRequest;
   chunks: readonly Uint8Array[];
   done: PromiseWithResolvers<void>;
-  /** It has a place in the staging area. */
+  /** It holds a range of the staging area. */
   isStaged: boolean;
 }
 
@@ -49,7 +46,7 @@ export class ThreadLogDevice implements LogDevice {
   readonly #ring = new StagingRing(STAGING_BYTES);
   readonly #ended = Promise.withResolvers<void>();
   #waiting: Operation[] = [];
-  /** Oldest first: what the thread was told and has not answered. */
+  /** Operations posted to the thread that have no reply yet, oldest first. */
   #underWay: Operation[] = [];
   #failure: Error | undefined;
   #closing = false;
@@ -78,7 +75,7 @@ export class ThreadLogDevice implements LogDevice {
       await makeZeros(pathInside(this.#root, name), sizeBytes);
     } catch (error) {
       const problem = diskProblem(error, `prepare ${name}`);
-      // No byte that anybody depends on was touched: the next attempt may find room.
+      // A full disk is not final here: no record was touched, and the next attempt may find space.
       if (!isProblem(problem, 'DiskFull')) this.#refuse(problem);
       throw problem;
     }
@@ -96,7 +93,7 @@ export class ThreadLogDevice implements LogDevice {
         parts,
       );
       if (isSynced) return written;
-      // An error of any piece is the last one's as well.
+      // If a piece fails, the last one fails too, and the caller awaits that.
       written.catch(() => undefined);
       at += length;
     }
@@ -136,7 +133,7 @@ export class ThreadLogDevice implements LogDevice {
     }
   }
 
-  /** False: there is no room until the thread has written something. */
+  /** Returns false if the staging area is full until the thread has written more. */
   #stage(operation: Operation, request: LogWriterRequest & { type: 'append' }): boolean {
     if (request.length === 0) return true;
     const before = bytesInBlockBefore(request.position);
@@ -146,7 +143,7 @@ export class ThreadLogDevice implements LogDevice {
     request.from = from;
     let at = from + before;
     for (const chunk of operation.chunks) {
-      // Not `set`: into shared memory it goes byte by byte, unless both sides happen to be aligned alike.
+      // `set` copies into shared memory byte by byte, unless both sides happen to be aligned alike.
       at += asBuffer(chunk).copy(this.#staging, at);
     }
     return true;
@@ -172,10 +169,7 @@ export class ThreadLogDevice implements LogDevice {
     if (!this.#closing) this.#fail(new Error('The log writer thread has ended'));
   }
 
-  /**
-   * Everything that waits, and everything that comes, gets the first error. What
-   * the thread was told it does, and answers.
-   */
+  /** Rejects queued and future operations with the first error. Those already posted still complete. */
   #refuse(error: Error): void {
     this.#failure ??= error;
     const rejected = this.#waiting;
@@ -183,7 +177,7 @@ export class ThreadLogDevice implements LogDevice {
     for (const { done } of rejected) done.reject(this.#failure);
   }
 
-  /** The thread has failed: what it was told behind that it does not do. */
+  /** The thread has failed, so the operations already posted are rejected too. */
   #fail(error: Error): void {
     this.#refuse(error);
     const rejected = this.#underWay;

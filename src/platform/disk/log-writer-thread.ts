@@ -1,13 +1,10 @@
 /**
- * The log writer's own thread: takes one request at a time and answers when it is done; with a write that is synced, it
- * and all before it are durable then. All calls are synchronous on purpose. After the first error of a write, a sync, a
- * rename or a close, it refuses everything: what the kernel made of the bytes is unknown, and a later fsync that
- * succeeds proves nothing.
+ * The log writer's thread. It handles one request at a time, deliberately with synchronous calls. The reply to a synced
+ * write means that it and all earlier writes are durable. After the first failed write, sync, rename or close it
+ * refuses everything: the state of the bytes is unknown, and a later successful fsync proves nothing.
  *
- * It writes whole blocks (direct-file.ts). Before the new bytes stand those that the block has already, behind them
- * zeros.
+ * It writes whole blocks (direct-file.ts): the block's existing bytes, the new bytes, then zeros.
  */
-
 import { closeSync, fsyncSync, openSync, readSync, renameSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';

@@ -1,6 +1,6 @@
 /**
- * Large messages on their way into packs, oldest first. They are written in pieces, so that the thread that has them is
- * never held by one of them for long; until a piece is in its file, readers get it from here.
+ * Queues large messages for their packs. They are written in pieces, so that none blocks the thread for long. Readers
+ * get a piece from this queue until it is in its file.
  */
 
 export interface LongWrite {
@@ -11,7 +11,7 @@ export interface LongWrite {
 
 export class LongWrites {
   #writes: LongWrite[] = [];
-  /** Of the oldest one. */
+  /** Bytes of the oldest message that are already written. */
   #written = 0;
   #bytes = 0;
 

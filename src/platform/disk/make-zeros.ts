@@ -1,9 +1,8 @@
 /**
- * A file of zeros for the log, made on libuv's pool beside the log's writer: a few are made ahead, so nobody waits for
- * one while the pool is held up by something else. Only what waits for the disk goes there. Each way there and back
- * wakes two threads, and a flood of mail needs a hundred files a second.
+ * Creates a zero-filled log file on libuv's pool. A few are created ahead, so a busy pool delays no write. Only calls
+ * that wait for the disk use the pool: each round trip wakes two threads, and heavy load needs a hundred files a
+ * second.
  */
-
 import { closeSync, constants, fsync, open, write } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';

@@ -1,13 +1,11 @@
 /**
- * The `PackDevice` port on the machine's file system: `packs/00000001.pack` and so on. Appends gather in memory and
- * leave in runs of a mebibyte, because a write for each message would be a system call for each; the log has them on
- * the disk long before. Full runs go to a thread (pack-writer.ts). A longer message is written piece by piece, with
- * turns for others between the pieces. `sync` is called once per database commit, and runs on libuv's pool: nobody's
- * answer waits.
+ * The `PackDevice` port on the file system: `packs/00000001.pack` and so on. Appends are buffered and written in runs
+ * of 1 MiB, to avoid a system call per message; the log has made them durable long before. Full runs go to a thread
+ * (pack-writer.ts). A larger message is written in pieces, yielding between them. `sync` is called once per database
+ * commit, and runs on libuv's pool, since no response waits for it.
  *
- * After an error of a write or a sync nobody knows what is on the disk, so the first one is final.
+ * After a failed write or sync the state of the disk is unknown, so the first error is final.
  */
-
 import {
   closeSync,
   fdatasync,
@@ -37,7 +35,7 @@ import { ReadAhead, WINDOW_BYTES } from './read-ahead.ts';
 const fdatasyncOnPool = promisify(fdatasync);
 
 const RUN_BYTES = MIB;
-/** Of long messages so much may wait to be written; more is written at once. */
+/** This many bytes of large messages may wait to be written; any more are written at once. */
 const MAX_LONG_BYTES = 64 * MIB;
 const MAX_OPEN_PACKS = 64;
 const PACK_NAME = /^(\d{8,})\.pack$/;
@@ -83,7 +81,7 @@ export class FilePackDevice implements PackDevice {
   }
 
   bodyDamaged(bodyId: number): void {
-    // Whoever mends it may be another process.
+    // Another process may repair the pack.
     this.#ahead.forget();
     this.#onBodyDamaged(bodyId);
   }
@@ -115,7 +113,7 @@ export class FilePackDevice implements PackDevice {
     if (!this.#isWritingOn) this.#writeOn();
   }
 
-  /** The next piece of what is long, when everybody else has had his turn. */
+  /** Writes the next piece of a large message, after yielding to other work. */
   #writeOn(): void {
     this.#isWritingOn = this.#long.bytes > 0;
     if (!this.#isWritingOn) return;
@@ -124,7 +122,7 @@ export class FilePackDevice implements PackDevice {
         this.#writeLong(Math.max(0, this.#long.bytes - RUN_BYTES));
         this.#writeOn();
       } catch {
-        // It is final, and whoever comes next is told.
+        // The error is final, and the next caller receives it.
         this.#long.clear();
         this.#isWritingOn = false;
       }
@@ -280,7 +278,7 @@ export class FilePackDevice implements PackDevice {
     try {
       const descriptor = this.#existing(pack);
       if (descriptor === undefined) return Buffer.alloc(0);
-      // Of little it is not asked how much is there: that costs as much as reading it.
+      // A small read skips the size check, which costs as much as the read.
       const available =
         length <= RUN_BYTES ? length : Math.max(0, Math.min(length, fstatSync(descriptor).size - position));
       const bytes = Buffer.allocUnsafeSlow(available);
@@ -310,7 +308,6 @@ export class FilePackDevice implements PackDevice {
     return this.#existing(pack) ?? this.#openFile(pack, 'wx+');
   }
 
-  /** Undefined when there is no such pack. */
   #existing(pack: number): number | undefined {
     const open = this.#open.get(pack);
     if (open !== undefined) {

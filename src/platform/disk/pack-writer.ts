@@ -1,12 +1,11 @@
 /**
- * Writes the runs of packs while mail pours in: on a thread of its own, and past the system's cache. The thread that
- * serves would spend a third of its time for large mail on that cache, and the flood would push out what people read.
- * Mail that trickles never fills a run, so it stays in the cache for its reader, and the thread is never started.
+ * Writes runs of packs under heavy load, on a worker thread and bypassing the page cache. For large mail the serving
+ * thread would spend a third of its time on that cache, and evict what users read. Light traffic never fills a run, so
+ * it stays cached for its readers and the thread never starts.
  *
- * The pool of libuv would not do. Who cuts a pack, or lets go of it, must know at once that nothing is written to it
- * any more, and only a thread can be waited for. For the same reason nobody else writes while this one `isBusy`.
+ * libuv's pool would not do: before a pack is truncated or released, all writes to it must have ended, and only a
+ * thread can be awaited synchronously. For the same reason nothing else writes while this writer `isBusy`.
  */
-
 import { MessageChannel, receiveMessageOnPort, type Worker } from 'node:worker_threads';
 import { bytesInBlockBefore, wholeBlocks } from '../../base/file-blocks.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -17,13 +16,12 @@ import { problemFromCode } from './disk-problem.ts';
 import type { PackWriterSettings, RunToWrite, RunWritten } from './pack-writer-thread.ts';
 import { StagingRing } from './staging-ring.ts';
 
-/** Who has more for it than this waits for the disk. */
+/** A caller with more pending bytes than this waits for the disk. */
 const STAGING_BYTES = 4 * MIB;
 /** For one run. Then the disk counts as failed. */
 const WAIT_LIMIT_MS = 60_000;
 
 interface RunUnderWay extends RunToWrite {
-  /** For a message. */
   readonly action: string;
   done?: PromiseWithResolvers<void>;
 }

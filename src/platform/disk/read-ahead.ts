@@ -1,7 +1,7 @@
 /**
- * A window into one pack. Who goes through the messages of a folder asks for neighbours, each a few KiB long: a system
- * call and new memory for each cost more than their bytes. So from the second neighbour on more is read than was asked
- * for. What is looked at here is of use until the next look.
+ * A read-ahead window into one pack. A scan of a folder reads adjacent messages of a few KiB, for which the system call
+ * and the allocation cost more than the bytes. So the second adjacent read fetches more than was requested. Returned
+ * bytes are valid until the next read.
  */
 export const WINDOW_BYTES = 256 * 1024;
 /** Apart from each other, in either direction: a message and its head are read one after the other. */
@@ -15,7 +15,7 @@ export class ReadAhead {
   #pack = 0;
   #start = 0;
   #end = 0;
-  /** Where the last look ended. */
+  /** Where the last read ended. */
   #last = 0;
 
   /** Fewer bytes than asked for only where the pack ends; undefined: more than a window has room for. */

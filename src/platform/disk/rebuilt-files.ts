@@ -1,7 +1,6 @@
 /**
- * A database (and packs) that were rewritten beside the old ones take their place in one step that may be repeated:
- * with the note `rebuilt/complete` the exchange is finished by whoever opens the copy next, without it `rebuilt/` is
- * worth nothing. The log stays as it is.
+ * Swaps in a rebuilt database (and packs) in one repeatable step. If the marker `rebuilt/complete` exists, the next
+ * open of the copy finishes the swap; otherwise `rebuilt/` is worthless. The log is not changed.
  */
 import { existsSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +15,6 @@ const PACKS = 'packs';
 
 export class RebuiltFolder {
   readonly #root: string;
-  /** Where the new database goes. */
   readonly databasePath: string;
   /** Where new packs go, if packs are rebuilt too. */
   readonly packsFolder: string;
@@ -49,10 +47,7 @@ export class RebuiltFolder {
   }
 }
 
-/**
- * Puts complete new files in place, or forgets incomplete ones. Every step may be
- * repeated; call it before a copy is opened.
- */
+/** Swaps in a complete rebuild, or removes an incomplete one. Idempotent; call it before opening a copy. */
 export function finishRebuild(root: string): void {
   const rebuilt = join(root, REBUILT);
   if (!existsSync(rebuilt)) return;

@@ -1,7 +1,4 @@
-/**
- * Whether a folder lies on another machine's disk: by the kind of file system that is mounted there, as Linux tells it.
- * Elsewhere nobody knows.
- */
+/** Detects whether a folder is on another machine's disk, by the type of its file system. Works only on Linux. */
 import { readFileSync } from 'node:fs';
 
 /** Not those that containers have for disks of their own machine, such as 9p. */

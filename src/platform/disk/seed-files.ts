@@ -1,7 +1,4 @@
-/**
- * The giving end of a seed on the file system: a snapshot is a copy of the database file, in `snapshots/`, and the
- * fixed beginnings of the packs where they lie.
- */
+/** The source side of a seed: a copy of the database in `snapshots/`, plus fixed prefixes of the packs. */
 import { linkSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -115,7 +112,7 @@ async function readExactly(file: FileHandle, position: number, length: number): 
   return bytes;
 }
 
-/** Snapshots of an earlier life of the process. */
+/** Removes the snapshots that an earlier process left. */
 export function forgetSnapshots(root: string): void {
   removeFolder(join(root, SNAPSHOTS));
 }

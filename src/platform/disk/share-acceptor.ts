@@ -4,13 +4,13 @@
  * that died holding it, nor believed in by one that was paused until it had expired. The state lies in numbered files,
  * and the highest number counts. A change is one exclusive link:
  *
- *   tmp-00000042-9f3c...   written and synced by whoever wants to make version 42
+ *   tmp-00000042-9f3c...   written and synced by the writer that wants version 42
  *      | link()            fails if state-00000042 exists: the compare-and-set; atomic on every share worth the name
  *   state-00000042         complete from the moment it can be seen, so a half-made file is never believed
  *
  * Old versions are removed, but not the newest few. That opens the one trap of this scheme: a writer that read version
- * 5 and was then paused while the others went on to 40 could find number 6 free again and take it. So whoever made a
- * link looks once more, and if there is any higher number, its change counts as failed: the newest file is never
+ * 5 and was then paused while the others went on to 40 could find number 6 free again and take it. So a writer that
+ * made a link looks once more, and if there is any higher number, its change counts as failed: the newest file is never
  * removed, so a link in the past always sees it. (A change that was right but was overtaken within that moment also
  * reads as failed. "May have happened" is an answer that a register can live with; a broken promise is not.)
  *
@@ -65,9 +65,7 @@ export class ShareAcceptor extends AskedAcceptor {
     this.#turns = new BoundedMutex(options.folder, MAX_WAITING_REQUESTS);
   }
 
-  /**
-   * Problem('AcceptorUnreachable') when the directory is not there, Problem('AcceptorRace') when others were faster.
-   */
+  /** Problem('AcceptorUnreachable') if the directory is missing, Problem('AcceptorRace') if another writer won. */
   ask(request: AcceptorRequest): Promise<AcceptorReply> {
     return this.#turns
       .run(() => this.#ask(request))
@@ -89,10 +87,7 @@ export class ShareAcceptor extends AskedAcceptor {
     throw this.#raced();
   }
 
-  /**
-   * A share that cannot, or that links over what is there, would let two hosts make
-   * one version. Tried before it first votes.
-   */
+  /** Checked before the first vote: without exclusive links, two hosts could create the same version. */
   async #mustLinkExclusively(): Promise<void> {
     await this.#list();
     const name = this.#path(`tmp-${digits(0)}-${randomBytes(RANDOM_BYTES).toString('hex')}`);
@@ -134,7 +129,7 @@ export class ShareAcceptor extends AskedAcceptor {
     }
   }
 
-  /** False when somebody else made this version first. */
+  /** False if another writer created this version first. */
   async #publish(version: number, bytes: Buffer): Promise<boolean> {
     const temporary = this.#path(`tmp-${digits(version)}-${randomBytes(RANDOM_BYTES).toString('hex')}`);
     await this.#atStep('write');
@@ -154,9 +149,7 @@ export class ShareAcceptor extends AskedAcceptor {
     return true;
   }
 
-  /**
-   * Temporary files of dead or paused writers go by their number, not by age: whoever comes that late has lost anyway.
-   */
+  /** Removes temporary files of dead or paused writers by version, not by age: such a writer has lost anyway. */
   async #removeOld(names: readonly string[], newest: number): Promise<void> {
     const isOld = (name: string) => {
       const number = statePattern.exec(name)?.[1] ?? temporaryPattern.exec(name)?.[1];

@@ -1,6 +1,6 @@
 /**
- * Places in a staging area that is used round and round: each taken behind the one before, given back oldest first. A
- * place is one piece; what does not fit before the area's end begins at its start.
+ * Allocates contiguous ranges of a ring buffer, which are freed oldest first. A range that does not fit before the end
+ * starts at the beginning.
  */
 import { assert, present } from '../../base/assert.ts';
 

@@ -1,4 +1,4 @@
-/** Small files that must outlive a loss of power. What ends in `OnPool` lets the calling thread go on. */
+/** Writes small files that must survive a power loss. The `OnPool` functions do not block the calling thread. */
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';

@@ -1,12 +1,11 @@
 /**
- * Files of no name, for what comes of long messages: each loses its name as soon as it is open, so nothing of it is
- * left when the process ends. A message that is not answered for may be lost, and yet they are synced now and then.
- * Otherwise the system writes gigabytes of them at once, and the syncs of log and votes wait for seconds behind that.
+ * Anonymous temporary files for large incoming messages. Each is unlinked once open, so nothing outlives the process.
+ * An unacknowledged message may be lost, yet the files are synced periodically: otherwise the kernel writes gigabytes
+ * at once, and the syncs of log and votes wait for seconds.
  *
- * All files of a process take turns to be written. Otherwise the four threads of Node's pool would all be busy with
- * them, and the thread that serves would have a fifth of the processors' time.
+ * A process writes one file at a time. Otherwise they would occupy all four threads of Node's pool, and leave the
+ * serving thread a fifth of the CPU time.
  */
-
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,7 +17,7 @@ import { diskProblem } from './disk-problem.ts';
 import { makeFolder, removeFolder } from './folders.ts';
 
 const ACTION = 'keep a long message in a file';
-/** Of all files together. Beyond it a file that grows is synced, unless it has only little to write. */
+/** For all files together. Beyond it, a growing file is synced unless it has little to write. */
 const MAX_UNSYNCED_BYTES = 16 * MIB;
 const LEAST_SYNCED_BYTES = 256 * KIB;
 

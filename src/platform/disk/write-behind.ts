@@ -1,8 +1,7 @@
 /**
- * A small file that nobody should wait for: a front end goes on serving while its disk hangs. The newest text is
- * written, whole or not at all, one write at a time.
+ * Writes a small file in the background, so that a front end keeps serving while its disk hangs. The newest text is
+ * written atomically, one write at a time.
  */
-
 import { basename, dirname } from 'node:path';
 import { Coalescer } from '../../base/async/coalescer.ts';
 import { FileSystemDisk } from './disk.ts';

@@ -1,4 +1,4 @@
-/** Could this machine have these addresses? What is in the way, in words, with what to do; before they are promised. */
+/** Checks whether this machine could hold floating addresses before they are set, and explains how to fix it if not. */
 import { access, constants, stat } from 'node:fs/promises';
 import {
   bareAddress,
@@ -19,7 +19,6 @@ export interface FitnessQuery {
   readonly present: readonly string[];
 }
 
-/** Undefined: nothing is in the way. */
 export async function addressError({ host, addresses, command, present }: FitnessQuery): Promise<string | undefined> {
   if (command !== null) {
     return (await isProgram(command))
@@ -59,7 +58,7 @@ async function faultOf(host: string, moving: WrittenAddress, isPresent: boolean)
   return `another machine answers there, as ${host} sees it. Use a free address`;
 }
 
-/** By what the network cards of the host have. */
+/** Checks the address against the subnets of the host's network cards. */
 export function subnetError(
   host: string,
   moving: WrittenAddress,

@@ -1,9 +1,9 @@
 /**
- * Gives an address to a network card of this machine, and takes it back, with `ip` of iproute2. The kernel takes it
- * back by itself when this process does not renew it: whatever happens to us, nobody is led to a machine that does not
- * answer.
- * The others on the wire are told without further programs. Whoever asks for a neighbour's hardware address tells all
- * of them his own (RFC 826), and an IPv6 address can be given so that the kernel announces it.
+ * Adds and removes an address on a network card with `ip` of iproute2. The kernel removes the address unless this
+ * process renews it, so clients are never led to a dead host.
+ *
+ * Announcing needs no further program: an ARP request tells all neighbours the sender's hardware address (RFC 826), and
+ * an IPv6 address can be added so that the kernel announces it.
  */
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
@@ -19,12 +19,12 @@ const PROGRAM_TIMEOUT_MS = 5_000;
 const ADMINISTRATOR_TIMEOUT_MS = 30_000;
 /** Nobody answers there ("discard"), and nobody need. */
 const DISCARD_PORT = 9;
-/** For which a neighbour's answer is waited. */
+/** How long to wait for a neighbour's reply. */
 const ANSWER_MS = 300;
 /** An exit code of ndisc6(8). */
 const NOBODY_ANSWERED = 2;
 const V6_SETTINGS = '/proc/sys/net/ipv6/conf';
-/** Of if_addr.h. */
+/** From if_addr.h. */
 const IFA_F_TENTATIVE = 0x40;
 const SETTLING_LOOK_MS = 5;
 /** A second of them: as long as the kernel takes when it does look. */
@@ -67,7 +67,7 @@ export async function takeAddress(address: string, card: string): Promise<void> 
   await ip('neigh', 'del', address, 'dev', card).catch(() => undefined);
 }
 
-/** For an IPv6 address, instead of the first `lendAddress`: usable at once, and told to everybody by the kernel. */
+/** Replaces the first `lendAddress` for IPv6: the address is usable at once, and the kernel announces it. */
 export async function lendNewV6Address(address: string, card: string): Promise<void> {
   const settings = `${V6_SETTINGS}/${card}`;
   const before = await readFile(`${settings}/accept_dad`, 'utf8').catch(() => undefined);
@@ -92,7 +92,7 @@ export async function lendNewV6Address(address: string, card: string): Promise<v
 
 /** The kernel announces only what is new. Connections outlive the few milliseconds in which the address is gone. */
 export async function announceV6(address: string, card: string): Promise<void> {
-  // Where the kernel would look for another holder first, it would find him and give the address up.
+  // With duplicate address detection, the kernel would find the previous holder and give the address up.
   // access(2) would not count the capabilities of an ordinary user.
   const setting = await open(`${V6_SETTINGS}/${card}/accept_dad`, 'r+').catch(() => undefined);
   if (setting === undefined) return;
@@ -119,7 +119,6 @@ export async function announceV4(address: string, card: string, neighbour: strin
   await sendNothing(neighbour, address);
 }
 
-/** Whether another machine answers for it. */
 export async function isTakenByOther(address: string, card: string): Promise<boolean> {
   await ip('neigh', 'del', address, 'dev', card).catch(() => undefined);
   await sendNothing(address);
@@ -127,7 +126,7 @@ export async function isTakenByOther(address: string, card: string): Promise<boo
   return (await otherHolder(address, card)) !== undefined;
 }
 
-/** Nobody's hardware address: everybody hears what is sent there. */
+/** The broadcast hardware address. */
 const EVERYBODY = 'ff:ff:ff:ff:ff:ff';
 
 /**
@@ -145,7 +144,7 @@ export async function otherHolder(address: string, card: string): Promise<string
   return answeredBy(await ip('neigh', 'show', address, 'dev', card), hardwareAddresses());
 }
 
-/** Of what `ip neigh show` prints. `own`: a switch may answer in place of this machine, with its hardware address. */
+/** Parses `ip neigh show`. `own`: a switch may respond for this machine, with this machine's hardware address. */
 export function answeredBy(shown: string, own: readonly string[]): string | undefined {
   const hardware = / lladdr (\S+)/.exec(shown)?.[1];
   return hardware === undefined || [EVERYBODY, ...own].includes(hardware) ? undefined : hardware;

@@ -1,8 +1,7 @@
 /**
- * Several processes behind one port. A caller names the one that it wants in the first message of TLS (RFC 6066 3),
- * which is in the clear, and says nothing more until it is answered. So whoever has the port reads that message and
- * hands the connection on, with no key and no part in the handshake. The name proves nothing: it only leads to the
- * process that checks the certificate.
+ * Lets several processes share one port. A caller names its target in the unencrypted TLS ClientHello (RFC 6066 3),
+ * then waits. The port's owner reads that message and hands the connection over, without a key or any part in the
+ * handshake. The name proves nothing: it only selects the process that checks the certificate.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { messageOf } from '../../base/problem.ts';
@@ -14,7 +13,7 @@ const MAX_RECORD_BYTES = 16_384;
 const CLIENT_HELLO = 1;
 /** The message's type and length, a version, and 32 random bytes. */
 const FIXED_BYTES = 38;
-/** Of the lengths before the session id, the cipher suites and the compression methods. */
+/** Sizes of the length fields before the session id, the cipher suites and the compression methods. */
 const SKIPPED_LENGTH_BYTES = [1, 2, 1];
 const SERVER_NAME = 0;
 /** In that extension: the length of its list, the kind of the first name, and its length. */
@@ -22,7 +21,7 @@ const NAME_HEAD_BYTES = 5;
 
 export interface HelloReaderOptions {
   readonly limitMs: number;
-  /** `hello` is back in the socket's buffer, and the socket reads no further until somebody asks it to. */
+  /** `hello` is back in the socket's buffer, and the socket is paused. */
   readonly onHello: (socket: Socket, hello: Buffer) => void;
   readonly onFault: (remoteAddress: string, reason: string) => void;
 }

@@ -1,8 +1,7 @@
 /**
- * The forward-confirmed name of a client (RFC 8601 3): one that its address points to, and that points back. Whoever
- * owns an address may have it point to any name, so the first step alone proves nothing.
+ * The forward-confirmed name of a client (RFC 8601 3): its address points to the name, and the name points back. The
+ * owner of an address can point it to any name, so the first step alone proves nothing.
  */
-
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { withTimeout } from '../../base/async/timeout.ts';
@@ -10,7 +9,7 @@ import { AddressSet, plainAddress, reverseName } from '../../base/wire/address-s
 import type { ClientName, ClientNames } from '../../transport/reception/spam-filter.ts';
 import { machineClock } from '../process/machine.ts';
 
-/** For both steps. A sender waits for his answer meanwhile. */
+/** For both lookups together. The SMTP client waits meanwhile. */
 const LIMIT_MS = 3_000;
 /** An address may point to thousands. */
 const MAX_NAMES = 10;

@@ -1,4 +1,4 @@
-/** Asks DNS for records of any kind, and gives them as a zone file has them. */
+/** Queries DNS records of any type, and returns them in zone file format. */
 import { Resolver } from 'node:dns/promises';
 import type { DnsLookup, RecordType } from '../../admin/internet/internet-probes.ts';
 import { errorCode } from '../../base/problem.ts';

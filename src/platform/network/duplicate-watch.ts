@@ -1,8 +1,7 @@
 /**
- * Does another machine answer for an address that this host has: one that had it before and was cut off, or a stranger?
- * RFC 5227 (2.4) leaves a server its address: it says again where it is, and tells its administrator.
+ * Detects another machine that uses one of this host's addresses, such as a previous holder that was cut off. As RFC
+ * 5227 2.4 allows for a server, the host keeps the address, announces it again and reports the conflict.
  */
-
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -13,7 +12,7 @@ const INTERVAL_MS = 3_000;
 /** The holder before this one may have it for four more seconds, and is no fault. */
 const HANDOVER_MS = 5_000;
 /**
- * The other machine may be the next holder, of whom this host hears in a moment. To answer it would lead everybody back
+ * The other machine may be the next holder, which this host will learn shortly. Defending would draw all clients back
  * here, just before the address is given up. So it counts only if the address is still here after this time.
  */
 const SUCCESSOR_MS = 1_500;
@@ -32,7 +31,6 @@ export interface DuplicateProbe {
 }
 
 export interface DuplicateWatchOptions {
-  /** Those that this host has at this moment. */
   readonly held: () => readonly PlacedAddress[];
   readonly probe: DuplicateProbe;
   /** Another machine has begun to answer for it. */

@@ -1,4 +1,4 @@
-/** From the names of endpoints and copies to addresses, by the configuration. */
+/** Resolves the names of endpoints and copies to addresses, using the configuration. */
 import { createHash } from 'node:crypto';
 import type { EndpointName } from '../../base/wire/network.ts';
 import { copyName, hostOf, placeOf } from '../../cluster/copy-name.ts';
@@ -6,7 +6,7 @@ import { addressOn, type ClusterNetwork, networksBetween } from '../../cluster/n
 import type { HostConfig, HostEntry } from '../config/config.ts';
 import { networkHosts, networksOf } from '../config/config-lookups.ts';
 
-/** One way to an endpoint. */
+/** One route to an endpoint. */
 export interface Place {
   readonly address: string;
   readonly port: number;

@@ -1,6 +1,6 @@
 /**
- * The same ports at further addresses, which come and go while people are connected at the others. Each further socket
- * hands its clients to the server that has the port already, so that nothing of a protocol is there twice.
+ * Listens on the same ports at extra addresses, which come and go without affecting other connections. Each extra
+ * socket hands its clients to the port's existing server, so no protocol state is duplicated.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '../../base/logger.ts';
@@ -21,7 +21,7 @@ export class FurtherListeners {
   readonly #ports: readonly ListeningPort[];
   readonly #logger: Logger;
   readonly #listeners = new Map<string, FurtherListener>();
-  /** Of which it was said that nobody can listen there. */
+  /** The addresses and ports whose failure to listen is already logged. */
   readonly #silent = new Set<string>();
   #addresses: readonly string[] = [];
 

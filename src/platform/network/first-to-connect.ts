@@ -1,6 +1,6 @@
 /**
- * Several ways to one place, in the order of preference: each begins when the one before it failed or has not come
- * about after `headStartMs`, and the first that does is taken (RFC 8305 does the same with addresses of two families).
+ * Tries several routes in order of preference, and takes the first that connects. Each starts when the previous one has
+ * failed or has not connected within `headStartMs`, as in RFC 8305.
  */
 
 /** Rejects with the first way's fault when all of them failed. The caller aborts what is still under way. */

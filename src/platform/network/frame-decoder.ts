@@ -1,7 +1,7 @@
 /**
- * Cuts a byte stream into frames, without copying a frame more than once and without trusting its length. A frame that
- * lies in one chunk is given out as it lies there. Any other gets its memory when it begins and is copied there as it
- * comes: no turn copies it whole, and what has not come yet was never touched, so it takes no memory.
+ * Splits a byte stream into frames, copying each at most once and distrusting its length. A frame within one chunk is
+ * returned in place. Any other is allocated at its start and filled as it arrives, so no event-loop turn copies it
+ * whole, and the untouched remainder uses no memory.
  */
 import { discard } from '../../base/discard.ts';
 import { Problem } from '../../base/problem.ts';
@@ -30,7 +30,7 @@ export class FrameDecoder {
     this.#maxFrameBytes = maxFrameBytes;
   }
 
-  /** The chunk is nobody else's from now on. */
+  /** Takes ownership of the chunk. */
   push(chunk: Buffer): void {
     this.#chunks.push(chunk);
   }
@@ -51,7 +51,7 @@ export class FrameDecoder {
     return frame;
   }
 
-  /** Nobody looks at it any more. */
+  /** The caller no longer uses the frame. */
   giveBack(frame: Uint8Array): void {
     discard(frame);
   }

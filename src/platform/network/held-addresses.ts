@@ -1,9 +1,7 @@
 /**
- * The addresses that move, as far as this host has them now: given to the network card in whose subnet they are, or
- * moved by the administrator's program, or, on loopback, only listened on. What is wanted is said again and again, and
- * this follows.
+ * Manages the floating addresses that this host holds. Each is added to the network card of its subnet, moved by the
+ * administrator's program, or, on loopback, only listened on. The caller repeatedly sets the wanted list.
  */
-
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -33,7 +31,7 @@ import { type DuplicateProbe, DuplicateWatch, type PlacedAddress } from './dupli
 import { cardAddresses } from './network-cards.ts';
 
 const RENEWAL_MS = 1_000;
-/** Clients hear the end of their connections before the address is gone. */
+/** Lets clients see their connections close before the address is removed. */
 const GOODBYE_MS = 50;
 /** A holder before this one may still answer for some seconds; later it may wake up. */
 const OFTEN_ANNOUNCED_MS = 10_000;
@@ -228,7 +226,7 @@ export class HeldAddresses {
     if (held !== undefined) void this.#tried(() => this.#announce(held, this.#options.clock.monotonicMs()));
   }
 
-  /** Whom the other machine has led astray hears at once where to go. */
+  /** Announces the address at once, to win back clients that the other machine has attracted. */
   #defend(text: string): void {
     const held = [...this.#held.values()].find((each) => each.text === text);
     if (held === undefined) return;

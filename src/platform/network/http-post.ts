@@ -1,8 +1,7 @@
 /**
- * HTTP by node:http, on a connection for each request. `fetch` would load its parser in a turn of the serving thread,
- * and says "fetch failed" whatever has happened.
+ * HTTP over node:http, with one connection per request. `fetch` would load its parser on the serving thread, and
+ * reports every error as "fetch failed".
  */
-
 import http from 'node:http';
 import https from 'node:https';
 import { Readable } from 'node:stream';
@@ -27,7 +26,7 @@ export const httpPost: HttpPost = async ({ url, path, headers, body, timeoutMs, 
     const response = await new Promise<http.IncomingMessage>((resolve) => request.once('response', resolve));
     return { status: response.statusCode ?? 0, text: await textOf(response, maxAnswerBytes) };
   };
-  // Of several addresses that refuse, Node makes one error without a message.
+  // If several addresses refuse, Node reports one error without a message.
   request.on('error', (error) => fail(error instanceof AggregateError ? error.errors[0] : error));
   source.on('error', fail).pipe(request);
   try {

@@ -1,6 +1,6 @@
 /**
- * The channel between a host's service and one of its role processes: Node's own pipe between parent and child. No
- * network and no TLS: whoever could read it owns the machine already. It closes when either process ends.
+ * The channel between a host's service and a role process, over Node's IPC pipe. It needs no TLS, since reading it
+ * requires control of the machine. It closes when either process exits.
  */
 import { asBuffer } from '../../base/bytes.ts';
 import type { Channel, Frame } from '../../base/wire/network.ts';

@@ -1,8 +1,7 @@
 /**
- * Frames in memory that is used again (base/buffer-pool.ts), for a front end that passes on hundreds of megabytes.
- * The socket reads into a block, and its frames are given out as they lie there. Whoever has one gives it back when he
- * is done, and a block is written again when all of its frames are back. Until then others are taken, up to a bound,
- * beyond which frames are copied out. Small ones always are: a few bytes must not hold a whole block.
+ * Decodes frames in pooled memory (base/buffer-pool.ts), for a front end that relays hundreds of megabytes. The socket
+ * reads into a block, and frames are lent in place. A block is reused once all its frames are returned. Beyond a bound
+ * on lent blocks, frames are copied out. Small frames always are, so that a few bytes do not pin a block.
  */
 import { BufferPool } from '../../base/buffer-pool.ts';
 import { checkFrameLength, LENGTH_BYTES } from './frame-decoder.ts';
@@ -11,7 +10,7 @@ const BLOCK_BYTES = 512 * 1024;
 /** Behind what waits for its end a read has at least this much room. */
 const MIN_FREE_BYTES = 128 * 1024;
 const MIN_LENT_BYTES = 16 * 1024;
-/** Of one connection, with frames that are not back. */
+/** Per connection: blocks with frames that have not been returned. */
 const MAX_LENT_BLOCKS = 4;
 
 export class LentFrames {

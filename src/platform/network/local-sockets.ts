@@ -1,10 +1,8 @@
 /**
- * A shorter way between the processes of one host: a socket in a folder that is the host's own, like the one with its
- * key. Whoever gets in there could as well show the host's certificate, so it proves as much as TLS does. And nothing
- * has to be encrypted, which was a third of an active copy's work for what people read.
+ * Connects the processes of one host by Unix sockets. Their folder is as private as the host's key, so access to it
+ * proves as much as TLS does. This saves the encryption, which was a third of an active copy's work for reads.
  *
- * It is a way more and never the only one. A process of an earlier version, or a folder whose path is too long for a
- * socket, is reached by TLS.
+ * TLS remains the fallback, for a process of an earlier version or a folder whose path is too long for a socket.
  */
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
@@ -23,7 +21,6 @@ const MAX_PATH_BYTES = 107;
 
 export interface LocalSocketsOptions {
   readonly network: Network;
-  /** This one's name. */
   readonly host: string;
   /** Is made, and closed to others. */
   readonly folder: string;
@@ -70,7 +67,7 @@ export class LocalSockets implements Network {
     );
     mkdirSync(this.#options.folder, { recursive: true, mode: OWNER_ONLY });
     chmodSync(this.#options.folder, OWNER_ONLY);
-    // Of a process that was killed.
+    // A killed process may have left its socket behind.
     rmSync(path, { force: true });
     server.listen(path);
     return () => {

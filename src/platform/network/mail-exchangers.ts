@@ -1,11 +1,10 @@
-/** Asks DNS to which servers mail for a domain goes. */
+/** Looks up the mail servers of a domain in DNS. */
 import { lookup, Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import type { AddressLookup } from '../../transport/sending/ip-version.ts';
 import type { Exchangers, MailExchangers, SendTarget } from '../../transport/sending/mail-exchangers.ts';
 
-/** What of node:dns is needed. */
 export type DnsQueries = Pick<Resolver, 'resolveMx' | 'resolve4' | 'resolve6'>;
 
 const SMTP_PORT = 25;
@@ -29,7 +28,7 @@ export class DnsMailExchangers implements MailExchangers {
 
   async find(domain: string): Promise<Exchangers> {
     const name = domainToASCII(domain);
-    // A literal would let anybody who may send look at the ports of machines inside.
+    // An address literal would let any sender probe the ports of internal machines.
     if (name === '' || isIP(domain.replace(/^\[|\]$/g, '')) !== 0 || domain.startsWith('['))
       return { kind: 'refused', reply: '5.1.2 The recipient address must have a valid domain name' };
     try {

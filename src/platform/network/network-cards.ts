@@ -10,12 +10,12 @@ export function cardAddresses(): readonly CardAddress[] {
   );
 }
 
-/** Of its network cards, as `ip` prints them. */
+/** In the format that `ip` prints. */
 export function hardwareAddresses(): readonly string[] {
   return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ mac }) => mac));
 }
 
-/** Of an address to listen on: a name, or "any", is always there. */
+/** For a listen address. A host name or the wildcard address always counts as connected. */
 export function isConnected(address: string): boolean {
   const ip = parseIpAddress(address);
   if (ip === undefined || isLoopback(ip) || ip.bytes.every((byte) => byte === 0)) return true;

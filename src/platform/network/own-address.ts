@@ -1,4 +1,4 @@
-/** Whether an address, or a port of it, is this machine's to use: asked before hosts are told to find it there. */
+/** Checks that this machine can use an address or port, before other hosts are configured with it. */
 import { createServer } from 'node:net';
 import { messageOf, Problem } from '../../base/problem.ts';
 
@@ -11,7 +11,6 @@ export function requireLocalAddress(address: string): Promise<void> {
   });
 }
 
-/** Whether somebody could listen there at this moment. */
 export function isPortFree(address: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

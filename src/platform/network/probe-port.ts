@@ -1,6 +1,6 @@
 /**
- * Asks a port as a mail program does: connects, waits for the greeting, says goodbye. So a process that hangs, a port
- * that somebody else has and a server that turns everybody away are found, which a mere connection would not show.
+ * Probes a port as a mail client does: connects, waits for the greeting, and logs out. Unlike a bare connection, this
+ * detects a hung process, a foreign program on the port, and a server that refuses all clients.
  */
 import net from 'node:net';
 import tls from 'node:tls';
@@ -26,7 +26,6 @@ const HTTP_QUESTION = 'GET /health/serving HTTP/1.1\r\nHost: localhost\r\nConnec
 
 const MAX_GREETING_BYTES = 1_024;
 
-/** What is wrong, or undefined. */
 export async function probePort(port: MailPort, timeoutMs: number): Promise<string | undefined> {
   const fault = await portError(port, timeoutMs);
   return fault && `${port.name} at ${port.address}:${port.port}: ${fault}`;
@@ -43,7 +42,7 @@ export function portError(port: Omit<MailPort, 'name'>, timeoutMs: number): Prom
     let heard = '';
     const finish = (fault?: string): void => {
       clearTimeout(timeout);
-      // Whoever does not end its side is not waited for.
+      // Do not wait for a server that keeps its side open.
       if (fault === undefined) socket.end(goodbye).setTimeout(timeoutMs, () => socket.destroy());
       else socket.destroy();
       resolve(fault);

@@ -1,7 +1,6 @@
 /**
- * Lets a server stand behind load balancers. A connection from a named address must begin with a PROXY header, and the
- * server gets it without that header, as if the client had connected itself. No other connection is looked at: whoever
- * could send a header could claim any address.
+ * Supports load balancers. A connection from a configured address must begin with a PROXY header, which is stripped so
+ * that the server sees the real client. Other connections are not inspected, since a header can claim any address.
  */
 import { isIP, type Server, type Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';

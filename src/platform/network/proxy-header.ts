@@ -1,7 +1,4 @@
-/**
- * The header by which a load balancer names the real client: the PROXY protocol of HAProxy, version 1 (a line of text)
- * and version 2 (binary).
- */
+/** Parses HAProxy's PROXY header, version 1 (text) and 2 (binary), in which a load balancer names the real client. */
 import { isIP, SocketAddress } from 'node:net';
 
 const TEXT_START = Buffer.from('PROXY ');
@@ -11,7 +8,7 @@ const MAX_LINE_BYTES = 107;
 const BINARY_HEAD_BYTES = 16;
 const LINE = /^PROXY (?:UNKNOWN(?: .*)?|TCP([46]) ([\da-fA-F:.]+) [\da-fA-F:.]+ (\d{1,5}) \d{1,5})$/;
 const [LOCAL, PROXIED] = [0x20, 0x21];
-/** Of one address, by the byte for family and transport: TCP over IPv4, and over IPv6. */
+/** Address size by the byte for family and transport: TCP over IPv4, and over IPv6. */
 const addressBytes: Readonly<Record<number, number>> = { 17: 4, 33: 16 };
 
 export interface ProxiedClient {

@@ -1,6 +1,6 @@
 /**
- * Connections that were refused, in the log: a peer that tries again ten times a second (a wrong certificate, a
- * scanner) gets one line a minute, and the next line says how many there were meanwhile.
+ * Logs refused connections, at most one line a minute for a peer that keeps retrying (a wrong certificate, a scanner).
+ * The next line counts the refusals in between.
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -1,10 +1,8 @@
 /**
- * A connection that came to the service's port goes to a role process as a socket, through the pipe between them. From
- * then on the service has no part in it: it lives on while the service hangs.
+ * Passes a socket from the service's port to a role process. The connection then survives even if the service hangs.
  *
- * One goes at a time. Node holds back every later message until a socket has arrived, and word of a renewed lease must
- * not wait behind a crowd of callers. The service closes its own end itself, because Node forgets that of a socket
- * whose process has died meanwhile.
+ * Sockets are sent one at a time: Node holds back all later messages until a socket has arrived, and a lease renewal
+ * must not wait behind many callers. The service closes its own end, because Node leaks it if the receiver has died.
  */
 import type { ChildProcess } from 'node:child_process';
 import { Socket } from 'node:net';

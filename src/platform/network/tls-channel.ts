@@ -1,8 +1,7 @@
 /**
- * One connection of the TLS network, or of a local socket (local-sockets.ts). Small frames of one turn of the event
- * loop leave a few together, in one TLS record and one call. A large frame leaves in pieces: to encrypt 50 MB holds
- * this thread for as long as a hundred small questions take, so the next piece waits until the socket has taken the one
- * before and others have had their turn. Frames keep their order all the same.
+ * One connection of the TLS network, or a local socket (local-sockets.ts). Small frames of one event-loop turn are
+ * batched into one TLS record and one system call. A large frame is sent in pieces, yielding after each, because
+ * encrypting 50 MB blocks the thread as long as a hundred small requests. Frames always keep their order.
  */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
@@ -26,33 +25,33 @@ import { LentFrames } from './lent-frames.ts';
 
 const HEARTBEAT_INTERVAL_MS = 1_000;
 const SILENCE_LIMIT_MS = 4_000;
-/** For what was sent before the close, and for the other side to close as well. */
+/** Time to send the remaining frames after a close, and for the peer to close too. */
 const CLOSE_LIMIT_MS = 5_000;
-/** So much leaves in one turn, and so much is read. */
+/** The most that is written, and read, in one event-loop turn. */
 const TURN_BYTES = 256 * 1024;
-/** Such a frame is worth its own system call. The other side works on it while this one makes the next. */
+/** A frame of this size is written at once, so that the peer processes it while the next is prepared. */
 const AT_ONCE_BYTES = 32 * 1024;
-/** So are this many. With all of a long turn, hub and copies would work one after the other, and not side by side. */
+/** This many frames are written at once too. Batching a whole turn would keep hub and copies from overlapping. */
 const AT_ONCE_FRAMES = 4;
 
-/** Less is copied into one piece as quickly. */
+/** Smaller writes are simply concatenated, which is as fast as a gathered write. */
 const MIN_GATHERED_BYTES = 16 * 1024;
-/** For all connections of the process. */
+/** Shared by all connections of the process. */
 const blocks = new BufferPool(TURN_BYTES, 4);
 
 interface PendingFrame {
-  /** Where it ends, in bytes since the connection's beginning. */
+  /** The frame's end, in bytes since the start of the connection. */
   readonly endBytes: number;
   readonly letGo: () => void;
   readonly taken: (() => void) | undefined;
 }
 
-/** Whom a certificate of the cluster's authority names. */
+/** The subject of a certificate of the cluster's authority. */
 export type Holder =
   | { readonly host: string; readonly administrator?: never }
   | { readonly host?: never; readonly administrator: string };
 
-/** Of the certificate at the other end, as Channel has it; '' where there is none. */
+/** The key of the peer's certificate, as in `Channel.remoteKey`; '' if it has none. */
 export function keyOf(socket: Socket): string {
   const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
   return certificate === undefined ? '' : keyOfCertificate(certificate);
@@ -72,11 +71,11 @@ export class TlsChannel implements Channel {
   #queuedBytes = 0;
   #writtenBytes = 0;
   #isFlushPlanned = false;
-  /** Since the last write. */
+  /** Frames queued since the last write. */
   #gatheredFrames = 0;
-  /** The socket takes a piece, and more is to follow. */
+  /** A piece is being written, and more will follow. */
   #isPieceUnderWay = false;
-  /** It closes when all that was sent has left. */
+  /** The socket is ended once the queue is empty. */
   #isEnding = false;
   #frameHandler: ((frame: Buffer) => void) | undefined;
   #closeHandler: ((reason: string) => void) | undefined;
@@ -84,15 +83,12 @@ export class TlsChannel implements Channel {
   #sentSinceHeartbeat = false;
   #heardAt = performance.now();
   #paused = false;
-  /** In this turn. */
+  /** Bytes read in this event-loop turn. */
   #readBytes = 0;
   readonly #drainWaiters = new DrainWaiters();
   readonly #heartbeat: NodeJS.Timeout;
 
-  /**
-   * `holder`: undefined for somebody without a certificate of the cluster; then the name is empty. `decoder`: one that
-   * lends frames has the socket's bytes already.
-   */
+  /** `holder` is undefined for a guest, whose name is empty. A `LentFrames` decoder reads the socket itself. */
   constructor(
     socket: Socket,
     holder: Holder | undefined,
@@ -167,14 +163,14 @@ export class TlsChannel implements Channel {
     if (parts.length === 1 && first !== undefined) return void this.#socket.write(first, taken);
     if (length < MIN_GATHERED_BYTES) return void this.#socket.write(Buffer.concat(parts, length), taken);
     if (this.#socket instanceof TLSSocket) return this.#writeJoined(parts, length, taken);
-    // The system gathers them, and nothing is copied here.
+    // The kernel gathers the parts (writev), so nothing is copied here.
     this.#socket.cork();
     for (const [index, part] of parts.entries())
       this.#socket.write(part, index === parts.length - 1 ? taken : undefined);
     this.#socket.uncork();
   }
 
-  /** TLS wants one piece. A block for each of many pieces that wait would be far more memory than they are. */
+  /** TLS needs one buffer. Pooled blocks are used only while little is queued, or they would waste much memory. */
   #writeJoined(parts: readonly Uint8Array[], length: number, taken: () => void): void {
     const block = this.#socket.writableLength < TURN_BYTES / 4 ? blocks.take() : Buffer.allocUnsafeSlow(length);
     let at = 0;
@@ -210,7 +206,7 @@ export class TlsChannel implements Channel {
     return this.#drainWaiters.wait(this.#closed === undefined ? this.unsentBytes : 0, belowBytes);
   }
 
-  /** While paused, silence is our own doing and says nothing about the other side. */
+  /** The silence timeout is suspended while reading is paused. */
   pause(): void {
     this.#paused = true;
     this.#socket.pause();
@@ -239,11 +235,11 @@ export class TlsChannel implements Channel {
     if (this.#closed !== undefined) return;
     this.#isEnding = true;
     this.#end(reason);
-    // At once: whoever says why he goes may end his process right after.
+    // Flush now: the caller may exit right after sending its last frame.
     this.#flush();
   }
 
-  /** Without a word to the other side: what it would be said over is believed to be cut. */
+  /** Closes without notifying the peer, because the network is believed to be down. */
   abandon(reason: string): void {
     this.#socket.destroy();
     this.#end(reason);
@@ -253,7 +249,7 @@ export class TlsChannel implements Channel {
     this.#decoder.giveBack(frame);
   }
 
-  /** Node would read 2 MiB in one turn, and a short answer needs several turns. */
+  /** Limits reading per turn. Node would read 2 MiB in each, and delay short responses, which need several turns. */
   #countRead(bytes: number): void {
     if (bytes < MIN_GATHERED_BYTES) return;
     if (this.#readBytes === 0) setImmediate(() => this.#readOn());

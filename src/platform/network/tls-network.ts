@@ -1,18 +1,16 @@
 /**
- * The network port on mutual TLS. Both ends show a certificate of the cluster's own CA; the name in it is who
- * they are, and a server that is not the host it was called as is refused. What a caller may ask is decided
- * behind the port (base/wire/callers.ts); here a host that belongs no more loses its connections. A CRC is for disks,
- * never for peers: TLS protects the frames.
+ * The `Network` port on mutual TLS. Both ends present a certificate of the cluster's CA, whose name identifies them,
+ * and the client refuses a server other than the host that it called. Requests are authorised in base/wire/callers.ts;
+ * this layer only disconnects hosts that have left the cluster. TLS protects the frames, so they have no CRC.
  *
- * A machine that wants to join has no certificate yet. Where an endpoint takes guests, it names their protocol in the
- * handshake (ALPN) and gets a channel of its own kind, which leads to nothing else.
+ * A joining machine has no certificate yet. If the endpoint accepts guests, the machine selects the guest protocol
+ * (ALPN) and gets a channel that reaches nothing else.
  *
- * An endpoint without a port of its own is named in the handshake. The service that has the port hands the connection
- * to its process before anything is answered (client-hello.ts, socket-pipe.ts).
+ * An endpoint without its own port is named in the handshake. The service that owns the port hands the connection to
+ * the endpoint's process before it responds (client-hello.ts, socket-pipe.ts).
  *
- * A frame is its length (u32, little endian) and its bytes. Length 0 is a heartbeat: a side that has sent nothing for a
- * while sends one, and a side that has heard nothing for longer closes, so that a machine whose plug was pulled is
- * noticed although no FIN ever comes.
+ * A frame is its length (u32, little endian) and its bytes. Length 0 is a heartbeat, sent on an idle connection. A side
+ * that receives nothing for too long closes, which detects a peer that lost power and never sent a FIN.
  */
 import type { Server, Socket } from 'node:net';
 import { createSecureContext, createServer, type SecureContext, type TLSSocket, connect as tlsConnect } from 'node:tls';
@@ -31,21 +29,21 @@ import type { Arrival } from './socket-pipe.ts';
 import { type Holder, keyOf, TlsChannel } from './tls-channel.ts';
 
 const HANDSHAKE_LIMIT_MS = 5_000;
-/** A way that has not come about for this long gets company from the next one. */
+/** The next route is tried in parallel if a route has not connected within this time. */
 const NEXT_ROUTE_DELAY_MS = 250;
 const MAX_CHANNELS_PER_ENDPOINT = 4_096;
-/** Of the handshake, for those who have no certificate yet. */
+/** The ALPN protocol of machines that have no certificate yet. */
 export const GUEST_PROTOCOL = 'holdfast-join';
-/** Questions of guests are short. */
+/** Guests send only short requests. */
 const MAX_GUEST_FRAME_BYTES = 64 * 1024;
 
 type Accept = (channel: Channel) => void;
 
-/** Who else comes to an endpoint's port. */
+/** Handlers for callers other than the endpoint's authenticated peers. */
 export interface OtherCallers {
-  /** Those without a certificate; absent: there are none. */
+  /** Accepts callers without a certificate. Absent: they are refused. */
   readonly acceptGuest?: Accept | undefined;
-  /** Those who name an endpoint of another process. The socket is the callee's to close. */
+  /** Takes callers that name another process's endpoint. The handler must close the socket. */
   readonly handOver?: (serverName: string, arrival: Arrival) => void;
 }
 
@@ -58,11 +56,11 @@ export interface TlsIdentity {
 
 export interface TlsNetworkOptions {
   readonly identity: TlsIdentity;
-  /** The ways to an endpoint, best first, or where one of this host listens; none = not known. */
+  /** The addresses of an endpoint, best first; for a local one, where it listens. Empty if it is unknown. */
   readonly locate: (endpoint: EndpointName) => readonly Place[];
   /**
-   * Whether a host of this name is one of the cluster; with `key`: and that is the one that it is known by. Asked of
-   * both ends of a connection, and again when `placesChanged` is called. Absent: all are.
+   * Whether the host is a member and, if `key` is given, has that key. Checked at both ends of a connection, and again
+   * by `placesChanged`. Absent: every host is a member.
    */
   readonly belongs?: (host: string, key?: string) => boolean;
   readonly logger: Logger;
@@ -73,7 +71,7 @@ export interface TlsNetworkOptions {
 interface DialOptions {
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /** Whatever key it shows. */
+  /** Skips the check of the server's key. */
   readonly isAnyKey: boolean;
 }
 
@@ -81,7 +79,7 @@ export class TlsNetwork implements Network {
   readonly #options: TlsNetworkOptions;
   readonly #refusals: RefusalLog;
   readonly #channels = new Set<TlsChannel>();
-  /** What connected to where, without a network named for it, and which networks led there then, best first. */
+  /** Outgoing channels that were not pinned to a network, with the networks available then, best first. */
   readonly #freelyMade = new WeakMap<
     TlsChannel,
     { readonly endpoint: EndpointName; readonly networks: readonly string[] }
@@ -97,10 +95,7 @@ export class TlsNetwork implements Network {
     this.#refusals = new RefusalLog(options.logger);
   }
 
-  /**
-   * Tries the ways in their order. The next one begins when one fails, or has not come about for a moment: a network
-   * that swallows everything must not cost the whole time. The first to come about is taken.
-   */
+  /** Tries the routes in order, overlapping, so that a network that drops packets does not use up the timeout. */
   async connect(endpoint: EndpointName, timeoutMs: number, options: ConnectOptions = {}): Promise<Channel> {
     const all = this.#options.locate(endpoint);
     if (all.length === 0) throw unreachable(endpoint, 'it is not in the configuration');
@@ -122,16 +117,13 @@ export class TlsNetwork implements Network {
     }
   }
 
-  /** Closes what runs over one network between this host and another, so that it is formed again over the next one. */
+  /** Drops the channels to a host over one network, so that their users reconnect over the next. */
   closeOver(remoteHost: string, network: string, reason: string): void {
     for (const channel of this.#channels)
       if (channel.remoteHost === remoteHost && channel.network === network) channel.abandon(reason);
   }
 
-  /**
-   * Closes what this process connected to another host over a network that comes after `network` there, so that it is
-   * formed again over the better one. What was to take a network by name stays.
-   */
+  /** Closes unpinned outgoing channels to a host over worse networks, so that they reconnect over this one. */
   returnTo(remoteHost: string, network: string): void {
     for (const channel of this.#channels) {
       const made = this.#freelyMade.get(channel);
@@ -143,13 +135,12 @@ export class TlsNetwork implements Network {
   }
 
   /**
-   * Hosts or networks are others than before: listens where it is to be listened now, ends what runs to
-   * hosts that are gone, and forms again what would take another network from now on, in this order. What
-   * runs where it still belongs is not touched.
+   * Applies a change of hosts or networks: updates the listeners, disconnects removed hosts, and closes channels that
+   * should now use another network. Other channels stay open.
    */
   placesChanged(): void {
     for (const listener of this.#listeners) listener.settle();
-    // After the answer, when it was the host itself that told of its eviction.
+    // Deferred, so that a host that reported its own eviction still gets the response.
     setImmediate(() => this.#closeStrangers());
     for (const channel of this.#channels) {
       const made = this.#freelyMade.get(channel);
@@ -168,10 +159,7 @@ export class TlsNetwork implements Network {
     }
   }
 
-  /**
-   * Why the holder of a certificate with this name is not that host. A host that is none of ours any more may ask why;
-   * somebody with another key than one that is ours may not.
-   */
+  /** Rejects a member's name with the wrong key. An evicted host may still connect, to learn of its eviction. */
   #impostureOf({ host }: Holder, key: string): string | undefined {
     const { belongs = () => true } = this.#options;
     const isImpostor = host !== undefined && belongs(host) && !belongs(host, key);
@@ -179,8 +167,8 @@ export class TlsNetwork implements Network {
   }
 
   /**
-   * Or why there is none. Where guests are let in, the handshake refuses nobody, so it is done here. A session that was
-   * resumed without a certificate counts as authorised, and none of ours is ever resumed.
+   * Returns the authenticated peer, or the reason to refuse it: with guests, the handshake itself refuses nothing. Node
+   * reports a session resumed without a certificate as authorised, and our clients never resume one.
    */
   #provenHolder(socket: TLSSocket): Holder | string {
     if (!socket.authorized || socket.isSessionReused())
@@ -252,7 +240,7 @@ export class TlsNetwork implements Network {
     };
   }
 
-  /** A connection that the service has handed over. It is closed where nobody listens for it. */
+  /** Takes a connection that the service has handed over, or closes it if no endpoint listens for it. */
   take({ socket, hello, address }: Arrival): void {
     const take = this.#portless.get(`${serverNameIn(asBuffer(hello))} ${address}`);
     if (take === undefined) return void socket.destroy();
@@ -334,17 +322,17 @@ export class TlsNetwork implements Network {
   }
 }
 
-/** One endpoint on all the places where it is to be reached; they may change. */
+/** Listens for one endpoint on all of its addresses, which may change. */
 class Listener {
   readonly #options: { readonly places: () => readonly Place[]; readonly open: (place: Place) => () => void };
-  /** By network and address, what ends it. */
+  /** The function that stops each listener, by network and address. */
   readonly #open = new Map<string, () => void>();
 
   constructor(options: { readonly places: () => readonly Place[]; readonly open: (place: Place) => () => void }) {
     this.#options = options;
   }
 
-  /** What is gone first: a place that has another network now is opened again. */
+  /** Closes before it opens, because an address that moved to another network must be bound again. */
   settle(): void {
     const places = new Map(this.#options.places().map((place) => [JSON.stringify(place), place] as const));
     for (const [key, end] of this.#open) {
@@ -361,7 +349,7 @@ class Listener {
   }
 }
 
-/** The unit keeps the kinds apart (certificates.ts): what clients are shown may carry any name, also a host's. */
+/** The OU gives the role (certificates.ts): a certificate for mail clients may carry any name, even a host's. */
 export function holderOf({
   subject,
 }: {
@@ -370,7 +358,7 @@ export function holderOf({
   const { CN: name, OU: unit } = subject ?? {};
   if (typeof name !== 'string' || name === '') return undefined;
   if (unit === 'host') return { host: name };
-  // No host can be called so: hosts are told by their names from here on.
+  // No host name has this prefix, so later code can identify hosts by name alone.
   return unit === 'administrator' && name.startsWith('administrator of ') ? { administrator: name } : undefined;
 }
 
@@ -378,7 +366,7 @@ function hostAt(endpoint: EndpointName): string {
   return hostOf(endpoint.slice(0, endpoint.indexOf('/')));
 }
 
-/** A service hangs up on whoever names a process that is not there. */
+/** A service resets the connection if the named process is not running. */
 function dialError({ serverName }: Place, error: Error): string {
   const isHungUp = serverName !== undefined && errorCode(error) === 'ECONNRESET';
   return isHungUp ? 'its host answers, but its process does not' : messageOf(error);

@@ -1,7 +1,6 @@
 /**
- * Heartbeats' datagrams on UDP: one socket for each network, bound to this host's address there
- * and to the number of the cluster's port. A socket that cannot be opened or fails is a network
- * that is down, which is what its silence says.
+ * Sends and receives heartbeats over UDP, with one socket per network on this host's address and the cluster port. A
+ * socket that fails or cannot be opened stays silent, so its network counts as down.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import type { Logger } from '../../base/logger.ts';

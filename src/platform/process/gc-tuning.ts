@@ -1,8 +1,7 @@
 /**
- * When V8 collects garbage in a process through which mail passes. By itself it goes through the whole heap after
- * every 30 MB of new buffers, and that was a quarter of all work for messages of 50 KB. With the setting here buffers
- * count as a part of the heap, and it waits until both together have grown by half. A factor of 4 in place of 1.5 was
- * no quicker, and took twice the memory for messages of 1 MB.
+ * Tunes V8's garbage collection for processes that carry mail. By default V8 scans the whole heap after every 30 MB of
+ * new buffers, which was a quarter of all work for 50 KB messages. Here buffers count as heap, and V8 waits until the
+ * total has grown by half. A factor of 4 instead of 1.5 was no faster, and doubled the memory for 1 MB messages.
  */
 import { setFlagsFromString } from 'node:v8';
 

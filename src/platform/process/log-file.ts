@@ -1,7 +1,7 @@
 /**
- * The log of a host where it is a file or a terminal. A write to these cannot be told not to wait, and one to a disk
- * that hangs would hold the thread that serves. So lines are written on Node's pool, one write at a time. The first
- * line leaves at once; a process that is killed loses those that came behind it in its last moment.
+ * Writes a host's log to a file or terminal. Such writes cannot be non-blocking, and a hung disk would block the
+ * serving thread, so they run on Node's pool, one at a time. The first line is written at once; a killed process loses
+ * the lines queued behind it.
  */
 import { EventEmitter } from 'node:events';
 import { write, writeSync } from 'node:fs';

@@ -1,9 +1,8 @@
 /**
- * The log of a host's processes: JSON lines on standard output. A log that cannot be written (its disk is full or
- * hangs, or whoever reads it has stopped) ends nobody and holds nobody up: a hub that says 452 and a copy that is read
- * are worth more. Lines wait then, up to a bound, and go out when there is room.
+ * The log of a host's processes: JSON lines on standard output. A full or hung disk or a stalled reader must neither
+ * stop nor block a process, since a hub can still respond 452 and a copy can still be read. Lines are then buffered, up
+ * to a bound.
  */
-
 import { fstatSync } from 'node:fs';
 import { type DestinationStream, pino } from 'pino';
 import type { Logger } from '../../base/logger.ts';
@@ -17,7 +16,7 @@ const MAX_UNWRITTEN_BYTES = MIB;
 /** Until what waits is tried again, when no line comes in between. */
 const RETRY_MS = 1_000;
 
-/** Of this process, where its log is no pipe. */
+/** This process's log, unless that is a pipe. */
 let file: LogFile | undefined;
 
 export function pinoLogger(fields: object): Logger {
@@ -45,7 +44,7 @@ export function logWaitedMs(): number {
 
 /**
  * A write to a pipe that is full returns at once. All processes of a host have one pipe and share that setting of it,
- * and Node takes it back whenever it starts one, so whoever starts a process calls this again.
+ * and Node resets it whenever it starts one, so call this again after starting a process.
  */
 export function neverWaitForReader(): void {
   const { _handle: handle } = process.stdout as { readonly _handle?: { setBlocking?(isBlocking: boolean): unknown } };

@@ -1,9 +1,9 @@
 /**
- * What a role process tells its service unasked: that its thread still takes turns, and why it ends. The service judges
- * by the pulses that do not come (role-process.ts).
+ * A role process sends its service pulses, to show that its event loop runs, and the reason when it exits. The service
+ * acts on missing pulses (role-process.ts).
  */
 const PULSE = 'pulse';
-/** Twice between two looks of the watchdog. */
+/** Two pulses for each check of the watchdog. */
 const PULSE_INTERVAL_MS = 250;
 const MAX_EXIT_REASON_LENGTH = 500;
 

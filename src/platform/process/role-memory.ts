@@ -1,10 +1,8 @@
 /**
- * How a process of a host gets its memory. V8 and glibc take these settings only at the start of a process. A host runs
- * several processes, so each is kept small. But new memory is dear: its first use costs 0.6 ms for 256 KiB, far more
- * than to copy the bytes there. So what is needed again and again is kept.
- *
- * Huge pages (`glibc.malloc.hugetlb`) would make new memory cheaper. But the thread that touches one first waits for
- * all of it, up to 25 ms in a virtual machine, and with it everybody whom it serves.
+ * The memory settings of a host's processes, which V8 and glibc read only at startup. A host runs several processes, so
+ * each is kept small. But the first use of new memory costs 0.6 ms for 256 KiB, far more than a copy, so memory that is
+ * reused is kept. Huge pages (`glibc.malloc.hugetlb`) would make new memory cheaper, but the first touch of one blocks
+ * the serving thread for up to 25 ms in a virtual machine.
  */
 import { MIB } from '../../base/units.ts';
 

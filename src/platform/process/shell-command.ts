@@ -10,7 +10,7 @@ export interface ShellCommandOptions {
   readonly timeoutMs: number;
 }
 
-/** What it said last, for the message. */
+/** How much of the end of its output the error quotes. */
 const WORDS_KEPT = 300;
 
 /** Resolves when it has ended with 0. Problem('CommandFailed') */

@@ -1,10 +1,8 @@
 /**
- * Stack traces of the built program, with the lines of its sources. They are looked up when a trace is written down.
- *
- * Rejected: Node's `--enable-source-maps`. It reads every map at the start, and takes them apart for the first error
- * that comes, also for one that is caught. That held a serving process up, and cost it 50 MB for good.
+ * Maps stack traces of the built program to source lines when a trace is logged. Node's `--enable-source-maps` reads
+ * every map at startup and parses them at the first error, even a caught one, which stalled a serving process and
+ * permanently cost it 50 MB.
  */
-
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, resolve } from 'node:path';

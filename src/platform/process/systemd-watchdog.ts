@@ -1,7 +1,6 @@
 /**
- * The service watches its role processes, and systemd watches the service (`WatchdogSec=` of systemd.service(5)): when
- * it hears nothing, it ends the host and starts it again. Mail does not wait for that. A service that hangs renews no
- * lease, and another node takes over.
+ * Notifies systemd's watchdog (`WatchdogSec=` of systemd.service(5)), which restarts a host whose service hangs. Mail
+ * does not wait for that: a hung service renews no lease, so its storage groups fail over.
  *
  * Node cannot write to the datagram socket of sd_notify(3), so systemd's own program does.
  */

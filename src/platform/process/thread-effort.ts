@@ -1,4 +1,4 @@
-/** What Linux says of a thread (proc(5)), for a watchdog that has heard nothing of it. Other systems say nothing. */
+/** Reads a thread's activity from proc(5), for a watchdog whose thread is silent. Works only on Linux. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { Effort } from '../../base/watchdog.ts';
 

@@ -1,9 +1,7 @@
 /**
- * Every worker thread is started here, and watched by the thread that started it (base/watchdog.ts). One that hangs is
- * ended, and its owner hears an `error` as if it had failed: for that every owner has a way already. The `exit` may
- * come much later, or never, for a thread cannot be ended in the middle of a system call.
- *
- * Only Linux tells a thread that works long from one that hangs. Elsewhere none is ended.
+ * Starts every worker thread, with a watchdog in the parent (base/watchdog.ts). A hung thread is terminated, and its
+ * owner receives an `error`, which every owner already handles. The `exit` may come late or never, since a system call
+ * cannot be interrupted. Only Linux can distinguish a busy thread from a hung one; elsewhere none is terminated.
  */
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import type { Clock } from '../../base/clock.ts';
@@ -15,7 +13,7 @@ import { effortOf, tellsEffort, threadsOf } from './thread-effort.ts';
 export const threadLimits = {
   /** Without progress, of a thread that mail waits for. */
   urgentMs: 10_000,
-  /** Of any other. */
+  /** For all other threads. */
   patientMs: 60_000,
 };
 

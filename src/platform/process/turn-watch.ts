@@ -1,12 +1,9 @@
 /**
- * How long the turns of this process are. One thread serves everybody, so whoever asks while a turn lasts waits for its
- * end. The last minutes are told, so that a bad moment is still there when somebody looks.
+ * Measures event-loop turns, for which every request must wait. The report covers the last minutes, so that a spike is
+ * still visible later. It includes CPU time, which distinguishes too much work from waiting for a CPU or a disk.
  *
- * A turn also lasts while it waits for a processor or a disk. So its processor time is told too: that says whether the
- * work was too much, or the machine had something else to do.
- *
- * Node's `monitorEventLoopDelay` will not do. By its timer it wakes a process a hundred times a second. By iteration it
- * counts a rest as a turn whenever a socket was opened, closed or paused just before.
+ * Node's `monitorEventLoopDelay` is unsuitable. In timer mode it wakes the process a hundred times a second. In
+ * iteration mode it counts idle time as a turn whenever a socket was just opened, closed or paused.
  */
 import { createHistogram } from 'node:perf_hooks';
 import type { TurnTimes } from '../../base/async/turns.ts';
@@ -70,7 +67,7 @@ export class TurnWatch {
     return { longestMs, most999Ms, mostProcessorMs: Math.min(longestMs, rounded(this.#mostProcessorUs)) };
   }
 
-  /** Of the last 5 to 10 minutes. */
+  /** Covers the last 5 to 10 minutes. */
   report(): TurnTimes {
     if (this.#told !== undefined) return this.#told;
     const [now, before] = [this.#now(), this.#before];

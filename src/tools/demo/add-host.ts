@@ -1,6 +1,6 @@
 /**
- * `holdfast demo add-host NAME`: the folder of one more node, with a certificate of the cluster's authority. Nobody
- * knows of it yet: the commands that it prints start it, make it a node, and give it a copy.
+ * `holdfast demo add-host NAME` creates the folder of another node, with a certificate of the cluster's authority. It
+ * prints the commands that start the node, add it to the cluster and give it a copy.
  */
 import { existsSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
@@ -56,7 +56,7 @@ function nodeToMake(folder: string, host: string): DemoNode {
   );
 }
 
-/** Of a host that knows the cluster as it is now, with everything but `host`. */
+/** The configuration of a host that knows the current cluster, without `host`. */
 function knownConfiguration(folder: string, marker: ClusterMarker, host: string): HostConfig {
   const hub = marker.hosts
     .filter((name) => name !== host && existsSync(hostFiles.config(clusterFiles.host(folder, name))))

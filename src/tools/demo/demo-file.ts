@@ -1,7 +1,6 @@
 /**
- * demo.json: what runs where, for programs that use the demo. It is there from the moment when all is up to the moment
- * when all is stopped. A host's process id is also kept in the host's own folder, from its start on, because a demo
- * that was killed leaves its hosts running and the next one must find them.
+ * demo.json tells other programs what runs where, and exists while the demo is up. Each host's process id is also saved
+ * in its own folder at startup, because a killed demo leaves its hosts running and the next one must find them.
  */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
@@ -68,7 +67,7 @@ export function writeProcessGroup(dataFolder: string, processGroup: number): voi
   replaceFile(hostFiles.processGroup(dataFolder), `${processGroup}\n`);
 }
 
-/** Of the last process that was started for this host; it may be long gone. */
+/** The group that was last started for this host. It may no longer exist. */
 export function readProcessGroup(dataFolder: string): number | undefined {
   const path = hostFiles.processGroup(dataFolder);
   if (!existsSync(path)) return undefined;

@@ -1,7 +1,7 @@
 /**
- * The demo: a real cluster on this machine, three or four hosts, each a process group with its own folder and address.
- * Nothing in it is acted: hosts can be killed, folders deleted, connections cut. A host that dies is not started again,
- * because its death is what one tries out; a line says how to start it.
+ * The demo: a real cluster on this machine, in which each host is a process group with its own folder and address.
+ * Nothing is simulated: users can kill hosts, delete folders and cut connections. A dead host is deliberately not
+ * restarted; the demo prints how to start it.
  */
 import { readFileSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
@@ -205,7 +205,6 @@ function newSpecification(options: DemoOptions): ClusterSpecification {
   return { ...specification, sharedStorage: { folder: clusterFiles.sharedStorage(options.folder) } };
 }
 
-/** Every port that a new demo opens. */
 function newPorts(options: DemoOptions): readonly ListenedPort[] {
   const specification = newSpecification(options);
   const configurations = configurationsOf(options.folder, specification, '').map(withAllPorts);
@@ -357,7 +356,7 @@ function clientsOf(configurations: readonly HostConfig[]): ClientPorts {
   throw new Problem('ConfigInvalid', 'Cannot start the demo: no host serves clients. Form it again with --fresh.');
 }
 
-/** A demo that an earlier version has made has none of them, until somebody turns them on. */
+/** A demo that an earlier version created has none of them until an administrator enables them. */
 async function switchedOn(client: AdminClient): Promise<SwitchedProtocols> {
   const setting = async (command: string) => {
     const { rows } = await client.run({ command, parameters: {} });

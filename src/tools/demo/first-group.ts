@@ -1,5 +1,4 @@
-/** The storage group that the demo looks after. People may have made others since, or removed the one that it made. */
-
+/** Finds and configures the demo's own storage group. Users may have added others, or removed the original one. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Row } from '../../admin/command.ts';
@@ -9,7 +8,6 @@ import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import type { AdminClient } from '../shell/admin-client.ts';
 import { STORAGE_GROUP } from './specification.ts';
 
-/** As Get-StorageGroup shows it now. */
 export async function firstGroup(client: AdminClient): Promise<Row> {
   const { rows } = await client.run({ command: 'Get-StorageGroup', parameters: {} });
   return present(rows.find((row) => row['Name'] === STORAGE_GROUP) ?? rows[0], 'A cluster has a storage group');
@@ -17,9 +15,7 @@ export async function firstGroup(client: AdminClient): Promise<Row> {
 
 const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
 
-/**
- * With shared storage, a host fences another before it opens the files. The paths may change, so each start sets it.
- */
+/** With shared storage, a host fences another before opening the files. Set at each start, as paths may change. */
 export async function setFence(client: AdminClient, folder: string): Promise<void> {
   const { Identity, SharedStoragePath: path = null } = await firstGroup(client);
   if (path === null) return;

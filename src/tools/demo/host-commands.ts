@@ -1,4 +1,4 @@
-/** `holdfast demo start-host NAME`: power for a machine that was killed. Whoever started the demo keeps watching it. */
+/** `holdfast demo start-host` and `kill-host`: power a host on and off. The running demo keeps watching it. */
 import { sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';

@@ -1,6 +1,4 @@
-/**
- * The demo's hosts from their start to their stop: also those that start-host, another process, has started meanwhile.
- */
+/** Starts, watches and stops the demo's hosts, including those that `demo start-host` has restarted. */
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { pollUntil } from '../../base/async/poll.ts';
@@ -114,7 +112,7 @@ export class DemoHosts {
     });
   }
 
-  /** Tells of hosts that stop, until Ctrl-C. */
+  /** Reports hosts that stop, until Ctrl-C. */
   async watchUntilStopped(): Promise<void> {
     while (!this.isStopping) {
       for (const name of [...this.#names, ...this.#etcd]) this.#look(name);

@@ -5,9 +5,7 @@ export const demoLimits = {
   /** Blocks of ports that a new demo looks at, and how far they are apart: none has a port of another one. */
   portBlocks: 20,
   portBlockSize: 1_000,
-  /**
-   * From the first process to a cluster that serves. A host that ends is noticed at once, so this is for slow machines.
-   */
+  /** Until the cluster serves. A host that exits is noticed at once, so this only matters on slow machines. */
   startTimeoutMs: 15 * 60_000,
   startPollMs: 150,
   etcdAnswerTimeoutMs: 5_000,

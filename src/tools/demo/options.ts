@@ -1,4 +1,4 @@
-/** The words after `demo`. */
+/** Parses the arguments of `holdfast demo`. */
 import { resolve } from 'node:path';
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { messageOf, Problem } from '../../base/problem.ts';
@@ -12,7 +12,7 @@ export type WitnessKind = 'share' | 'process' | 'disk' | 'etcd';
 /** Copies on hosts of their own, on two disks of one, one set of files for all, or a copy that is late on purpose. */
 export type Topology = 'ccr' | 'lcr' | 'scc' | 'scr';
 
-/** Where people come in. */
+/** Which hosts run front ends. */
 export type FrontEnds = 'all' | 'hub';
 
 export interface DemoOptions {
@@ -84,7 +84,6 @@ export interface HostOptions {
   readonly host: string;
 }
 
-/** Of `demo start-host`, `demo kill-host` and `demo add-host`. */
 export function parseHostOptions(verb: 'start' | 'kill' | 'add', words: readonly string[]): HostOptions {
   const { values, positionals } = parse(words, { data: { type: 'string' } }, true);
   const [host] = positionals;

@@ -1,4 +1,4 @@
-/** Whether every port is free, looked at before anything is made or started. */
+/** Chooses the demo's ports, and checks that they are free before anything is created or started. */
 import { createServer, type Server } from 'node:net';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
@@ -95,7 +95,7 @@ export async function firstFreeBase(
   throw first?.problem;
 }
 
-/** No new demo takes these ports while this process lives. Whether somebody else has them, `checkPorts` says. */
+/** Reserves the ports against other demos while this process lives. `checkPorts` detects other programs. */
 export async function holdBlock(basePort: number): Promise<void> {
   await listenAt(blockOf(basePort)).catch(() => undefined);
 }

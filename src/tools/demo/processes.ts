@@ -1,7 +1,4 @@
-/**
- * The processes of a host: one group for each, with its own life, so that the host can be killed like a machine and its
- * death touches neither the demo nor the others.
- */
+/** Runs each host in its own process group, so that it can be killed like a machine without affecting the rest. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -56,7 +53,7 @@ export function runningGroup(dataFolder: string): number | undefined {
 
 /**
  * Whether processes of this host's group still run. A number alone proves nothing: after a restart of the machine the
- * group may be somebody else's, so on Linux the command lines are looked at. Zombies that nobody has reaped do not run.
+ * group may belong to another program, so on Linux the command lines are checked. Zombies do not count as running.
  */
 function isGroupRunning(group: number, dataFolder: string): boolean {
   if (!existsSync('/proc/self/stat')) return canSignal(group);
@@ -99,9 +96,7 @@ export function signalHost(group: number, signal: 'SIGTERM' | 'SIGKILL'): void {
   }
 }
 
-/**
- * Why a host stopped, as far as the end of its log says: the message of its last error, or its last line. No full stop.
- */
+/** Why a host stopped: the last error at the end of its log, or else the last line. Without a full stop. */
 export function exitReason(dataFolder: string): string {
   const lines = readTail(hostFiles.log(dataFolder))
     .split('\n')

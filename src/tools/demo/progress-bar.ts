@@ -1,4 +1,4 @@
-/** How far a long piece of work is: a bar that is drawn again on a terminal, a line for every tenth part elsewhere. */
+/** Shows progress: a redrawn bar on a terminal, otherwise a line for every 10 %. */
 
 const WIDTH = 30;
 

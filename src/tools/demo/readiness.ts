@@ -1,4 +1,4 @@
-/** Whether the cluster serves: decided by what it says of itself and by whether its ports accept connections. */
+/** Waits until the cluster reports that it serves and its ports accept connections. */
 import { connect } from 'node:net';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -9,7 +9,7 @@ import type { ListenedPort } from './ports.ts';
 
 const CONNECT_TIMEOUT_MS = 1_000;
 
-/** States in which a copy stays until somebody does something: waiting for it would be for ever. */
+/** A copy stays in these states until an administrator acts, so waiting is pointless. */
 const settledStates: ReadonlySet<unknown> = new Set(['Healthy', 'Suspended', 'Failed', 'Disabled', 'NotSupported']);
 
 export interface ReadinessOptions {
@@ -17,15 +17,12 @@ export interface ReadinessOptions {
   readonly ports: readonly ListenedPort[];
   /** Throws when waiting is in vain. */
   readonly check: () => void;
-  /** What it waits for, now and then. */
+  /** Reports periodically what it waits for. */
   readonly report: (line: string) => void;
   readonly clock?: Clock;
 }
 
-/**
- * Resolves with remarks about what is not Healthy.
- * Problem('DemoNotReady') with what was missing last.
- */
+/** Returns remarks on copies that are not Healthy. Problem('DemoNotReady') names what was still missing. */
 export async function waitUntilReady(options: ReadinessOptions): Promise<readonly string[]> {
   const { client, ports, check, report, clock = machineClock } = options;
   const startedMs = clock.monotonicMs();

@@ -1,4 +1,4 @@
-/** Trying again while the cluster is between two states: only what is temporary, and never for ever. */
+/** Bounded retries of temporary errors, and bounded concurrency, for the demo's requests to its cluster. */
 import { retry } from '../../base/async/retry.ts';
 import { isProblem } from '../../base/problem.ts';
 import { machineClock } from '../../platform/process/machine.ts';

@@ -1,8 +1,7 @@
 /**
- * The cluster of the demo: two mailbox nodes or more and a hub, each with an address of its own and a front end for
- * people. The witness is a directory, which by name is the hub's, or a host that runs nothing else; beside an odd
- * number of nodes it waits until it is needed. The nodes have a second address on a private network, so that either
- * network may be lost.
+ * The demo's cluster: two or more mailbox nodes and a hub, each with its own address and a front end. The witness is a
+ * directory, nominally the hub's, or a dedicated host; with an odd number of nodes it is held in reserve. The nodes
+ * also have an address on a private network, so that either network may fail.
  */
 import { defaultHeartbeat } from '../../cluster/networks/cluster-network.ts';
 import type { ClusterSpecification } from '../../service/formation/cluster-specification.ts';
@@ -16,7 +15,7 @@ export const DEFAULT_NODES = 2;
 /** With the register in etcd. More would need more memory than most machines have. */
 export const MAX_NODES = 16;
 
-/** Of the server: it is listened on by the node where people reach the mail. */
+/** The server's floating address, held by the node that serves clients. */
 export const SERVER_ADDRESS = '127.0.0.10';
 
 export const HUB_NAME = 'hub1';

@@ -20,11 +20,11 @@ export interface Summary {
   readonly activeHost: string;
   /** The first passive copy; empty without one. */
   readonly passiveCopy: string;
-  /** It leads only when somebody says so. */
+  /** A standby copy is only activated manually. */
   readonly isStandby: boolean;
   /** The one folder of all nodes; absent: each has a copy. */
   readonly sharedFolder?: string;
-  /** Of the HTTP interface. */
+  /** The token of the HTTP API. */
   readonly token: string;
 }
 
@@ -159,7 +159,6 @@ export function dataOption(folder: string): string {
   return folder === resolve(DEFAULT_DATA_FOLDER) ? '' : ` --data ${shellWord(folder)}`;
 }
 
-/** Quoted for a Unix shell where it needs it. */
 export function shellWord(text: string): string {
   return /^[A-Za-z0-9_./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,6 +1,4 @@
-/**
- * eseutil's checks: /k (checksums of logs, packs and database; beside a running copy too) and /g (the whole database).
- */
+/** eseutil's checks: /k (checksums of log, packs and database, also of a running copy) and /g (the whole database). */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';

@@ -1,4 +1,4 @@
-/** Which copy, and which part of it, the path of an eseutil command means; and the lock that offline work takes. */
+/** Resolves an eseutil path to a copy and a part of it, and locks the copy for offline work. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isProblem, Problem } from '../../base/problem.ts';

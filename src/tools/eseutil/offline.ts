@@ -1,5 +1,4 @@
-/** eseutil's work on a copy that nobody uses: /r (soft recovery), /p (repair), /d (defragmentation). */
-
+/** eseutil's offline modes: /r (soft recovery), /p (repair), /d (defragmentation). */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -182,9 +181,7 @@ export function repairCopy(path: string, out: { print: Print; progress: Progress
   });
 }
 
-/**
- * What the database does not have of a log that is damaged there or begins too late. Undefined: nothing is wrong there.
- */
+/** Rescues the records that the database lacks from a damaged or incomplete log. Undefined if the log is intact. */
 async function rescueFromLog({ root, folder, print, progress }: Work): Promise<Rescue | undefined> {
   const { disk, databasePath } = folder;
   const { appliedLsn, signature } = appliedOf(databasePath);

@@ -1,11 +1,10 @@
-/** How far a long command is: a line for every tenth of the way, with the rate and the time left, on standard error. */
-
+/** Prints a line on standard error for every 10 % of a long command, with the rate and the time left. */
 import { ByteProgress } from '../../base/byte-progress.ts';
 import { MIB } from '../../base/units.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import type { OnBytesProcessed } from '../../store/maintenance/finding.ts';
 
-/** Less work than this is done before anybody has read a line. */
+/** Smaller jobs finish too quickly for progress lines to be useful. */
 const QUIET_BYTES = 8 * MIB;
 
 export class Progress {

@@ -1,6 +1,6 @@
 /**
- * An archive as the source of a whole cluster. A history that is younger than its first bases has nothing to restore
- * from yet; with `--partial` the history before it stands in, as far as that came.
+ * Restores a whole cluster from an archive. A history whose first bases are unfinished has nothing to restore;
+ * `--partial` then uses the previous history up to its end.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
@@ -35,7 +35,7 @@ import {
   type SourceOptions,
 } from './restore-source.ts';
 
-/** Of a storage group that a history cannot give, or not all of it. */
+/** Problem codes for a storage group that a history cannot restore, or not completely. */
 const LACKING = ['ArchiveEmpty', 'ArchiveIncomplete', 'ArchiveDamaged', 'RestorePointPassed'];
 
 const TEMPORARY =

@@ -1,7 +1,7 @@
 /**
- * `holdfast restore-cluster`: the folders of a whole cluster, as `form-cluster` makes them, from an archive or from
- * backups alone. All that can be refused is looked at before anything is fetched. The storage groups are fetched into a
- * folder of their own, which marks the whole as unfinished; the same command goes on after an interruption.
+ * `holdfast restore-cluster` recreates the folders of a whole cluster, as `form-cluster` makes them, from an archive or
+ * from backups. All checks run before anything is fetched. Storage groups are fetched into a separate folder, which
+ * marks the restore as unfinished; after an interruption, the same command resumes.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,4 +1,4 @@
-/** The last words of `restore-cluster`: how far each storage group came, what is different now, and what to do next. */
+/** The final report of `restore-cluster`: how far each storage group was restored, what changed, and the next steps. */
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { PROGRAM_NAME, START_COMMAND } from '../../platform/config/program-name.ts';
 import { etcdIn, etcdSteps } from '../../service/formation/reach-etcd.ts';

@@ -16,7 +16,7 @@ export interface SourceOptions {
 export interface FetchedGroup {
   /** Absent: nothing of it can be restored. */
   readonly log?: RestoredLog;
-  /** Of that log. */
+  /** That log's signature. */
   readonly signature?: string;
   /** It has nothing that happened later. */
   readonly reachedMs: number;
@@ -29,7 +29,6 @@ export interface FetchedGroup {
 }
 
 export interface RestoreSource {
-  /** For messages. */
   readonly origin: string;
   /** In force at the time that is wanted. */
   readonly description: ClusterDescription;

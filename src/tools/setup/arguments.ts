@@ -1,4 +1,4 @@
-/** The words after `form-cluster` and `init-host`. */
+/** Parses the command-line arguments of the tools that create hosts and clusters. */
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { messageOf, Problem } from '../../base/problem.ts';
 

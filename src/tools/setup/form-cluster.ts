@@ -1,7 +1,6 @@
 /**
- * `holdfast form-cluster --plan FILE --to DIR`: forms a cluster from a plan: its authority, and for
- * each host a folder with everything that it begins with, to be carried to its machine. Nothing is
- * started, and nothing is asked of any machine but etcd, if the register is to be there.
+ * `holdfast form-cluster --plan FILE --to DIR` creates a cluster's authority, and a folder for each host to copy to its
+ * machine. It starts nothing, and contacts only etcd, if that is to hold the register.
  */
 import { join, resolve } from 'node:path';
 import { stringify } from 'yaml';

@@ -1,7 +1,6 @@
 /**
- * `holdfast init-host NAME`: the folder of one more node, or of one whose folder was lost, for a machine
- * that it is carried to. It is made from the folder of a host that runs, which knows the cluster as it is
- * now, and from the authority's, which signs.
+ * `holdfast init-host NAME` creates the folder of a new node, or replaces a lost one. It takes the current
+ * configuration from a running host's folder, and signs the certificate with the authority's folder.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';

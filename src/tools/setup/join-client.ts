@@ -1,6 +1,6 @@
 /**
- * The newcomer's side of the wire. It trusts nobody but the authority that its token names: whoever answers must show a
- * host's certificate of it, before the secret is said. Any host of the token will do, so a dead one is passed over.
+ * The client side of the join protocol. It sends the secret only to a server with a host certificate of the authority
+ * that the token names. Any host in the token will do, so a dead one is skipped.
  */
 import { X509Certificate } from 'node:crypto';
 import { type TLSSocket, connect as tlsConnect } from 'node:tls';

@@ -1,7 +1,7 @@
 /**
- * The folder of a machine that joins, from nothing to a host's. A note in it has the keys that were made here, so that
- * a command that was interrupted goes on with the same ones, and the cluster knows the machine again. The configuration
- * is written last: with it the folder is a host's, and when the machine is a node the note goes.
+ * Builds the data folder of a joining machine. A state file holds the generated keys, so an interrupted join resumes
+ * with the same ones and the cluster recognises the machine. The configuration is written last and makes the folder a
+ * host's. The state file is removed once the machine is a node.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
@@ -36,7 +36,7 @@ export async function keysFor(dataFolder: string): Promise<JoinKeys> {
   return { host: await requestKey(), clients: await requestKey() };
 }
 
-/** Before the cluster is told of them: whoever is interrupted then goes on with the same ones. */
+/** Call this before sending the keys to the cluster, so that an interrupted join resumes with the same ones. */
 export function saveKeys(dataFolder: string, keys: JoinKeys): void {
   replaceFile(hostFiles.joining(dataFolder), JSON.stringify({ format: 1, host: keys.host, clients: keys.clients }));
 }

@@ -1,7 +1,6 @@
 /**
- * `holdfast join TOKEN`: this machine becomes a node of a cluster that runs, in one command. It makes its own keys,
- * gets certificates for them, writes its folder, starts its service, and is added. Interrupted, the same command goes
- * on.
+ * `holdfast join TOKEN` adds this machine to a running cluster. It generates keys, obtains certificates, writes its
+ * folder, starts its service, and becomes a node. After an interruption, the same command resumes.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -47,7 +46,6 @@ const optionsOf = {
   network: { type: 'string', multiple: true },
 } as const;
 
-/** What the machine says of itself. */
 type Self = Pick<JoinRequest, 'name' | 'machineName' | 'address' | 'networks' | 'cards'>;
 
 /** Ends when the machine is a node and the system's service runs it, or else with the host that it has started. */
@@ -91,7 +89,7 @@ async function describeSelf(values: Values, token: JoinToken): Promise<Self> {
   };
 }
 
-/** Of a folder that was made before the command was interrupted. */
+/** For a folder that an interrupted run has already created. */
 function selfIn(config: HostConfig): Self {
   const { name, address } = hostEntry(config, config.host);
   const networks = (config.networks ?? []).flatMap((network) => {

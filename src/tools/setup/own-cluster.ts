@@ -40,7 +40,7 @@ export class OwnCluster {
     throw temporaryProblem('NotReady', `Cannot continue: ${state}${reason}. ${next}.`);
   }
 
-  /** Whoever waits gives up. */
+  /** Aborts a running `until`. */
   close(): void {
     this.#ending.abort();
   }

@@ -1,5 +1,4 @@
-/** What would keep a new host from serving on this machine. All of it is said at once, before anything is changed. */
-
+/** Finds what would keep a new host from serving here, and reports all of it before anything is changed. */
 import { execFile } from 'node:child_process';
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';

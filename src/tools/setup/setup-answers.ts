@@ -31,7 +31,6 @@ export const answersSchema = z.strictObject({
 });
 export type SetupAnswers = z.infer<typeof answersSchema>;
 
-/** Returns what was typed. */
 export type Ask = (question: string) => Promise<string>;
 
 interface Question {

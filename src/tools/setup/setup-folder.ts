@@ -1,7 +1,7 @@
 /**
- * The folder of the first machine: a cluster of one node, formed in place. A note with the answers is written first and
- * holdfast.yaml last. So a folder with the note alone holds nothing of value and is formed again, and one with both
- * only lacks the commands that follow.
+ * Forms a one-node cluster in the first machine's folder. The answers are saved first and holdfast.yaml last. So a
+ * folder with only the answers holds nothing of value and is formed again, and one with both lacks only the later
+ * commands.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -97,7 +97,6 @@ function moveUp(staging: string, host: string, dataFolder: string): void {
   syncPath(dataFolder);
 }
 
-/** Nothing is left to continue. */
 export function endSetup(dataFolder: string): void {
   for (const path of [join(dataFolder, STAGING), hostFiles.setup(dataFolder)])
     rmSync(path, { recursive: true, force: true });

@@ -1,7 +1,6 @@
 /**
- * `holdfast setup`: an empty machine becomes the first node of a cluster, and serves at once. It prints the lines by
- * which a witness and a second node join. Every step may be repeated, so after an interruption the same command goes
- * on; once it is complete, it only prints new lines.
+ * `holdfast setup` makes an empty machine the first node of a cluster, and prints the join commands for a witness and a
+ * second node. Every step is idempotent: a repeated run resumes, or only prints new join commands if setup is complete.
  */
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';

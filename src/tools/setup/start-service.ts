@@ -1,6 +1,6 @@
 /**
- * The service of a host that was just made. Where the package has one for this folder, systemd runs it from now on,
- * also after a restart. Elsewhere it runs below this command, as `holdfast host` does, and ends with it.
+ * Starts the service of a new host. If the package has a unit for this folder, systemd runs it, also after a reboot.
+ * Otherwise it runs under this command, like `holdfast host`, and ends with it.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { closeSync, existsSync, lchownSync, mkdirSync, openSync, readdirSync, statSync } from 'node:fs';
@@ -26,7 +26,7 @@ export interface StartedService {
   readonly isBelow: boolean;
   /** Rejects when it ends before it should. */
   readonly failed: Promise<never>;
-  /** Resolves at once where somebody else keeps it running. */
+  /** Resolves at once if a service manager keeps it running. */
   readonly ended: Promise<void>;
   stop(): Promise<void>;
 }

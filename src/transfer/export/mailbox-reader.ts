@@ -1,4 +1,4 @@
-/** Reads a mailbox from its active copy, folder by folder, for who writes it to files. */
+/** Reads a mailbox from its active copy, folder by folder, for an export. */
 import { decode } from '../../base/binary.ts';
 import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';

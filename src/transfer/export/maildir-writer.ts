@@ -46,7 +46,6 @@ export interface WrittenIds {
   readonly uidlOf?: ((uid: number) => string) | undefined;
 }
 
-/** Makes files of a mailbox. */
 export interface MailboxWriter {
   /** To be given all messages of the folder, and then closed. */
   folder(name: string, ids?: WrittenIds): { add(message: WrittenMessage): void; close(): void };

@@ -1,6 +1,6 @@
 /**
- * What a host has read of other servers before: length, checksum and date of each message, by its place there. So a
- * second import need not fetch what it knows. It is a convenience: without the file, everything is fetched once more.
+ * Caches the length, checksum and date of the messages that this host has read from other servers, by their location
+ * there, so that a second import need not fetch them. Without the file, everything is fetched again.
  */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * What a file is. Its first bytes decide, since people call their folders `cron.log` or `Outlook.pst`, and programs
- * call the file after the folder. The name only says what to tell of a file that is no mail.
+ * Detects a file's format by its first bytes, since users name folders `cron.log` or `Outlook.pst` and programs name
+ * the file after the folder. The name only selects the advice for a file that is not mail.
  */
 import { parseHeader } from '../../mail/message/header.ts';
 

@@ -1,7 +1,4 @@
-/**
- * Which folder of a mailbox mail from a file belongs into. Programs call the same folders by many names; what was the
- * trash or the sent mail there is so here too.
- */
+/** Maps the folder names in files to mailbox folders, including the many names of special folders such as the trash. */
 import {
   decodeModifiedUtf7,
   INBOX,
@@ -18,7 +15,7 @@ const LAYOUT_NAMES: readonly string[] = ['cur', 'new', 'mbox'];
 /** Gmail has its own folders below this one. */
 export const GMAIL_LEVEL = /^\[(Gmail|Google Mail)\]$/;
 
-/** Undefined when no folder can be called so. */
+/** Undefined if the levels form no valid folder name. */
 export function folderNameOf(levels: readonly string[]): string | undefined {
   const clean = levels
     .map((level) => level.trim().replace(/[/\p{Cc}\p{Zl}\p{Zp}]|^\.\.?$/gu, '_'))
@@ -28,7 +25,7 @@ export function folderNameOf(levels: readonly string[]): string | undefined {
   return normaliseMailboxName(privateFolderName([specialFolder(first) ?? first, ...rest].join('/')));
 }
 
-/** Of a directory that is a Maildir or lies in one: `.Work.2019` of Maildir++, or one level as it is called. */
+/** The folder levels of a directory in a Maildir: several for Maildir++'s `.Work.2019`, otherwise its name. */
 export function maildirLevels(name: string): readonly string[] {
   if (KMAIL_BELOW.test(name)) return [levelOfFile(name)];
   const levels = name.startsWith('.') ? name.split('.').filter((level) => level !== '') : [name];

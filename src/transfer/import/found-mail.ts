@@ -1,6 +1,6 @@
 /**
- * The messages in a file or a directory, whatever program has left them, each with its folder, flags and date. What is
- * no message, or cannot be read, is named with the reason and keeps nothing else from being read. Nothing is changed.
+ * Finds the messages in a file or directory of any mail program, each with its folder, flags and date. It changes
+ * nothing. Unreadable files and those that are not mail are reported with the reason and skipped.
  */
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -26,7 +26,7 @@ import { Tally, TOO_LARGE } from './tally.ts';
 
 export interface FoundMessage extends OldMessage {
   readonly path: string;
-  /** Of an mbox file: which part of it. */
+  /** The message's part of an mbox file. */
   readonly range: MboxRange | undefined;
 }
 
@@ -44,7 +44,6 @@ export class MailSearch extends Tally {
   /** Takeout's file for each label has a message with all its labels: in which file it was first. */
   readonly #labelled = new Map<string, string>();
 
-  /** `onFile`: told after each file. */
   constructor(onFile: () => void) {
     super();
     this.#onFile = onFile;

@@ -1,11 +1,11 @@
-/** What the folders of another IMAP server are here, and which of them only show what lies in others. */
+/** Maps another IMAP server's folders to local ones, and detects virtual folders that only show other mail. */
 import type { ListResponse } from 'imapflow';
 import { folderNameOf, GMAIL_LEVEL } from './folder-names.ts';
 
 export interface OldFolder {
   /** Its name there. */
   readonly box: string;
-  /** Undefined when no folder can be called so. */
+  /** Undefined if it has no valid name here. */
   readonly folderName: string | undefined;
   /** It shows again what lies in other folders, and perhaps more: Gmail's archived mail is in All Mail alone. */
   readonly isView: boolean;

@@ -1,9 +1,7 @@
 /**
- * The mail of one user on another IMAP server, as a source to merge from. It is only read there: folders are opened for
- * reading, and no flag changes. What this host has not read before is downloaded first (downloads.ts), because
- * only its bytes say whether the mailbox has it.
- *
- * A server's OK proves nothing: what comes is held against what was asked for, and that against the folder's EXISTS.
+ * One user's mail on another IMAP server, as a merge source. Folders are opened read-only, and no flag changes.
+ * Messages that this host has not seen are downloaded first (downloads.ts), because only their bytes show whether the
+ * mailbox has them. The server's OK is not trusted: responses are checked against the request, and that against EXISTS.
  */
 import type { FetchMessageObject, ImapFlow } from 'imapflow';
 import { crc32 } from '../../base/checksum.ts';
@@ -32,7 +30,6 @@ interface RemoteMessage extends OldMessage {
   readonly key: string;
 }
 
-/** One folder as it was listed. */
 interface Listed extends OldFolder, ImapNumbers {
   readonly folderName: string;
   /** What is to be fetched. */
@@ -235,7 +232,7 @@ export class ImapMail implements OldMail<RemoteMessage> {
     folder.messages.push(remoteMessage(folder, message, content));
   }
 
-  /** Of a view only what no folder before it has. */
+  /** A virtual folder contributes only the messages that no earlier folder has. */
   #gather(folders: readonly Listed[]): void {
     const seen = new Set<string>();
     const identityOf = (each: KnownContent): string => `${each.sizeBytes} ${each.crc32} ${each.internalDateMs}`;

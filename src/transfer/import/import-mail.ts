@@ -1,6 +1,6 @@
 /**
- * The messages of a source, merged into a mailbox and counted. One that cannot be read a second time is named, and the
- * others come. A message with several labels lies in several folders, and counts once.
+ * Merges a source's messages into a mailbox and counts them. A message that cannot be read a second time is reported
+ * and skipped. One with several labels is stored in several folders, and counts once.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';

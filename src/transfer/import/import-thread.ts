@@ -1,7 +1,4 @@
-/**
- * The thread behind Import-Mailbox: it finds the messages in files of this host or on another server, and merges them.
- */
-
+/** The thread of Import-Mailbox: finds the messages in local files or on another server, and merges them. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { workerData } from 'node:worker_threads';
@@ -46,7 +43,7 @@ await runThread(async (port, onProgress) => {
     return withShortReport(await importMail(source, into, { ...port, describe }, onProgress, before), places.report);
   };
   if ('path' in from) return merge(filesAsSource(findMail(from.path, onProgress), pop3));
-  // Whoever reads files does not need the client.
+  // An import from files does not need the IMAP client.
   const { ImapMail } = await import('./imap-mail.ts');
   const downloads = new Downloads(places.fetched);
   const mail = new ImapMail(from.account, { downloads, readBefore: new ReadBefore(places.readBefore) });

@@ -1,7 +1,4 @@
-/**
- * Rewrites the folder names in a user's scripts to the names that the import has given those folders, so that the rules
- * keep filing mail into the same places.
- */
+/** Rewrites the folder names in a user's Sieve scripts, so that the rules file mail into the imported folders. */
 import { isProblem } from '../../base/problem.ts';
 import {
   type FolderReference,
@@ -19,7 +16,6 @@ export interface OldScript {
 }
 
 export interface RewrittenScript extends OldScript {
-  /** For the report. */
   readonly remarks: readonly string[];
   /** Folders that it files into without `:create`, and that the source lacks. */
   readonly missingFolders: readonly string[];

@@ -3,19 +3,18 @@ import { DAY_MS, KIB, MIB } from '../../base/units.ts';
 export const importLimits = {
   /** Directories inside one another. */
   depth: 50,
-  /** Of a file: what it is, is told from these. */
+  /** A file's format is detected from this many bytes. */
   beginningBytes: 16 * KIB,
   /** An mbox file is read in such pieces. */
   pieceBytes: MIB,
-  /** Of the line that begins a message in an mbox file. */
+  /** The line that begins a message in an mbox file. */
   separatorBytes: 512,
-  /** Of a field with labels. */
+  /** A header field with labels. */
   labelsBytes: 64 * KIB,
-  /** Of a list of subscribed folders. */
   subscriptionsBytes: 4 * MIB,
   /** Sieve scripts that are read from one source. */
   scriptFiles: 100,
-  /** Of a list of UIDs: enough for two million messages. */
+  /** Enough for two million messages. */
   uidListBytes: 256 * MIB,
   /** For another program to unpack one message. */
   unpackMs: 60_000,

@@ -35,9 +35,9 @@ import type { Tally } from './tally.ts';
 
 export interface MailFile {
   readonly path: string;
-  /** Of its folder, if it is an mbox file. */
+  /** The folder's levels if this is an mbox file. */
   readonly levels: readonly string[];
-  /** Of its folder, if it is one message. */
+  /** The folder's levels if this is a single message. */
   readonly own: readonly string[];
   /** Programs keep such files for themselves: unless it is mail after all, nothing is said of it. */
   readonly isCompanion: boolean;

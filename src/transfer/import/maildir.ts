@@ -1,7 +1,4 @@
-/**
- * What the names of files say in a Maildir (cr.yp.to/proto/maildir.html), Dovecot's list of keywords beside them, and
- * the list in which an MH folder has its flags.
- */
+/** Parses Maildir file names (cr.yp.to/proto/maildir.html), Dovecot's keyword list, and the flags of an MH folder. */
 import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, isKeyword } from '../../mail/flags.ts';

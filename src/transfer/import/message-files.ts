@@ -1,6 +1,6 @@
 /**
- * One message out of a file, as it is stored: unpacked, sendable, and without what an editor or the file's format has
- * added. Each is read twice, to be compared and to be brought, and is the same both times.
+ * Reads one message from a file: decompressed, in wire format, and without what an editor or the file format added.
+ * Each is read twice, to compare and to store it, and is identical both times.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -26,7 +26,7 @@ export interface KeptMail {
   readonly roughDateMs?: number | undefined;
   /** The levels of each folder that it lay in, if it says so itself. */
   readonly folders?: readonly (readonly string[])[];
-  /** What is to be told although it is taken. */
+  /** A remark for the report, although the message is imported. */
   readonly remark?: string;
 }
 
@@ -44,7 +44,7 @@ export function beginningOf(path: string): Buffer {
   return withoutMark(withFile(path, (file) => readRange(file, { start: 0, end: importLimits.beginningBytes })));
 }
 
-/** Of a file that is one message. An Error says why it cannot be read, for the report. */
+/** Reads a file that holds one message. Throws an Error whose text goes into the report. */
 export function readSingle(path: string): KeptMail {
   const whole = unpacked(withFile(path, (file) => readRange(file, { start: 0, end: fstatSync(file).size })));
   if (isEmlx(basename(path), whole.toString('latin1', 0, 32))) return readEmlx(path, whole);
@@ -66,7 +66,7 @@ export function rangesOf(file: number): readonly MboxRange[] {
   return splitter.lead === undefined ? ranges : [splitter.lead, ...ranges];
 }
 
-/** Of an mbox file. In an export of ours it is known which fields of state came with the message. */
+/** Reads one message of an mbox file. Our own exports record which status fields the message itself had. */
 export function readPart(file: number, range: MboxRange): KeptMail {
   const kept = withoutSeparator(repairedContent(withoutFromQuotes(plainText(readRange(file, range)))));
   const before = readRange(file, { start: Math.max(0, range.start - importLimits.separatorBytes), end: range.start });

@@ -1,9 +1,7 @@
 /**
- * The connection to the IMAP server that mail is imported from. It is made again when the server has closed it: Dovecot
- * does that over one message that it cannot read. So a question has three ends: an answer, a failure that belongs to
- * what was asked for, or a server that is gone.
+ * The connection to the IMAP server that mail is imported from. It reconnects when the server closes it, as Dovecot
+ * does over one unreadable message. So a request ends in a response, a failure of the requested item, or a lost server.
  */
-
 import { ImapFlow } from 'imapflow';
 import type { imapAccount } from '../../admin/transfer-methods.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
@@ -49,7 +47,7 @@ export class OldServer {
       disableAutoIdle: true,
     });
     this.#client = client;
-    // Whoever waits for an answer hears of it.
+    // The pending command receives the error.
     client.on('error', () => undefined);
     try {
       await client.connect();

@@ -1,4 +1,4 @@
-/** How far something is that takes its time: `1200 of 20000 messages, 350 a second, 54 s left`. */
+/** Formats a progress line: `1200 of 20000 messages, 350 a second, 54 s left`. */
 export function progressLine(done: number, total: number, elapsedMs: number, what = 'messages'): string {
   const perSecond = elapsedMs > 0 ? (done * 1000) / elapsedMs : 0;
   const left = perSecond > 0 ? `, ${Math.round(perSecond)} a second, ${duration((total - done) / perSecond)} left` : '';

@@ -1,7 +1,4 @@
-/**
- * What Outlook, Gmail and other programs call the special folders, by language. Files say nothing else of a folder's
- * use, and neither does Exchange by IMAP.
- */
+/** The localised names of special folders. Neither files nor Exchange's IMAP give another hint of a folder's use. */
 import { INBOX } from '../../mail/mailbox-name.ts';
 import { isTrash } from '../../store/messages/trash.ts';
 

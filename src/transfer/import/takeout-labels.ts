@@ -1,7 +1,6 @@
 /**
- * Google Takeout writes one mbox file for everything, and in front of each message X-Gmail-Labels: where it lay and how
- * it stood, in the language of the account. A label is a folder, as Gmail shows it by IMAP, unless it is one of Gmail's
- * words for a state. A word of a language that is not known here becomes a folder, where people see it.
+ * Parses X-Gmail-Labels in Google Takeout's mbox file, which gives each message's folders and state in the account's
+ * language. A label becomes a folder, as in Gmail's IMAP, unless it is a known word for a state in a known language.
  */
 import { addKeywords, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, isKeyword } from '../../mail/flags.ts';
 import { MAX_KEYWORDS } from '../../mail/limits.ts';

@@ -1,6 +1,6 @@
 /**
- * The accounts of an import. A source counts what it holds before it tries to read it, and names what it does not hand
- * over. At the end the two are held against what was stored, so that no message goes missing without a word.
+ * The counts of an import. A source counts its messages before it reads them, and reports those that it skips. At the
+ * end both are compared with what was stored, so that no message is lost silently.
  */
 import { MIB } from '../../base/units.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
@@ -21,7 +21,7 @@ export class Tally {
   /** The first file or folder that could not be read. Mail that seems deleted in the source may be there. */
   unread: string | undefined;
 
-  /** Of what is counted in `inSource` already. */
+  /** For messages that `inSource` has already counted. */
   leaveOut(place: string, why: string, count = 1): void {
     this.leftOut.push({ place, why, count });
   }

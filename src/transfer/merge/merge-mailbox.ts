@@ -1,9 +1,7 @@
 /**
- * Mail from elsewhere, merged into a mailbox of the cluster: what the source has and the mailbox does not is brought to
- * the active copy in small batches. A batch whose answer does not come may have been taken in; so after a failover
- * everything is compared again, and nothing comes twice.
+ * Merges mail into a mailbox: the messages that it lacks are sent to the active copy in small batches. A batch without
+ * a response may have been stored, so after a failover everything is compared again and nothing is duplicated.
  */
-
 import { isProblem, Problem } from '../../base/problem.ts';
 import { MIB } from '../../base/units.ts';
 import { call, type Peer } from '../../base/wire/method.ts';
@@ -52,7 +50,6 @@ export interface MergeTarget {
   readonly targetFolder: string | null;
 }
 
-/** How requests name the mailbox. */
 export function nameInRequests({ address, guid }: Pick<MergeTarget, 'address' | 'guid'>): string {
   return guid ?? address;
 }
@@ -60,7 +57,7 @@ export function nameInRequests({ address, guid }: Pick<MergeTarget, 'address' | 
 export interface MergePort extends Peer {
   /** Between two attempts. */
   readonly rest: () => Promise<void>;
-  /** What is said after a batch. */
+  /** Formats the progress line after a batch. */
   readonly describe?: (brought: number, missing: number) => string;
 }
 
@@ -204,7 +201,7 @@ function full(address: string, brought: number, missing: number): Problem {
   );
 }
 
-/** Of one folder each, and not too large together. */
+/** Each batch is for one folder and bounded in size. */
 function* batchesOf<M extends HeldMessage>(messages: readonly M[]): Generator<readonly M[]> {
   let batch: M[] = [];
   let sizeBytes = 0;

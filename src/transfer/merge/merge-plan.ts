@@ -1,7 +1,7 @@
 /**
- * What of a backup is missing in a mailbox. The same message is the same bytes, by length and checksum, with the same
- * internal date; flags may have changed since and stay as they are in the mailbox. A message that was moved since the
- * backup is not missing; of one that the backup has in two folders and the mailbox in one of them, the other one is.
+ * Finds the messages of a backup that a mailbox lacks. Messages are equal if length, checksum and internal date match;
+ * the mailbox's flags are kept. A message that was moved since the backup is not missing. If the backup has it in two
+ * folders and the mailbox in one of them, the other is missing.
  */
 import { privateFolderName } from '../../mail/mailbox-name.ts';
 
@@ -12,9 +12,7 @@ export interface HeldMessage {
   readonly internalDateMs: number;
 }
 
-/**
- * Those of `backup` to take in, in its order. With `targetFolder` what lies elsewhere in the mailbox does not count.
- */
+/** The messages of `backup` to add, in its order. With `targetFolder`, mail in other folders does not count. */
 export function missingMessages<M extends HeldMessage>(
   backup: readonly M[],
   held: readonly HeldMessage[],

@@ -1,9 +1,7 @@
 /**
- * What a thread that merges mail into a mailbox and the service that started it say to each other.
- * The service beside it renews leases and must not wait for files; the thread has no network, and
- * asks the active copy through the service.
+ * The messages between a merge thread and the service that started it. The service renews leases and must not wait for
+ * files. The thread has no cluster connection, so the service relays its requests to the active copy.
  */
-
 import { setTimeout as pause } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
@@ -49,7 +47,7 @@ export async function runThread(
   const port = present(parentPort, 'This runs in a thread');
   const tell = (message: FromThread): void => port.postMessage(message);
   let failures = 0;
-  /** One question at a time. */
+  /** One request at a time. */
   const ask = async (method: string, body: Uint8Array, timeoutMs: number): Promise<Buffer> => {
     const answered = Promise.withResolvers<ToThread>();
     port.once('message', (message: ToThread) => answered.resolve(message));

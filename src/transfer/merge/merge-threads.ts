@@ -1,7 +1,4 @@
-/**
- * Runs a thread that merges mail into a mailbox (transfer/merge/merge-thread.ts). What it asks of the active copy goes
- * through here.
- */
+/** Runs a merge thread (merge-thread.ts), and relays its requests to the active copy. */
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Peer } from '../../base/wire/method.ts';

@@ -1,13 +1,13 @@
-/** What a thread that runs `runThread` (transfer/merge/merge-thread.ts) comes to, and what it says and asks before. */
+/** Awaits the result of a thread that runs `runThread` (merge-thread.ts), and handles its progress and requests. */
 import type { Worker } from 'node:worker_threads';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { FromThread, ThreadRequest, ToThread } from './merge-thread.ts';
 
 interface ThreadHandlers {
   readonly onProgress: (line: string) => void;
-  /** Absent: it asks nothing. */
+  /** Absent if the thread sends no requests. */
   readonly answer?: (request: ThreadRequest) => Promise<ToThread>;
-  /** It ended without a word. */
+  /** Builds the error for a thread that ended without a result. */
   readonly failed: (reason: string) => Problem;
 }
 

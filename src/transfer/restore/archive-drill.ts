@@ -1,8 +1,7 @@
 /**
- * A backup that was never restored is none. A drill makes the choices of a restore without options: the history, the
- * log, its branch and its end. On its way to that end the replay stops at the record at which a running copy's database
- * stands, and the two databases are compared row by row. Every message of the base is fetched and held against its
- * checksum, but not written: the node needs room for the database and the log, and not for a whole copy.
+ * Tests an archive by restoring it, with the history, log, branch and end that a restore without options would choose.
+ * The replay pauses at the position of a running copy's database, and the two are compared row by row. Every message of
+ * the base is fetched and verified but not written, so the node needs space only for the database and the log.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';

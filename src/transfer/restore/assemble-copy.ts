@@ -1,7 +1,7 @@
 /**
- * From a folder of backups to a copy's folder as it was at some point: the full backup's database and packs, the log of
- * everything behind it cut at the point, and the log replayed. Every file is held against its checksum before it is
- * used, every record against its chain. The folder appears under its name only when it is finished.
+ * Builds a copy's folder from backups, as of a point in time: the full backup's database and packs, plus a replay of
+ * the later log up to that point. Files are verified by checksum before use, and records by their chain. The folder is
+ * renamed into place last.
  */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
@@ -41,7 +41,7 @@ export interface AssembledCopy {
   readonly storageGroup: string;
   readonly signature: string;
   readonly lsn: number;
-  /** Of the log file that holds `lsn`. */
+  /** The generation of the log file that holds `lsn`. */
   readonly generation: number;
   /** digestOf the database. */
   readonly digest: string;

@@ -1,7 +1,6 @@
 /**
- * From an archive to a copy's folder as it was at some point. The replay of a log reads no message that is older than
- * it. So whoever wants one mailbox gets the database, the log, and afterwards only the chunks with that mailbox's mail.
- * The folder appears under its name only when it is finished.
+ * Builds a copy's folder from an archive, as of a point in time. A log replay reads no message older than the log, so a
+ * single mailbox needs only the database, the log, and then its own chunks. The folder is renamed into place last.
  */
 import { rmSync } from 'node:fs';
 import { ByteProgress, mebibytes } from '../../base/byte-progress.ts';
@@ -35,7 +34,7 @@ export interface ArchiveAssembly
 }
 
 export interface CopyFromArchive extends Omit<FetchedCopy, 'files'> {
-  /** Of the log file that holds `lsn`. */
+  /** The generation of the log file that holds `lsn`. */
   readonly generation: number;
 }
 
@@ -93,7 +92,7 @@ function comingRanges({ tally: { longPack, longEnd, comingEnd } }: Database): Fi
   return comingEnd > longEnd ? [{ name: packName(longPack), start: longEnd, end: comingEnd }] : [];
 }
 
-/** None if there is no such mailbox; whoever reads the copy says so. */
+/** Empty if there is no such mailbox, which the reader of the copy reports. */
 function rangesOf(database: Database, address: string): FileRange[] {
   const queries = new Queries(database);
   const withNext = (bodyId: number | undefined): FileRange[] => {

@@ -44,7 +44,7 @@ export function backupMail(
   };
 }
 
-/** Of all messages of the mailbox; none if there is no such mailbox. */
+/** Empty if there is no such mailbox. */
 export function bodyIdsOf(queries: Queries, name: string): number[] {
   const mailbox = mailboxInBackup(queries, name);
   const folders = mailbox === undefined ? [] : queries.folders(mailbox.id);

@@ -1,7 +1,4 @@
-/**
- * One mailbox of a restored copy as a Maildir (maildir-writer.ts). The live mailbox is left alone: what of it is wanted
- * back is for a person to choose.
- */
+/** Exports one mailbox of a restored copy as a Maildir (maildir-writer.ts), without touching the live mailbox. */
 import { join } from 'node:path';
 import { Problem } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';

@@ -1,7 +1,4 @@
-/**
- * The thread behind Restore-Mailbox: it makes a copy of the backup in a folder of its own, what Exchange calls a
- * recovery storage group, and merges one mailbox of it.
- */
+/** The thread of Restore-Mailbox: merges a mailbox from a temporary copy (Exchange's recovery storage group). */
 import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { workerData } from 'node:worker_threads';

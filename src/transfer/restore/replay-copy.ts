@@ -11,7 +11,7 @@ import { Database, openReader } from '../../store/database/database.ts';
 import { type Digest, digestOf } from '../../store/digest.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';
 
-/** A record at which the replay commits the database, and lets somebody read it. */
+/** A record at which the replay commits the database and lets the caller read it. */
 export interface ReplayStop {
   readonly lsn: number;
   readonly look: (root: string) => void;

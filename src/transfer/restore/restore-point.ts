@@ -1,6 +1,4 @@
-/**
- * Up to where a restore goes: an LSN, or a time, which replication/backup/time-search.ts finds in a log.
- */
+/** Parses the point to restore to: an LSN, or a time, which replication/backup/time-search.ts finds in a log. */
 import { parseTime } from '../../admin/quantities.ts';
 import { epochOf, MAX_EPOCH, makeLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';

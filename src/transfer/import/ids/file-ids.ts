@@ -18,7 +18,6 @@ import { withFile } from '../message-files.ts';
 import { gatherIds, type NumberedFolder, type OldIds, type OldMessageIds, oneOf } from './old-ids.ts';
 import { parseCourierUidls, parseUidList, type UidList, uidOf } from './uid-lists.ts';
 
-/** The old server's settings. */
 export interface Pop3Settings {
   readonly format: UidlFormat;
   /** Dovecot's pop3_reuse_xuidl: a message's X-UIDL field takes the place of the format. */

@@ -120,7 +120,6 @@ export class IdKeeper<M extends SourceMessage & { readonly place: string }> impl
     this.#deletedThere = plan.deletedThere;
   }
 
-  /** Remarks for the report. */
   remarks(): readonly LeftOut[] {
     const withMail = new Set(this.#source.map(nameOf));
     const refused = [...this.#refusals].flatMap(([place, refusal]) =>

@@ -69,7 +69,7 @@ export function planIds<M extends SourceMessage>(comparison: Comparison<M>): IdP
   const outdated = new Set(held.filter((each) => !exact.has(each) && mayBeOutdated(comparison, each)));
   const settled = held.filter((each) => !exact.has(each) && !outdated.has(each));
   const open = (): M[] => source.filter((message) => !pairs.has(message));
-  // Of two identical messages, each stays with its POP3 id.
+  // Each of two identical messages keeps its own POP3 id.
   pair(pairs, open(), settled, [
     (each) => `${ids.get(each)?.uidl} ${placeOf(each)}`,
     (each) => `${each.imported?.uidl} ${placeOf(each)}`,

@@ -7,7 +7,6 @@ import type { OldFolderIds } from '../../../store/imported/imported-mail.ts';
 export interface OldMessageIds {
   /** Undefined: the old server has not given it one yet. */
   readonly uid: number | undefined;
-  /** Its POP3 id. */
   readonly uidl: string | undefined;
 }
 
@@ -31,7 +30,6 @@ export interface OldIds<M> {
   readonly messages: ReadonlyMap<M, OldMessageIds>;
 }
 
-/** One folder of the source. */
 export interface NumberedFolder<M> {
   readonly folderName: string;
   /** The old server calls it by that name too. */
