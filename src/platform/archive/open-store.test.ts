@@ -67,7 +67,7 @@ test('prepare store: a new folder is made and left without objects; a file in it
   await writeFile(join(parent, 'file'), '');
   await assert.rejects(prepareStore({ to: join(parent, 'file') }), {
     code: 'archive-refused',
-    message: /a file is in/,
+    message: /path is a file/,
   });
 });
 
