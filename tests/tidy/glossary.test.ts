@@ -5,7 +5,7 @@ import { parse, readSources, readTexts, type SourceFile, walk } from '../../scri
 /** The last column of the table of words in ARCHITECTURE.md: what we do not say for it. */
 function unsaidWords(architecture: string): Map<string, string> {
   const unsaid = new Map<string, string>();
-  const [, section = ''] = architecture.split(/^## Words$/m);
+  const [, section = ''] = architecture.split(/^## Terms$/m);
   for (const line of section.split(/^## /m)[0]?.split('\n') ?? []) {
     const [, word = '', , instead = ''] = line.split('|').map((cell) => cell.trim());
     for (const term of instead.split(',').map((text) => text.trim())) if (/^[a-z]+$/.test(term)) unsaid.set(term, word);

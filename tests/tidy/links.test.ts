@@ -81,3 +81,15 @@ test('links: pages that the source and the packages name: exist', () => {
     [],
   );
 });
+
+test('links: source files that the pages for engineers name: exist', () => {
+  const files = readTexts('{src,tests,scripts,bench}/**/*.{ts,tsx}').map(({ path }) => `/${path}`);
+  const named = [...pages]
+    .filter(([path]) => /^(ARCHITECTURE|CONTRIBUTING|STYLE|docs\/internals)/.test(path))
+    .flatMap(([, text]) => text.match(/(?<=`)[a-z][\w./-]*\.tsx?(?=`)/g) ?? []);
+  assert.ok(named.length > 100);
+  assert.deepEqual(
+    named.filter((name) => !files.some((path) => path.endsWith(`/${name}`))),
+    [],
+  );
+});
