@@ -128,9 +128,9 @@ export class ImapSession {
     return this.#turn(() => this.#bye(text));
   }
 
-  #turn(work: () => Promise<void>): Promise<void> {
+  async #turn(work: () => Promise<void>): Promise<void> {
     this.#openTurns++;
-    return this.#mutex.run(async () => {
+    await this.#mutex.run(async () => {
       try {
         this.#context.slice.begin();
         if (this.#context.slice.isOver()) await this.#context.slice.step();

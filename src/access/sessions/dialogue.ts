@@ -105,8 +105,8 @@ export class Dialogue<Command> implements Session {
     this.#options.speaker.leave?.();
   }
 
-  #turn(work: () => Promise<void>): Promise<void> {
-    return this.#mutex.run(async () => {
+  async #turn(work: () => Promise<void>): Promise<void> {
+    await this.#mutex.run(async () => {
       if (this.#isOver) return;
       this.#cancelInactivity();
       this.#options.link.account.slice.begin();
