@@ -1,4 +1,7 @@
-/** Requests about delegates, app passwords and passkeys (store/recipients/mailbox-access.ts). */
+/**
+ * Requests about delegates, app passwords and passkeys (store/recipients/mailbox-access.ts). Commands send them, and so
+ * may a front end for a logged-in user.
+ */
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, text } from '../base/wire/schemas.ts';

@@ -24,7 +24,7 @@ export interface ActiveCopy {
   openChannel(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc>;
 }
 
-/** Whether it may lack what the copy that led under `epoch` has answered. Nothing is known of epochs in between. */
+/** Whether the copy may lack changes that were acknowledged in `epoch`. Epochs in between may have been lossy. */
 export function mayLackSince({ mode, ...copy }: ActiveCopy, epoch: number): boolean {
   return copy.epoch > epoch && (copy.lossy || (mode === 'async' && copy.epoch > epoch + 1));
 }
@@ -36,7 +36,7 @@ export interface CopyFinderOptions {
   readonly storageGroup: string;
   /** Hosts that have a copy. */
   readonly hosts: readonly string[];
-  /** Absent: that of hosts that are close together. */
+  /** Default: the timing for hosts on a local network. */
   readonly pace?: ChannelPace;
 }
 
@@ -89,7 +89,7 @@ export class CopyFinder {
     });
   }
 
-  /** Calls `listener` whenever the active copy, its epoch or the channel to it is another one; returns the undo. */
+  /** Calls `listener` when the active copy, its epoch or its channel changes. Returns a function that unsubscribes. */
   onChange(listener: (active: ActiveCopy | undefined) => void): () => void {
     this.#listeners.add(listener);
     return () => {
@@ -102,7 +102,7 @@ export class CopyFinder {
     this.#onLoginSeen = listener;
   }
 
-  /** What every reachable copy says about itself, for status pages. */
+  /** The state that each reachable copy reports, for status pages. */
   states(): readonly CopyState[] {
     return [...this.#peers.values()].flatMap((peer) => peer.connection?.state ?? []);
   }

@@ -34,7 +34,7 @@ export const importMethods = {
         uidValidity: count,
         ownValidity: count,
         uidNext: count,
-        /** Of a folder that shows an old UIDVALIDITY: its name at the import. */
+        /** For a folder that shows an old UIDVALIDITY: its name at the import. */
         importedAs: v.optional(v.string()),
       }),
     ),

@@ -20,7 +20,7 @@ export const directoryLimits = {
   lineBytesAtOnce: MIB,
   /** for the rest there is time as on a line of 8 Mbit/s. */
   slowestLineBytesPerMs: 1_000,
-  /** Of a large message that a copy asks for. */
+  /** For the pieces of a large message that a copy pulls. */
   pieceTimeoutMs: 10_000,
   piecesAhead: 8,
   /** Addresses of one `resolve`. */
@@ -47,7 +47,7 @@ export const directoryLimits = {
   postmasterWaitMs: 10_000,
   /** A submission for another domain waits this long for a failover. */
   wayOutWaitMs: 10_000,
-  /** Of the list of a copy that does not tell its changes. */
+  /** How often the address list is polled from a copy that does not push its changes. */
   refreshIntervalMs: 5_000,
   /** For so long, mail for a mailbox that is moving and on no list goes to the storage group that it has left. */
   departedMs: 30_000,
@@ -57,7 +57,7 @@ export const directoryLimits = {
   peopleAtOnce: 100,
   /** More than the store lets a mailbox have. */
   maxAddressesOfMailbox: 1_000,
-  /** Of one storage group. */
+  /** Per storage group. */
   maxMailboxes: 1_000_000,
   /** Mailboxes in one answer to a command that lists them. */
   mailboxesAPage: 1_000,
@@ -83,7 +83,7 @@ export const directoryLimits = {
   placeTimeoutMs: 10_000,
   /** The same of groups, each of which may have as many members. */
   groupsATurn: 4,
-  /** Of one question: as many as a cluster accepts. */
+  /** Per request: as many as a cluster accepts. */
   maxDomains: 500,
   /** Changes that wait at one copy for their domain's mailboxes to be counted. */
   maxWaitingForRoom: 1_000,
@@ -100,13 +100,13 @@ export const directoryLimits = {
   /** Each is a commit or two. */
   maxImportedFolders: 50,
   maxCredentialCharacters: 1_000,
-  /** Who may send as one mailbox, beside its owner. */
+  /** Users with Send As on one mailbox, besides its owner. */
   maxSendersOfMailbox: 1_000,
-  /** Of send connectors. */
+  /** Limits of send connectors. */
   maxConnectorNameCharacters: 256,
   maxAddressSpaces: 1_000,
   maxSmartHosts: 20,
-  /** Of a DKIM key: RSA with 4096 bits and its frame. */
+  /** A DKIM key: RSA with 4096 bits, and its framing. */
   maxKeyCharacters: 8_000,
   /** What a directory of people has said is good for so long without asking, and for so long while it is away. */
   peopleFreshMs: MINUTE_MS,
@@ -119,7 +119,7 @@ export const directoryLimits = {
   maxAddressesOfPerson: 50,
   /** How the directory is reached is asked of the active copy this often. */
   peopleSettingsMs: 5_000,
-  /** Of its servers, and of one word about them. */
+  /** The user directory's servers, and the length of one of its settings. */
   maxDirectoryServers: 5,
   maxDirectoryWordCharacters: 4_000,
   /** Certificates of its authority, as PEM. */
@@ -128,7 +128,7 @@ export const directoryLimits = {
   maxHeldMessages: 1_000,
   /** A message goes to the hub in pieces: neither side holds large ones as a whole and as a frame too. */
   outgoingPieceBytes: MIB,
-  /** Of a message's header, for a report. */
+  /** How much of a message's header a report includes. */
   maxReportedHeaderBytes: 64 * KIB,
   /** Messages of the outbox that one question of a hub reads after a takeover. */
   maxOutgoingRead: 500,

@@ -31,7 +31,7 @@ export const mailMethods = {
   ping: defineMethod('ping', byCommands),
   /** mail/transit/delivery.ts */
   deliver: defineMethod('deliver', delivering),
-  /** Of a large message, whose pieces the copy asks for (message-pieces.ts). */
+  /** Announces a large message, whose pieces the copy then pulls (message-pieces.ts). */
   announce: defineMethod('announce-delivery', { ...delivering, level: 6 }),
 
   resolve: defineMethod('resolve', {
@@ -61,7 +61,7 @@ export const mailMethods = {
   /** With the hash of a password: where clients log in, and where commands look whether there is one. */
   credential: defineMethod('credential', {
     ...byCommands,
-    /** `userGuid`, from format level 7 on: of somebody who wants to open it as a delegate. */
+    /** `userGuid`, from format level 7 on: the user who wants to open the mailbox as a delegate. */
     question: v.strictObject({ address, userGuid: v.optional(mailboxGuid) }),
     answer: v.strictObject({
       found: v.nullable(

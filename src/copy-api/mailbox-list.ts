@@ -1,5 +1,5 @@
 /**
- * A front end's copy of one storage group's address list. It is fetched from each copy that becomes active, which then
+ * A front end's cache of one storage group's address list. It is fetched from each copy that becomes active, which then
  * pushes every change. A copy of an earlier version pushes nothing, and is polled.
  */
 
@@ -26,7 +26,7 @@ export class MailboxList {
   readonly #logger: Logger;
   /** As the copy has them, with their GUIDs from format level 8 on, by the key of what is written. Undefined: none. */
   #addresses: Map<string, string> | undefined;
-  /** Of mailboxes that have just left for another storage group, oldest first. */
+  /** Mailboxes that have just moved to another storage group, oldest first. */
   readonly #departed = new Map<string, { readonly address: string; readonly untilMs: number }>();
   #digest = '';
   #version = 0;

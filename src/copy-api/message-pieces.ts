@@ -22,13 +22,13 @@ export function pieceHandlers({ read }: Pick<RemoteBytes, 'read'>): Readonly<Rec
   return { [MESSAGE_PIECE]: (request) => answerPieceQuestion(request, read) };
 }
 
-/** Of the copy. It reads from the beginning to the end; the next pieces are asked for ahead. Rejects as Rpc does. */
+/** The copy's side. It reads sequentially, and requests the next pieces ahead. Rejects as Rpc does. */
 export function piecesFrom(rpc: Pick<Rpc, 'ask'>, sizeBytes: number): RemoteBytes['read'] {
   const { piecesAhead, pieceTimeoutMs } = directoryLimits;
   const asked = new Map<string, Promise<Buffer>>();
   const ask = (offset: number, length: number): Promise<Buffer> => {
     const piece = rpc.ask(MESSAGE_PIECE, pieceQuestion(offset, length), pieceTimeoutMs);
-    piece.catch(() => undefined); // whoever reads it is told
+    piece.catch(() => undefined); // the reader gets the error
     return piece;
   };
   return (offset, length) => {

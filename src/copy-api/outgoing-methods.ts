@@ -40,7 +40,7 @@ const workSchema = v.strictObject({
   sizeBytes: count,
   /** Those who are to be tried now. */
   recipients: list(v.string(), deliveryLimits.maxRecipients),
-  /** Of mail without `arrival` that was not written here, from format level 7 on. */
+  /** Set for mail without `arrival` that was not written here, from format level 7 on. */
   trace: v.optional(v.string()),
   /** What the hub checks before it sends to external recipients (sender-methods.ts), from format level 8 on. */
   checks: v.optional(

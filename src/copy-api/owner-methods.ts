@@ -1,6 +1,7 @@
 /**
  * Self-service requests. Commands name a mailbox by its address, which can be reassigned during a session. So these
- * requests are wrapped in `asOwner`: the copy checks that the login is still valid, and fills in the address itself.
+ * requests are wrapped in `asOwner`: the copy checks that the login is still valid, and fills in the address itself. No
+ * request can reach another mailbox.
  */
 import * as v from 'valibot';
 import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';

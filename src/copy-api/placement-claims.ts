@@ -1,7 +1,7 @@
 /**
  * Keeps concurrent creators of one mailbox (two hubs, or a command and its retry) from choosing different storage
- * groups. All send their choice to one active copy and use the first that it received, so the second creator finds the
- * mailbox there. A claim is needed only until the mailbox exists, so it is kept in memory and not logged.
+ * groups, which would give the address two owners. All send their choice to one active copy and use the first that it
+ * received. A claim is needed only until the mailbox exists, so it is kept in memory and not logged.
  */
 import { BoundedMap } from '../base/bounded-map.ts';
 import type { Clock } from '../base/clock.ts';

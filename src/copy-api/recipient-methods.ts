@@ -14,9 +14,9 @@ const credential = v.nullable(text(limits.maxCredentialCharacters));
 const addresses = v.optional(list(address, limits.maxAddressesOfMailbox));
 const members = list(address, limits.maxMembersPerQuestion);
 const guids = list(text(64), limits.maxSendersOfMailbox);
-/** Of the domain that the mailbox will be in, if that has limits. From format level 7 on. */
+/** The capacity of the mailbox's future domain, if that has limits. From format level 7 on. */
 const room = v.optional(roomSchema);
-/** Of an administrator who is bound to domains: people of others count as not being here. From format level 7 on. */
+/** The domains of a domain administrator: recipients of other domains count as absent. From format level 7 on. */
 const domains = v.optional(domainList);
 const ofMailbox = v.strictObject({ address });
 /** Null: the storage group as a whole. */
@@ -51,7 +51,7 @@ export const removedMailboxSchema = v.object({
   removedMs: v.number(),
   importedScheme: v.optional(v.string()),
   isShared: v.optional(v.boolean()),
-  /** Of the domains of its addresses when it was removed, except original ones. */
+  /** The ids of its addresses' domains when it was removed, except original ones. */
   domainIds,
   /** Absent if it had none, and from a copy of an earlier version. */
   otherAddresses: v.optional(v.array(v.string())),
@@ -182,7 +182,7 @@ export const recipientMethods = {
   setSenders: defineMethod('set-senders', { ...since6, question: v.strictObject({ address, senders: guids }) }),
 
   groups: defineMethod('groups', { ...since6, answer: v.array(group) }),
-  /** Of a member in another storage group only the GUID and the last known address are known. */
+  /** For a member in another storage group, only the GUID and the last known address are available. */
   groupMembers: defineMethod('group-members', {
     ...since6,
     question: ofMailbox,

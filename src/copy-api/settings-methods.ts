@@ -47,9 +47,9 @@ const word = text(limits.maxDirectoryWordCharacters);
 export const peopleSettingsSchema = v.strictObject({
   /** ldaps://name:port or ldap://name:port, in the order in which they are asked. */
   servers: v.pipe(list(word, limits.maxDirectoryServers), v.minLength(1)),
-  /** Below it everybody is looked for. */
+  /** The root of all searches. */
   baseDn: word,
-  /** Who looks; null: nobody in particular. */
+  /** The bind user; null for an anonymous bind. */
   user: v.nullable(word),
   password,
   /** What people and groups must match besides; null: nothing. */

@@ -30,7 +30,7 @@ export async function ownerNow(people: UserDirectory, address: string): Promise<
 export class AddressWatch {
   readonly #people: UserDirectory;
   readonly #clock: Clock;
-  /** Of the addresses that were looked at since `#sinceMs`. */
+  /** The checks since `#sinceMs`, by address. */
   #looks = new Map<string, Promise<boolean>>();
   #sinceMs = 0;
 

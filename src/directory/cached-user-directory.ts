@@ -18,7 +18,7 @@ import type { AddressOwner, DirectoryMatch, DirectoryUser, LoginNames, UserDirec
 interface Remembered<T> {
   readonly answer: T;
   readonly atMs: number;
-  /** Of people, for the bound. */
+  /** The number of users in the entry, which counts towards the bound. */
   readonly weight: number;
 }
 

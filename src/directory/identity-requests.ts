@@ -12,7 +12,7 @@ export interface FoundHolder extends AddressHolder, FoundMailbox {}
 export interface Holders {
   /** The mailbox that is bound to the identity. */
   readonly own: FoundMailbox | undefined;
-  /** Of those addresses that somebody has, in their order. */
+  /** The mailboxes that have one of the addresses, in the order of the addresses. */
   readonly holders: readonly FoundHolder[];
   /** Every storage group has answered. */
   readonly isWhole: boolean;

@@ -12,11 +12,11 @@ import { addressKeys } from '../mail/address.ts';
 
 export interface FoundMailbox {
   readonly finder: CopyFinder;
-  /** By which its copy finds it. */
+  /** The form of the address under which the copy finds the mailbox. */
   readonly address: string;
 }
 
-/** By the lists alone. Between the two steps of a move, it is the storage group that the mailbox has left. */
+/** Uses the lists alone. Between the two steps of a move, it returns the storage group that the mailbox has left. */
 export function listedMailbox(finders: readonly CopyFinder[], name: string): FoundMailbox | undefined {
   for (const finder of finders) {
     const address = finder.addresses.find(name);
@@ -29,14 +29,14 @@ export function listedMailbox(finders: readonly CopyFinder[], name: string): Fou
   return undefined;
 }
 
-/** Those whose lists have one of the names. */
+/** The storage groups whose lists have one of the names. */
 export function listing(finders: readonly CopyFinder[], names: readonly string[]): readonly CopyFinder[] {
   return finders.filter(({ addresses }) => names.some((name) => addresses.find(name) !== undefined));
 }
 
 /**
- * What `ask` says in the storage groups that may have one of the names, until it has found something: first in those
- * that list one, and first in those that somebody serves.
+ * Calls `ask` for the storage groups that may have one of the names, in rounds, until a response `isFound`. Groups that
+ * list a name come first, and within each kind those with an active copy.
  */
 export async function queryCandidates<T>(
   finders: readonly CopyFinder[],
@@ -57,15 +57,15 @@ export async function queryCandidates<T>(
 }
 
 /**
- * The first of `names` that a storage group knows now. `undecided`: none that answered knows one, and not all have
- * answered. `waitMs`: for a copy to become active; with 0 only those are asked that are.
+ * Finds the first of `names` that a storage group has now. `undecided`: none was found, and some group did not respond.
+ * `waitMs` is how long to wait for an active copy; with 0, groups without one count as not responding.
  */
 export async function askForMailbox(
   finders: readonly CopyFinder[],
   names: readonly string[],
   waitMs: number,
 ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
-  // A copy of the first release looks for nothing but what it is asked for: it is asked for every form of a name.
+  // A copy of the first release matches addresses literally, so the request has every form of each name.
   const addresses = names.flatMap(addressKeys).slice(0, directoryLimits.maxAddressesPerQuestion);
   const ask = async (finder: CopyFinder) => {
     return { finder, known: (await tryActive(finder, mailMethods.resolve, { addresses }, { waitMs }))?.known };

@@ -16,8 +16,8 @@ export interface MailDestination extends FoundMailbox {
 }
 
 /**
- * `wanted`: the address that led to them. While a storage group cannot say who it has, nobody gets the mail yet:
- * whoever is left out would never hear of it. An error of one member is told, and the others go on.
+ * `wanted`: the address that led to these users. While a storage group does not respond, no member gets the mail yet,
+ * since an omitted one would never get it. An error of one member is reported, and the others continue.
  */
 export async function destinationsOfUsers(
   parts: MailboxOfUserParts,
@@ -72,7 +72,7 @@ async function placeOf(
   return finder === undefined ? 'undecided' : { finder, address, isOutgoing: true };
 }
 
-/** A contact that stands for somebody here. One step only: contacts may name one another. */
+/** Resolves a contact whose target is a local address. It takes one step only, since contacts may name each other. */
 async function placeOfTarget(
   parts: MailboxOfUserParts,
   address: string,

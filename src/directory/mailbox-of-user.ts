@@ -30,8 +30,8 @@ export interface MailboxOfUserParts extends KnownGroups, LimitedDomains {
 }
 
 /**
- * `wanted`: the address that led to the person. `unknown`: none of his addresses is in a domain of ours, or he is
- * elsewhere; `undecided`: no copy can say it now. Problem('DirectoryAmbiguous' | 'DirectoryAway' | 'DomainFull')
+ * `wanted`: the address that led to the user. `unknown`: the user has no address in our domains, or reads mail
+ * elsewhere. `undecided`: no copy can respond now. Problem('DirectoryAmbiguous' | 'DirectoryAway' | 'DomainFull')
  */
 export async function mailboxOfUser(
   parts: MailboxOfUserParts,
@@ -79,7 +79,7 @@ interface Names {
   readonly wanted: string;
 }
 
-/** Those who still have one of his addresses, after it was taken from each who has lost it to him. */
+/** Removes the user's addresses from their former owners, and returns the holders that remain. */
 async function withoutFormerOwners(
   { people }: MailboxOfUserParts,
   { identity }: DirectoryUser,
@@ -179,8 +179,8 @@ function recalled({ recall }: MailboxOfUserParts, addresses: readonly string[]):
 }
 
 /**
- * Two entries may claim one address by mistake: then neither gets into the other's mailbox. Mail to somebody's primary
- * address is for him without a question, or a group of a thousand would cost as many.
+ * If two entries claim one address by mistake, neither gets into the other's mailbox. Mail to a user's primary address
+ * skips this check, or a group of a thousand would cost as many requests.
  */
 async function mustBeHis(
   { people, purpose }: MailboxOfUserParts,

@@ -37,7 +37,7 @@ import { QuotaCheck } from './quota-check.ts';
 import { decodeDirectory, encodeDirectory } from './recipient-cache.ts';
 import type { DirectoryUser, UserDirectory } from './user-directory.ts';
 
-/** Where the list outlives a restart. `save` replaces the whole atomically; what it is, is no business of the port. */
+/** Stores the address lists across restarts, as opaque bytes. `save` replaces them atomically. */
 export interface DirectoryCache {
   load(): Promise<Buffer | undefined>;
   save(bytes: Buffer): Promise<void>;
@@ -52,28 +52,28 @@ export interface RecipientMailbox {
 }
 
 export type RecipientLookup =
-  /** `others`: of a group in a directory of people, all but the first. */
+  /** `others`: the remaining members, if the address is a group in the user directory. */
   | ({ readonly outcome: 'known'; readonly others?: readonly RecipientMailbox[] } & RecipientMailbox)
-  /** `unknown`: refused for good · `not-local`: another domain · `undecided`: nobody can say at the moment. */
+  /** `unknown`: a permanent refusal. `not-local`: another domain. `undecided`: the lookup failed for now. */
   | { readonly outcome: 'unknown' | 'not-local' | 'undecided' }
-  /** `full`: there may be room later · `too-small`: the mailbox may never hold so large a message. */
+  /** `full`: the message may fit later. `too-small`: it exceeds the mailbox's whole quota. */
   | { readonly outcome: 'full' | 'too-small' };
 
 const OUTCOMES = { MailboxUnknown: 'unknown', MailboxFull: 'full', MailboxTooSmall: 'too-small' } as const;
 
 export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' | 'place'>, LimitedDomains {
-  /** The first is the main one. Looked at each time: it changes in place (platform/config/adopt-hosts.ts). */
+  /** The first is the main domain. Read at each use, since it changes in place (platform/config/adopt-hosts.ts). */
   readonly acceptedDomains: readonly string[];
-  /** Between a name and its tag; '' where there are no tags. */
+  /** Separates a name from its tag; '' disables tags. */
   readonly tagSeparator?: string | undefined;
   /** The postmaster that an administrator has configured, if any. */
   readonly postmaster?: (() => PostmasterSetting | undefined) | undefined;
   readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
-  /** Asked for whom no mailbox takes mail. */
+  /** Resolves the addresses that no mailbox has. */
   readonly people?: UserDirectory | undefined;
   /** The cluster's current format level. Default: 1. */
   readonly formatLevel?: (() => number) | undefined;
-  /** One for each storage group that there is to begin with. */
+  /** One for each initial storage group. */
   readonly finders: readonly CopyFinder[];
   readonly cache: DirectoryCache;
   readonly clock: Clock;
@@ -103,14 +103,14 @@ export class RecipientDirectory {
     this.#quota = new QuotaCheck(options.clock);
   }
 
-  /** Reads the remembered list; from then on the list follows the active copies. */
+  /** Loads the cached lists, which from then on follow the active copies. */
   async start(): Promise<void> {
     await this.#load();
     for (const finder of this.#finders) this.#follow(finder);
     this.#save();
   }
 
-  /** After `start`. */
+  /** Call only after `start`. */
   addStorageGroup(finder: CopyFinder): void {
     this.#finders.push(finder);
     this.#follow(finder);
@@ -122,7 +122,7 @@ export class RecipientDirectory {
     this.#save();
   }
 
-  /** Stops following, and waits until what is known has been saved. */
+  /** Starts no further saves, and waits for the one in progress. */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#saving;
@@ -133,8 +133,8 @@ export class RecipientDirectory {
   }
 
   /**
-   * For an envelope recipient as given; `postmaster` without a domain is ours too (RFC 5321 4.5.1). `sizeBytes`: of the
-   * message, 0 while nobody has said it.
+   * Resolves an envelope recipient. `postmaster` without a domain is local too (RFC 5321 4.5.1). `sizeBytes` is the
+   * declared size of the message, or 0.
    */
   async resolve(recipient: string, sizeBytes = 0): Promise<RecipientLookup> {
     const response = await this.locate(recipient);
@@ -145,7 +145,7 @@ export class RecipientDirectory {
     return problem ? { outcome: OUTCOMES[problem] } : response;
   }
 
-  /** As `resolve`, for a sender who gives up on `not-local`: the domain may have been added a moment ago. */
+  /** As `resolve`, but confirms `not-local`, on which a sender gives up: the domain may just have been added. */
   async resolveIncoming(recipient: string, sizeBytes = 0): Promise<RecipientLookup> {
     const response = await this.resolve(recipient, sizeBytes);
     const { catchUp } = this.#options;
@@ -167,7 +167,7 @@ export class RecipientDirectory {
     return response;
   }
 
-  /** The same for references (mail/transit/recipient-reference.ts). One with a GUID stays as it is in its answer. */
+  /** Locates references (mail/transit/recipient-reference.ts). One with a GUID is returned unchanged as the address. */
   async locateAll(references: readonly string[]): Promise<readonly RecipientLookup[]> {
     const bound = references.flatMap((each) => {
       const guid = guidIn(each);
@@ -188,14 +188,14 @@ export class RecipientDirectory {
     return responses;
   }
 
-  /** Binds the address of a mailbox to its GUID, where the list has that. */
+  /** Binds the address of a mailbox to its GUID, if the list has one. */
   referenceTo({ address, storageGroup }: RecipientMailbox): string {
     return referenceOrAddress(address, this.#finderOf(storageGroup)?.addresses.guidOf(address));
   }
 
   /**
-   * Of the mailbox or group that takes the mail for this address, by the lists alone. Never of a catch-all: a directory
-   * of people may know the address, and comes first.
+   * The GUID of the mailbox or group for this address, from the lists alone. A catch-all is ignored, because the user
+   * directory may know the address and takes precedence.
    */
   guidFor(recipient: string): string | undefined {
     const [found] = this.namesFor(recipient).flatMap((name) => (isCatchAll(name) ? [] : (this.#recall(name) ?? [])));
@@ -255,7 +255,7 @@ export class RecipientDirectory {
     return true;
   }
 
-  /** Undefined: a directory of people knows nobody of that name either. */
+  /** Undefined if the user directory does not know the address either. */
   async #findInUserDirectory(recipient: string): Promise<RecipientLookup | undefined> {
     const { people } = this.#options;
     if (people === undefined) return undefined;
@@ -313,7 +313,7 @@ export class RecipientDirectory {
     return found === 'unknown' && isForPostmaster ? this.#newPostmaster(postmaster) : { outcome: found };
   }
 
-  /** Only when every storage group has said that it has none. */
+  /** Call only after every storage group has reported that it has no such mailbox. */
   async #newPostmaster(address: string): Promise<RecipientLookup> {
     const [finder] = this.#finders;
     if (finder === undefined) return { outcome: 'unknown' };
@@ -391,12 +391,12 @@ export class RecipientDirectory {
       const remembered = decodeDirectory(bytes);
       for (const [storageGroup, addresses] of remembered) this.#finderOf(storageGroup)?.addresses.remember(addresses);
     } catch (error) {
-      // The list is a convenience: without it, mail for unknown recipients is put off until a copy answers.
+      // The cache is optional: without it, mail is deferred until a copy responds.
       this.#options.logger.warn({ error: messageOf(error) }, 'directory: the recipient cache cannot be used');
     }
   }
 
-  /** One save at a time; what changes meanwhile is saved by the next. */
+  /** Runs one save at a time. Changes made meanwhile go into the next. */
   #save(): void {
     this.#unsaved = true;
     if (this.#saving !== undefined || this.#closed) return;
@@ -423,7 +423,7 @@ export class RecipientDirectory {
   }
 }
 
-/** Whether the user directory need not be asked. It takes precedence over a catch-all. */
+/** Whether the result is final without the user directory, which takes precedence over a catch-all. */
 function isSettled(response: RecipientLookup): boolean {
   if (response.outcome === 'known') return !isCatchAll(response.address);
   return response.outcome === 'not-local';

@@ -8,9 +8,9 @@ import { queryCandidates } from './locator.ts';
 export type SendAsResponse = 'allowed' | 'denied' | 'undecided';
 
 /**
- * May who has logged in at `login`, one of his own addresses, send from an address that is none of them? `names`: of
- * the mailboxes that could take the mail for it, as in recipient-names.ts. Whoever gets the mail may answer it: so tags
- * and a catch-all are good for sending, too. Asked for the few who do, so nothing is remembered.
+ * Whether the user `login` may send from another address. `names`: the mailboxes that could take mail for it
+ * (recipient-names.ts). The recipient of a mail may reply to it, so tags and a catch-all are valid senders too. Few
+ * users need this, so nothing is cached.
  */
 export async function askForSendAs(
   finders: readonly CopyFinder[],

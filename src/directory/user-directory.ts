@@ -57,7 +57,7 @@ export interface LoginNames {
 export interface UserDirectory {
   /** Whom mail to this address is for; undefined: the directory knows nobody of that name. */
   resolve(address: string): Promise<DirectoryMatch | undefined>;
-  /** Who logs in; undefined: the directory knows nobody of that name. */
+  /** Checks a login. Undefined if the directory has no user of that name. */
   verify(names: LoginNames, password: string): Promise<DirectoryUser | 'wrong' | undefined>;
   /** The same without a password, for app passwords. Undefined also for whom it has disabled. Absent: nobody. */
   findEnabled?(names: LoginNames): Promise<DirectoryUser | undefined>;

@@ -43,12 +43,12 @@ export type CopyStore = Pick<
   | 'renewUidValidity'
 >;
 
-/** What an active copy answers from. */
+/** The context that an active copy passes to its handlers. */
 export interface Served {
   readonly store: CopyStore;
   /** Created on first use, so the outbox is not read where no hub sends mail. */
   readonly outgoing: () => OutgoingWork;
-  /** The host that asks. */
+  /** The calling host. */
   readonly caller: string;
   /** Only administrators send changes, unless the request is wrapped for the owner (owner-handlers.ts). */
   readonly source: ChangeSource;

@@ -50,7 +50,7 @@ export interface CopyServiceOptions {
   readonly logger: Logger;
   readonly gate: Gate;
   readonly track?: Track | undefined;
-  /** Looked at each time. */
+  /** Read at each use. */
   readonly site?: MailSite | undefined;
 }
 
@@ -80,7 +80,7 @@ export const copyHandlers: readonly CopyHandler[] = [
 
 export interface Activation {
   readonly epoch: number;
-  /** The takeover may have lost records; true for the whole epoch. */
+  /** The failover may have lost records. It holds for the whole epoch. */
   readonly lossy: boolean;
   readonly mode: CopyState['mode'];
   readonly store: CopyStore;
@@ -89,7 +89,7 @@ export interface Activation {
 export class CopyService {
   readonly #options: CopyServiceOptions;
   readonly #clients = new Set<Rpc>();
-  /** Those of them that are told of changed addresses. */
+  /** The clients that are notified of address changes. */
   readonly #followers = new WeakSet<Rpc>();
   readonly #claims: PlacementClaims;
   #store: CopyStore | undefined;
@@ -107,7 +107,7 @@ export class CopyService {
     return this.#state;
   }
 
-  /** Hosts that ask it for mail. */
+  /** The hosts that are connected to this service. */
   get callers(): readonly string[] {
     return [...new Set([...this.#clients].map((client) => client.channel.remoteHost))].sort();
   }
@@ -132,7 +132,7 @@ export class CopyService {
         ...handlersOf([...copyHandlers, announce, follow, claim, this.#room(() => rpc)], gate, (caller) =>
           this.#served(caller),
         ),
-        // Also while it is passive.
+        // A passive copy responds to pings too.
         ...handlersOf([handler(mailMethods.ping, () => undefined)], gate, () => undefined),
       },
       keepNothing: [mailMethods.deliver.name],
@@ -153,7 +153,7 @@ export class CopyService {
     for (const client of this.#clients) if (client !== from) client.notify(method, body);
   }
 
-  /** From now on this copy serves; call it when the store is open for changes under `epoch`. */
+  /** Starts serving. Call it once the store is open for changes under `epoch`. */
   activate(activation: Activation): void {
     this.#store = activation.store;
     this.#outgoing = undefined;
@@ -165,13 +165,12 @@ export class CopyService {
     this.#change({ ...this.#state, active: true, epoch, lossy, mode });
   }
 
-  /** From now on this copy serves nobody. `epoch` is the highest that it has seen. */
+  /** Stops serving. `epoch` is the highest that this copy has seen. */
   deactivate(epoch: number): void {
     this.#store = undefined;
     this.#change({ ...this.#state, active: false, epoch, lossy: false });
   }
 
-  /** Ends all channels of this service. */
   close(): void {
     for (const client of this.#clients) client.channel.close('the copy stops');
   }

@@ -60,17 +60,17 @@ export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders
   readonly storageGroups: readonly HubStorageGroup[];
   readonly directoryCache: DirectoryCache;
   readonly random: Random;
-  /** Takes mail to other domains; absent: none leaves from here. */
+  /** Sends mail to other domains. Absent: this hub sends none. */
   readonly outgoing?: OutgoingTransport;
   readonly signer?: MailSigner;
   readonly track?: Track | undefined;
-  /** Seals the return addresses of forwarded mail, the same on all hubs. Absent: it keeps its sender. */
+  /** Signs the SRS return addresses of forwarded mail; the same on all hubs. Absent: the sender is not rewritten. */
   readonly returnKey?: Uint8Array | undefined;
-  /** For long messages that come or leave. */
+  /** Opens spool files for long incoming and outgoing messages. */
   readonly openFile: OpenTempFile;
-  /** The log of a queue has failed for good: only a new process can use that disk again. */
+  /** Called when a queue's log has failed permanently. Only a new process can use that disk again. */
   readonly onFatal: (error: Error) => void;
-  /** Where they differ from limits.ts. */
+  /** Overrides for limits.ts. */
   readonly limits?: Partial<typeof deliveryClientLimits & typeof queueLimits>;
   /** Read at each use. Absent: the defaults. */
   readonly settings?: () => TransportSettings;
@@ -80,13 +80,13 @@ export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders
 
 export interface HubStatus {
   readonly mailboxes: number;
-  /** How many there are, and how many of these can keep what waits here. */
+  /** How many other hubs exist, and how many of them are reachable to keep shadows. */
   readonly otherHubs?: { readonly known: number; readonly reached: number };
   readonly queues: readonly ({
     readonly storageGroup: string;
     /** Acknowledged messages that are on no other reachable disk. */
     readonly exposedMessages: number;
-    /** The same of those in the dumpster. */
+    /** The same count for the dumpster. */
     readonly exposedDumpsterMessages: number;
   } & QueueStatus)[];
 }
@@ -172,7 +172,7 @@ export class HubCore {
     return (this.#options.formatLevel?.() ?? 0) >= neededLevel.origin;
   }
 
-  /** A report on forwarded mail leaves by the first storage group that can take it. Undefined: no return address. */
+  /** Routes a report sent to an SRS address through the first usable storage group. Undefined for other addresses. */
   async returnRoute(recipient: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided' | undefined> {
     const address = this.#common.departures.senderBehind(recipient);
     return address === undefined ? undefined : this.#anyOutboundRoute(address);
@@ -180,7 +180,7 @@ export class HubCore {
 
   async #anyOutboundRoute(address: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided'> {
     for (const storageGroup of this.#pipelines.keys()) {
-      // Only the domain counts: lists and other forwarders have longer names than an address of ours may have.
+      // Only the domain is checked: lists and forwarders use longer local parts than our own addresses may have.
       const route = await this.outboundRoute(postmasterOf(domainOf(address)), storageGroup);
       if (route !== 'undecided') return route === 'open' ? { address, storageGroup, isOutgoing: true } : route;
     }
@@ -210,7 +210,7 @@ export class HubCore {
     return verdict;
   }
 
-  /** The message may wait for days, and so may its bounce. Its addresses must not lead to their next owners. */
+  /** Binds addresses to GUIDs: the message or its bounce may wait for days, and must not reach their next owners. */
   #withGuids(message: IncomingMessage): IncomingMessage {
     const recipients = message.recipients.map((each) =>
       each.isOutgoing ? each : { ...each, address: this.#directory.referenceTo(each) },
@@ -233,7 +233,7 @@ export class HubCore {
     };
   }
 
-  /** Takes its mail from now on. Rejects when its queue cannot be read; nothing has changed then. */
+  /** Rejects, and changes nothing, if the group's queue cannot be read. */
   async addStorageGroup(group: HubStorageGroup): Promise<void> {
     this.#pipelines.set(group.finder.storageGroup, await openPipeline(group, this.#options, this.#common));
     this.#directory.addStorageGroup(group.finder);
@@ -251,7 +251,7 @@ export class HubCore {
     await pipeline.sender?.close();
     await pipeline.redelivery.close();
     await this.#rerouteFrom(pipeline);
-    // Replies that waited for a second disk are given now, and more may have come meanwhile.
+    // Replies that waited for a second disk are sent now, and more mail may have been queued meanwhile.
     await routeClosed;
     await this.#rerouteFrom(pipeline);
     await pipeline.queue.close();
@@ -281,7 +281,7 @@ export class HubCore {
     this.#shadows?.setHosts(others);
   }
 
-  /** Queues stay for the next start. */
+  /** Queued mail stays on disk for the next start. */
   async close(): Promise<void> {
     this.#shadows?.close();
     await Promise.all([...this.#pipelines.values()].map(closePipeline));

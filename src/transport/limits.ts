@@ -29,7 +29,7 @@ export const receptionLimits = {
   maxReceivingBytes: 2 * GIB,
   /** So many of them are in memory. The rest, and what is long, lies in files. */
   maxInMemoryBytes: 16 * MIB,
-  /** Of messages that come back from files to be delivered; there is room for the largest one. */
+  /** For spooled messages that are being delivered. The largest message fits. */
   maxWholeBytes: 64 * MIB,
   /** When they are used up, messages that have been coming for longer than this give way. */
   patienceMs: 15 * MINUTE_MS,
@@ -76,7 +76,7 @@ export const queueLimits = {
 };
 export type QueueLimits = typeof queueLimits;
 
-/** Of queued messages that lie on a second hub's disk, too. */
+/** Limits for shadows: queued messages that a second hub stores too. */
 export const shadowLimits = {
   connectTimeoutMs: 1_000,
   /** A lost hub is tried again after this, doubled up to the next bound. */
@@ -124,7 +124,7 @@ export const redeliveryLimits = {
   maxRoomQuestions: 100,
 };
 
-/** Of mail to other domains, for each storage group. */
+/** Limits for outgoing mail, per storage group. */
 export const outgoingSenderLimits = {
   /** The active copy is asked for work so often, and whenever there may be some. */
   askEveryMs: 1_000,
@@ -148,7 +148,7 @@ export const outgoingSenderLimits = {
   maxRelayRounds: 2,
   /** How long a shutdown waits for replies: without them a message would be sent again. */
   closeMs: 3_000,
-  /** Of what another server has answered. */
+  /** The stored length of another server's reply. */
   maxReplyCharacters: 500,
 };
 
@@ -166,7 +166,7 @@ export const smtpSenderLimits = {
   maxTargets: 20,
   /** Addresses of one server that are asked before the next server, and that may answer in one attempt. */
   turnsPerServer: 2,
-  /** Of one transaction. Amazon SES rejects a message with more for good, and only after its data. */
+  /** Per transaction. Amazon SES permanently rejects a message with more, and only after its data. */
   maxRecipients: 50,
   /** A message waits this long for one of the connections that a smarthost allows. */
   slotWaitMs: 10 * MINUTE_MS,
@@ -193,7 +193,7 @@ export const smtpSenderLimits = {
 export const accessTokenLimits = {
   timeoutMs: 30_000,
   maxResponseBytes: 64 * KIB,
-  /** Of the token server's error. */
+  /** How much of the token server's error is quoted. */
   maxQuotedCharacters: 400,
   /** A token is replaced this long before it expires, but not in the first half of its life. */
   renewBeforeMs: 5 * MINUTE_MS,
@@ -214,10 +214,10 @@ export const spamFilterLimits = {
   /** Above the 8 seconds after which rspamd answers with what it has. */
   timeoutMs: 10_000,
   maxAnswerBytes: MIB,
-  /** Of the list that it is told. It takes 80 KiB of header. */
+  /** The size of the recipient list in a request. rspamd accepts 80 KiB of header. */
   recipientBytes: 32 * KIB,
   loggedRecipients: 20,
-  /** Of its words that are passed on. */
+  /** How much of rspamd's text is passed on. */
   reasonCharacters: 200,
   probeIntervalMs: 5_000,
   /** By its own clock. A probe takes milliseconds. */

@@ -1,8 +1,8 @@
 /**
- * The way of a message to one storage group, by the promise of its mode:
+ * Routes a message to one storage group, according to the group's commit mode:
  *
- *   sync         the active copy answers, or the queues of two hubs take it (second-disk.ts)
- *   sync-strict  the active copy answers, or nobody does
+ *   sync         the active copy commits it, or the queues of two hubs take it (second-disk.ts)
+ *   sync-strict  the active copy commits it, or it is not acknowledged
  *   async        the hub's log first (dumpster), the active copy at the same time; then the log of a second hub
  */
 import { sha256 } from '../base/checksum.ts';
@@ -21,9 +21,9 @@ import type { Reply } from './replies.ts';
 
 export type RouteResult =
   | { readonly kind: 'answered'; readonly results: readonly DeliveryResult[] }
-  /** In the queue, durably, for all recipients. */
+  /** The message is durably queued for all recipients. */
   | { readonly kind: 'queued' }
-  /** Certainly not taken. */
+  /** The message was certainly not stored. */
   | { readonly kind: 'not-taken'; readonly reason: 'no-copy' | 'queue-full' | 'queue-hung' | 'refused' }
   /** The outcome is unknown, so the client must get no reply. */
   | { readonly kind: 'unknown' };
@@ -42,7 +42,7 @@ export interface RouteOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly track?: Track | undefined;
-  /** Absent: one disk counts. */
+  /** Absent: one disk is enough. */
   readonly secondDisk?: SecondDisk | undefined;
 }
 
@@ -93,7 +93,7 @@ export class Route {
     const { mode, queue, client } = this.#options;
     const isAsync = mode() === 'async';
     const named = isAsync ? { ...delivery, deliveryId: ownId } : delivery;
-    // What an earlier attempt has left under this id may be for other recipients: then only a copy's answer counts.
+    // An earlier attempt's entry with this id may be for other recipients, so then only a copy's response counts.
     if (isAsync && !queue.has(ownId)) return this.#takeThroughLog(named);
     const outcome = await client.deliver(parcelOf(named));
     if (outcome.kind === 'answered') return outcome;
@@ -113,7 +113,7 @@ export class Route {
       const reply = replies.get(address);
       return reply === undefined ? [] : [{ address, state: { kind: 'refused', reply } } as const];
     });
-    // The dumpster may have the message under its own id, for the others.
+    // Derive another id: the dumpster may hold the message under its own, for the other recipients.
     const deliveryId = sha256(delivery.deliveryId).subarray(0, deliveryLimits.idBytes);
     try {
       await this.#options.queue.owe({ ...delivery, deliveryId }, outcomes);
@@ -134,7 +134,7 @@ export class Route {
       return outcome;
     }
     if (outcome.kind === 'refused') return this.#refused(delivery, outcome.problem.code);
-    // The mode may have become another one while we waited.
+    // The mode may have changed during the wait.
     if (this.#options.mode() === 'sync-strict' || this.#isClosed) return outcome.asked ? { kind: 'unknown' } : NO_COPY;
     try {
       const pieces = encodedInPieces(delivery);
@@ -180,7 +180,7 @@ export class Route {
     return taken;
   }
 
-  /** The message is durable in the log; what the copy said decides whether it stays there. */
+  /** The message is durable in the log. The copy's response decides whether it stays there. */
   async #settle(delivery: Delivery, outcome: DeliveryOutcome): Promise<RouteResult> {
     const { queue } = this.#options;
     if (outcome.kind === 'unavailable') {

@@ -3,7 +3,7 @@
  * is rationed (hash-scheduler.ts), and failures delay their address. An unknown user costs the same as a known one.
  *
  * A user without a local password may have one in the user directory; a local one is never tried there. A correct
- * password is then recognised without hashing (known-logins.ts). An app password replaces either kind, but only while
+ * password is then recognised without hashing (known-logins.ts). An app password works for either kind, but only while
  * its owner could log in. A user with full access may open another mailbox (login-names.ts).
  */
 
@@ -96,7 +96,7 @@ export const authenticationLimits = {
 const MAX_USER_CHARACTERS = 512;
 
 export interface AuthenticatorOptions extends KnownGroups, Pick<ImportedLoginsOptions, 'checkImported'> {
-  /** Of users who type their name without one. */
+  /** The domain for user names that have none. */
   readonly mainDomain?: string | undefined;
   /** Absent: all passwords are local. */
   readonly people?: LimitedDomains & {
@@ -122,7 +122,7 @@ interface LoginMailbox extends NamedMailbox {
   readonly access?: Access | undefined;
   readonly isStillKnown?: HeldAccount['isStillKnown'];
   readonly addresses: OwnAddresses;
-  /** The one by which its owner has proved who he is. */
+  /** The app password with which the user logged in, if any. */
   readonly appPassword?: Access['appPasswords'][number] | undefined;
 }
 
@@ -190,7 +190,7 @@ export class Authenticator {
     return release;
   }
 
-  /** The account of who has logged in, and behind it that of the mailbox which he has opened as a delegate. */
+  /** The user's own account, followed by that of the mailbox opened as a delegate, if any. */
   heldBy(login: LoginResult): readonly HeldAccount[] {
     return present(this.#held.get(login), 'Only a login that was accepted holds an account');
   }
@@ -210,14 +210,14 @@ export class Authenticator {
     return await this.#enter(person, undefined);
   }
 
-  /** For a proof that somebody else has found wrong. It waits like a wrong password. */
+  /** Refuses a login whose proof the caller found wrong, with the same delay as a wrong password. */
   refuse(remoteAddress: string): Promise<LoginResult> {
     return this.#wrong(remoteAddress);
   }
 
   /**
-   * Of somebody who has proved who he is. `wanted`: as of login-names.ts. A mailbox that is not open to him is refused
-   * like one that does not exist.
+   * Opens the mailbox `wanted` (login-names.ts) for an authenticated user. A mailbox without access is refused like one
+   * that does not exist.
    */
   async #enter(person: LoginMailbox, wanted: string | undefined): Promise<LoginResult> {
     const opened = wanted === undefined ? person : await this.#find(this.#addressOf(wanted), person.access?.guid);
@@ -293,7 +293,7 @@ export class Authenticator {
     return found;
   }
 
-  /** Whose password the directory of people has found right, or whose app password it is while it has him enabled. */
+  /** Finds a directory user by password, or by app password while the directory has the user enabled. */
   async #findPerson(request: LoginRequest, address: string): Promise<LoginMailbox | undefined | 'unavailable'> {
     const { password, ...who } = request;
     if (password === '') return undefined;
@@ -354,8 +354,8 @@ export class Authenticator {
   }
 
   /**
-   * `unavailable`: the user may be in a storage group that this front end has not heard of, and his program must not
-   * forget his password. It may as well be a guess, and waits like one.
+   * `unavailable`: the user may be in a storage group that this front end does not know yet, and the client must not
+   * discard its password. The attempt may also be a guess, so it is delayed like one.
    */
   async #wrong(remoteAddress: string, outcome: 'wrong' | 'unavailable' = 'wrong'): Promise<LoginResult> {
     const delayMs = this.#delays.failed(remoteAddress);

@@ -7,7 +7,7 @@ import { networkOf } from './failure-delays.ts';
 
 export interface HashTurnLimits {
   readonly maxConcurrentHashes: number;
-  /** Of one address, until the first of them has ended. */
+  /** Per address, until its first check has ended. */
   readonly maxFirstHashes: number;
   /** All together, and of one address. */
   readonly maxWaitingHashes: number;

@@ -6,7 +6,7 @@ import { parseAddress } from '../../mail/address.ts';
 
 export interface TypedNames {
   readonly user: string;
-  /** Of SASL. Absent or '': none. */
+  /** The SASL authorization identity. Absent or '': none. */
   readonly authorizationId?: string | undefined;
 }
 

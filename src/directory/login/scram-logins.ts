@@ -52,7 +52,7 @@ interface Login extends Credential {
 }
 
 export interface FoundLogin extends Login {
-  /** When he has proved who he is. `mailbox`: as of login-names.ts. */
+  /** Call once the user is authenticated. `mailbox`: see login-names.ts. */
   readonly enter: (mailbox: string | undefined) => Promise<LoginResult>;
 }
 

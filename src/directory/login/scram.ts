@@ -8,7 +8,7 @@ import type { Random } from '../../base/random.ts';
 
 export const SCRAM = 'SCRAM-SHA-256';
 
-/** As many as the client of Cyrus SASL computes; it refuses more. Whoever has the keys pays them for each guess. */
+/** The most that the Cyrus SASL client accepts. An attacker with the keys must compute them for each guess. */
 const ITERATIONS = 65_536;
 const MAX_ITERATIONS = 10_000_000;
 const SALT_BYTES = 16;
@@ -67,7 +67,7 @@ export interface ClientFirst {
   /** The authorization identity; '' for the user's own. */
   readonly authorizationId: string;
   readonly nonce: string;
-  /** Of GSS-API; it comes again, in base64. */
+  /** The GS2 header, which the client repeats later in base64. */
   readonly header: string;
   readonly bare: string;
 }

@@ -10,7 +10,7 @@ import { FieldNames } from '../message/field-names.ts';
 import { findFieldsInSteps, type HeaderField, headerText, withoutFields } from '../message/header.ts';
 
 const RESULTS = new FieldNames(['authentication-results']);
-/** Of a value, as much as is looked at for the name, behind the comments that may stand before it. */
+/** How much of a value is searched for the server's name, which comments may precede. */
 const MAX_NAME_CHARACTERS = 1_000;
 const MAX_RESULTS_BYTES = 2_000;
 const FIELDS_A_TURN = 256;

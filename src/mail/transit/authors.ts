@@ -15,9 +15,9 @@ const AUTHOR_FIELDS = new FieldNames(['from', 'sender', 'resent-from', 'resent-s
 
 /** Addresses, and names that stand where an address should: some server would add its domain to them. */
 export interface Authors {
-  /** Of From and Sender. */
+  /** The addresses in From and Sender. */
   readonly written: readonly string[];
-  /** Of the newest Resent-From and its Resent-Sender; undefined where no Resent-From has an address. */
+  /** Those in the newest Resent-From and its Resent-Sender; undefined if no Resent-From has an address. */
   readonly resent: readonly string[] | undefined;
 }
 

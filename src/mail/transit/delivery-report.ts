@@ -19,7 +19,7 @@ import { addressIn } from './recipient-reference.ts';
 export interface ReportFacts {
   readonly message: OutgoingMessage;
   readonly report: ReportDue;
-  /** Of the message, or as much of its beginning as has the header. */
+  /** The message, or a prefix that contains its header. */
   readonly original: Buffer;
   /** That gave up, or goes on trying. */
   readonly host: string;
@@ -28,7 +28,7 @@ export interface ReportFacts {
   readonly nowMs: number;
 }
 
-/** Of a header that is given back: what is longer is cut at the end of a line. */
+/** A longer returned header is cut at the end of a line. */
 const MAX_HEADER_BYTES = 64 * KIB;
 const LINE_BREAKS = /[\p{Cc}\u2028\u2029]+/gu;
 /** RFC 3463, as it stands behind the code of a reply. */
@@ -37,8 +37,8 @@ const CODES = /^(?:\d{3}(?:[ -]|$))?(?:[245]\.\d{1,3}\.\d{1,3}(?= |$))?/;
 const PASSED_ON = 'Mail for this address is forwarded to another address, which did not accept it';
 
 /**
- * As the sender wrote them, each once: who is behind a group or a forwarding is none of his business. Other servers
- * repeat that address in their replies, so of these only the codes are told. `nameOf`: undefined where he named it.
+ * The recipients as the sender wrote them, each once, so that groups and forwardings stay private. Other servers quote
+ * the hidden address, so only the codes of their replies are kept. `nameOf`: undefined if the sender named it.
  */
 export function asNamed(
   recipients: readonly OutgoingRecipient[],

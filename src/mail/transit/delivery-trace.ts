@@ -25,7 +25,7 @@ export interface DeliveryTrace {
    * level 7, and in mail that an earlier version accepted or forwarded.
    */
   readonly submitter?: string | undefined;
-  /** Of submitted mail, from format level 8 on: the mailbox or group that had the envelope sender's address then. */
+  /** For submitted mail, from format level 8 on: the mailbox or group that had the envelope sender's address then. */
   readonly senderGuid?: string | undefined;
 }
 
@@ -36,7 +36,7 @@ const SPAM = ' ';
 /** Without a tab: an earlier version passes over such lines. */
 const ORIGIN = 'origin=';
 const REDIRECTS = /^redirects=(\d+)$/;
-/** A sender cannot forge this line: the Received value has no line break, and every other line of his has a tab. */
+/** A sender cannot forge this line: the Received value has no line break, and its other lines contain a tab. */
 const SUBMITTER = /^submitter=([0-9a-f]{32})$/;
 const SENDER = /^sender=([0-9a-f]{32})$/;
 

@@ -134,7 +134,7 @@ export function decodeAnnouncedDelivery(encoded: Uint8Array): Delivery & { reado
   return format === OUTGOING_FORMAT ? { ...delivery, isOutgoing: true } : delivery;
 }
 
-/** Of encodeDelivery's bytes, as many as deliveryHeadOf reads. */
+/** The length of the prefix of an encoded delivery that deliveryHeadOf reads. */
 export const DELIVERY_HEAD_BYTES = 1 + deliveryLimits.idBytes + 8;
 
 /** Decodes only the id and the time. Problem('Malformed') */

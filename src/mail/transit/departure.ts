@@ -1,7 +1,7 @@
 /**
  * The one decision on what leaves for another server: whether it does, whether we sign, its envelope sender, its
  * fields, and whether a report may follow. Submissions, forwardings, groups and reports all pass here, and the answer
- * follows from the origin and the verdicts in the trace: never from the From field, which anybody can write.
+ * follows from the origin and the verdicts in the trace: never from the From field, which can be forged.
  */
 import { parseAddress } from '../address.ts';
 import type { DeliveryTrace } from './delivery-trace.ts';
@@ -10,7 +10,7 @@ import { addressIn } from './recipient-reference.ts';
 import { saysSpam } from './spam-status.ts';
 import type { TraceField } from './trace-header.ts';
 
-/** What only a hub knows. Whoever leaves it out gets what holds for all recipients. */
+/** What only a hub knows. Without it, the decision is the one that holds for all recipients. */
 export interface Destination {
   readonly address: string;
   /** In an accepted domain: another server of ours has the mailbox. */
@@ -53,7 +53,7 @@ export function departureOf(trace: DeliveryTrace, sender: string, to?: Destinati
     sender: to === undefined || to.isOurs || sender === '' ? 'kept' : senderOf(trace, sender, to),
     sharedFields: [{ name: 'Received', value: withoutLogin(trace.received) }],
     ownFields: [
-      // By this it is known when somebody sends it back (transport/reception/delivery-loop.ts).
+      // Reveals a loop if the message comes back (transport/reception/delivery-loop.ts).
       ...(name === undefined ? [] : [{ name: 'Delivered-To', value: name }]),
       ...(isSpam ? [{ name: 'X-Spam-Status', value: trace.spam ?? '' }] : []),
     ],
@@ -63,8 +63,8 @@ export function departureOf(trace: DeliveryTrace, sender: string, to?: Destinati
 }
 
 /**
- * A sender of ours passes SPF, and with that DMARC for an author of ours. So a stranger who writes in our name gets
- * none, unless he has proved that he may.
+ * One of our envelope senders would pass SPF, and thus DMARC for an author in our domains. So outside mail that claims
+ * such an author gets no sender, unless it has passed DMARC.
  */
 function senderOf(trace: DeliveryTrace, sender: string, to: Destination): Departure['sender'] {
   const isPretended = to.isAuthorOurs && originOf(trace) === 'outside' && !DMARC_PASSED.test(trace.results ?? '');

@@ -50,7 +50,7 @@ export function dkimLine(key: DkimKey): string {
   return `${dkimName(key)}. IN TXT ${textPieces(dkimText(key))}`;
 }
 
-/** Of a text without quotes and backslashes. */
+/** `text` must contain no quotes or backslashes. */
 export function textPieces(text: string): string {
   return (text.match(new RegExp(`.{1,${TEXT_PIECE}}`, 'g')) ?? []).map((piece) => `"${piece}"`).join(' ');
 }
@@ -87,7 +87,7 @@ export function signersOf<K extends DkimKey>(keys: readonly K[], published: (key
   return dkimAlgorithms.flatMap((algorithm) => usable.find((key) => key.algorithm === algorithm) ?? []);
 }
 
-/** Of the first author of a message; undefined where nobody is named. */
+/** The domain of a message's first author; undefined if there is none. */
 export function authorDomain(message: Buffer): string | undefined {
   const [from] = findFields(message, FROM_FIELD);
   const authors = from === undefined ? [] : parseAddressList(headerText(message, from));

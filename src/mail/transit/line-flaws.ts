@@ -8,7 +8,7 @@ const CR = 0x0d;
 export class LineFlaws {
   hasLongLine = false;
   hasEightBit = false;
-  /** Of the line that has not ended yet. */
+  /** The length of the unfinished line. */
   #lineBytes = 0;
 
   add(piece: Buffer): this {

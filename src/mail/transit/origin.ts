@@ -2,19 +2,17 @@
  * Who brought a message. Only the hub that takes it knows that, so it travels in the trace (delivery-trace.ts), beside
  * the verdicts on the message, through queues, outboxes and storage groups. departure.ts decides from it what leaves.
  *
- *   login      somebody of ours wrote it, and every author that it names is his
- *   redirect   somebody of ours sends on what another has written (Resent-From, RFC 5322 3.6.6)
+ *   login      a local user wrote it, and may use every author that it names
+ *   redirect   a local user resends another author's message (Resent-From, RFC 5322 3.6.6)
  *   neighbour  a machine that an administrator lets write in our name
- *   outside    everybody else, also by way of a server of our own
+ *   outside    any other client, even through one of our own servers
  *   ourselves  a report: no client brought it, so it has no Received field
  */
 
 export const origins = ['login', 'redirect', 'neighbour', 'outside', 'ourselves'] as const;
 export type Origin = (typeof origins)[number];
 
-/**
- * As transport/reception/trace.ts writes it. What a client calls itself has no blank, so he cannot say this himself.
- */
+/** As transport/reception/trace.ts writes it. A client cannot forge it, because its HELO name has no space. */
 const LOGIN = /^(from \S* \(\[[^\]]*\]), logged in as [^()]*(?=\))/;
 
 /** Up to format level 6 only the Received field tells. */

@@ -1,7 +1,7 @@
 /**
  * A message on its way to other domains: how it stands with each recipient, and what comes next. The active copy of the
  * sender's storage group keeps it (store/outbox/outbox.ts), and a hub sends it. Nothing here asks what time it is:
- * whoever knows an answer of the other side says when it came.
+ * the caller passes the time of each reply.
  *
  * 4xx and a server that cannot be reached mean later, 5xx means never (RFC 5321 4.2.1), for each recipient by himself.
  * What has been answered 250 never goes back: an answer that comes late, or twice, changes nothing.
@@ -41,7 +41,7 @@ export interface OutgoingRecipient {
   readonly address: string;
   readonly state: 'waiting' | 'delivered' | 'failed';
   readonly attempts: number;
-  /** Of one that waits, by the wall clock; AT_ONCE before the first attempt, whatever any clock says. */
+  /** For a waiting recipient, by the wall clock. AT_ONCE before the first attempt, regardless of any clock. */
   readonly nextAttemptMs: number;
   /** What the other server said last, or why it could not be asked; '' before the first attempt. */
   readonly lastReply: string;
@@ -58,7 +58,7 @@ export interface OutgoingRecipient {
 export interface OutgoingMessage {
   /** The delivery id, as hex: it stands in every log. */
   readonly id: string;
-  /** Of the envelope; '' for the null sender, who is told nothing. */
+  /** The envelope sender; '' for the null sender, which gets no reports. */
   readonly sender: string;
   readonly acceptedMs: number;
   readonly sizeBytes: number;
@@ -72,7 +72,7 @@ export interface OutgoingMessage {
   readonly originalId?: string;
   /** The submitter's GUID, for held mail whose trace has none (mailbox/outbox/held-mail.ts). */
   readonly submitter?: string;
-  /** Of mail that groups, forwardings and redirects pass on, from format level 8 on. */
+  /** For mail that groups, forwardings and redirects pass on, from format level 8 on. */
   readonly fallbacks?: readonly Fallback[];
 }
 
@@ -85,7 +85,7 @@ export interface AttemptResult {
   readonly isGone?: true | undefined;
 }
 
-/** Of mail that was not delivered, or not yet. */
+/** A bounce or delay notification that is due. */
 export interface ReportDue {
   readonly kind: 'delayed' | 'failed';
   readonly recipients: readonly OutgoingRecipient[];
@@ -246,7 +246,7 @@ export function encodeOutgoing(message: OutgoingMessage): Buffer {
   return Buffer.from(JSON.stringify(message));
 }
 
-/** Of what encodeOutgoing made: the store's checksums vouch for it. */
+/** Does not validate: the bytes come from encodeOutgoing, and the store's checksums protect them. */
 export function decodeOutgoing(bytes: Uint8Array): OutgoingMessage {
   return JSON.parse(Buffer.from(bytes).toString('utf8')) as OutgoingMessage;
 }

@@ -46,7 +46,7 @@ function withAndWithoutTag(address: Address, { tagSeparator }: NamingRules): rea
   return tagAt > 0 ? [address, { ...address, localPart: address.localPart.slice(0, tagAt) }] : [address];
 }
 
-/** Who may get the postmaster mail of `domain`: the same customer, or the operator. */
+/** The addresses that may get the postmaster mail of `domain`: the same customer's, or the operator's. */
 function substitutes(domain: string, rules: NamingRules): readonly string[] {
   const [administrators, named] = [rules.administrators?.() ?? {}, rules.postmaster?.()];
   const others = rules.domains.slice(0, MAX_POSTMASTER_DOMAINS).map(postmasterOf);
@@ -58,7 +58,7 @@ function substitutes(domain: string, rules: NamingRules): readonly string[] {
   );
 }
 
-/** Of an address that recipientNames has given. */
+/** `address` must come from recipientNames. */
 export function isCatchAll(address: string): boolean {
   return address.startsWith(`${EVERYBODY_ELSE}@`);
 }

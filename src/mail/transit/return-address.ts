@@ -1,10 +1,10 @@
 /**
  * The envelope sender of forwarded mail, in the form of the Sender Rewriting Scheme: `SRS0=seal=day=domain=name@ours`.
- * The sender's own domain does not name our hubs (SPF), and a failure must still find him. All that is needed for the
+ * The sender's own domain does not name our hubs (SPF), and a bounce must still get there. All that is needed for the
  * way back stands in the address, so nothing is stored; the seal and the day keep it from being an open relay.
  *
  * Servers change the letter case of addresses, so none of it counts. An address that another forwarder has made is
- * wrapped like any other: the shorter SRS1 would send reports past him, to an address that we cannot check.
+ * wrapped like any other: the shorter SRS1 would send reports past it, to an address that we cannot check.
  */
 
 import { createHmac, timingSafeEqual } from 'node:crypto';

@@ -92,7 +92,7 @@ export function connectionShare(
   return Math.max(1, Math.floor(limit / count) + (index < limit % count ? 1 : 0));
 }
 
-/** As others want to hear it in EHLO (RFC 5321 4.1.1.1): with a dot at least. */
+/** Whether the name is fully qualified, as EHLO requires (RFC 5321 4.1.1.1). */
 export function isFullName(text: string): boolean {
   return text.includes('.') && text.length <= 253 && text.split('.').every((label) => LABEL.test(label));
 }
@@ -101,7 +101,7 @@ export function isAddressSpace(text: string): boolean {
   return SPACE.test(text);
 }
 
-/** Of those that are enabled; undefined when none takes mail for the domain. */
+/** The best enabled connector; undefined if none covers the domain. */
 export function connectorFor(connectors: readonly SendConnector[], domain: string): SendConnector | undefined {
   const wanted = canonicalDomain(domain);
   let best: { readonly connector: SendConnector; readonly rank: number } | undefined;

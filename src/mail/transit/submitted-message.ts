@@ -1,5 +1,5 @@
 /**
- * What submission changes of a message, before anybody gets it: blind copies stay blind (RFC 5322 3.6.3), and what
+ * The changes to a submitted message before its delivery: blind copies stay blind (RFC 5322 3.6.3), and what
  * scanners and scripts leave out is added in front (RFC 6409 8). A redirected message with a local author gets a Sender
  * field (RFC 6409 8.1). All other bytes stay.
  */

@@ -77,8 +77,8 @@ const DELIVERED = new RegExp(
 );
 
 /**
- * A delivered message as it was accepted; undefined when it does not begin as ours do. For whoever compares what was
- * sent with what is there, also after a program that keeps lines with LF.
+ * Strips the trace header from a delivered message, also one with LF line ends, for comparison with what was sent.
+ * Undefined if the message does not begin with our header.
  */
 export function behindTraceHeader(shown: Buffer): Buffer | undefined {
   const header = DELIVERED.exec(shown.toString('latin1', 0, MAX_TRACE_HEADER_BYTES))?.[0];

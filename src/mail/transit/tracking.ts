@@ -1,6 +1,6 @@
 /**
  * What hubs and copies record about a message for Get-MessageTrackingLog. Each records what it has seen on its own
- * host; the events of one message are joined by their id when somebody searches.
+ * host; the events of one message are joined by their id at search time.
  */
 
 import { crc32 } from 'node:zlib';
@@ -94,7 +94,7 @@ export function trackOutcomes(
   }
 }
 
-/** Of a report to the sender about these recipients. */
+/** The events for a report to the sender about these recipients. */
 export function reportOutcomes(kind: 'delayed' | 'failed', recipients: readonly string[]): RecipientOutcome[] {
   const detail = `a ${kind === 'failed' ? 'non-delivery report' : 'delay notification'} was sent to the sender`;
   return recipients.map((recipient) => ({ recipient, kind: 'DSN', detail }));

@@ -30,7 +30,7 @@ export const mailHandlers: readonly CopyHandler[] = [
   })),
   committed(mailMethods.setLoginKeys, async (store, { address, phc, keys }) => {
     const mailbox = store.mailboxByAddress(address);
-    // Another password since: these keys are of the one before.
+    // If the password has changed meanwhile, these keys belong to the old one.
     if (mailbox?.credential && splitCredential(mailbox.credential).phc === phc)
       await store.setCredential(mailbox.id, joinCredential({ phc, keys: keys ?? undefined }));
   }),
@@ -49,7 +49,7 @@ export const mailHandlers: readonly CopyHandler[] = [
   committed(mailMethods.countSent, async (store, { address, recipients, limits }) => {
     const mailbox = store.mailboxByAddress(address);
     if (mailbox !== undefined) return { verdict: await store.recipients.countSent(mailbox.id, recipients, limits) };
-    // The session is older than the mailbox's present addresses: nothing leaves uncounted.
+    // The session's address no longer finds the mailbox. Defer if limits apply, so that no mail leaves uncounted.
     return { verdict: limits.recipientsPerHour || limits.recipientsPerDay ? 'later' : 'allowed' } as const;
   }),
   committed(mailMethods.holders, ({ recipients: { identities } }, { identity, addresses }) => ({
@@ -107,12 +107,12 @@ function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string): 
   return isOpen ? { guid: mailbox.guid, phc: null, generation: 0 } : null;
 }
 
-/** Null: nobody logs in as it. */
+/** Null if the mailbox allows no login: it is missing, locked or shared. */
 export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
   const mailbox = store.mailboxById(mailboxId);
   const { generation, lockedMs } = store.recipients.account(mailboxId);
   if (mailbox === undefined || lockedMs !== null || store.recipients.access.isShared(mailboxId)) return null;
-  // Without the keys for SCRAM, which a login adds to the same password.
+  // Omit the SCRAM keys, which a login may add without a change of password.
   const phc = mailbox.credential === null ? null : splitCredential(mailbox.credential).phc;
   const appPasswords = store.recipients.access.appPasswords(mailboxId).map(({ hash }) => hash);
   return { guid: mailbox.guid, phc, generation, appPasswords };

@@ -12,7 +12,7 @@ import { CONNECTOR_SETTING } from '../../store/outbox/organisation-settings.ts';
 import { TIMES_SETTING } from '../../store/outbox/plan-outgoing.ts';
 import { type CopyHandler, type CopyStore, committed } from '../committed.ts';
 
-/** Of the settings that are DKIM keys; domain and selector follow, in lower case. */
+/** The name prefix of DKIM keys in the settings. Domain and selector follow, in lower case. */
 const KEY = 'dkim/';
 
 /** The id of the certificate follows. */

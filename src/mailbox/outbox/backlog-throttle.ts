@@ -13,7 +13,7 @@ export function isBacklog(due: number): boolean {
 
 export class BacklogThrottle {
   #yieldsUntilMs = Number.NEGATIVE_INFINITY;
-  /** Of that other mail. A busy domain, whose line is now short and now long, does not yield to itself. */
+  /** The domain of the fresh mail. A busy domain whose queue is sometimes short does not yield to itself. */
   #domain = '';
   #nowMs = 0;
   #lastId = 0;

@@ -140,12 +140,12 @@ function formerOwner(store: Store, trace: string, { sender, acceptedMs }: Outgoi
 
 /**
  * The addresses of the users who chose the recipients of a message in the outbox: by submitting it, or by their rules.
- * Empty if anybody else chose one of them.
+ * Empty if any recipient was chosen in another way.
  */
 export function originatorsOf(store: Store, id: number): readonly string[] {
   const message = store.outbox.message(id);
   if (message === undefined) return [];
-  // Of several mailboxes that redirect to one address, only the last is its rule owner.
+  // If several mailboxes redirect to one address, only the last is its rule owner.
   const keepers = (message.fallbacks ?? []).map(({ keeper }) => keeper && guidIn(keeper));
   const guids = [...message.recipients.map(({ ruleOwner }) => ruleOwner), ...keepers];
   const addresses =

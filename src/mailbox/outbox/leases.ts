@@ -14,7 +14,7 @@ interface Lease {
 export class OutgoingLeases {
   readonly #clock: Clock;
   readonly #leases = new Map<number, Lease>();
-  /** Of the copy that served before: up to `id`, until `untilMs`. */
+  /** The leases that the previous active copy may have granted: for messages up to `id`, until `untilMs`. */
   readonly #former: { readonly id: number; readonly untilMs: number };
 
   /** When a copy begins to serve. `lastId`: of the messages that are there. */

@@ -15,14 +15,14 @@ import type { Outbox } from '../../store/outbox/outbox.ts';
 export interface OutgoingStep {
   /** As in the logs. */
   readonly messageId: string;
-  /** Of the next attempt; never when only a report is left to make. */
+  /** The time of the next attempt; never if only a report remains. */
   readonly dueMs: number;
-  /** Of the next report to its sender. */
+  /** The time of the next report to the sender. */
   readonly reportMs: number;
   readonly sizeBytes: number;
   /** By the wall clock of its hub. */
   readonly acceptedMs: number;
-  /** Of recipients who wait. */
+  /** The domains of the waiting recipients. */
   readonly domains: readonly string[];
 }
 
@@ -33,7 +33,7 @@ const NEVER = Number.POSITIVE_INFINITY;
 export interface OutgoingIndexOptions {
   readonly outbox: Outbox;
   readonly clock: Clock;
-  /** Somebody may be busy with a message until then. */
+  /** Until then a hub may hold a lease on the message. */
   readonly freeFromMs: (id: number) => number;
 }
 

@@ -16,7 +16,7 @@ import type { Outbox } from '../../store/outbox/outbox.ts';
 import { originatorsOf } from './held-mail.ts';
 import type { OutgoingIndex, OutgoingStep } from './outbox-index.ts';
 
-/** Of the settings that hold a queue; the rest of the name is its domain. */
+/** The name prefix of the settings that suspend a queue. Its domain follows. */
 const HELD = 'held/';
 
 /** Both null: everything. */
@@ -24,8 +24,8 @@ export interface Selection {
   readonly domain: string | null;
   readonly messageId: string | null;
   /**
-   * Only what users of these domains have submitted, or their rules have queued. Anybody can give their address as the
-   * sender, and what groups and forwardings send on would tell where somebody else's mail goes.
+   * Only mail that users of these domains have submitted, or their rules have queued. An envelope sender can be forged,
+   * and the mail of groups and forwardings would reveal where other users' mail goes.
    */
   readonly senders?: readonly string[] | undefined;
   /** Mail from before these times is that of a domain's previous owner. */

@@ -108,7 +108,7 @@ export class OutgoingWork {
       if (first === undefined || first.step.sizeBytes > leftBytes) continue;
       const { id, step } = first;
       this.#index.take(domain, id);
-      // It comes back when whoever is busy with it is not any more.
+      // A leased message becomes due again when its lease ends.
       const message = this.#leases.isFree(id) ? this.#options.store.outbox.message(id) : undefined;
       if (message === undefined) continue;
       const due = recipientsDue(message, this.#timeOf(message));
@@ -199,7 +199,7 @@ export class OutgoingWork {
     if (message !== undefined) this.#track(id, message, removalOutcomes(message));
   }
 
-  /** Of a message that is due: at least that for which it waited, whatever the wall clock says. */
+  /** The current time for a due message: at least its due time, whatever the wall clock says. */
   #timeOf(message: OutgoingMessage): number {
     return Math.max(this.#options.clock.wallMs(), nextAttemptMs(message) ?? 0);
   }
@@ -289,7 +289,7 @@ export class OutgoingWork {
     return false;
   }
 
-  /** One of ours: that of a sender who has logged in, else the one to which he wrote. */
+  /** One of our domains: that of a logged-in sender, or else the one that the message was addressed to. */
   #reportingDomain(trace: DeliveryTrace, { sender }: OutgoingMessage, { recipients }: ReportDue): string {
     if (['login', 'redirect'].includes(originOf(trace))) return domainOf(sender);
     const { site, host } = this.#options;

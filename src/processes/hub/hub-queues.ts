@@ -82,7 +82,7 @@ export class HubQueues {
     await Promise.all(this.logs.map(({ disk, log }) => probeDisk(disk, log)));
   }
 
-  /** Before the hub closes: it hears of no more changes. */
+  /** Call before the hub closes. Later changes of storage groups are ignored. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const cancel of this.#retries.values()) cancel();

@@ -17,7 +17,7 @@ export class IdleLogDevice implements LogDevice {
   #hasFailed = false;
   #isClosed = false;
   #cancelRest: Cancel = () => undefined;
-  /** Of those that were closed for a rest. */
+  /** Settles when the devices that were closed as idle have finished closing. */
   #closings: Promise<unknown> = Promise.resolve();
 
   constructor(open: () => LogDevice, clock: Clock) {

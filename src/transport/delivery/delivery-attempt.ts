@@ -26,7 +26,7 @@ import type { DeliveryClientLimits } from '../limits.ts';
 export type Attempt =
   | { readonly kind: 'answered'; readonly results: readonly DeliveryResult[]; readonly epoch: number }
   | { readonly kind: 'refused'; readonly problem: Problem }
-  /** `asked`: the copy may have taken the message without our hearing of it. */
+  /** `asked`: the copy may have stored the message although no response arrived. */
   | { readonly kind: 'unknown'; readonly asked: boolean };
 
 /** These errors mean that the copy is unreachable, passive or has a disk problem. They say nothing of the message. */
@@ -43,7 +43,7 @@ const NOT_THERE = new Set([
   'DatabaseDamaged',
 ]);
 
-/** After these errors the copy certainly does not have the message. */
+/** After these errors, this attempt has certainly not stored the message. */
 const NOT_ASKED = new Set(['NotActive', 'Busy', 'LogBusy', 'DiskFull']);
 
 export interface AttemptOptions {
@@ -96,7 +96,7 @@ async function deliverLarge(
   try {
     return await line.ask(mailMethods.announce.name, announcement, timeoutMs);
   } catch (error) {
-    // An earlier copy, or one that must write what an earlier one can read.
+    // Fall back to one frame: the copy runs an earlier version, or the format level is too low for pieces.
     if (!isProblem(error, 'UnknownMethod') && !isProblem(error, 'FormatLevelTooLow')) throw error;
     return await line.ask(mailMethods.deliver.name, await asFrame(parcel, yieldTurn), timeoutMs);
   } finally {
@@ -114,7 +114,7 @@ async function furtherLine(copy: ActiveCopy, message: RemoteBytes): Promise<Rpc 
   }
 }
 
-/** A copy whose channel is lost counts as replaced: its answer cannot come any more. */
+/** A copy whose channel is lost counts as replaced, because its response can no longer arrive. */
 function whenReplaced(finder: CopyFinder, copy: ActiveCopy): { replaced: Promise<undefined>; forget: () => void } {
   const { promise, resolve } = Promise.withResolvers<undefined>();
   const forget = finder.onChange((active) => {

@@ -12,7 +12,7 @@ import { type Attempt, attemptDelivery, changeOrDelay } from './delivery-attempt
 
 export type DeliveryOutcome =
   | Exclude<Attempt, { readonly kind: 'unknown' }>
-  /** `asked`: some copy may have taken it without our hearing of it. */
+  /** `asked`: a copy may have stored the message although no response arrived. */
   | { readonly kind: 'unavailable'; readonly asked: boolean };
 
 export interface DeliveryClientOptions {
@@ -50,7 +50,7 @@ export class DeliveryClient {
       if (copy !== undefined) {
         const attempt = await attemptDelivery(this.#options, copy, parcel);
         if (attempt.kind === 'answered') return attempt;
-        // An earlier copy may have taken it: a copy that lacks its peer refuses without checking the id.
+        // An earlier attempt may have stored it: a copy that lacks its peer refuses without checking the id.
         if (attempt.kind === 'refused') return asked ? { kind: 'unavailable', asked } : attempt;
         asked ||= attempt.asked;
       }

@@ -7,7 +7,7 @@ import { MAX_REROUTES, movedRecipients, rerouted } from './rerouting.ts';
 /** By address. */
 export type RecipientReplies = ReadonlyMap<string, Reply>;
 
-/** What one storage group gets. */
+/** The share of a message that goes to one storage group. */
 export interface Part<R extends Pick<Route, 'take'>> {
   readonly route: R | undefined;
   readonly delivery: Delivery;
@@ -20,7 +20,7 @@ export async function deliverPart<R extends Pick<Route, 'take'>>(
   routes: ReadonlyMap<string, R>,
   passed = 0,
 ): Promise<RecipientReplies | undefined> {
-  // Without a route the storage group has just come or gone, and the next attempt finds the way.
+  // A missing route means that the storage group was just added or removed. The client's retry will find it.
   const taken: RouteResult = (await route?.take(delivery)) ?? { kind: 'not-taken', reason: 'no-copy' };
   if (taken.kind === 'unknown') return undefined;
   const responses = repliesTo(taken, delivery);

@@ -8,7 +8,7 @@ import { type Delivery, type DeliveryResult, deliveryLimits, MAILBOX_MOVED } fro
 /** More reroutes of one message indicate a loop. */
 export const MAX_REROUTES = 3;
 
-/** By the storage group that has them now. */
+/** The recipients whose mailboxes have moved, by their new storage group. */
 export function movedRecipients(results: readonly DeliveryResult[]): ReadonlyMap<string, readonly string[]> {
   const moved = results.flatMap((result) =>
     result.outcome === 'refused' && result.code === MAILBOX_MOVED ? [result] : [],

@@ -21,7 +21,6 @@ export interface HubsOptions {
   readonly gate: Gate;
 }
 
-/** Of one storage group. */
 export interface ShadowedQueue {
   readonly storageGroup: string;
   readonly queue: DeliveryQueue;

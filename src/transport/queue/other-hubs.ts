@@ -252,7 +252,7 @@ async function lackingAt(
   try {
     return decodeIds(await link.ask(method, encodeShadowMessage({ storageGroup, rest: encodeIds(ids) })));
   } catch (error) {
-    // It has not heard of that one yet, and keeps the mail of the others all the same.
+    // That hub does not know this storage group yet, but still keeps shadows for the others.
     if (!isProblem(error, 'StorageGroupUnknown')) throw error;
     return ids;
   }

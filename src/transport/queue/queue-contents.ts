@@ -24,9 +24,9 @@ export interface Entry {
   readonly acceptedMs: number;
   /** `shadow`: another hub delivers it, and this one only if that one does not (queue-shadows.ts). */
   phase: 'delivering' | 'waiting' | 'parked' | 'retained' | 'shadow';
-  /** Of a retained message: the epoch whose active copy has it. It stays when a takeover has lost that. */
+  /** For a retained message: the epoch whose active copy has it. It stays set after a lossy failover. */
   epoch: number;
-  /** Of a parked one: when it is tried again. */
+  /** For a parked message: when it is retried. */
   dueMs: number;
   /** Undefined while all recipients fare alike. */
   standing: MessageStatus | undefined;
@@ -53,7 +53,7 @@ const ALONE: readonly string[] = [];
 export class QueueContents {
   /** In the order of their LSNs: the first one decides which files are needed. */
   readonly #entries = new Map<string, Entry>();
-  /** Of those in pieces, in the same order: these begin before their place. */
+  /** Where the messages that are stored in pieces begin, which is before their place. In the same order. */
   readonly #piecesFromLsns = new Map<string, number>();
   readonly #dumpster: Dumpster;
   readonly #owed = new OwedMail();
@@ -62,7 +62,7 @@ export class QueueContents {
   readonly #hostLists = new Map<string, readonly string[]>();
   readonly #host: string;
   #queuedBytes = 0;
-  /** Of a message that lies on other hubs' disks too: a copy has it, or they need it no longer. */
+  /** Called when a message that other hubs store too has reached a copy, or they no longer need it. */
   onEnded: (deliveryId: Buffer, hosts: readonly string[]) => void = () => undefined;
 
   /** `host`: this one. */
@@ -79,7 +79,7 @@ export class QueueContents {
     return this.#queuedBytes;
   }
 
-  /** Of all messages, retained ones and shadows too. */
+  /** The size of all messages, including retained ones and shadows. */
   get bytes(): number {
     return this.#queuedBytes + this.#dumpster.bytes + this.#shadows.all.bytes;
   }

@@ -41,7 +41,7 @@ export interface Place {
   /** The record before it: where a reader begins in order to meet it. */
   readonly previousLsn: number;
   readonly sizeBytes: number;
-  /** Of one in pieces: the record before the first of them. */
+  /** For a message in pieces: the record before the first piece. */
   readonly piecesFromLsn?: number;
 }
 

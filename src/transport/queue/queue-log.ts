@@ -6,8 +6,8 @@
  *
  *   damaged ──files one by one──► aside-N/ ──messages──► new log ──► aside-N/rescued
  *
- * Each step may be repeated: whoever finds a folder without that last note begins with its messages again. The files
- * stay there for people to look at.
+ * Each step may be repeated: if a folder lacks that last marker file, its messages are rescued again. The files
+ * stay there for inspection.
  */
 
 import { decode } from '../../base/binary.ts';

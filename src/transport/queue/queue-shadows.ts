@@ -34,7 +34,7 @@ export class QueueShadows {
 
   // ── messages of this hub that others keep too ────────────────────────────────────────────────────────────────────
 
-  /** `listener` hears of each message that lies elsewhere too when a copy has it, and when it is gone here. */
+  /** Calls `listener` when a message that other hubs store too has reached a copy, and when it is dropped here. */
   onEnded(listener: (deliveryId: Buffer, hosts: readonly string[]) => void): void {
     this.#options.contents.onEnded = listener;
   }
@@ -147,7 +147,7 @@ export class QueueShadows {
       if (entry?.hosts.includes(teller) !== true) continue;
       if (entry.phase === 'retained' && entry.hosts[0] !== teller) continue;
       journal.note(() => journal.confirmation({ deliveryId, epoch: 0, retained: false }));
-      // Who told it need not be told.
+      // The hub that reported this needs no notification.
       contents.lie(entry, []);
       contents.drop(deliveryId, entry);
     }

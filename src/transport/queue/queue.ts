@@ -1,16 +1,16 @@
 /**
- * Queue and transport dumpster of one storage group in one log (architecture: Transport). A message that the hub has
- * answered for stands in the log until all its recipients have it: that is the queue. In async mode it stays a while
- * after that, because a takeover may lose what the former active copy had confirmed: that is the dumpster. Redelivery
- * after such a takeover carries the same ids, so the store takes each message once.
+ * The queue and the transport dumpster of one storage group, in one log. An acknowledged message stays in the log until
+ * all its recipients have it: that is the queue. In async mode it stays a while longer, because a failover may lose
+ * what the former active copy had confirmed: that is the dumpster. Redelivery after such a failover uses the same ids,
+ * so the store takes each message once.
  *
  *   delivering ──confirm──► retained (async mode) ──too old, too much──► gone
  *      │  ▲                     │
- *   release └─ (restart) ─┐     │ lossy takeover: confirmed under an epoch below it
+ *   release └─ (restart) ─┐     │ lossy failover: confirmed under an earlier epoch
  *      ▼                  │     │
  *    waiting ◄────────────┴─────┘        refused, as a whole or by a recipient ─► parked ─► waiting
  *
- * Memory holds the places, and how a message stands where its recipients fare differently (recipient-status.ts); the
+ * Memory holds only the log positions and the per-recipient status (recipient-status.ts). The
  * messages are read back from the log, in its order.
  */
 import { assert } from '../../base/assert.ts';
@@ -50,7 +50,7 @@ import { SharedDumpster } from './shared-dumpster.ts';
 
 export type { QueueStatus };
 
-/** How a storage group's copies commit, and with it what the hub must keep (guarantees). */
+/** How a storage group's copies commit, which decides what the hub must keep (route.ts). */
 export type CommitMode = 'sync' | 'sync-strict' | 'async';
 
 export interface QueueOptions extends QueueJournalOptions {
@@ -68,10 +68,10 @@ export class DeliveryQueue {
   readonly #options: QueueOptions;
   readonly #journal: QueueJournal;
   readonly #contents: QueueContents;
-  /** Messages on their way into the log, by keyOf. */
+  /** Messages that are being appended to the log, by keyOf. */
   readonly #coming = new Map<string, Promise<void>>();
   #knownEpoch = 0;
-  /** A confirmation of an earlier epoch may have been lost. */
+  /** Confirmations from epochs before this one may have been lost. */
   #cleanSinceEpoch = 0;
   #waiting = Promise.withResolvers<void>();
   #tidying: Promise<void> | undefined;
@@ -104,12 +104,12 @@ export class DeliveryQueue {
     return this.#contents.status;
   }
 
-  /** Nothing waits for a copy, or for room in a mailbox. */
+  /** Whether no message waits for a copy or for space in a mailbox. */
   get isEmpty(): boolean {
     return this.#contents.queuedMessages === 0;
   }
 
-  /** Coming, waiting, in the dumpster, or as a shadow. */
+  /** Whether the message is being appended, queued, in the dumpster or a shadow. */
   has(deliveryId: Buffer): boolean {
     return this.#contents.get(deliveryId) !== undefined || this.#coming.has(keyOf(deliveryId));
   }
@@ -120,9 +120,9 @@ export class DeliveryQueue {
   }
 
   /**
-   * Resolves when the message is durable here. `delivering`: the caller tries to deliver it and will say how that
-   * ended (confirm, release, withdraw); `waiting`: the queue's own loop does. A message that is in the queue already
-   * is not appended again. Problem('QueueFull' | 'QueueHung') and the log's; then it is not in the queue.
+   * Resolves when the message is durable here. With `delivering`, the caller delivers it and then calls `confirm`,
+   * `release` or `withdraw`. With `waiting`, the redelivery loop does. A message is never appended twice. After
+   * Problem('QueueFull' | 'QueueHung') or an error of the log, it is not in the queue.
    */
   async add({ deliveryId, encoded }: QueuedMessage, phase: 'delivering' | 'waiting'): Promise<void> {
     if (!this.has(deliveryId)) {
@@ -135,7 +135,7 @@ export class DeliveryQueue {
     if (phase === 'waiting') this.release(deliveryId);
   }
 
-  /** Resolves when a message that is being added stands in the log, durable or not, or never will. */
+  /** Resolves when a message that is being added has been appended, durably or not, or its append has failed. */
   async whenEntered(deliveryId: Buffer): Promise<void> {
     // `add` reports the error.
     await Promise.allSettled([this.#coming.get(keyOf(deliveryId))]);
@@ -151,7 +151,7 @@ export class DeliveryQueue {
     const key = keyOf(deliveryId);
     if (this.has(deliveryId)) return this.#coming.get(key);
     const entered = this.#journal.message(encoded, (append): undefined => {
-      // Another hub may have brought its shadow meanwhile.
+      // Another hub may have stored its shadow here meanwhile.
       if (this.#contents.get(deliveryId) !== undefined) return;
       const entry = this.#contents.enter(append(), phase);
       onEntered?.(entry);
@@ -181,11 +181,11 @@ export class DeliveryQueue {
     this.#waiting.resolve();
   }
 
-  /** The active copy of `epoch` has it, for all recipients that are left. */
+  /** Records that the active copy of `epoch` has the message for all remaining recipients. */
   confirm(deliveryId: Buffer, epoch: number): void {
     const entry = this.#contents.queued(deliveryId);
     if (entry === undefined) return;
-    // A takeover that may have lost records came between the copy's answer and now.
+    // A lossy failover has happened since the copy responded.
     if (epoch < this.#cleanSinceEpoch) return this.release(deliveryId);
     if (this.#options.mode() === 'async') {
       this.#retain(deliveryId, entry, epoch);
@@ -209,8 +209,8 @@ export class DeliveryQueue {
   }
 
   /**
-   * What the copy said to an attempt of the loop, for some or all recipients. Resolves when a refusal is durable: the
-   * next attempt has another id, and must not follow upon one that the disk has forgotten.
+   * Records the results of a redelivery, for some or all recipients. Resolves when a refusal is durable: the next
+   * attempt may have another id, and must not follow one that a restart would forget.
    */
   async answered(deliveryId: Buffer, results: readonly DeliveryResult[], epoch: number): Promise<void> {
     const entry = this.#contents.queued(deliveryId);
@@ -254,7 +254,7 @@ export class DeliveryQueue {
     this.#tidy();
   }
 
-  /** The same message for fewer recipients: the others were told no. Resolves when that is durable. */
+  /** Keeps the message only for these recipients; the others got an error reply. Resolves when that is durable. */
   async narrow({ deliveryId, recipients, acceptedMs }: Delivery): Promise<void> {
     const entry = this.#contents.queued(deliveryId);
     if (entry === undefined) return;
@@ -273,7 +273,7 @@ export class DeliveryQueue {
     }
   }
 
-  /** Mailboxes that are owed something, and the size of the smallest such message. */
+  /** The mailboxes that have refused queued mail, each with the size of its smallest such message. */
   owed(): ReadonlyMap<string, number> {
     const smallest = new Map<string, number>();
     for (const { phase, standing, place } of this.#contents.all()) {
@@ -284,7 +284,7 @@ export class DeliveryQueue {
     return smallest;
   }
 
-  /** The mailbox has room: what it is owed need not wait any longer. */
+  /** Retries the mail for a mailbox that has free space again. */
   unparkFor(address: string): void {
     for (const entry of this.#contents.all())
       if (entry.phase === 'parked' && addressesOwed(entry.standing).includes(address)) entry.phase = 'waiting';
@@ -292,8 +292,8 @@ export class DeliveryQueue {
   }
 
   /**
-   * An active copy is seen under `epoch`. If its takeover may have lost records, or if epochs that nobody here saw lie
-   * between, every message that an earlier epoch confirmed and that is still here is delivered once more.
+   * Called when a copy is active in `epoch`. If its failover was lossy, or this hub has missed an epoch, every retained
+   * message that an earlier epoch confirmed is delivered again.
    */
   onActive(epoch: number, lossy: boolean): void {
     if (epoch <= this.#knownEpoch) return;
@@ -305,13 +305,13 @@ export class DeliveryQueue {
     this.#waiting.resolve();
   }
 
-  /** Resolves when there is something for the loop to do. It reads only what is durable, which may come later. */
+  /** Resolves when a waiting message is durable, since the loop reads only durable records. */
   async whenWaiting(): Promise<void> {
     while (this.#firstWaiting() === undefined) {
       const waiting = Promise.withResolvers<void>();
       this.#waiting = waiting;
       const unwritten = this.#contents.all().find(({ phase }) => phase === 'waiting');
-      // A log that fails tells its owner.
+      // A failure of the log is reported through `onLogFailed`.
       if (unwritten !== undefined)
         this.#journal.durable(unwritten.place.lsn).then(
           () => waiting.resolve(),
@@ -321,7 +321,7 @@ export class DeliveryQueue {
     }
   }
 
-  /** The messages that wait, in the order of their coming, each for those who have not got it. Problem('LogDamaged') */
+  /** The waiting messages in arrival order, each for the recipients that lack it. Problem('LogDamaged') */
   async *waiting(): AsyncGenerator<WaitingMessage, void, undefined> {
     const first = this.#firstWaiting();
     if (first === undefined) return;
@@ -330,7 +330,7 @@ export class DeliveryQueue {
       if (entry?.place.lsn !== lsn || entry.phase !== 'waiting') continue;
       const message = await deliveryOf(await read());
       for (const [index, envelope] of deliveriesFor(message, entry.standing).entries()) {
-        // Attempts may run beside each other, and pieces are for one reader.
+        // Attempts may run concurrently, and pieces can have only one reader.
         const own = index > 0 && message.coming !== undefined ? await deliveryOf(await read()) : message;
         yield { deliveryId, delivery: { ...own, ...envelope } };
       }
@@ -355,7 +355,7 @@ export class DeliveryQueue {
 
   #settle(deliveryId: Buffer, entry: Entry, before: MessageStatus, outcomes: readonly Outcome[]): void {
     const standing = afterAttempt(before, outcomes, this.#options.clock.wallMs());
-    // Other hubs lack the per-recipient status. They redeliver dumpster mail themselves, and learn it so.
+    // Release the shadows, which lack the per-recipient status. Other hubs redeliver their dumpster mail themselves.
     if (entry.epoch === 0) this.#contents.lieAlone(deliveryId, entry);
     this.#journal.note(() => this.#journal.standing(deliveryId, standing, entry.hosts));
     this.#contents.stand(entry, standing);
@@ -384,14 +384,14 @@ export class DeliveryQueue {
     this.#tidy();
   }
 
-  /** Lets go of what the dumpster need not keep, then of the log files that nothing needs. One at a time. */
+  /** Trims the dumpster, then removes the log files that are no longer needed. One removal runs at a time. */
   #tidy(): void {
     this.#contents.shrink();
     const { log } = this.#journal;
     if (this.#tidying !== undefined || log.firstGeneration === log.generation) return;
     this.#tidying = this.#removeFiles()
       .catch((error: unknown) => {
-        // An append that failed says the rest. Files that stay too long do no harm.
+        // A failed append is reported elsewhere, and leftover files do no harm.
         this.#options.logger.warn({ error: messageOf(error) }, 'queue: old log files cannot be removed');
       })
       .finally(() => {
@@ -406,7 +406,7 @@ export class DeliveryQueue {
     if (first !== undefined && this.#isPinnedByFew()) await this.#moveForward(first);
   }
 
-  /** One message that nobody takes would keep every file behind it. */
+  /** One undeliverable message would otherwise keep all later log files from being removed. */
   #isPinnedByFew(): boolean {
     const files = this.#journal.log.generation - this.#journal.log.firstGeneration;
     const neededFiles = (2 * (this.#contents.bytes + (this.#journal.coming?.sizeBytes ?? 0))) / DEFAULT_FILE_SIZE_BYTES;
@@ -421,7 +421,7 @@ export class DeliveryQueue {
       await this.#journal.message(encoded, (append) => {
         if (this.#contents.get(deliveryId) !== entry) return;
         const { phase, epoch, standing, hosts } = this.#contents.enter(append(), entry.phase);
-        // With hosts, one in which all wait would be taken to say no more than where the message lies.
+        // A record with hosts in which all recipients wait is replayed as hosts only, so the status gets its own.
         if (standing !== undefined) this.#journal.standing(deliveryId, standing, []);
         if (hosts.length > 0)
           this.#journal.standing(deliveryId, standing ?? initialStatus(recipients, acceptedMs), hosts);

@@ -22,7 +22,7 @@ export interface WaitingMessage {
 
 export type Envelope = Pick<Delivery, 'deliveryId' | 'recipients' | 'acceptedMs'>;
 
-/** Of a large message: more than a report to its sender shows of its header. */
+/** The prefix of a large message that is kept in memory: more than a report shows of its header. */
 const FIRST_BYTES = 128 * KIB;
 
 /** A reader of the log need not yield: it already waits for the disk between pieces. */

@@ -23,7 +23,7 @@ export interface RedeliveryOptions {
   readonly finder: CopyFinder;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Of another storage group; undefined: there is none of this name here. */
+  /** The queue of another storage group; undefined if this hub has none of that name. */
   readonly queueOf?: (storageGroup: string) => DeliveryQueue | undefined;
   readonly reports: OwedReports;
 }
@@ -47,7 +47,7 @@ export class Redelivery {
     this.#running = this.#run();
   }
 
-  /** Resolves when the round under way is over. */
+  /** Resolves when the current round has ended. */
   async close(): Promise<void> {
     this.#closed = true;
     this.#undo();
@@ -81,7 +81,7 @@ export class Redelivery {
     }
   }
 
-  /** Undefined when the loop is to end. No timer: a copy may be away for days. */
+  /** Undefined after `close`. There is no timeout, since a copy may be down for days. */
   async #activeCopy(): Promise<ActiveCopy | undefined> {
     const { finder } = this.#options;
     while (!this.#closed) {
@@ -95,7 +95,7 @@ export class Redelivery {
     return undefined;
   }
 
-  /** Everything that waits, once. Returns how long to wait before the next round. */
+  /** Tries every waiting message once. Returns the pause before the next round. */
   async #round(copy: ActiveCopy): Promise<number> {
     const underWay = new Set<Promise<void>>();
     let interrupted = false;
@@ -112,7 +112,7 @@ export class Redelivery {
           underWay.delete(task);
         });
         underWay.add(task);
-        // The next one is read when there is room for it.
+        // Read the next message only once the semaphore has admitted this one.
         await begun.promise;
       }
       await Promise.all(underWay);
@@ -164,7 +164,7 @@ export class Redelivery {
   }
 }
 
-/** The copy takes it for nobody. To the sender that is the same as if each mailbox had said so. */
+/** Treats a refusal of the whole message as a refusal by each mailbox. */
 function refusedByAll({ delivery }: WaitingMessage, { code, message }: Problem): readonly DeliveryResult[] {
   return delivery.recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message }));
 }

@@ -9,7 +9,7 @@ import { rerouted } from '../delivery/rerouting.ts';
 import type { DeliveryQueue } from './queue.ts';
 
 export interface RerouteOptions {
-  /** Of the storage group that is gone. Nobody else works on it any more. */
+  /** The queue of the removed storage group. Its redelivery loop has stopped. */
   readonly queue: DeliveryQueue;
   readonly directory: Pick<RecipientDirectory, 'locateAll'>;
   readonly queueOf: (storageGroup: string) => DeliveryQueue | undefined;

@@ -3,7 +3,7 @@
  * hub is reachable, the reply waits for the copy, since a failover takes seconds. One disk is enough only after a long
  * wait, when senders would give up or resend, or in a cluster with one hub.
  *
- * In async mode the reply waits for another hub, for a second at most. Later the message follows (other-hubs.ts).
+ * In async mode the reply waits at most a second for another hub. After that, other-hubs.ts sends the message later.
  */
 import { withTimeout } from '../../base/async/timeout.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -17,11 +17,11 @@ import type { QueuedMessage } from './queued-message.ts';
 export interface SecondDiskOptions {
   readonly queue: DeliveryQueue;
   readonly finder: CopyFinder;
-  /** True when another hub keeps the message, too. Within a bound. It is not sent when it `isLate` at its turn. */
+  /** Stores the message on another hub, in bounded time; true on success. Skipped if `isLate` when its turn comes. */
   readonly keep: (message: QueuedMessage, isLate?: () => boolean) => Promise<boolean>;
-  /** Whether another hub was there a moment ago, or has only just been called. */
+  /** Whether another hub was reachable a moment ago, or is still being connected to. */
   readonly expectsOther: () => boolean;
-  /** Whether there is another hub at all, within reach or not. */
+  /** Whether the cluster has another hub, reachable or not. */
   readonly hasOthers: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -39,7 +39,7 @@ export class SecondDisk {
     });
   }
 
-  /** A copy takes mail, or another hub does. */
+  /** Call when a copy or another hub takes mail. It resets the wait after which one disk is enough. */
   onTaken(): void {
     this.#untakenSinceMs = undefined;
   }
@@ -74,7 +74,7 @@ export class SecondDisk {
   async #keepInTime({ deliveryId, encoded: received }: QueuedMessage, isLate: () => boolean): Promise<void> {
     const { queue, keep, expectsOther, clock, logger } = this.#options;
     try {
-      // The file of a large message ends with the reply, and its way to the other hub may not.
+      // Read a large message from the log: its spool file is removed after the reply, which the transfer may outlast.
       const encoded = Buffer.isBuffer(received) ? received : await queue.shadows.logged(deliveryId);
       if (encoded === undefined) return;
       while (!(await keep({ deliveryId, encoded }, isLate)) && !isLate() && expectsOther())

@@ -137,7 +137,7 @@ export class ShadowKeeper {
   }
 }
 
-/** Of the message that the other hub has offered. Rejects as Rpc does, or with Problem('Malformed'). */
+/** Reads the message that the other hub has offered. Rejects as Rpc does, or with Problem('Malformed'). */
 function piecesAt(rpc: Rpc, sizeBytes: number): Pieces {
   const read = async (offset: number, length: number): Promise<Buffer> => {
     const wanted = Math.max(0, Math.min(length, sizeBytes - offset));

@@ -13,7 +13,7 @@ import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { shadowLimits } from '../limits.ts';
 
 export const SHADOW_SERVICE = 'queue';
-/** Who has answered for mail, and nobody else. */
+/** Only hubs acknowledge mail, so only they may call. */
 export const shadowCallers: readonly CallerRole[] = ['hub'];
 
 export function shadowEndpoint(host: string): string {

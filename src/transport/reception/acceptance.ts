@@ -46,10 +46,10 @@ export type Verdict =
   | { readonly kind: 'no-answer' };
 
 export interface AcceptanceOptions {
-  /** By storage group, as they are at the moment. */
+  /** The current routes, by storage group. */
   readonly routes: ReadonlyMap<string, Route>;
   readonly ids: DeliveryIds;
-  /** Why the account that has submitted the message may not send it. Asked with the id, so that a retry counts once. */
+  /** Returns a reply if the submitting account may not send. It gets the delivery id, so that a retry counts once. */
   readonly refusalOf?: (message: IncomingMessage, delivery: Delivery) => Promise<Reply | undefined>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -92,7 +92,7 @@ export class Acceptance {
     return { kind: 'answer', replies: replied };
   }
 
-  /** Undefined when its file cannot be read. */
+  /** Undefined if the message's spool file cannot be read. */
   async #parse({ bytes, rest, addedBytes = 0 }: IncomingMessage): Promise<Findings | undefined> {
     const yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
     try {

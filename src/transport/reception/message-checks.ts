@@ -30,7 +30,7 @@ export interface CheckOptions extends ReceptionPorts {
 
 const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
 
-/** Anybody can reach the LMTP port, so only clients in a private network or in the list of internal servers count. */
+/** The LMTP port is open to any client, so only private networks and the listed internal servers are trusted. */
 export function isOwnLmtp(options: CheckOptions, { remoteAddress }: SMTPServerSession): boolean {
   const client = options.kind === 'lmtp' ? options.clientAt(remoteAddress) : undefined;
   return client !== undefined && (client.isNear || client.isInternal);
@@ -75,7 +75,7 @@ export async function checkAndAccept(
 function refusalOfHeader(options: CheckOptions, session: SMTPServerSession, message: WholeMessage, names: string[]) {
   if (message.receivedCount > options.limits.maxReceivedFields) return replies.loop;
   if (isOwnLmtp(options, session)) return undefined;
-  // The checks stop at the limits, so only readers would see a second From or a forged Authentication-Results there.
+  // The checks stop at the header limits, so they would miss a second From or forged Authentication-Results beyond.
   if (!message.isHeaderWithinLimits) return replies.headerTooLarge;
   return options.kind !== 'submission' && wasDeliveredToAll(message.bytes, names) ? replies.returned : undefined;
 }

@@ -18,8 +18,8 @@ import { type HeldMessage, ReceivedBytes } from './received-bytes.ts';
 import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
 
 /**
- * Up to this size a message is read at once and stays in memory, whatever others send: with a file it would wait behind
- * their writes. It is less than one chunk of Node's, which each connection may hold anyway.
+ * A message up to this size is read at once and stays in memory under any load: in a file it would wait behind others'
+ * writes. The size is less than one of Node's chunks, which each connection may hold anyway.
  */
 export const SHORT_MESSAGE_BYTES = 32 * KIB;
 /** The write size once a message has a file. */
@@ -50,13 +50,13 @@ export class MessageReader implements SlowMessage {
   readonly #scanner = new ContentScanner();
   readonly #options: MessageReaderOptions;
   /**
-   * Let go as soon as it is settled. This reader stood in a Map, and V8 keeps what was deleted from a busy Map until it
-   * goes through the whole heap. With the message it would have to do so several times a second.
+   * Cleared as soon as it is settled. This reader was in a Map, and V8 keeps the deleted entries of a busy Map until a
+   * full collection. If they held messages, it would need several of those a second.
    */
   #result: PromiseWithResolvers<ReadMessage> | undefined;
   readonly #received: ReceivedBytes;
   #heldBytes = 0;
-  /** A message of a file is being delivered, and others wait for that. */
+  /** Releases the memory budget that a spooled message holds during its delivery. */
   #leaveTurn: (() => void) | undefined;
   #storing: Promise<void> | undefined;
   #noMemory = false;
@@ -68,7 +68,7 @@ export class MessageReader implements SlowMessage {
     this.#received = new ReceivedBytes(options.openFile);
   }
 
-  /** Begins. Call `release` when the message is not needed any more. */
+  /** Starts reading. Call `release` when the message is no longer needed. */
   read(): Promise<ReadMessage> {
     this.#result = Promise.withResolvers<ReadMessage>();
     this.#options.memory.begin(this);
@@ -155,7 +155,7 @@ export class MessageReader implements SlowMessage {
     }
   }
 
-  /** It counts as memory until the file has it. */
+  /** The bytes count as memory until they are written to the file. */
   async #putAway(): Promise<void> {
     const { inMemoryBytes } = this.#received;
     try {

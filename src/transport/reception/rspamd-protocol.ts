@@ -74,12 +74,12 @@ export interface Finding {
   readonly score: number;
   readonly required: number | undefined;
   readonly subject: string | undefined;
-  /** What a rule wants the sender to hear. */
+  /** A rule's text for the SMTP reply. */
   readonly reason: string | undefined;
   /** Its name. */
   readonly virus: string | undefined;
   readonly scanFault: string | undefined;
-  /** It has waited for somebody. When its own time is over it answers with what it has, and does not say so. */
+  /** rspamd has waited for another service. After its own timeout it returns a partial result without saying so. */
   readonly isSlow: boolean;
 }
 

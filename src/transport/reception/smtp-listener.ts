@@ -43,13 +43,13 @@ export interface ServerCertificate {
 export interface SmtpListenerOptions extends CheckOptions {
   /** TLS from the first byte on, without STARTTLS. */
   readonly implicitTls: boolean;
-  /** Absent: as `hostName`. */
+  /** The name in the greeting. Default: `hostName`. */
   readonly greetsAs?: (() => string) | undefined;
   /** The cluster's format level. Default: 1. */
   readonly formatLevel?: (() => number) | undefined;
   readonly track?: Track | undefined;
   readonly certificate: ServerCertificate;
-  /** Passwords may come without TLS: only sensible over loopback. */
+  /** Allows passwords without TLS, which is only sensible over loopback. */
   readonly allowPlaintextLogin: boolean;
   readonly room: ConnectionLimiter;
   readonly memory: ReceivingMemory;
@@ -61,8 +61,8 @@ export interface SmtpListenerOptions extends CheckOptions {
 const NEVER = ['XCLIENT', 'XFORWARD', 'WIZ', 'SHELL', 'KILL'];
 
 /**
- * Both send the password as it is. Scanners and older mail programs know nothing but LOGIN, and some of
- * them read no further than the first name.
+ * Both send the password in the clear. Scanners and older clients support only LOGIN, and some read only the first
+ * method.
  */
 const LOGIN_METHODS = ['LOGIN', 'PLAIN'];
 const SCRAM = 'SCRAM-SHA-256';
@@ -94,11 +94,11 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     this.clock = options.clock;
     this.eventLog = options.logger.child({ listener: options.kind });
     this.isLmtp = options.kind === 'lmtp';
-    // Broken connections and failed handshakes are the clients' business, and end nothing but themselves.
+    // A broken connection or a failed handshake affects only its own client.
     this.on('error', (error) => this.eventLog.info({ error: messageOf(error) }, 'connection error'));
   }
 
-  /** The port that was bound. Rejects with the system's error. */
+  /** Resolves with the bound port. Rejects with the system's error. */
   start(address: string, port: number): Promise<number> {
     return new Promise((resolve, reject) => {
       this.server.once('error', reject);
@@ -133,7 +133,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   override onConnect(session: SMTPServerSession, callback: Callback): void {
     this.#states.set(session, { failedLogins: 0, recipients: [], rcpts: [] });
     const { kind, allowPlaintextLogin } = this.#ports;
-    // A password that is offered in the clear has been seen already: AUTH does not exist before TLS.
+    // AUTH is disabled before TLS: refusing a plaintext password afterwards would be too late.
     if (kind === 'submission' && !allowPlaintextLogin) session.disabledCommands = [...NEVER, 'AUTH'];
     let sameAddress = 0;
     for (const connection of this.connections) if (connection.remoteAddress === session.remoteAddress) sameAddress += 1;

@@ -1,11 +1,10 @@
 /**
- * One client connection of the reception, on smtp-server's. The library splits lines and keeps the envelope. What it
- * leaves open is closed here: content with bare CR, LF or NUL ends the connection after its 550, a BDAT (whose chunk it
- * would read as commands) ends it at once, so does everything that looks like a browser, and every reply carries the
- * enhanced status code that we mean.
+ * One client connection, as a subclass of smtp-server's. The library splits lines and keeps the envelope, and this
+ * class hardens it. Content with a bare CR, LF or NUL closes the connection after a 550. BDAT (whose chunk the library
+ * would read as commands) and HTTP requests close it at once. Every reply carries our own enhanced status code.
  *
- * Members with an underscore are the library's inner ones; its version is pinned, and the tests beside this file hold
- * each of them to what is used here.
+ * Members with an underscore are the library's internals. Its version is pinned, and the tests beside this file cover
+ * each one that is used here.
  */
 
 import type { SMTPServer, SMTPServerSession } from 'smtp-server';
@@ -25,13 +24,10 @@ import { MessageReader, type ReadMessage, SHORT_MESSAGE_BYTES, type WholeMessage
 import type { ReceivingMemory } from './receiving-memory.ts';
 import type { Login, LoginExchange, LoginOutcome } from './reception-ports.ts';
 
-/** `5.7.1 text`: then the library adds no code of its own. */
+/** Matches a text such as `5.7.1 text`, to which the library must not add a code of its own. */
 const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
 
-/**
- * A browser that was sent here by a foreign page (ALPACA), or a client that
- * would go on with bytes that are no commands.
- */
+/** Commands of a browser that another site sent here (ALPACA), or of a client that would go on with raw bytes. */
 const ENDING_COMMAND = /^(?:BDAT|GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|CONNECT|TRACE|PRI|HOST:)(?: |$)/i;
 
 /** Scanners use such senders. The library would refuse them. */
@@ -58,15 +54,15 @@ export interface SessionHost {
   readonly clock: Clock;
   readonly eventLog: Logger;
   readonly isLmtp: boolean;
-  /** 5xx replies on one connection. */
+  /** The number of 5xx replies after which the connection is closed. */
   maxErrorsOf(session: SMTPServerSession): number;
   /** Counts repeated RCPTs too, whereas the library's envelope has each address once. */
   acceptedRecipients(session: SMTPServerSession): number;
   /** Reports a refused MAIL or RCPT, or a message that was not read completely. */
   onRefused(session: SMTPServerSession, reply: Reply, command?: RefusedCommand): void;
-  /** The message is gone when this has resolved. */
+  /** The message's bytes and file are released once this has resolved. */
   accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict>;
-  /** undefined: the library knows this method, or nobody does. */
+  /** Undefined if the library handles this SASL method, or if it is not offered. */
   beginExchange(method: string, session: SMTPServerSession): LoginExchange | undefined;
   /** Returns the account, or the reply that refuses the login. */
   afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply;
@@ -82,7 +78,7 @@ const DOTS_A_TURN = 500;
  * connections: the library would run a hundred for each of them.
  */
 const FREE_COMMANDS = 8;
-/** A command and the system call for its reply are about as much work as so many bytes of a message. */
+/** A command and the system call for its reply cost about as much as this many bytes of a message. */
 const COMMAND_WORK_BYTES = 16 * KIB;
 
 type SocketAndOptions = ConstructorParameters<typeof SMTPConnection> extends [unknown, ...infer Rest] ? Rest : never;
@@ -90,16 +86,16 @@ type SocketAndOptions = ConstructorParameters<typeof SMTPConnection> extends [un
 export class SmtpSession extends SMTPConnection {
   readonly #host: SessionHost;
   #errors = 0;
-  /** Since its last message. */
+  /** Commands since the last message. */
   #commands = 0;
   /** The socket whose replies are held until the end of this event-loop turn. */
   #corked: SMTPConnection['_socket'] | undefined;
 
-  /** From MAIL or RCPT to its reply, which may be the library's own. */
+  /** The MAIL or RCPT that awaits its reply, which may be the library's own. */
   #unanswered: RefusedCommand | undefined;
-  /** From DATA to its answer. */
+  /** Set from DATA until its reply. */
   #reader: MessageReader | undefined;
-  /** Once the message is whole: goes on with what the client has sent behind it. */
+  /** Set once the message is complete. It resumes parsing the input that the client pipelined after it. */
   #readOn: (() => void) | undefined;
 
   constructor(host: SessionHost & SMTPServer, ...rest: SocketAndOptions) {
@@ -107,7 +103,7 @@ export class SmtpSession extends SMTPConnection {
     this.#host = host;
   }
 
-  /** A message comes, or waits for its answer. */
+  /** Whether a message is being received or awaits its reply. */
   get isInMessage(): boolean {
     return this.#reader !== undefined;
   }
@@ -135,8 +131,8 @@ export class SmtpSession extends SMTPConnection {
   }
 
   /**
-   * MAIL, RCPT and DATA come together (RFC 2920), and so do their replies: one write instead of three. Only a success
-   * waits, and never longer than this turn of the event loop.
+   * Clients pipeline MAIL, RCPT and DATA (RFC 2920), so their replies share one write. Only a success is held back, and
+   * only until the end of this event-loop turn.
    */
   #cork(): void {
     if (this.#corked !== undefined) return;
@@ -157,7 +153,7 @@ export class SmtpSession extends SMTPConnection {
     if (isCommand && ENDING_COMMAND.test(command.toString('latin1', 0, 8))) return this.#end(replies.notHere);
     if (isCommand && command.toString('latin1', 0, 6) === 'PROXY ') return this.#end(replies.noProxy);
     this.#commands += 1;
-    // What was sent behind STARTTLS is thrown away while the handshake lasts: it must not wait until that is over.
+    // Input pipelined after STARTTLS is discarded only during the handshake, so it must not be queued past its end.
     if (this._upgrading || this.#commands <= FREE_COMMANDS) return super._onCommand(command, callback);
     this.#host.memory.commands.spend(COMMAND_WORK_BYTES, () =>
       this._closing || this._closed ? callback?.() : super._onCommand(command, callback),
@@ -201,7 +197,7 @@ export class SmtpSession extends SMTPConnection {
     callback();
   }
 
-  /** RFC 4954 4: one line of the client in a login of several steps. */
+  /** Handles one client line of a multi-step login (RFC 4954 4). */
   #exchange(exchange: LoginExchange, line: string, callback: () => void): void {
     if (line === '*') {
       this.send(501, 'Authentication aborted');
@@ -245,7 +241,7 @@ export class SmtpSession extends SMTPConnection {
     callback();
   }
 
-  /** For one message, in place of the library's own way (dot-decoder.ts says why) and its stream. */
+  /** Replaces the library's decoder and stream for one message (dot-decoder.ts says why). */
   #decodeInto(reader: MessageReader, parser: Parser): void {
     const { reading } = this.#host.memory;
     const decoder = new DotDecoder();
@@ -325,7 +321,7 @@ export class SmtpSession extends SMTPConnection {
     this.close();
   }
 
-  /** One for each recipient where the client waits for as many (RFC 2033 4.2). */
+  /** As `#end`, but an LMTP client gets one reply for each recipient (RFC 2033 4.2). */
   #endForAll(reply: Reply): void {
     if (this.#host.isLmtp) for (const each of this.#forAll(reply).slice(1)) this.#reply(each);
     this.#end(reply);
@@ -344,11 +340,11 @@ export function combine(all: readonly Reply[]): Reply {
  * rewritten in the standard form, so that one strict parser still reads every address.
  */
 const PATH_COMMAND = /^(MAIL\s+FROM|RCPT\s+TO)\s*:(.*)$/is;
-/** Also behind a display name, in two pairs of brackets, and with blanks inside. */
+/** Also matches after a display name, in double brackets, and with spaces inside them. */
 const IN_BRACKETS = /^[^<>]*<{1,2} ?([^<>\s]*) ?>{1,2}([^<>]*)$/;
 const BARE = /^([^<>\s]+)(\s[^<>]*)?$/;
 
-/** `MAIL FROM:<address> parameters`, or the same of RCPT. A line that is neither stays as it is. */
+/** Normalises MAIL and RCPT to the form `MAIL FROM:<address> parameters`. Other lines are unchanged. */
 function standardPath(line: string): string {
   const [, command, rest = ''] = PATH_COMMAND.exec(line) ?? [];
   const [, address, parameters = ''] = IN_BRACKETS.exec(rest.trim()) ?? BARE.exec(rest.trim()) ?? [];
@@ -356,7 +352,7 @@ function standardPath(line: string): string {
   return `${command.replace(/\s+/, ' ')}:<${address}> ${parameters.trim()}`.trimEnd();
 }
 
-/** A greeting with one word for a name, where a device has none or several. */
+/** Makes the name in HELO or EHLO one word, since devices send none or several. */
 function standardGreeting(line: string): string {
   const [command, ...words] = line.trim().split(/\s+/);
   return `${command} ${words.join('_') || 'unknown'}`;

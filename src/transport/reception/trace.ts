@@ -20,7 +20,7 @@ export interface TraceFacts {
   readonly wallMs: number;
   /** Each recipient as the envelope has it, with a mailbox that takes its mail. */
   readonly mailboxes: Iterable<readonly [name: string, mailbox: string]>;
-  /** What was found out about the sender, if somebody has looked. */
+  /** The results of sender authentication, if it ran. */
   readonly results?: string | undefined;
   readonly spam?: string | undefined;
 }
@@ -32,7 +32,7 @@ const STRANGE = /[^A-Za-z0-9.:[\]_-]/g;
 const NOT_IN_COMMENTS = /[()\\]/g;
 
 export function traceOf(session: SMTPServerSession, facts: TraceFacts): string {
-  // Of several names for one mailbox the first counts.
+  // If several names lead to one mailbox, the first counts.
   const names = new Map([...facts.mailboxes].reverse().map(([name, mailbox]) => [mailbox, name] as const));
   const { origin, results, spam, submitter } = facts;
   return encodeTrace({ received: receivedBy(session, facts), origin, names, results, spam, submitter });

@@ -1,11 +1,10 @@
 /**
- * Takes mail from the outbox of one storage group to people of others: what groups and forwardings owe them, and
- * reports to senders. It arrives under the id with which it came, so whoever was named besides has it once, and a hub
- * that died on the way did no harm: the next one does the same again.
+ * Delivers mail from one storage group's outbox to mailboxes in others: mail of groups and forwardings, and reports. It
+ * keeps its original delivery id, so a recipient who was also named directly gets it once, and another hub can safely
+ * repeat the work of one that died.
  *
- * Nothing waits in a queue here, because the outbox keeps the message until a storage group has it. Async mode is the
- * exception: there a copy's answer may be lost with it, and the dumpster has to have the message (route.ts). It knows
- * messages by their ids, so there the way has one of its own.
+ * No queue is needed, because the outbox keeps the message until a storage group has it. In async mode a failover may
+ * lose the delivery, so the dumpster must have the message too, under an id of its own (route.ts).
  */
 
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -58,8 +57,8 @@ export class InternalForwarder {
   }
 
   /**
-   * A result for each recipient of whom somebody has said something. `read`: the message as it came, or why it cannot
-   * be read; undefined when nobody can say that now.
+   * Returns a result for each recipient whose outcome is known. `read` gives the original message, or why it cannot be
+   * read; undefined if that is unknown for now.
    */
   async send(
     mail: MailToDirectoryUsers,
@@ -112,7 +111,7 @@ export class InternalForwarder {
     return new Set(groups.filter((_, index) => served[index]));
   }
 
-  /** Whoever is called otherwise by now still finds the name that the sender used, or the script that redirected it. */
+  /** A renamed recipient still sees the name that the sender, or the redirecting script, used. */
   async #deliveryOf(
     { sender, arrival }: MailToDirectoryUsers,
     located: readonly Located[],

@@ -38,7 +38,7 @@ export interface SignedBytes extends OutgoingBytes {
 export interface OutgoingJob extends SignedBytes {
   readonly sender: string;
   readonly recipients: readonly string[];
-  /** Of the recipients; with a smarthost they may have several, and it is the first one's. */
+  /** The recipients' domain. With a smarthost they may have several, and this is the first one's. */
   readonly domain: string;
   readonly connector: SendConnector;
   /** All connectors, for the connection limit of a smarthost that several name. Absent: only `connector`. */

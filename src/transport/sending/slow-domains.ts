@@ -3,7 +3,7 @@ import { BoundedMap } from '../../base/bounded-map.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { outgoingSenderLimits } from '../limits.ts';
 
-/** Of RFC 3463: the network, or the way there. */
+/** Network and routing errors (RFC 3463). */
 const UNREACHED = /^4\.4\./;
 
 export class SlowDomains {

@@ -246,7 +246,7 @@ function resultsOf(
   });
 }
 
-/** Of a message that nobody has got: each recipient's own answer counts before the one for all. */
+/** For a message that no recipient got. A recipient's own reply takes precedence over the overall one. */
 function resultsOfFailure(recipients: readonly string[], failure: SmtpError): readonly AttemptResult[] {
   const own = new Map((failure.rejectedErrors ?? []).map((error) => [error.recipient, error]));
   return recipients.map((address) => resultOfError(address, own.get(onTheWire(address)) ?? failure));

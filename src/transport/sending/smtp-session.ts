@@ -1,7 +1,7 @@
 /**
  * Opens an SMTP connection and logs in, by password or with an OAuth token.
  *
- * TLS is used wherever it is offered, with any certificate: that is better than none, and whoever could forge a
+ * TLS is used wherever it is offered, with any certificate: that is better than none, and an attacker who could forge a
  * certificate could also remove the offer. A server that gets a password or a token proves its name first.
  */
 import type { SecureContext } from 'node:tls';
