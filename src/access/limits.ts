@@ -127,7 +127,7 @@ export const sessionLimits: SessionLimits = {
 
 export const searchLimits = {
   /** The length of `$` as text in the resume state. With a longer one, the session cannot be resumed. */
-  toldResultBytes: 4 * KIB,
+  reportedResultBytes: 4 * KIB,
 };
 
 export const connectionLimits = {
@@ -189,7 +189,7 @@ export const trainingLimits = {
   waiting: 2_000,
   waitingOfMailbox: 200,
   timeoutMs: 30_000,
-  maxAnswerBytes: 64 * KIB,
+  maxResponseBytes: 64 * KIB,
   reasonCharacters: 200,
 };
 

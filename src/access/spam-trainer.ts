@@ -105,7 +105,7 @@ export class SpamTrainer {
       headers: { 'Deliver-To': address, ...(password !== undefined && { Password: password }) },
       body: { sizeBytes, read: readServed },
       timeoutMs: trainingLimits.timeoutMs,
-      maxAnswerBytes: trainingLimits.maxAnswerBytes,
+      maxResponseBytes: trainingLimits.maxResponseBytes,
     });
   }
 

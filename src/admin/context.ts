@@ -55,7 +55,7 @@ export interface CopyReport {
   readonly view: CopyView | null;
   readonly logs: LogMarks | null;
   readonly maintenance?: CopyMaintenanceReport | null;
-  readonly upkeep?: CopyUpkeepReport | null;
+  readonly upkeep?: HousekeepingReport | null;
   /** Event loop latency of the copy's process. Earlier versions omit it. */
   readonly turns?: TurnTimes | null;
   /** Messages that the copy's process submitted to train the spam filter. */
@@ -65,7 +65,7 @@ export interface CopyReport {
 }
 
 /** A copy's view of backups, content index, seeding, quarantine, disk space and archive. */
-export interface CopyUpkeepReport {
+export interface HousekeepingReport {
   readonly backups: { readonly latestFullMs: number | null; readonly latestIncrementalMs: number | null };
   readonly contentIndex: {
     readonly state: string;

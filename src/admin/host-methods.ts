@@ -14,7 +14,7 @@ import type { NetworkChange } from '../cluster/networks/network-changes.ts';
 import type { SecurityKey } from '../cluster/register/administrators.ts';
 import { isEtcdSettings } from '../cluster/register/etcd-settings.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import { peopleSettingsSchema } from '../copy-api/settings-methods.ts';
+import { userDirectorySettingsSchema } from '../copy-api/settings-methods.ts';
 import type { CopyReport, HostCondition, HostProbe } from './context.ts';
 import type { ClusterOverview } from './monitoring/cluster-overview.ts';
 
@@ -44,27 +44,27 @@ export const hostMethods = {
   command: defineMethod('admin', {
     ...longCall,
     callers: ['administrator', 'access'],
-    question: BYTES,
-    answer: BYTES,
+    request: BYTES,
+    response: BYTES,
   }),
   picture: defineMethod('picture', {
     callers: ['administrator', 'access'],
     timeoutMs: 15_000,
     level: 6,
-    answer: unchecked<ClusterOverview>(),
+    response: unchecked<ClusterOverview>(),
   }),
   /** Stores a security key that an administrator has just presented to the HTTP interface. */
   keepSecurityKey: defineMethod('keep-security-key', {
     ...quickCall,
     callers: ['access'],
     level: 6,
-    question: v.object({ name: text, credential: text, key: unchecked<SecurityKey>(), address: v.optional(text) }),
+    request: v.object({ name: text, credential: text, key: unchecked<SecurityKey>(), address: v.optional(text) }),
   }),
   /** Earlier versions omit some fields. */
   ping: defineMethod('ping', {
     ...report,
     callers: [...commandHosts, 'witness'],
-    answer: v.partial(
+    response: v.partial(
       v.object({
         links: unchecked<readonly LinkStatus[]>(),
         wallMs: number,
@@ -74,80 +74,80 @@ export const hostMethods = {
     ),
   }),
   nudge: defineMethod('nudge', { ...report, callers: ['mailbox'] }),
-  copyReports: defineMethod('copy-report', { ...report, answer: unchecked<readonly CopyReport[]>() }),
+  copyReports: defineMethod('copy-report', { ...report, response: unchecked<readonly CopyReport[]>() }),
   /** Used while the caller has no majority (cluster/addresses/outage-hold.ts). */
   addressClaim: defineMethod('address-claim', {
     callers: ['mailbox'],
     timeoutMs: 1_000,
     level: 8,
-    answer: v.object({ hasMajority: v.boolean(), addresses: texts }),
+    response: v.object({ hasMajority: v.boolean(), addresses: texts }),
   }),
   /** The caller has run the administrator's program for this address (cluster/addresses/repeated-add.ts). */
   addressCommandRan: defineMethod('address-command-ran', {
     callers: ['mailbox'],
     timeoutMs: 2_000,
     level: 8,
-    question: text,
+    request: text,
   }),
   condition: defineMethod('host-condition', {
     ...report,
     timeoutMs: 2_500,
     level: 6,
-    answer: unchecked<HostCondition>(),
+    response: unchecked<HostCondition>(),
   }),
   /** Probes the given storage groups. The caller extends the timeout by the probe's duration. */
-  probe: defineMethod('probe', { ...report, level: 7, question: texts, answer: unchecked<HostProbe>() }),
+  probe: defineMethod('probe', { ...report, level: 7, request: texts, response: unchecked<HostProbe>() }),
   handOff: defineMethod('hand-off', {
     ...slowCall,
-    question: v.object({ clusteredMailboxServer: text, target: text, comment: text }),
+    request: v.object({ clusteredMailboxServer: text, target: text, comment: text }),
   }),
   /** Moves one storage group that is active on this host. `target` serves it when the call returns. */
   handOffGroup: defineMethod('hand-off-group', {
     ...slowCall,
     level: 7,
-    question: v.object({ storageGroup: text, target: text }),
+    request: v.object({ storageGroup: text, target: text }),
   }),
   /** `lastsMs` is how long the drill continues after both test clients were served. */
   runDrill: defineMethod('run-drill', {
     ...longCall,
     level: 6,
-    question: v.object({ address: text, password: text, lastsMs: number }),
-    answer: v.object({ sent: number, lost: number, doubled: number, longestSendMs: number, longestReadMs: number }),
+    request: v.object({ address: text, password: text, lastsMs: number }),
+    response: v.object({ sent: number, lost: number, doubled: number, longestSendMs: number, longestReadMs: number }),
   }),
   /** `present` lists addresses that the cluster already has, so a response from them is not a conflict. */
   checkAddresses: defineMethod('check-addresses', {
     ...quickCall,
     level: 6,
-    question: v.object({ addresses: texts, command: v.nullable(text), present: texts }),
-    answer: v.object({ fault: v.nullish(text) }),
+    request: v.object({ addresses: texts, command: v.nullable(text), present: texts }),
+    response: v.object({ fault: v.nullish(text) }),
   }),
   /** Returns the addresses that the hub has cached for that storage group; null if it has no cache. */
   cachedAddresses: defineMethod('cached-addresses', {
     ...quickCall,
     level: 7,
-    question: v.object({ storageGroup: text, addresses: texts }),
-    answer: v.nullable(texts),
+    request: v.object({ storageGroup: text, addresses: texts }),
+    response: v.nullable(texts),
   }),
   /** Chooses the storage group for an LDAP user without a mailbox. Null means that the address decides. */
   placeMailbox: defineMethod('place-mailbox', {
     callers: ['hub', 'access'],
     timeoutMs: directoryLimits.placeTimeoutMs,
     level: 7,
-    question: v.object({ address: text }),
-    answer: v.nullable(text),
+    request: v.object({ address: text }),
+    response: v.nullable(text),
   }),
   /** Synchronises the organisation's settings to all storage groups (service/organisation/organisation-sync.ts). */
   settleOrganisation: defineMethod('settle-organisation', {
     ...slowCall,
     level: 7,
-    answer: v.object({ notes: texts, behind: texts }),
+    response: v.object({ notes: texts, behind: texts }),
   }),
   /** Queries the LDAP directory. With `address` null, it only tests the connection. */
   askDirectory: defineMethod('ask-directory', {
     ...quickCall,
     level: 6,
-    question: v.object({ settings: peopleSettingsSchema, address: v.nullable(text) }),
-    answer: v.object({
+    request: v.object({ settings: userDirectorySettingsSchema, address: v.nullable(text) }),
+    response: v.object({
       /** Null if the directory responds and no entry is skipped because of an error. */
       fault: v.nullable(text),
       isInvalid: truth,
@@ -171,7 +171,7 @@ export const hostMethods = {
 export const descriptionMethods = {
   addHost: defineMethod('add-host', {
     ...quickCall,
-    question: v.object({
+    request: v.object({
       entry: v.object({
         name: text,
         roles: texts,
@@ -187,24 +187,24 @@ export const descriptionMethods = {
       version: count,
     }),
   }),
-  removeHost: defineMethod('remove-host', { ...quickCall, question: v.object({ host: text, witness }) }),
-  changeNetworks: defineMethod('change-networks', { ...quickCall, question: unchecked<NetworkChange>() }),
+  removeHost: defineMethod('remove-host', { ...quickCall, request: v.object({ host: text, witness }) }),
+  changeNetworks: defineMethod('change-networks', { ...quickCall, request: unchecked<NetworkChange>() }),
   /** `copyPorts`: by host, all ports of its copies. */
   changeStorageGroups: defineMethod('change-storage-groups', {
     ...quickCall,
     level: 6,
-    question: v.object({ storageGroups: texts, copyPorts: v.record(text, ports) }),
+    request: v.object({ storageGroups: texts, copyPorts: v.record(text, ports) }),
   }),
   changeDomains: defineMethod('change-accepted-domains', {
     ...quickCall,
     level: 6,
-    question: v.object({ what: v.picklist(['add', 'remove']), domain: text }),
+    request: v.object({ what: v.picklist(['add', 'remove']), domain: text }),
   }),
   /** Reloads the description from the register. `faults` lists what could not be applied. */
   learnDescription: defineMethod('learn-description', {
     ...quickCall,
     level: 6,
-    answer: v.object({ acceptedDomains: texts, listsNetworks: truth, faults: texts }),
+    response: v.object({ acceptedDomains: texts, listsNetworks: truth, faults: texts }),
   }),
   learnHosts: defineMethod('learn-hosts', { ...quickCall, level: 6 }),
   /** Reloads the settings from the register. The host's processes use them when the call returns. */
@@ -214,6 +214,6 @@ export const descriptionMethods = {
     callers: ['hub', 'access'],
     timeoutMs: directoryLimits.catchUpTimeoutMs,
     level: 7,
-    answer: v.object({ storageGroups: texts, acceptedDomains: texts }),
+    response: v.object({ storageGroups: texts, acceptedDomains: texts }),
   }),
 };

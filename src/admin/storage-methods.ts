@@ -13,22 +13,22 @@ const ofCopy = v.object(copy);
 const backupType = v.picklist(['Full', 'Incremental']);
 
 export const storageMethods = {
-  release: defineMethod('release-copy', { ...quickCall, level: 7, question: ofCopy }),
-  kill: defineMethod('kill-copy', { ...quickCall, level: 6, question: ofCopy }),
+  release: defineMethod('release-copy', { ...quickCall, level: 7, request: ofCopy }),
+  kill: defineMethod('kill-copy', { ...quickCall, level: 6, request: ofCopy }),
   /** Suspends the copy both in the register and on its host. */
   suspend: defineMethod('suspend-copy', {
     ...quickCall,
-    question: v.object({ storageGroup: text, host: text, comment: text }),
+    request: v.object({ storageGroup: text, host: text, comment: text }),
   }),
-  resume: defineMethod('resume-copy', { ...quickCall, question: v.object({ storageGroup: text, host: text }) }),
+  resume: defineMethod('resume-copy', { ...quickCall, request: v.object({ storageGroup: text, host: text }) }),
   /** `comment` is null if the copy was resumed. */
   suspended: defineMethod('copy-suspended', {
     ...quickCall,
-    question: v.object({ ...copy, comment: v.nullable(text) }),
+    request: v.object({ ...copy, comment: v.nullable(text) }),
   }),
   activate: defineMethod('restore-copy', {
     ...quickCall,
-    question: v.object({
+    request: v.object({
       ...copy,
       /** The time or LSN to roll back to first. If absent, the copy is activated with all its data. */
       restorePoint: v.optional(text),
@@ -38,7 +38,7 @@ export const storageMethods = {
   }),
   seed: defineMethod('update-copy', {
     ...longCall,
-    question: v.object({
+    request: v.object({
       ...copy,
       deleteExistingFiles: truth,
       manualResume: truth,
@@ -52,7 +52,7 @@ export const storageMethods = {
   prepare: defineMethod('prepare-copy', {
     ...quickCall,
     level: 6,
-    question: v.object({
+    request: v.object({
       storageGroup: text,
       copy: text,
       /** Default: in this host's data folder. */
@@ -69,7 +69,7 @@ export const storageMethods = {
       /** Folders of other copies on this host. */
       others: v.optional(texts),
     }),
-    answer: v.object({
+    response: v.object({
       /** The absolute path. */
       folder: text,
       port: count,
@@ -82,7 +82,7 @@ export const storageMethods = {
   moveFiles: defineMethod('move-copy', {
     ...longCall,
     level: 6,
-    question: v.object({
+    request: v.object({
       storageGroup: text,
       copy: text,
       /** Null is the default folder in the data folder. If absent in `tidy`, it is the origin of the files in `to`. */
@@ -94,19 +94,19 @@ export const storageMethods = {
        */
       step: v.picklist(['begin', 'finish', 'tidy']),
     }),
-    answer: v.object({ wasLeft: v.optional(truth) }),
+    response: v.object({ wasLeft: v.optional(truth) }),
   }),
   lockStorage: defineMethod('lock-storage', {
     ...quickCall,
     level: 6,
-    question: v.object({ folder: text, step: v.picklist(['hold', 'try', 'release']) }),
-    answer: v.object({ isHeld: truth }),
+    request: v.object({ folder: text, step: v.picklist(['hold', 'try', 'release']) }),
+    response: v.object({ isHeld: truth }),
   }),
   /** `path` is absolute, on this host. The backups go to a subfolder named after the storage group. */
   backUp: defineMethod('back-up-copy', {
     ...longCall,
-    question: v.object({ ...copy, path: text, type: backupType }),
-    answer: v.object({
+    request: v.object({ ...copy, path: text, type: backupType }),
+    response: v.object({
       id: text,
       host: text,
       takenMs: number,
@@ -118,35 +118,35 @@ export const storageMethods = {
   }),
   backupTaken: defineMethod('backup-taken', {
     ...quickCall,
-    question: v.object({ ...copy, taken: v.object({ type: backupType, takenMs: number, endLsn: count }) }),
+    request: v.object({ ...copy, taken: v.object({ type: backupType, takenMs: number, endLsn: count }) }),
   }),
   compare: defineMethod('compare-copy', {
     ...slowCall,
-    question: ofCopy,
-    answer: unchecked<readonly CopyComparison[]>(),
+    request: ofCopy,
+    response: unchecked<readonly CopyComparison[]>(),
   }),
   optimize: defineMethod('optimize-copy', {
     ...longCall,
-    question: ofCopy,
-    answer: v.object(
+    request: ofCopy,
+    response: v.object(
       v.entriesFromList(
         ['emptiedPacks', 'movedBodies', 'movedBytes', 'damagedBodies', 'freedPages', 'longestStepMs'],
         number,
       ),
     ),
   }),
-  rebuildIndex: defineMethod('rebuild-content-index', { ...quickCall, question: ofCopy }),
+  rebuildIndex: defineMethod('rebuild-content-index', { ...quickCall, request: ofCopy }),
   logFiles: defineMethod('log-files', {
     ...quickCall,
-    question: ofCopy,
-    answer: v.array(
+    request: ofCopy,
+    response: v.array(
       v.object({ name: text, generation: count, lastLsn: count, sizeBytes: count, createdMs: number, reasons: texts }),
     ),
   }),
   quarantinedChanges: defineMethod('quarantined-changes', {
     ...quickCall,
-    question: ofCopy,
-    answer: v.array(
+    request: ofCopy,
+    response: v.array(
       v.object({
         folder: text,
         lsn: count,
@@ -159,5 +159,5 @@ export const storageMethods = {
     ),
   }),
   /** Returns the number of quarantine folders. */
-  returnQuarantined: defineMethod('return-quarantined', { ...quickCall, question: ofCopy, answer: count }),
+  returnQuarantined: defineMethod('return-quarantined', { ...quickCall, request: ofCopy, response: count }),
 };

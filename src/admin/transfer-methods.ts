@@ -25,7 +25,7 @@ export const transferMethods = {
   restoreMailbox: defineMethod('restore-mailbox', {
     ...longCall,
     /** With `path` null, the source is the cluster's archive, which needs format level 7. */
-    question: v.object({
+    request: v.object({
       ...mergeTarget,
       source: text,
       /** In place of `source`, for a host that knows the field. */
@@ -38,19 +38,19 @@ export const transferMethods = {
       path: v.nullable(text),
       until: v.nullable(text),
     }),
-    answer: v.object({ restored: count, alreadyThere: count, inBackup: count, lsn: count }),
+    response: v.object({ restored: count, alreadyThere: count, inBackup: count, lsn: count }),
   }),
   importMailbox: defineMethod('import-mailbox', {
     ...longCall,
     level: 6,
-    question: v.object({
+    request: v.object({
       storageGroup: text,
       from: v.union([v.object({ path: text }), v.object({ account: imapAccount })]),
       target: v.object(mergeTarget),
       /** Sent from format level 8 on. */
       ids: v.optional(v.object({ uidlFormat: text, reusesXUidl: v.boolean(), mirrors: v.boolean() })),
     }),
-    answer: v.object({
+    response: v.object({
       /** Earlier versions omit it. */
       inSource: v.optional(number),
       imported: number,
@@ -63,32 +63,32 @@ export const transferMethods = {
   exportMailbox: defineMethod('export-mailbox', {
     ...longCall,
     level: 6,
-    question: v.object({
+    request: v.object({
       storageGroup: text,
       address: text,
       guid: v.optional(text),
       path: text,
       format: v.optional(v.picklist(['Maildir', 'Mbox'])),
     }),
-    answer: v.object({ folders: count, messages: count, keywordsLost: count }),
+    response: v.object({ folders: count, messages: count, keywordsLost: count }),
   }),
   /** Exports a queued message. `path` must not exist. */
   exportMessage: defineMethod('export-message', {
     ...slowCall,
     level: 6,
-    question: v.object({ storageGroup: text, messageId: text, path: text }),
-    answer: v.object({ sizeBytes: count }),
+    request: v.object({ storageGroup: text, messageId: text, path: text }),
+    response: v.object({ sizeBytes: count }),
   }),
   /** `endsTies` allows ending what works only within one storage group. `pauseMs` is the mailbox's downtime. */
   moveMailbox: defineMethod('move-mailbox', {
     ...longCall,
     level: 6,
-    question: v.object({ guid: text, from: text, to: text, endsTies: truth }),
-    answer: v.object({ address: text, pauseMs: number }),
+    request: v.object({ guid: text, from: text, to: text, endsTies: truth }),
+    response: v.object({ address: text, pauseMs: number }),
   }),
   copySendingSettings: defineMethod('copy-sending-settings', {
     ...slowCall,
     level: 6,
-    question: v.object({ from: text, to: text }),
+    request: v.object({ from: text, to: text }),
   }),
 };

@@ -45,7 +45,7 @@ export class AssembledCopy {
     this.#mail = new CopyService(options);
     this.copies = new CopyHosts(options.host, options.known);
     const returnMail: ReturnMail = (host) =>
-      returnMailTo(host, { ...options, answerTimeoutMs: replicationLimits.returnAnswerMs });
+      returnMailTo(host, { ...options, responseTimeoutMs: replicationLimits.returnAnswerMs });
     this.copy = new Copy({
       ...options,
       copies: this.copies,

@@ -155,7 +155,7 @@ export class ClusterService implements CopyRequests {
 
   /** Polls the register and renews the lease now, because the register has changed or a caller waits for it. */
   nudge(): void {
-    for (const loop of this.#loops) loop.nudge();
+    for (const loop of this.#loops) loop.trigger();
   }
 
   /**

@@ -19,43 +19,43 @@ const ofMailbox = v.strictObject({ address });
 const since7 = { ...byCommands, level: 7 };
 
 export const accessMethods = {
-  setShared: defineMethod('set-shared', { ...since7, question: v.strictObject({ address, isShared: v.boolean() }) }),
+  setShared: defineMethod('set-shared', { ...since7, request: v.strictObject({ address, isShared: v.boolean() }) }),
   /** The GUIDs of those who have full access to it. */
-  delegates: defineMethod('delegates', { ...since7, question: ofMailbox, answer: v.array(v.string()) }),
+  delegates: defineMethod('delegates', { ...since7, request: ofMailbox, response: v.array(v.string()) }),
   setDelegate: defineMethod('set-delegate', {
     ...since7,
-    question: v.strictObject({ address, userGuid: mailboxGuid, isGranted: v.boolean() }),
+    request: v.strictObject({ address, userGuid: mailboxGuid, isGranted: v.boolean() }),
   }),
 
   appPasswords: defineMethod('app-passwords', {
     ...since7,
-    question: ofMailbox,
-    answer: v.array(v.object(appPassword)),
+    request: ofMailbox,
+    response: v.array(v.object(appPassword)),
   }),
   /** This answer is the only place that ever has the password. */
   addAppPassword: defineMethod('add-app-password', {
     ...since7,
-    question: v.strictObject({ address, name }),
-    answer: v.object({ ...appPassword, password: v.string() }),
+    request: v.strictObject({ address, name }),
+    response: v.object({ ...appPassword, password: v.string() }),
   }),
   /** `name` null: all of them. */
   removeAppPassword: defineMethod('remove-app-password', {
     ...since7,
-    question: v.strictObject({ address, name: v.nullable(name) }),
+    request: v.strictObject({ address, name: v.nullable(name) }),
   }),
 
-  passkeys: defineMethod('passkeys', { ...since7, question: ofMailbox, answer: passkeys }),
+  passkeys: defineMethod('passkeys', { ...since7, request: ofMailbox, response: passkeys }),
   /** For a login. Null: there is no such mailbox here. */
   passkeyOwner: defineMethod('passkey-owner', {
     ...since7,
     callers: ['access'],
-    question: v.strictObject({ guid: mailboxGuid }),
-    answer: v.nullable(v.object({ address, passkeys })),
+    request: v.strictObject({ guid: mailboxGuid }),
+    response: v.nullable(v.object({ address, passkeys })),
   }),
-  addPasskey: defineMethod('add-passkey', { ...since7, question: v.strictObject({ address, ...passkey }) }),
+  addPasskey: defineMethod('add-passkey', { ...since7, request: v.strictObject({ address, ...passkey }) }),
   /** `name` null: all of them. */
   removePasskey: defineMethod('remove-passkey', {
     ...since7,
-    question: v.strictObject({ address, name: v.nullable(name) }),
+    request: v.strictObject({ address, name: v.nullable(name) }),
   }),
 };

@@ -13,8 +13,8 @@ const claim = v.strictObject({
 export const claimMethods = {
   claim: defineMethod('claim-addresses', {
     ...since8,
-    question: claim,
-    answer: v.array(
+    request: claim,
+    response: v.array(
       v.object({
         address: v.string(),
         state: v.picklist(['taken', 'claimed', 'arriving', 'left']),
@@ -23,9 +23,9 @@ export const claimMethods = {
       }),
     ),
   }),
-  release: defineMethod('release-addresses', { ...since8, question: claim }),
+  release: defineMethod('release-addresses', { ...since8, request: claim }),
   stopExpecting: defineMethod('stop-expecting-address', {
     ...since8,
-    question: v.strictObject({ address: mailAddress }),
+    request: v.strictObject({ address: mailAddress }),
   }),
 };

@@ -98,7 +98,7 @@ test('copy finder: a large message is on a slow line: the copy is kept while it 
   assert.equal(finder.active()?.host, 'node1');
   await line.deliver();
   await answered;
-  assert.equal(finder.active()?.rpc.bytesOnTheWay, 0);
+  assert.equal(finder.active()?.rpc.bytesInFlight, 0);
 
   ask().catch(() => undefined);
   await clock.advance(lineMs + directoryLimits.pingIntervalMs + directoryLimits.pingTimeoutMs + 1);

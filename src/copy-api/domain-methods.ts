@@ -41,8 +41,8 @@ export type DomainCapacity = Checked<typeof roomSchema>;
 export const domainUseMethod = defineMethod('domain-use', {
   ...byCommands,
   level: 7,
-  question: domainList,
-  answer: v.array(useSchema),
+  request: domainList,
+  response: v.array(useSchema),
 });
 
 export function totalUse(uses: readonly (DomainUse | undefined)[]): DomainUse {

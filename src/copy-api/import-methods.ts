@@ -10,7 +10,7 @@ import { directoryLimits as limits } from './limits.ts';
 
 const importing = { ...byCommands, timeoutMs: byNodes.timeoutMs, level: neededLevel.importedIds };
 const uid = v.pipe(count, v.minValue(1), v.maxValue(MAX_UID));
-const uids = list(uid, limits.maxItemsPerQuestion);
+const uids = list(uid, limits.maxItemsPerRequest);
 const folder = { address, folderName: text(limits.maxFolderNameCharacters) };
 const successor = v.strictObject({ folderName: folder.folderName, uid });
 
@@ -26,8 +26,8 @@ export const importMethods = {
   /** Problem('FormatLevelTooLow') tells the caller that no ids can be kept. */
   folderIds: defineMethod('folder-ids', {
     ...importing,
-    question: v.strictObject({ address }),
-    answer: v.array(
+    request: v.strictObject({ address }),
+    response: v.array(
       v.object({
         id: count,
         name: v.string(),
@@ -42,12 +42,12 @@ export const importMethods = {
   /** Creates the folder if it is missing. */
   begin: defineMethod('begin-folder-import', {
     ...importing,
-    question: v.strictObject({ ...folder, uidValidity: uid, uidNext: count, highestModseq: count }),
-    answer: v.object({ refusal: v.nullable(v.picklist(ID_REFUSALS)) }),
+    request: v.strictObject({ ...folder, uidValidity: uid, uidNext: count, highestModseq: count }),
+    response: v.object({ refusal: v.nullable(v.picklist(ID_REFUSALS)) }),
   }),
   amend: defineMethod('amend-folder-import', {
     ...importing,
-    question: v.strictObject({
+    request: v.strictObject({
       ...folder,
       messages: list(importedMessageSchema, limits.maxImportedMessages),
       removed: list(v.strictObject({ uid, successor: v.optional(successor) }), limits.maxImportedMessages),
@@ -55,7 +55,7 @@ export const importMethods = {
   }),
   finish: defineMethod('finish-folder-import', {
     ...importing,
-    question: v.strictObject({ ...folder, uidValidity: uid, uidNext: uid, lastUid: count, displaced: uids }),
+    request: v.strictObject({ ...folder, uidValidity: uid, uidNext: uid, lastUid: count, displaced: uids }),
   }),
-  end: defineMethod('end-folder-import', { ...importing, question: v.strictObject({ ...folder, uidValidity: uid }) }),
+  end: defineMethod('end-folder-import', { ...importing, request: v.strictObject({ ...folder, uidValidity: uid }) }),
 };

@@ -24,7 +24,7 @@ export const directoryLimits = {
   pieceTimeoutMs: 10_000,
   piecesAhead: 8,
   /** Addresses of one `resolve`. */
-  maxAddressesPerQuestion: 100,
+  maxAddressesPerRequest: 100,
   guidsAtOnce: 500,
   /** A page of references ends with the owner that reaches this many. */
   referencesAPage: 5_000,
@@ -46,15 +46,15 @@ export const directoryLimits = {
   /** Mail for postmaster waits for a takeover, until the mailbox is there for the first time. */
   postmasterWaitMs: 10_000,
   /** A submission for another domain waits this long for a failover. */
-  wayOutWaitMs: 10_000,
+  outboundRouteWaitMs: 10_000,
   /** How often the address list is polled from a copy that does not push its changes. */
   refreshIntervalMs: 5_000,
   /** For so long, mail for a mailbox that is moving and on no list goes to the storage group that it has left. */
   departedMs: 30_000,
   /** As many as a group may have. */
-  maxMembersPerQuestion: 10_000,
+  maxMembersPerRequest: 10_000,
   /** Members of a directory's group whose mailboxes are looked for, or made, at the same time. */
-  peopleAtOnce: 100,
+  usersAtOnce: 100,
   /** More than the store lets a mailbox have. */
   maxAddressesOfMailbox: 1_000,
   /** Per storage group. */
@@ -90,13 +90,13 @@ export const directoryLimits = {
   maxCacheBytes: 256 * MIB,
   maxDisplayNameCharacters: 1_000,
   /** Deleted items that are listed or brought back at once. */
-  maxItemsPerQuestion: 10_000,
+  maxItemsPerRequest: 10_000,
   maxStorageGroupCharacters: 128,
   maxFolderNameCharacters: 1_000,
   /** Messages of a mailbox that are told at once, and that are taken in at once. */
-  maxContentsPerQuestion: 5_000,
+  maxContentsPerRequest: 5_000,
   maxImportedMessages: 200,
-  maxSubscriptionsPerQuestion: 1_000,
+  maxSubscriptionsPerRequest: 1_000,
   /** Each is a commit or two. */
   maxImportedFolders: 50,
   maxCredentialCharacters: 1_000,
@@ -109,16 +109,16 @@ export const directoryLimits = {
   /** A DKIM key: RSA with 4096 bits, and its framing. */
   maxKeyCharacters: 8_000,
   /** What a directory of people has said is good for so long without asking, and for so long while it is away. */
-  peopleFreshMs: MINUTE_MS,
-  peopleKeptMs: 12 * HOUR_MS,
+  userFreshMs: MINUTE_MS,
+  userCacheMs: 12 * HOUR_MS,
   /** Whether the address of a mailbox has changed hands is asked again after so long. */
   ownerFreshMs: 2_000,
   /** People whom a host remembers, those of groups counted in each. */
-  maxPeopleKept: 50_000,
+  maxCachedUsers: 50_000,
   /** Addresses of one person there that count. */
-  maxAddressesOfPerson: 50,
+  maxAddressesPerUser: 50,
   /** How the directory is reached is asked of the active copy this often. */
-  peopleSettingsMs: 5_000,
+  userDirectorySettingsMs: 5_000,
   /** The user directory's servers, and the length of one of its settings. */
   maxDirectoryServers: 5,
   maxDirectoryWordCharacters: 4_000,

@@ -8,14 +8,14 @@ import { roomSchema } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
 
 const credential = text(limits.maxCredentialCharacters);
-const addresses = list(address, limits.maxAddressesPerQuestion);
+const addresses = list(address, limits.maxAddressesPerRequest);
 const identity = text(1_024);
 /** A node brings back what its quarantine holds. Who asks adds time for the size of the message. */
-const delivering = { callers: ['hub', 'mailbox'], timeoutMs: 3_000, question: BYTES, answer: BYTES } as const;
+const delivering = { callers: ['hub', 'mailbox'], timeoutMs: 3_000, request: BYTES, response: BYTES } as const;
 
 const listing = {
-  question: v.strictObject({ digest: text(64) }),
-  answer: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
+  request: v.strictObject({ digest: text(64) }),
+  response: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
 };
 
 /** `appPasswords`: their hashes. */
@@ -36,16 +36,16 @@ export const mailMethods = {
 
   resolve: defineMethod('resolve', {
     ...byFrontEnds,
-    question: v.strictObject({ addresses }),
-    answer: v.strictObject({ known: v.array(v.boolean()) }),
+    request: v.strictObject({ addresses }),
+    response: v.strictObject({ known: v.array(v.boolean()) }),
   }),
   /** `sizeBytes`: of a message, as far as it is known. `problem`: as a delivery of it would be refused now. */
   room: defineMethod('mailbox-room', {
     ...byHubs,
     level: 6,
     timeoutMs: limits.roomTimeoutMs,
-    question: v.strictObject({ address, sizeBytes: count }),
-    answer: v.strictObject({ problem: v.nullable(v.picklist(['MailboxUnknown', 'MailboxFull', 'MailboxTooSmall'])) }),
+    request: v.strictObject({ address, sizeBytes: count }),
+    response: v.strictObject({ problem: v.nullable(v.picklist(['MailboxUnknown', 'MailboxFull', 'MailboxTooSmall'])) }),
   }),
   /** `digest` is what the hub has; addresses come only when the list is another one. */
   addresses: defineMethod('mailboxes', { ...byHubs, ...listing }),
@@ -55,15 +55,15 @@ export const mailMethods = {
   confirmAddresses: defineMethod('confirm-addresses', {
     ...byFrontEnds,
     level: 7,
-    answer: v.strictObject({ isWhole: v.boolean() }),
+    response: v.strictObject({ isWhole: v.boolean() }),
   }),
 
   /** With the hash of a password: where clients log in, and where commands look whether there is one. */
   credential: defineMethod('credential', {
     ...byCommands,
     /** `userGuid`, from format level 7 on: the user who wants to open the mailbox as a delegate. */
-    question: v.strictObject({ address, userGuid: v.optional(mailboxGuid) }),
-    answer: v.strictObject({
+    request: v.strictObject({ address, userGuid: v.optional(mailboxGuid) }),
+    response: v.strictObject({
       found: v.nullable(
         v.strictObject({
           mailboxId: count,
@@ -93,29 +93,29 @@ export const mailMethods = {
   loginKeys: defineMethod('login-keys', {
     ...byFrontEnds,
     level: 6,
-    answer: v.strictObject({ isComplete: v.boolean() }),
+    response: v.strictObject({ isComplete: v.boolean() }),
   }),
   setLoginKeys: defineMethod('set-login-keys', {
     ...byFrontEnds,
     level: 6,
-    question: v.strictObject({ address: credential, phc: credential, keys: v.nullable(credential) }),
+    request: v.strictObject({ address: credential, phc: credential, keys: v.nullable(credential) }),
   }),
   /** Replaces the imported hash that `phc` was made for. It does nothing if the password has changed since. */
   rehash: defineMethod('rehash-password', {
     ...byFrontEnds,
     level: 8,
-    question: v.strictObject({ address, phc: credential }),
+    request: v.strictObject({ address, phc: credential }),
   }),
   /** The state of the accounts that have sessions. */
   accounts: defineMethod('accounts', {
     ...byFrontEnds,
     level: 7,
-    question: v.strictObject({
+    request: v.strictObject({
       mailboxIds: list(count, limits.maxAccountsAtOnce),
       /** In the same order: the delegate whose session it is, or null for the owner. Absent: owners only. */
       userGuids: v.optional(list(v.nullable(mailboxGuid), limits.maxAccountsAtOnce)),
     }),
-    answer: v.object({
+    response: v.object({
       /** While it is the same, so are all accounts. */
       version: v.number(),
       /** In the order of the question; null: it is gone, locked to its owner, or not open to the delegate. */
@@ -126,20 +126,20 @@ export const mailMethods = {
   countSent: defineMethod('count-sent', {
     ...byHubs,
     level: 7,
-    question: v.strictObject({
+    request: v.strictObject({
       address,
       recipients: count,
       limits: v.object({ recipientsPerHour: count, recipientsPerDay: count }),
     }),
-    answer: v.object({ verdict: v.picklist(['allowed', 'later', 'too-many']) }),
+    response: v.object({ verdict: v.picklist(['allowed', 'later', 'too-many']) }),
   }),
 
   /** Whose mailboxes are in a directory of people (store/recipients/identities.ts). */
   holders: defineMethod('address-holders', {
     ...byFrontEnds,
     level: 7,
-    question: v.strictObject({ identity: v.nullable(identity), addresses }),
-    answer: v.strictObject({
+    request: v.strictObject({ identity: v.nullable(identity), addresses }),
+    response: v.strictObject({
       isKept: v.boolean(),
       own: v.nullable(address),
       holders: v.array(v.strictObject({ address, identity: v.nullable(identity), isLocal: v.boolean() })),
@@ -148,7 +148,7 @@ export const mailMethods = {
   changeIdentity: defineMethod('change-identity', {
     ...byFrontEnds,
     level: 7,
-    question: v.strictObject({
+    request: v.strictObject({
       change: v.picklist(['bind', 'release', 'rename']),
       address,
       identity,
@@ -159,8 +159,8 @@ export const mailMethods = {
   unboundMailboxes: defineMethod('unbound-mailboxes', {
     ...byHubs,
     level: 7,
-    question: v.strictObject({ afterId: count }),
-    answer: v.strictObject({
+    request: v.strictObject({ afterId: count }),
+    response: v.strictObject({
       mailboxes: v.nullable(
         v.array(v.strictObject({ id: count, guid: identity, addresses: v.array(address), wasRead: v.boolean() })),
       ),

@@ -32,15 +32,15 @@ const partMethods = {
 type PartName = keyof typeof partMethods;
 export type ChangeParts = { readonly [K in PartName]?: RequestOf<(typeof partMethods)[K]> | undefined };
 
-const partSchemas = Object.entries(partMethods).map(([name, { question }]) => {
-  const decoded = v.transform((part: unknown) => question.decode(encodeBody(part)));
+const partSchemas = Object.entries(partMethods).map(([name, { request }]) => {
+  const decoded = v.transform((part: unknown) => request.decode(encodeBody(part)));
   return [name, v.optional(v.pipe(v.unknown(), decoded))];
 });
 
 /** `guid` selects the mailbox. `address` is its primary address when the command found it. */
 export const changeMailbox = defineMethod('change-mailbox', {
   ...since8,
-  question: v.strictObject({
+  request: v.strictObject({
     guid: text(64),
     address: mailAddress,
     parts: v.strictObject(Object.fromEntries(partSchemas)) as v.GenericSchema<unknown, ChangeParts>,
@@ -83,8 +83,8 @@ export const PINNED_METHODS: readonly Method[] = [
 /** Wraps one of those, so that `guid` selects the mailbox instead of the address. The response is that of `method`. */
 export const pinnedRequest = defineMethod('pinned-request', {
   ...since8,
-  question: v.strictObject({ guid: text(64), method: text(64), question: v.record(v.string(), v.unknown()) }),
-  answer: BYTES,
+  request: v.strictObject({ guid: text(64), method: text(64), question: v.record(v.string(), v.unknown()) }),
+  response: BYTES,
 });
 
 export function addressFieldOf(request: object): 'owner' | 'address' {

@@ -14,8 +14,8 @@ const message = { folderId: count, folderName: v.string(), uid: count, sizeBytes
 export const messageMethods = {
   deletedItems: defineMethod('deleted-items', {
     ...byCommands,
-    question: v.strictObject({ address, limit: v.pipe(count, v.maxValue(limits.maxItemsPerQuestion)) }),
-    answer: v.array(
+    request: v.strictObject({ address, limit: v.pipe(count, v.maxValue(limits.maxItemsPerRequest)) }),
+    response: v.array(
       v.object({
         ...message,
         removedMs: v.number(),
@@ -28,31 +28,31 @@ export const messageMethods = {
   /** Without items: all of them, up to the bound. Without a name: where they were. */
   restoreItems: defineMethod('restore-items', {
     ...byCommands,
-    question: v.strictObject({
+    request: v.strictObject({
       address,
-      items: v.nullable(list(v.strictObject({ folderId: count, uid: count }), limits.maxItemsPerQuestion)),
+      items: v.nullable(list(v.strictObject({ folderId: count, uid: count }), limits.maxItemsPerRequest)),
       folderName: v.nullable(folderName),
     }),
-    answer: v.object({ restored: v.number() }),
+    response: v.object({ restored: v.number() }),
   }),
 
   /** A page: messages behind the one that is named, in the order of folders and UIDs. `withIds` needs level 8. */
   contents: defineMethod('mailbox-contents', {
     ...merging,
-    question: v.strictObject({ address, afterFolderId: count, afterUid: count, withIds: v.optional(v.literal(true)) }),
-    answer: v.strictObject({
+    request: v.strictObject({ address, afterFolderId: count, afterUid: count, withIds: v.optional(v.literal(true)) }),
+    response: v.strictObject({
       messages: list(
         v.strictObject({ ...message, crc32: count, imported: v.optional(importedMessageSchema) }),
-        limits.maxContentsPerQuestion,
+        limits.maxContentsPerRequest,
       ),
       isEnd: v.boolean(),
     }),
   }),
   /** mailbox/handlers/merge-handlers.ts */
-  importMessages: defineMethod('import-messages', { ...merging, question: BYTES }),
+  importMessages: defineMethod('import-messages', { ...merging, request: BYTES }),
   subscribe: defineMethod('subscribe', {
     ...merging,
-    question: v.strictObject({ address, folderNames: list(folderName, limits.maxSubscriptionsPerQuestion) }),
+    request: v.strictObject({ address, folderNames: list(folderName, limits.maxSubscriptionsPerRequest) }),
   }),
   /**
    * Creates an import's folders and sets their subscriptions; null leaves one as it is. `isRepeated`: an earlier import
@@ -61,41 +61,41 @@ export const messageMethods = {
   importFolders: defineMethod('import-folders', {
     ...merging,
     level: 8,
-    question: v.strictObject({
+    request: v.strictObject({
       address,
       folders: list(
         v.strictObject({ name: folderName, isSubscribed: v.nullable(v.boolean()), isRepeated: v.boolean() }),
         limits.maxImportedFolders,
       ),
     }),
-    answer: v.array(v.object({ name: v.string(), why: v.string() })),
+    response: v.array(v.object({ name: v.string(), why: v.string() })),
   }),
   /** What a backup has of a mailbox beside its mail (store/data). The answer is sentences for the administrator. */
   restoreData: defineMethod('restore-mailbox-data', {
     ...merging,
     level: 8,
-    question: v.strictObject({ address, saved: savedDataSchema }),
-    answer: v.array(v.string()),
+    request: v.strictObject({ address, saved: savedDataSchema }),
+    response: v.array(v.string()),
   }),
   /** What an export has beside the mail. */
   exportFiles: defineMethod('export-files', {
     ...byNodes,
     level: 8,
-    question: v.strictObject({ address }),
-    answer: v.array(v.object({ path: v.array(v.string()), text: v.string() })),
+    request: v.strictObject({ address }),
+    response: v.array(v.object({ path: v.array(v.string()), text: v.string() })),
   }),
   /** mailbox/handlers/export-handlers.ts */
   exportMessages: defineMethod('export-messages', {
     ...byNodes,
     level: 6,
-    question: v.strictObject({ folderId: v.pipe(count, v.minValue(1)), afterUid: count }),
-    answer: BYTES,
+    request: v.strictObject({ folderId: v.pipe(count, v.minValue(1)), afterUid: count }),
+    response: BYTES,
   }),
   /** From a copy's quarantine (mailbox/returned-mail.ts). */
-  returnMessage: defineMethod('return-message', { ...byNodes, question: BYTES }),
+  returnMessage: defineMethod('return-message', { ...byNodes, request: BYTES }),
   renewUidValidity: defineMethod('renew-uid-validity', {
     ...byNodes,
     level: 8,
-    question: v.strictObject({ address, folderName }),
+    request: v.strictObject({ address, folderName }),
   }),
 };

@@ -54,76 +54,76 @@ const deliveries = v.strictObject({
 const moving = { ...byNodes, level: 6 };
 const looking = { ...byCommands, level: 7 };
 /** A page of mailbox/handlers/move-handlers.ts. */
-const takingPage = { ...moving, question: BYTES, answer: v.strictObject({ throughUid: count }) };
+const takingPage = { ...moving, request: BYTES, response: v.strictObject({ throughUid: count }) };
 
 export const moveMethods = {
   /** Mailboxes on their way here, also those whose move was given up. `from`: the storage group that they leave. */
   arrivingMailboxes: defineMethod('arriving-mailboxes', {
     ...looking,
-    answer: v.array(v.object({ guid: text, address: text, displayName: v.optional(text), from: text })),
+    response: v.array(v.object({ guid: text, address: text, displayName: v.optional(text), from: text })),
   }),
   /** What moves have left here. A copy of an earlier version lists it among its removed mailboxes. */
   departedMailboxes: defineMethod('departed-mailboxes', {
     ...byCommands,
     level: 8,
-    answer: v.array(v.object({ ...removedMailboxSchema.entries, leftFor: text })),
+    response: v.array(v.object({ ...removedMailboxSchema.entries, leftFor: text })),
   }),
   /** The storage group for which it has left this one. Null: it is in use here, was removed, or never was here. */
   departure: defineMethod('mailbox-departure', {
     ...looking,
-    question: v.strictObject({ guid: text }),
-    answer: v.object({ leftFor: v.nullable(text) }),
+    request: v.strictObject({ guid: text }),
+    response: v.object({ leftFor: v.nullable(text) }),
   }),
   /** GUIDs of the mailboxes that share folders with others, which works within one storage group only. */
-  tiedMailboxes: defineMethod('tied-mailboxes', { ...looking, answer: v.array(text) }),
+  tiedMailboxes: defineMethod('tied-mailboxes', { ...looking, response: v.array(text) }),
   /** The GUIDs of each owner and user between whom a folder right is in effect. */
   ties: defineMethod('sharing-ties', {
     ...byCommands,
     level: neededLevel.grantedRights,
-    answer: v.array(v.object({ owner: text, user: text })),
+    response: v.array(v.object({ owner: text, user: text })),
   }),
 
   describeMailbox: defineMethod('describe-mailbox', {
     ...moving,
-    question: v.strictObject({ guid: text }),
-    answer: described,
+    request: v.strictObject({ guid: text }),
+    response: described,
   }),
   giveMessages: defineMethod('give-messages', {
     ...moving,
-    question: v.strictObject({ ...place, afterUid: count, sinceModseq: count, newFrom: count }),
-    answer: BYTES,
+    request: v.strictObject({ ...place, afterUid: count, sinceModseq: count, newFrom: count }),
+    response: BYTES,
   }),
-  giveOutline: defineMethod('give-outline', { ...moving, question: placeSchema, answer: outline }),
+  giveOutline: defineMethod('give-outline', { ...moving, request: placeSchema, response: outline }),
   giveItems: defineMethod('give-items', {
     ...moving,
-    question: v.strictObject({ ...place, uids: v.array(count) }),
-    answer: BYTES,
+    request: v.strictObject({ ...place, uids: v.array(count) }),
+    response: BYTES,
   }),
   giveDeliveries: defineMethod('give-deliveries', {
     ...moving,
-    question: v.strictObject({ guid: text, afterMs: count }),
-    answer: deliveries,
+    request: v.strictObject({ guid: text, afterMs: count }),
+    response: deliveries,
   }),
   leaveMailbox: defineMethod('leave-mailbox', {
     ...moving,
-    question: v.strictObject({ guid: text, digest: text, storageGroup: text }),
-    answer: v.strictObject({ left: v.boolean() }),
+    request: v.strictObject({ guid: text, digest: text, storageGroup: text }),
+    response: v.strictObject({ left: v.boolean() }),
   }),
 
   /** `from`: the storage group that it leaves. */
   prepareMailbox: defineMethod('prepare-mailbox', {
     ...moving,
-    question: v.strictObject({ mailbox: movedMailboxSchema, from: text }),
-    answer: v.array(v.strictObject({ id: count, uidNext: count })),
+    request: v.strictObject({ mailbox: movedMailboxSchema, from: text }),
+    response: v.array(v.strictObject({ id: count, uidNext: count })),
   }),
   takeMessages: defineMethod('take-messages', takingPage),
   takeOutline: defineMethod('take-outline', {
     ...moving,
-    question: outline,
-    answer: v.strictObject({ missing: v.array(count) }),
+    request: outline,
+    response: v.strictObject({ missing: v.array(count) }),
   }),
   takeItems: defineMethod('take-items', takingPage),
-  takeDeliveries: defineMethod('take-deliveries', { ...moving, question: deliveries }),
-  expectMailbox: defineMethod('expect-mailbox', { ...moving, question: described }),
-  arriveMailbox: defineMethod('arrive-mailbox', { ...moving, question: described }),
+  takeDeliveries: defineMethod('take-deliveries', { ...moving, request: deliveries }),
+  expectMailbox: defineMethod('expect-mailbox', { ...moving, request: described }),
+  arriveMailbox: defineMethod('arrive-mailbox', { ...moving, request: described }),
 };

@@ -68,15 +68,15 @@ const administering = { ...byCommands, level: 6 };
 
 export const outgoingMethods = {
   /** May mail to this address leave? */
-  wayOut: defineMethod('way-out', {
+  outboundRoute: defineMethod('way-out', {
     ...byHubs,
     level: 6,
-    question: v.strictObject({ address }),
-    answer: v.strictObject({ isOpen: v.boolean() }),
+    request: v.strictObject({ address }),
+    response: v.strictObject({ isOpen: v.boolean() }),
   }),
   take: defineMethod('take-outgoing', {
     ...sending,
-    question: v.strictObject({
+    request: v.strictObject({
       /** All that the hub is busy with, and nothing else is its. */
       holding: ids,
       /** For so much more. */
@@ -85,7 +85,7 @@ export const outgoingMethods = {
       /** As in mailbox/outbox/domain-slots.ts. */
       places: v.strictObject({ perDomain: count, slow: list(domain, limits.maxHeldMessages), maxSlow: count }),
     }),
-    answer: v.strictObject({
+    response: v.strictObject({
       /** Those of `holding` that are still the hub's, for `leaseMs` from when it asked. */
       kept: ids,
       leaseMs: count,
@@ -102,12 +102,12 @@ export const outgoingMethods = {
    */
   contents: defineMethod('outgoing-contents', {
     ...sending,
-    question: v.strictObject({ id: count, from: count, asItCame: v.optional(v.boolean()) }),
-    answer: BYTES,
+    request: v.strictObject({ id: count, from: count, asItCame: v.optional(v.boolean()) }),
+    response: BYTES,
   }),
   results: defineMethod('outgoing-results', {
     ...sending,
-    question: v.strictObject({
+    request: v.strictObject({
       id: count,
       results: list(
         v.strictObject({
@@ -122,18 +122,18 @@ export const outgoingMethods = {
   }),
 
   /** By domain; held ones without mail too. `lastReply`: to its oldest message. */
-  queues: defineMethod('outgoing-queues', { ...administering, answer: queues }),
+  queues: defineMethod('outgoing-queues', { ...administering, response: queues }),
   /** The same of the mail of `senders`, and without queues that have none of it. */
   queuesOfSenders: defineMethod('outgoing-queues-of-senders', {
     ...byCommands,
     level: 7,
-    question: v.union([domainList, v.strictObject({ senders: domainList, addedMs: addedTimesSchema })]),
-    answer: queues,
+    request: v.union([domainList, v.strictObject({ senders: domainList, addedMs: addedTimesSchema })]),
+    response: queues,
   }),
   messages: defineMethod('outgoing-messages', {
     ...administering,
-    question: v.strictObject({ ...selection, limit: v.pipe(count, v.maxValue(limits.maxItemsPerQuestion)) }),
-    answer: v.array(
+    request: v.strictObject({ ...selection, limit: v.pipe(count, v.maxValue(limits.maxItemsPerRequest)) }),
+    response: v.array(
       v.object({
         id: v.string(),
         sender: v.string(),
@@ -157,18 +157,18 @@ export const outgoingMethods = {
   /** `return`: its sender is told. */
   change: defineMethod('change-outgoing', {
     ...administering,
-    question: v.strictObject({ ...selection, action: v.picklist(['retry', 'remove', 'return']) }),
-    answer: v.object({ changed: v.number() }),
+    request: v.strictObject({ ...selection, action: v.picklist(['retry', 'remove', 'return']) }),
+    response: v.object({ changed: v.number() }),
   }),
   holdQueue: defineMethod('hold-queue', {
     ...administering,
-    question: v.strictObject({ domain, isHeld: v.boolean() }),
+    request: v.strictObject({ domain, isHeld: v.boolean() }),
   }),
   /** A piece of the message, as for a hub. */
   export: defineMethod('export-outgoing', {
     ...byNodes,
     level: 6,
-    question: v.strictObject({ messageId, from: count }),
-    answer: BYTES,
+    request: v.strictObject({ messageId, from: count }),
+    response: BYTES,
   }),
 };

@@ -28,8 +28,8 @@ export const asOwner = defineMethod('as-owner', {
   callers: ['access'],
   level: 7,
   /** `question`: that of `method`, without the address. The answer is that of `method`. */
-  question: v.strictObject({ owner: ownerSchema, method: text(64), question: v.record(v.string(), v.unknown()) }),
-  answer: BYTES,
+  request: v.strictObject({ owner: ownerSchema, method: text(64), question: v.record(v.string(), v.unknown()) }),
+  response: BYTES,
 });
 
 /** All that an owner may ask. Each names its mailbox by `address` and by nothing else. */
@@ -38,8 +38,8 @@ export const ownerMethods = {
   folderNames: defineMethod('folder-names', {
     ...byCommands,
     level: 7,
-    question: v.strictObject({ address }),
-    answer: v.array(v.string()),
+    request: v.strictObject({ address }),
+    response: v.array(v.string()),
   }),
   setCredential: recipientMethods.setCredential,
   appPasswords: accessMethods.appPasswords,

@@ -12,16 +12,16 @@ export const placementMethods = {
   census: defineMethod('census', {
     ...byCommands,
     level: 7,
-    answer: v.object({ mailboxes: count, usedBytes: count, domains: v.array(v.tuple([v.string(), count])) }),
+    response: v.object({ mailboxes: count, usedBytes: count, domains: v.array(v.tuple([v.string(), count])) }),
   }),
   /** For each address, the storage group that was named first. `over`: an earlier claim of that one is void. */
   claimPlaces: defineMethod('claim-places', {
     ...byCommands,
     level: 7,
-    question: list(
+    request: list(
       v.strictObject({ address: mailAddress, storageGroup, over: v.nullable(storageGroup) }),
       limits.claimsAtOnce,
     ),
-    answer: v.array(v.string()),
+    response: v.array(v.string()),
   }),
 };

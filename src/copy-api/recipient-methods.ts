@@ -12,7 +12,7 @@ import { directoryLimits as limits } from './limits.ts';
 const displayName = text(limits.maxDisplayNameCharacters);
 const credential = v.nullable(text(limits.maxCredentialCharacters));
 const addresses = v.optional(list(address, limits.maxAddressesOfMailbox));
-const members = list(address, limits.maxMembersPerQuestion);
+const members = list(address, limits.maxMembersPerRequest);
 const guids = list(text(64), limits.maxSendersOfMailbox);
 /** The capacity of the mailbox's future domain, if that has limits. From format level 7 on. */
 const room = v.optional(roomSchema);
@@ -63,49 +63,49 @@ export const since8 = { ...byCommands, level: 8 };
 
 export const recipientMethods = {
   /** All at once, between hosts of which one does not know the next two. */
-  mailboxes: defineMethod('list-mailboxes', { ...byCommands, answer: v.array(mailbox) }),
+  mailboxes: defineMethod('list-mailboxes', { ...byCommands, response: v.array(mailbox) }),
   /**
    * In the order of their addresses: `limit` of them or a few more, unless they end. `after`: '' or the `next` of the
    * page before. `isBrief`: names and addresses only. `total`: of the storage group.
    */
   mailboxPage: defineMethod('mailbox-page', {
     ...since7,
-    question: v.strictObject({
+    request: v.strictObject({
       after: v.string(),
       limit: v.pipe(count, v.minValue(1), v.maxValue(limits.mailboxesAPage)),
       isBrief: v.boolean(),
       domains,
     }),
-    answer: v.object({ mailboxes: v.array(mailbox), next: v.nullable(v.string()), total: count }),
+    response: v.object({ mailboxes: v.array(mailbox), next: v.nullable(v.string()), total: count }),
   }),
   /** Those that have one of the names (mailbox-names.ts), or have it as a further address. */
   namedMailboxes: defineMethod('named-mailboxes', {
     ...since7,
-    question: v.strictObject({ names: list(v.string(), limits.describedATurn) }),
-    answer: v.array(mailbox),
+    request: v.strictObject({ names: list(v.string(), limits.describedATurn) }),
+    response: v.array(mailbox),
   }),
-  mailbox: defineMethod('own-mailbox', { ...since7, question: ofMailbox, answer: mailbox }),
+  mailbox: defineMethod('own-mailbox', { ...since7, request: ofMailbox, response: mailbox }),
   /** `quotaBytes`: with `room`, in place of the domain's default. */
   createMailbox: defineMethod('create-mailbox', {
     ...byCommands,
-    question: v.strictObject({ address, displayName, credential, room, quotaBytes: v.optional(count) }),
-    answer: mailbox,
+    request: v.strictObject({ address, displayName, credential, room, quotaBytes: v.optional(count) }),
+    response: mailbox,
   }),
   createSharedMailbox: defineMethod('create-shared-mailbox', {
     ...since7,
-    question: v.strictObject({ address, displayName, room }),
-    answer: mailbox,
+    request: v.strictObject({ address, displayName, room }),
+    response: mailbox,
   }),
-  setCredential: defineMethod('set-credential', { ...byCommands, question: v.strictObject({ address, credential }) }),
+  setCredential: defineMethod('set-credential', { ...byCommands, request: v.strictObject({ address, credential }) }),
   /** Sets it only for a user who has an imported hash, or neither a password nor a directory account. */
   importCredential: defineMethod('import-credential', {
     ...since8,
-    question: v.strictObject({ guid: text(64), address, credential: text(limits.maxCredentialCharacters) }),
-    answer: v.object({ isSet: v.boolean() }),
+    request: v.strictObject({ guid: text(64), address, credential: text(limits.maxCredentialCharacters) }),
+    response: v.object({ isSet: v.boolean() }),
   }),
   renameMailbox: defineMethod('rename-mailbox', {
     ...since6,
-    question: v.strictObject({
+    request: v.strictObject({
       address,
       change: v.strictObject({
         displayName: v.optional(displayName),
@@ -120,7 +120,7 @@ export const recipientMethods = {
   /** What is left out stays. `to` null: to nobody. `elsewhere`: a reference to `to`, if it is not here. */
   forwardMailbox: defineMethod('forward-mailbox', {
     ...since6,
-    question: v.strictObject({
+    request: v.strictObject({
       address,
       to: v.optional(v.nullable(address)),
       keepsCopy: v.optional(v.boolean()),
@@ -128,39 +128,39 @@ export const recipientMethods = {
       domains,
     }),
   }),
-  removeMailbox: defineMethod('remove-mailbox', { ...since6, question: v.strictObject({ address, domainIds }) }),
+  removeMailbox: defineMethod('remove-mailbox', { ...since6, request: v.strictObject({ address, domainIds }) }),
   removedMailboxes: defineMethod('removed-mailboxes', {
     ...since6,
-    answer: v.array(removedMailboxSchema),
+    response: v.array(removedMailboxSchema),
   }),
   /** `address` null: as it was called. */
   connectMailbox: defineMethod('connect-mailbox', {
     ...since6,
-    question: v.strictObject({ guid: v.string(), address: v.nullable(address), room }),
-    answer: v.object({ address: v.string() }),
+    request: v.strictObject({ guid: v.string(), address: v.nullable(address), room }),
+    response: v.object({ address: v.string() }),
   }),
   /** `isByCustomer`: the caller is bound to domains. From format level 8 on. */
   lockAccount: defineMethod('lock-account', {
     ...since7,
-    question: v.strictObject({ address, isLocked: v.boolean(), isByCustomer: v.optional(v.boolean()) }),
+    request: v.strictObject({ address, isLocked: v.boolean(), isByCustomer: v.optional(v.boolean()) }),
   }),
   /** Those that have reached their limit of recipients. */
   limitedAccounts: defineMethod('limited-accounts', {
     ...since7,
-    answer: v.object({ addresses: v.array(v.string()) }),
+    response: v.object({ addresses: v.array(v.string()) }),
   }),
   /** From its person in a directory. */
-  unbindMailbox: defineMethod('unbind-mailbox', { ...since7, question: ofMailboxOrAll }),
+  unbindMailbox: defineMethod('unbind-mailbox', { ...since7, request: ofMailboxOrAll }),
 
   limits: defineMethod('get-limits', {
     ...byCommands,
-    question: ofMailboxOrAll,
-    answer: v.object(limitsOf(v.nullable(v.number()))),
+    request: ofMailboxOrAll,
+    response: v.object(limitsOf(v.nullable(v.number()))),
   }),
   /** What is left out stays; null takes it back. */
   setLimits: defineMethod('set-limits', {
     ...byCommands,
-    question: v.strictObject({
+    request: v.strictObject({
       ...ofMailboxOrAll.entries,
       limits: v.strictObject(storedEntries(limitSettings)),
       room,
@@ -170,23 +170,23 @@ export const recipientMethods = {
   /** What is left out stays; null takes it back. */
   setSettings: defineMethod('set-mailbox-settings', {
     ...since7,
-    question: v.strictObject({ address, settings: v.strictObject(storedEntries(mailboxSettings)) }),
+    request: v.strictObject({ address, settings: v.strictObject(storedEntries(mailboxSettings)) }),
   }),
 
   /** `senders`: GUIDs of those who may send as this mailbox. */
   senders: defineMethod('senders', {
     ...since6,
-    question: ofMailbox,
-    answer: v.strictObject({ found: v.nullable(v.strictObject({ guid: v.string(), senders: guids })) }),
+    request: ofMailbox,
+    response: v.strictObject({ found: v.nullable(v.strictObject({ guid: v.string(), senders: guids })) }),
   }),
-  setSenders: defineMethod('set-senders', { ...since6, question: v.strictObject({ address, senders: guids }) }),
+  setSenders: defineMethod('set-senders', { ...since6, request: v.strictObject({ address, senders: guids }) }),
 
-  groups: defineMethod('groups', { ...since6, answer: v.array(group) }),
+  groups: defineMethod('groups', { ...since6, response: v.array(group) }),
   /** For a member in another storage group, only the GUID and the last known address are available. */
   groupMembers: defineMethod('group-members', {
     ...since6,
-    question: ofMailbox,
-    answer: v.array(
+    request: ofMailbox,
+    response: v.array(
       v.union([
         v.object({ guid: v.string(), address: v.string(), displayName: v.string(), isGroup: v.boolean() }),
         v.object({ address: v.string(), guid: v.optional(v.string()), isElsewhere: v.literal(true) }),
@@ -196,17 +196,17 @@ export const recipientMethods = {
   /** The GUIDs of the groups that have one of these addresses or references as a direct member. */
   groupsWith: defineMethod('groups-with', {
     ...since7,
-    question: v.strictObject({ members, domains }),
-    answer: v.array(v.string()),
+    request: v.strictObject({ members, domains }),
+    response: v.array(v.string()),
   }),
   /** `elsewhere`: references to the members that are not in this storage group. */
   createGroup: defineMethod('create-group', {
     ...since6,
-    question: v.strictObject({ address, displayName, members, elsewhere: v.optional(members), domains }),
+    request: v.strictObject({ address, displayName, members, elsewhere: v.optional(members), domains }),
   }),
   changeMembers: defineMethod('change-members', {
     ...since6,
-    question: v.strictObject({ address, added: members, removed: members, elsewhere: v.optional(members), domains }),
+    request: v.strictObject({ address, added: members, removed: members, elsewhere: v.optional(members), domains }),
   }),
-  removeGroup: defineMethod('remove-group', { ...since6, question: ofMailbox }),
+  removeGroup: defineMethod('remove-group', { ...since6, request: ofMailbox }),
 };

@@ -10,8 +10,8 @@ export const referenceMethods = {
   /** In the order of the request; null for a GUID that this storage group does not know. */
   find: defineMethod('find-guids', {
     ...since8,
-    question: v.strictObject({ guids: list(mailboxGuid, limits.guidsAtOnce) }),
-    answer: v.array(
+    request: v.strictObject({ guids: list(mailboxGuid, limits.guidsAtOnce) }),
+    response: v.array(
       v.nullable(
         v.object({
           state: v.picklist(['live', 'removed', 'moving']),
@@ -25,14 +25,14 @@ export const referenceMethods = {
   /** References to the members or the forwarding target of each, also of a removed one. `address`: null then. */
   targets: defineMethod('reference-targets', {
     ...since8,
-    question: list(reference, limits.guidsAtOnce),
-    answer: v.array(v.nullable(v.object({ address: v.nullable(v.string()), targets: v.array(v.string()) }))),
+    request: list(reference, limits.guidsAtOnce),
+    response: v.array(v.nullable(v.object({ address: v.nullable(v.string()), targets: v.array(v.string()) }))),
   }),
   /** The mailboxes and groups that have recipients elsewhere. `after`: 0, or the `next` of the previous page. */
   page: defineMethod('references-page', {
     ...since8,
-    question: v.strictObject({ after: count }),
-    answer: v.object({
+    request: v.strictObject({ after: count }),
+    response: v.object({
       owners: v.array(
         v.object({ guid: v.string(), address: v.string(), isGroup: v.boolean(), elsewhere: v.array(v.string()) }),
       ),
@@ -42,8 +42,8 @@ export const referenceMethods = {
   /** Each reference replaces the one with its address that still awaits the migration. */
   migrate: defineMethod('migrate-references', {
     ...since8,
-    question: list(
-      v.strictObject({ guid: mailboxGuid, references: list(reference, limits.maxMembersPerQuestion) }),
+    request: list(
+      v.strictObject({ guid: mailboxGuid, references: list(reference, limits.maxMembersPerRequest) }),
       limits.referencesAPage,
     ),
   }),

@@ -71,23 +71,23 @@ export const reviewMethods = {
   /** Everything that is stored with the mailbox. */
   access: defineMethod('mailbox-access', {
     ...since8,
-    question: ofMailbox,
-    answer: v.object({ entries, hasPassword: v.boolean(), isLocked: v.boolean(), isShared: v.boolean() }),
+    request: ofMailbox,
+    response: v.object({ entries, hasPassword: v.boolean(), isLocked: v.boolean(), isShared: v.boolean() }),
   }),
   /** What the user may open or send as in this storage group. The user's own mailbox may be in another one. */
-  grants: defineMethod('mailbox-grants', { ...since8, question: ofMailbox, answer: entries }),
+  grants: defineMethod('mailbox-grants', { ...since8, request: ofMailbox, response: entries }),
   /** The response lists what the request has ended. */
-  revoke: defineMethod('revoke-mailbox-access', { ...since8, question: ofMailbox, answer: entries }),
+  revoke: defineMethod('revoke-mailbox-access', { ...since8, request: ofMailbox, response: entries }),
   /** One page of all external forwardings and redirects. `after` is 0 or the `next` of the previous page. */
   externalForwardings: defineMethod('external-forwardings', {
     ...since8,
-    question: v.strictObject({ after: count, ...scope }),
-    answer: v.object({ entries, next: v.nullable(count) }),
+    request: v.strictObject({ after: count, ...scope }),
+    response: v.object({ entries, next: v.nullable(count) }),
   }),
   /** The targets of each mailbox's own redirects. Mailboxes without any are omitted. */
   redirectTargets: defineMethod('redirect-targets', {
     ...since8,
-    question: v.strictObject({ guids: list(guid, limits.namesATurn), ...scope }),
-    answer: v.array(v.object({ guid: v.string(), targets: v.array(v.string()) })),
+    request: v.strictObject({ guids: list(guid, limits.namesATurn), ...scope }),
+    response: v.array(v.object({ guid: v.string(), targets: v.array(v.string()) })),
   }),
 };

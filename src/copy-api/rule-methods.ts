@@ -14,25 +14,25 @@ const scriptChange = v.strictObject({ owner, name, text: v.optional(v.string()),
 const sieveConfig = v.strictObject({ redirectsOutside: v.boolean() });
 
 export const ruleMethods = {
-  scripts: defineMethod('sieve-scripts', { ...since7, question: v.strictObject({ owner }), answer: v.array(script) }),
+  scripts: defineMethod('sieve-scripts', { ...since7, request: v.strictObject({ owner }), response: v.array(script) }),
   /** What is left out stays as it is. */
-  setScript: defineMethod('set-sieve-script', { ...since7, question: scriptChange }),
+  setScript: defineMethod('set-sieve-script', { ...since7, request: scriptChange }),
   /** The same for a script from the user's previous server. She is not notified of its redirects. */
-  importScript: defineMethod('import-sieve-script', { ...byCommands, level: 8, question: scriptChange }),
-  removeScript: defineMethod('remove-sieve-script', { ...since7, question: v.strictObject({ owner, name }) }),
-  sieveConfig: defineMethod('sieve-config', { ...since7, answer: sieveConfig }),
-  setSieveConfig: defineMethod('set-sieve-config', { ...since7, question: sieveConfig }),
+  importScript: defineMethod('import-sieve-script', { ...byCommands, level: 8, request: scriptChange }),
+  removeScript: defineMethod('remove-sieve-script', { ...since7, request: v.strictObject({ owner, name }) }),
+  sieveConfig: defineMethod('sieve-config', { ...since7, response: sieveConfig }),
+  setSieveConfig: defineMethod('set-sieve-config', { ...since7, request: sieveConfig }),
 
   /** `other`: a script that Holdfast did not write, and that runs too. */
   simpleRules: defineMethod('simple-rules', {
     ...since7,
-    question: v.strictObject({ address }),
-    answer: v.object({ rules: simpleRulesSchema, other: v.nullable(script), redirectsOutside: v.boolean() }),
+    request: v.strictObject({ address }),
+    response: v.object({ rules: simpleRulesSchema, other: v.nullable(script), redirectsOutside: v.boolean() }),
   }),
   /** What is left out stays as it is. */
   setSimpleRules: defineMethod('set-simple-rules', {
     ...since7,
-    question: v.strictObject({
+    request: v.strictObject({
       address,
       ...v.partial(simpleRulesSchema).entries,
       absence: v.optional(v.partial(v.omit(absenceSchema, ['domains']))),

@@ -26,34 +26,34 @@ export const senderMethods = {
   states: defineMethod('sender-states', {
     ...byCommands,
     level,
-    question: v.strictObject({ guids: list(mailboxGuid, directoryLimits.maxAccountsAtOnce) }),
-    answer: v.array(v.nullable(accountState)),
+    request: v.strictObject({ guids: list(mailboxGuid, directoryLimits.maxAccountsAtOnce) }),
+    response: v.array(v.nullable(accountState)),
   }),
   /** As of RecipientCount in store/recipients/sender-accounts.ts. `closed`: the account cannot submit mail. */
   count: defineMethod('count-recipients', {
     ...byHubs,
     level,
-    question: v.strictObject({
+    request: v.strictObject({
       guid: mailboxGuid,
       messageKey: text(64),
       recipients,
       submission: v.optional(v.strictObject({ deliveryId: text(64), otherRecipients: count })),
       limits: v.object({ recipientsPerHour: count, recipientsPerDay: count }),
     }),
-    answer: v.object({ verdict: v.picklist(['allowed', 'later', 'too-many', 'closed']) }),
+    response: v.object({ verdict: v.picklist(['allowed', 'later', 'too-many', 'closed']) }),
   }),
   /** The recipients outside this storage group that these reach by groups and an administrator's forwarding. */
   targets: defineMethod('forwarding-targets', {
     ...byHubs,
     level,
     timeoutMs: 1_000,
-    question: v.strictObject({ recipients }),
-    answer: v.strictObject({ recipients }),
+    request: v.strictObject({ recipients }),
+    response: v.strictObject({ recipients }),
   }),
   /** Tells the copy whose outbox has mail of an account in another storage group not to hand that mail out. */
   hold: defineMethod('hold-sender', {
     ...byHubs,
     level,
-    question: v.strictObject({ guid: mailboxGuid }),
+    request: v.strictObject({ guid: mailboxGuid }),
   }),
 };

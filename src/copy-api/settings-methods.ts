@@ -44,7 +44,7 @@ export const signingKeySchema = v.strictObject({ ...shownKey, privateKey: keyTex
 const times = v.strictObject({ delayedAfterMs: count, expiresAfterMs: count });
 
 const word = text(limits.maxDirectoryWordCharacters);
-export const peopleSettingsSchema = v.strictObject({
+export const userDirectorySettingsSchema = v.strictObject({
   /** ldaps://name:port or ldap://name:port, in the order in which they are asked. */
   servers: v.pipe(list(word, limits.maxDirectoryServers), v.minLength(1)),
   /** The root of all searches. */
@@ -58,8 +58,8 @@ export const peopleSettingsSchema = v.strictObject({
   /** PEM; null: those that the machine trusts. */
   authority: v.nullable(text(limits.maxAuthorityCharacters)),
 });
-export type DirectorySettings = Checked<typeof peopleSettingsSchema>;
-const directory = v.strictObject({ settings: v.nullable(peopleSettingsSchema) });
+export type DirectorySettings = Checked<typeof userDirectorySettingsSchema>;
+const directory = v.strictObject({ settings: v.nullable(userDirectorySettingsSchema) });
 
 const stored = v.strictObject({ settings: v.array(v.strictObject({ name: v.string(), value: v.string() })) });
 const version = v.strictObject({ version: count, stamp: text(200) });
@@ -81,57 +81,57 @@ const since6 = { ...byCommands, level: 6 };
 const since7 = { ...byNodes, level: 7, timeoutMs: 10_000 };
 
 export const settingsMethods = {
-  sendConnectors: defineMethod('send-connectors', { ...since6, answer: v.array(v.object(shownConnector)) }),
+  sendConnectors: defineMethod('send-connectors', { ...since6, response: v.array(v.object(shownConnector)) }),
   /** Null: it is removed. Without a password or client secret, the one that is there stays. */
   setSendConnector: defineMethod('set-send-connector', {
     ...since6,
-    question: v.strictObject({
+    request: v.strictObject({
       name: connectorName,
       connector: v.nullable(v.strictObject({ ...shownConnector, password: v.optional(password), clientSecret })),
     }),
   }),
-  dkimKeys: defineMethod('dkim-keys', { ...since6, answer: v.array(v.object(shownKey)) }),
+  dkimKeys: defineMethod('dkim-keys', { ...since6, response: v.array(v.object(shownKey)) }),
   /** `key` null: it is removed. Without its secret half the one that is there stays. */
   setDkimKey: defineMethod('set-dkim-key', {
     ...since6,
-    question: v.strictObject({
+    request: v.strictObject({
       domain,
       selector,
       key: v.nullable(v.strictObject({ ...shownKey, privateKey: v.optional(keyText) })),
     }),
   }),
-  sendingTimes: defineMethod('sending-times', { ...since6, answer: times }),
-  setSendingTimes: defineMethod('set-sending-times', { ...since6, question: times }),
+  sendingTimes: defineMethod('sending-times', { ...since6, response: times }),
+  setSendingTimes: defineMethod('set-sending-times', { ...since6, request: times }),
   /** With the password that reads the directory: front ends look people up there, and so do commands. */
-  peopleSettings: defineMethod('people-settings', {
+  userDirectorySettings: defineMethod('people-settings', {
     ...since6,
-    answer: v.strictObject({ ...directory.entries, version: v.optional(count) }),
+    response: v.strictObject({ ...directory.entries, version: v.optional(count) }),
   }),
-  setPeopleSettings: defineMethod('set-people-settings', { ...since6, question: directory }),
-  acmeAccount: defineMethod('acme-account', { ...since7, answer: v.object({ key: v.nullable(keyText) }) }),
-  setAcmeAccount: defineMethod('set-acme-account', { ...since7, question: v.strictObject({ key: keyText }) }),
+  setUserDirectorySettings: defineMethod('set-people-settings', { ...since6, request: directory }),
+  acmeAccount: defineMethod('acme-account', { ...since7, response: v.object({ key: v.nullable(keyText) }) }),
+  setAcmeAccount: defineMethod('set-acme-account', { ...since7, request: v.strictObject({ key: keyText }) }),
   /** With their keys, for the hosts that show them. */
   certificates: defineMethod('certificates', {
     ...byCommands,
     level: 7,
-    answer: v.object({ ...version.entries, certificates: v.record(certificateId, certificateSchema) }),
+    response: v.object({ ...version.entries, certificates: v.record(certificateId, certificateSchema) }),
   }),
   setCertificate: defineMethod('set-certificate', {
     ...since7,
-    question: v.strictObject({ id: certificateId, certificate: v.nullable(certificateSchema) }),
+    request: v.strictObject({ id: certificateId, certificate: v.nullable(certificateSchema) }),
   }),
 
-  version: defineMethod('settings-version', { ...byCommands, level: 7, answer: version }),
+  version: defineMethod('settings-version', { ...byCommands, level: 7, response: version }),
   /** All of them as they are stored. */
-  versioned: defineMethod('versioned-settings', { ...byNodes, level: 7, timeoutMs: 10_000, answer: versioned }),
+  versioned: defineMethod('versioned-settings', { ...byNodes, level: 7, timeoutMs: 10_000, response: versioned }),
   /** `over`: the stamp that it is known to have. */
   replace: defineMethod('replace-settings', {
     ...byNodes,
     level: 7,
     timeoutMs: 10_000,
-    question: v.strictObject({ ...versioned.entries, over: text(200) }),
+    request: v.strictObject({ ...versioned.entries, over: text(200) }),
   }),
   /** Below format level 7, for a new storage group. */
-  sendingSettings: defineMethod('sending-settings', { ...byNodes, level: 6, answer: stored }),
-  adoptSendingSettings: defineMethod('adopt-sending-settings', { ...byNodes, level: 6, question: stored }),
+  sendingSettings: defineMethod('sending-settings', { ...byNodes, level: 6, response: stored }),
+  adoptSendingSettings: defineMethod('adopt-sending-settings', { ...byNodes, level: 6, request: stored }),
 };

@@ -6,7 +6,7 @@ import type { Rpc } from '../base/wire/rpc.ts';
 import { directoryLimits } from './limits.ts';
 
 /** `moreBytes`: that will be sent with the question. */
-export function transferTimeMs(rpc: Pick<Rpc, 'bytesOnTheWay'>, moreBytes = 0): number {
+export function transferTimeMs(rpc: Pick<Rpc, 'bytesInFlight'>, moreBytes = 0): number {
   const { lineBytesAtOnce, slowestLineBytesPerMs } = directoryLimits;
-  return Math.max(0, rpc.bytesOnTheWay + moreBytes - lineBytesAtOnce) / slowestLineBytesPerMs;
+  return Math.max(0, rpc.bytesInFlight + moreBytes - lineBytesAtOnce) / slowestLineBytesPerMs;
 }

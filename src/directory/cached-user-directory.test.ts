@@ -51,7 +51,7 @@ test('people: asked again within a minute: the directory is left alone; later it
     assert.equal(await people.resolve('nobody@example.com'), undefined);
   }
   assert.equal(elsewhere.asked, 4);
-  await clock.advance(directoryLimits.peopleFreshMs);
+  await clock.advance(directoryLimits.userFreshMs);
   await verify('secret');
   assert.equal(elsewhere.asked, 5);
 });
@@ -62,12 +62,12 @@ test('people: the directory is away: who was known goes on, who was not is told 
   await people.resolve('anna@example.com');
   await people.resolve('nobody@example.com');
   elsewhere.isAway = true;
-  await clock.advance(directoryLimits.peopleFreshMs);
+  await clock.advance(directoryLimits.userFreshMs);
   assert.equal(await verify('secret'), ANNA);
   assert.equal((await people.resolve('ANNA@example.com'))?.kind, 'person');
   await assert.rejects(verify('guess'), { code: 'DirectoryAway' });
   await assert.rejects(people.resolve('nobody@example.com'), { code: 'DirectoryAway' }, 'he may be there by now');
-  await clock.advance(directoryLimits.peopleKeptMs);
+  await clock.advance(directoryLimits.userCacheMs);
   await assert.rejects(verify('secret'), { code: 'DirectoryAway' });
 });
 
@@ -76,18 +76,18 @@ test('people: a new password: the old one is refused a minute later, and stays s
   await verify('secret');
   elsewhere.password = 'new';
   assert.equal(await verify('new'), ANNA);
-  await clock.advance(directoryLimits.peopleFreshMs);
+  await clock.advance(directoryLimits.userFreshMs);
   assert.equal(await verify('secret'), 'wrong');
   assert.equal(await verify('new'), ANNA);
   elsewhere.isAway = true;
-  await clock.advance(directoryLimits.peopleFreshMs);
+  await clock.advance(directoryLimits.userFreshMs);
   assert.equal(await verify('secret'), 'wrong');
   assert.equal(await verify('new'), ANNA);
 });
 
 test('people: more than there is room for: what was heard longest ago is forgotten first', async () => {
   const { elsewhere, people } = world();
-  const size = directoryLimits.maxPeopleKept / 2 - 1;
+  const size = directoryLimits.maxCachedUsers / 2 - 1;
   for (const name of ['a', 'b', 'c']) elsewhere.groupOf.set(`${name}@example.com`, size);
   for (const name of ['a', 'b', 'c', 'c', 'b', 'a']) await people.resolve(`${name}@example.com`);
   assert.equal(elsewhere.asked, 4);

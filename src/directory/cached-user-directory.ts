@@ -106,14 +106,14 @@ export class CachedUserDirectory implements UserDirectory {
   }
 
   #isFresh({ atMs }: Remembered<unknown>): boolean {
-    return this.#clock.monotonicMs() - atMs < directoryLimits.peopleFreshMs;
+    return this.#clock.monotonicMs() - atMs < directoryLimits.userFreshMs;
   }
 }
 
 /** Bounded by users and by time. The oldest response is evicted first. */
 class Memory<T> {
   readonly #clock: Clock;
-  readonly #entries = new BoundedMap<string, Remembered<T>>(directoryLimits.maxPeopleKept, {
+  readonly #entries = new BoundedMap<string, Remembered<T>>(directoryLimits.maxCachedUsers, {
     weightOf: ({ weight }) => weight,
   });
 
@@ -123,7 +123,7 @@ class Memory<T> {
 
   get(key: string): Remembered<T> | undefined {
     const found = this.#entries.get(key);
-    const isKept = found !== undefined && this.#clock.monotonicMs() - found.atMs < directoryLimits.peopleKeptMs;
+    const isKept = found !== undefined && this.#clock.monotonicMs() - found.atMs < directoryLimits.userCacheMs;
     return isKept ? found : undefined;
   }
 

@@ -5,7 +5,7 @@ import { settingsMethods } from '../copy-api/settings-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 
 /** `settings` null: there is no such directory. */
-export type HeardSettings = ResponseOf<typeof settingsMethods.peopleSettings>;
+export type HeardSettings = ResponseOf<typeof settingsMethods.userDirectorySettings>;
 
 /** Undefined: no copy can say it now. What is older than `knownVersion` comes from a storage group that is behind. */
 export async function fetchDirectorySettings(
@@ -34,5 +34,5 @@ function unversioned(responses: readonly (HeardSettings | undefined)[]): HeardSe
 
 function askOne(finder: CopyFinder): Promise<HeardSettings | undefined> {
   // An earlier version knows of no directory but its own.
-  return tryActive(finder, settingsMethods.peopleSettings, undefined, { ofEarlier: { settings: null } });
+  return tryActive(finder, settingsMethods.userDirectorySettings, undefined, { ofEarlier: { settings: null } });
 }

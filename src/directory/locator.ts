@@ -66,7 +66,7 @@ export async function askForMailbox(
   waitMs: number,
 ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
   // A copy of the first release matches addresses literally, so the request has every form of each name.
-  const addresses = names.flatMap(addressKeys).slice(0, directoryLimits.maxAddressesPerQuestion);
+  const addresses = names.flatMap(addressKeys).slice(0, directoryLimits.maxAddressesPerRequest);
   const ask = async (finder: CopyFinder) => {
     return { finder, known: (await tryActive(finder, mailMethods.resolve, { addresses }, { waitMs }))?.known };
   };

@@ -26,8 +26,8 @@ export async function destinationsOfUsers(
 ): Promise<readonly MailDestination[] | 'undecided'> {
   const places = new Map<string, MailDestination>();
   let hasFault = false;
-  for (let start = 0; start < people.length; start += directoryLimits.peopleAtOnce) {
-    const some = people.slice(start, start + directoryLimits.peopleAtOnce);
+  for (let start = 0; start < people.length; start += directoryLimits.usersAtOnce) {
+    const some = people.slice(start, start + directoryLimits.usersAtOnce);
     for (const place of await Promise.all(some.map((person) => placeOrFault(parts, person, wanted)))) {
       if (place === 'undecided') return place;
       if (place === 'fault') hasFault = true;

@@ -45,6 +45,6 @@ test('send as: whom an administrator has allowed, by whatever name; not the othe
   copies.crash('node1');
   await settle();
   const undecided = may(BO, ANNA);
-  await clock.advance(directoryLimits.wayOutWaitMs);
+  await clock.advance(directoryLimits.outboundRouteWaitMs);
   assert.equal(await undecided, 'undecided');
 });

@@ -33,6 +33,6 @@ export async function askForSendAs(
 /** Null: it has no such mailbox. Undefined: nobody can say now. */
 async function askOne(finder: CopyFinder, address: string) {
   // An earlier version has no Send As.
-  const patience = { waitMs: directoryLimits.wayOutWaitMs, ofEarlier: { found: null } };
+  const patience = { waitMs: directoryLimits.outboundRouteWaitMs, ofEarlier: { found: null } };
   return (await tryActive(finder, recipientMethods.senders, { address }, patience))?.found;
 }

@@ -30,7 +30,7 @@ export interface ReturnedMailOptions {
   readonly network: Network;
   readonly clock: Clock;
   readonly storageGroup: string;
-  readonly answerTimeoutMs: number;
+  readonly responseTimeoutMs: number;
 }
 
 export interface ReturnedMail {
@@ -45,12 +45,12 @@ export interface ReturnedMail {
 
 /** To the copy on `host`. Problem('Unreachable') */
 export async function returnMailTo(host: string, options: ReturnedMailOptions): Promise<ReturnedMail> {
-  const { network, clock, storageGroup, answerTimeoutMs } = options;
+  const { network, clock, storageGroup, responseTimeoutMs } = options;
   const channel = await network.connect(copyEndpoint(host, storageGroup), directoryLimits.connectTimeoutMs);
   const rpc = new Rpc(channel, { clock });
   channel.send(encodeHello({ service: MAIL_SERVICE }));
   const ask = <A>(method: Method<Buffer, A>, body: Buffer): Promise<A> =>
-    call(rpc, method, body, answerTimeoutMs + transferTimeMs(rpc, body.length));
+    call(rpc, method, body, responseTimeoutMs + transferTimeMs(rpc, body.length));
   return {
     deliver: async (delivery) => decodeDeliveryResults(await ask(mailMethods.deliver, encodeDelivery(delivery))),
     put: async ({ guid, address, folderName }, { returnId, ...message }) => {
@@ -66,7 +66,7 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
       });
     },
     renewUidValidity: ({ guid, folderName }) =>
-      call(rpc, messageMethods.renewUidValidity, { address: guid, folderName }, answerTimeoutMs),
+      call(rpc, messageMethods.renewUidValidity, { address: guid, folderName }, responseTimeoutMs),
     close: () => channel.close('nothing more is to be brought back'),
   };
 }

@@ -19,7 +19,7 @@ import { hostFiles } from '../platform/config/cluster-files.ts';
 import { openSetting } from '../platform/config/sealed-setting.ts';
 import { CopyFolder } from '../platform/disk/copy-folder.ts';
 import { markShared } from '../platform/disk/database-location.ts';
-import { namelessFiles } from '../platform/disk/temp-file.ts';
+import { tempFilesIn } from '../platform/disk/temp-file.ts';
 import { locateEndpoint } from '../platform/network/endpoints.ts';
 import { httpPost } from '../platform/network/http-post.ts';
 import { IpcChannel } from '../platform/network/ipc-channel.ts';
@@ -164,7 +164,7 @@ function openSessions(
   settings: () => TransportSettings,
   logger: Logger,
 ): CopySessions {
-  const openFile = namelessFiles(hostFiles.uploads(dataFolder, storageGroup));
+  const openFile = tempFilesIn(hostFiles.uploads(dataFolder, storageGroup));
   const searchReader = new ThreadSearchReader(machineClock, logger).search;
   const teacher = new SpamTrainer({ controller: spamControllerOf(dataFolder, settings), post: httpPost, logger });
   link.lessons = () => teacher.counts();

@@ -19,7 +19,7 @@ import { FileDirectoryCache } from '../platform/disk/directory-cache.ts';
 import { FileSystemDisk } from '../platform/disk/disk.ts';
 import { ThreadLogDevice } from '../platform/disk/log-device.ts';
 import { replaceFile } from '../platform/disk/synced-files.ts';
-import { namelessFiles } from '../platform/disk/temp-file.ts';
+import { tempFilesIn } from '../platform/disk/temp-file.ts';
 import { webRequest } from '../platform/http-client/web-request.ts';
 import { clientNames } from '../platform/network/client-name.ts';
 import { dnsLookup } from '../platform/network/dns-lookup.ts';
@@ -89,7 +89,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     track: tracking.track,
     certificate,
     allowPlaintextLogin: config.allowPlaintextLogin,
-    openFile: namelessFiles(hostFiles.coming(dataFolder)),
+    openFile: tempFilesIn(hostFiles.coming(dataFolder)),
     login: parts.loginsBy('SMTP'),
     hubs: { host: config.host, others: otherHubs(config), network: parts.network, gate: gateBy(config) },
     ...(!existsSync(hostFiles.drill(dataFolder)) && { outgoing }),

@@ -36,7 +36,7 @@ test('role parts: SCRAM is switched on, and all have keys: announced only while 
   };
   const isOfferedWith = async (settings: object | null): Promise<boolean> => {
     await store.outbox.settings.set('people', settings && Buffer.from(JSON.stringify(settings)));
-    await clock.advance(directoryLimits.peopleSettingsMs + 1);
+    await clock.advance(directoryLimits.userDirectorySettingsMs + 1);
     await people.resolve('bo@example.test').catch((error: unknown) => assert.ok(isProblem(error, 'DirectoryAway')));
     return isOffered();
   };

@@ -50,7 +50,7 @@ export const replicationLimits = {
   /** Received records kept in memory until they are applied; beyond it they are read from the log again. */
   pendingBytes: 64 * MIB,
   /** Throttles progress frames and replay runs. No commit waits for them, and one per message would double traffic. */
-  progressPaceMs: 50,
+  progressIntervalMs: 50,
   /** This much is replayed without the throttle, because the send window would otherwise fill up. */
   replayAtOnceBytes: MIB,
   /** The time that replay may run before it yields. The next records, and so every commit, wait for it. */

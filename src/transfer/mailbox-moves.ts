@@ -17,7 +17,7 @@ import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import { FOLDERS_APART } from '../store/moves/departing-mailboxes.ts';
 import type { MovedFolder, MovedMailbox } from '../store/moves/moving-mailbox.ts';
-import { mayHelp, patiently } from './merge/merge-mailbox.ts';
+import { mayHelp, withRetries } from './merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts } from './merge/merge-threads.ts';
 import { MoveProgress } from './move-progress.ts';
 
@@ -70,7 +70,7 @@ export class MailboxMoves {
     const asking =
       (copy: ActiveCopy): Ask =>
       (method, request) =>
-        patiently(
+        withRetries(
           () => sleep(clock, RETRY_PAUSE_MS),
           () => call(copy, method, request),
         );

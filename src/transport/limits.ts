@@ -121,7 +121,7 @@ export const redeliveryLimits = {
   /** How often the queue looks for those that are due. */
   parkedLookMs: 5_000,
   /** Mailboxes that are asked at each look whether they have room again; others wait for the next attempt. */
-  maxRoomQuestions: 100,
+  maxQuotaChecks: 100,
 };
 
 /** Limits for outgoing mail, per storage group. */
@@ -129,7 +129,7 @@ export const outgoingSenderLimits = {
   /** The active copy is asked for work so often, and whenever there may be some. */
   askEveryMs: 1_000,
   /** Between two attempts to tell a copy what became of a message. */
-  tellPauseMs: 250,
+  notifyPauseMs: 250,
   /** Messages under way at the same time, and those of them that go to one domain. */
   maxHeld: 50,
   /** Whatever takes longer than this keeps no place from others; so many there may be with those. */
@@ -213,7 +213,7 @@ export const unansweredLimits = {
 export const spamFilterLimits = {
   /** Above the 8 seconds after which rspamd answers with what it has. */
   timeoutMs: 10_000,
-  maxAnswerBytes: MIB,
+  maxResponseBytes: MIB,
   /** The size of the recipient list in a request. rspamd accepts 80 KiB of header. */
   recipientBytes: 32 * KIB,
   loggedRecipients: 20,

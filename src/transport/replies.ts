@@ -48,7 +48,7 @@ export const replies = {
     'too-small': mailboxTooSmall,
   },
   /** To other domains, after a login. */
-  wayOut: {
+  outboundRoute: {
     closed: reply(550, '5.7.1 No route to this domain: an administrator can add one with New-SendConnector'),
     invalid: reply(550, '5.1.2 The recipient address must have a valid domain name'),
     undecided: reply(451, '4.4.3 The mailbox database is not responding, try again later'),

@@ -46,7 +46,7 @@ const random = new SeededRandom(1);
 
 async function send(address: string, id: string): Promise<Result> {
   // Mail by SMTP is held against DNS, which these machines do not have.
-  const client = new SmtpClient({ address, port: 24, protocol: 'lmtp', answerTimeoutMs: PATIENCE_MS });
+  const client = new SmtpClient({ address, port: 24, protocol: 'lmtp', responseTimeoutMs: PATIENCE_MS });
   const envelope = { sender: 'sender@example.net', recipients: [ANNA.address] };
   const [outcome = 'unknown'] = await client.send(envelope, makeMessage(id, ANNA.address, random, 1_500));
   client.close();

@@ -30,8 +30,8 @@ export class ImapClient {
   }
 
   /** ConnectionLost when the server does not greet. */
-  static async open(address: string, port: number, answerTimeoutMs = HANG_LIMIT_MS): Promise<ImapClient> {
-    const socket = await LineSocket.open(address, port, answerTimeoutMs);
+  static async open(address: string, port: number, responseTimeoutMs = HANG_LIMIT_MS): Promise<ImapClient> {
+    const socket = await LineSocket.open(address, port, responseTimeoutMs);
     const greeting = await socket.readLine();
     if (greeting.startsWith('* OK')) return new ImapClient(socket);
     socket.destroy();

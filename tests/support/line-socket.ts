@@ -14,15 +14,15 @@ export class ConnectionLost extends Error {
 
 export class LineSocket {
   readonly #socket: Socket;
-  readonly #answerTimeoutMs: number;
+  readonly #responseTimeoutMs: number;
   #received: Buffer[] = [];
   #receivedBytes = 0;
   #end: ConnectionLost | undefined;
   #wake: (() => void) | undefined;
 
-  private constructor(socket: Socket, answerTimeoutMs: number) {
+  private constructor(socket: Socket, responseTimeoutMs: number) {
     this.#socket = socket;
-    this.#answerTimeoutMs = answerTimeoutMs;
+    this.#responseTimeoutMs = responseTimeoutMs;
     socket.setNoDelay(true);
     socket.on('data', (bytes: Buffer) => {
       this.#received.push(bytes);
@@ -35,14 +35,14 @@ export class LineSocket {
   }
 
   /** ConnectionLost when nothing listens, or nothing answers in time. */
-  static open(address: string, port: number, answerTimeoutMs: number): Promise<LineSocket> {
+  static open(address: string, port: number, responseTimeoutMs: number): Promise<LineSocket> {
     return new Promise((resolve, reject) => {
       const socket = connect({ host: address, port });
       const fail = (why: string): void => {
         socket.destroy();
         reject(new ConnectionLost(`Cannot connect to ${address}:${port}: ${why}`));
       };
-      const timer = setTimeout(() => fail('no answer in time'), answerTimeoutMs);
+      const timer = setTimeout(() => fail('no answer in time'), responseTimeoutMs);
       socket.once('error', (error) => {
         clearTimeout(timer);
         fail(error.message);
@@ -50,7 +50,7 @@ export class LineSocket {
       socket.once('connect', () => {
         clearTimeout(timer);
         socket.removeAllListeners('error');
-        resolve(new LineSocket(socket, answerTimeoutMs));
+        resolve(new LineSocket(socket, responseTimeoutMs));
       });
     });
   }
@@ -101,7 +101,7 @@ export class LineSocket {
 
   /** What came before the end is still read. */
   async #wait(isThere: () => boolean): Promise<void> {
-    const timer = setTimeout(() => this.#destroyFor('no answer in time'), this.#answerTimeoutMs);
+    const timer = setTimeout(() => this.#destroyFor('no answer in time'), this.#responseTimeoutMs);
     try {
       while (!isThere()) {
         if (this.#end !== undefined) throw this.#end;

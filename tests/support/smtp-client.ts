@@ -14,7 +14,7 @@ export interface SmtpTarget {
   /** For AUTH PLAIN. */
   readonly login?: string;
   /** Of a sender with less patience than most. */
-  readonly answerTimeoutMs?: number;
+  readonly responseTimeoutMs?: number;
 }
 
 export interface Envelope {
@@ -74,8 +74,8 @@ export class SmtpClient {
 
   async #connected(): Promise<LineSocket> {
     if (this.#socket !== undefined) return this.#socket;
-    const { address, port, protocol, login, answerTimeoutMs = HANG_LIMIT_MS } = this.#target;
-    const socket = await LineSocket.open(address, port, answerTimeoutMs);
+    const { address, port, protocol, login, responseTimeoutMs = HANG_LIMIT_MS } = this.#target;
+    const socket = await LineSocket.open(address, port, responseTimeoutMs);
     this.#socket = socket;
     const greeting = await this.#readReply(socket);
     const hello = await this.#say(socket, `${protocol === 'lmtp' ? 'LHLO' : 'EHLO'} history.example.org`);

@@ -37,7 +37,7 @@ const resumeStateSchema = v.strictObject({
       lastUid: count,
       count,
       uidTotal: count,
-      saved: v.exactOptional(text(searchLimits.toldResultBytes)),
+      saved: v.exactOptional(text(searchLimits.reportedResultBytes)),
     }),
   ),
   notify: v.exactOptional(

@@ -10,7 +10,7 @@ export const testAlertMethod = defineMethod('test-alert', {
   callers: commandHosts,
   timeoutMs: TEST_ALERT_MS + 5_000,
   level: 8,
-  answer: v.array(v.object({ destination: v.string(), error: v.nullable(v.string()) })),
+  response: v.array(v.object({ destination: v.string(), error: v.nullable(v.string()) })),
 });
 
 export type TestAlertResults = ResponseOf<typeof testAlertMethod>;

@@ -28,14 +28,14 @@ export const archiveMethods = {
   /** `fileText`: of a key file. `isSame`: as the key in `sealedKey`. */
   sealKey: defineMethod('seal-archive-key', {
     ...order,
-    question: v.object({ fileText: text, sealedKey: v.nullable(text) }),
-    answer: v.object({ sealedKey: text, isSame: v.boolean() }),
+    request: v.object({ fileText: text, sealedKey: v.nullable(text) }),
+    response: v.object({ sealedKey: text, isSame: v.boolean() }),
   }),
   /** Tries the store and writes a new history. The answer also tells what was there before. */
   begin: defineMethod('begin-history', {
     ...order,
-    question: v.object({ ...access, family: text }),
-    answer: v.object({
+    request: v.object({ ...access, family: text }),
+    response: v.object({
       /** In its usual spelling. */
       to: text,
       history: text,
@@ -46,13 +46,13 @@ export const archiveMethods = {
     }),
   }),
   /** Whether this node finds the history there, and can write beside it. */
-  reach: defineMethod('reach-history', { ...order, question: ofHistory }),
+  reach: defineMethod('reach-history', { ...order, request: ofHistory }),
   /** Only for a history that the register has never named. */
-  abandon: defineMethod('abandon-history', { ...order, question: ofHistory }),
+  abandon: defineMethod('abandon-history', { ...order, request: ofHistory }),
   /** Sent to the active copy's host. Without `copy`, the host's first copy is meant. */
   drill: defineMethod('drill-archive', {
     ...order,
-    question: v.object({ storageGroup: text, copy: v.optional(text) }),
-    answer: v.object({ atMs: v.number(), seconds: v.number(), lsn: count, failure: v.nullable(text) }),
+    request: v.object({ storageGroup: text, copy: v.optional(text) }),
+    response: v.object({ atMs: v.number(), seconds: v.number(), lsn: count, failure: v.nullable(text) }),
   }),
 };

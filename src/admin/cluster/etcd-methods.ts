@@ -11,17 +11,17 @@ const order = { callers: commandHosts, timeoutMs: 15_000, level: neededLevel.etc
 
 export const etcdMethods = {
   /** Fails, with the reason, unless this host may write there. */
-  check: defineMethod('check-etcd', { ...order, question: v.custom<EtcdSettings>(isEtcdSettings) }),
+  check: defineMethod('check-etcd', { ...order, request: v.custom<EtcdSettings>(isEtcdSettings) }),
   /** What an administrator must know before the register moves there. A host asks only itself. */
   warnings: defineMethod('etcd-warnings', {
     ...order,
     level: 8,
-    question: v.custom<EtcdSettings>(isEtcdSettings),
-    answer: v.array(v.string()),
+    request: v.custom<EtcdSettings>(isEtcdSettings),
+    response: v.array(v.string()),
   }),
   /** `document` null: it has never read one in etcd. `isInUse`: etcd works for this host right now. */
   keptRegister: defineMethod('kept-register', {
     ...order,
-    answer: v.object({ document: unchecked<unknown>(), isInUse: v.boolean() }),
+    response: v.object({ document: unchecked<unknown>(), isInUse: v.boolean() }),
   }),
 };

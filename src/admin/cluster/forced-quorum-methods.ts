@@ -13,7 +13,7 @@ export const forcedQuorumMethods = {
   survey: defineMethod('survey-survivor', {
     ...order,
     timeoutMs: 75_000,
-    answer: v.object({
+    response: v.object({
       hasMajority: v.boolean(),
       /** From the newest set of votes that the host knows. */
       incarnation: count,
@@ -23,7 +23,7 @@ export const forcedQuorumMethods = {
     }),
   }),
   /** Makes the host's vote the only one, with this register. */
-  force: defineMethod('force-quorum', { ...order, timeoutMs: 15_000, question: unchecked<unknown>() }),
+  force: defineMethod('force-quorum', { ...order, timeoutMs: 15_000, request: unchecked<unknown>() }),
   /** The host adopts the set that this node's vote names. */
-  adoptVotes: defineMethod('adopt-votes', { ...order, timeoutMs: 15_000, question: v.object({ node: v.string() }) }),
+  adoptVotes: defineMethod('adopt-votes', { ...order, timeoutMs: 15_000, request: v.object({ node: v.string() }) }),
 };

@@ -268,7 +268,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   unshown(placementMethods.census),
   unshown(settingsMethods.version),
   unshown(settingsMethods.sendConnectors),
-  unshown(settingsMethods.peopleSettings),
+  unshown(settingsMethods.userDirectorySettings),
 ]);
 
 const hostRules = new Map<Method, Rule[1]>([

@@ -21,16 +21,16 @@ export type CertificateState = Checked<typeof certificateState>;
 
 export const internetMethods = {
   /** Those that it would send mail from: IPv4, and IPv6 if it has a route. */
-  sourceAddresses: defineMethod('source-addresses', { ...common, timeoutMs: 1_500, answer: v.array(text) }),
+  sourceAddresses: defineMethod('source-addresses', { ...common, timeoutMs: 1_500, response: v.array(text) }),
   /** The rest is for the host of `internetHost`. By domain: what Test-Domain has just found; '': nothing. */
-  noteDomains: defineMethod('note-domains', { ...common, timeoutMs: 1_500, question: v.record(text, text) }),
-  certificates: defineMethod('acme-certificates', { ...common, answer: v.array(certificateState) }),
+  noteDomains: defineMethod('note-domains', { ...common, timeoutMs: 1_500, request: v.record(text, text) }),
+  certificates: defineMethod('acme-certificates', { ...common, response: v.array(certificateState) }),
   /** `renews`: also those that are not due. */
   enableAcme: defineMethod('enable-acme', {
     ...common,
     timeoutMs: LONG_CALL_MS,
-    question: v.object({ directory: text, contact: text, acceptsTerms: v.boolean(), renews: v.boolean() }),
-    answer: v.array(certificateState),
+    request: v.object({ directory: text, contact: text, acceptsTerms: v.boolean(), renews: v.boolean() }),
+    response: v.array(certificateState),
   }),
 };
 

@@ -42,7 +42,7 @@ export const trackingMethods = {
     callers: commandHosts,
     timeoutMs: 30_000,
     level: 7,
-    question: querySchema,
-    answer: unchecked<FoundEvents>(),
+    request: querySchema,
+    response: unchecked<FoundEvents>(),
   }),
 };

@@ -24,7 +24,7 @@ export class DirectoryPlaces {
   /** What was logged last: senders and clients come again and again. */
   #fault = '';
   /** Each takes a turn at the register, where renewals of leases must not wait behind hundreds. */
-  readonly #turns = new Semaphore(limits.peopleAtOnce);
+  readonly #turns = new Semaphore(limits.usersAtOnce);
   #shared: { readonly untilMs: number; readonly measured: Promise<{ measures: Measures }> } | undefined;
 
   constructor(options: { readonly context: () => AdminContext; readonly clock: Clock; readonly logger: Logger }) {

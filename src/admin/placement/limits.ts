@@ -2,7 +2,7 @@
 import { MIB, MINUTE_MS } from '../../base/units.ts';
 export const placingLimits = {
   /** People of the directory for whom one host chooses at once, and how long they share one measurement. */
-  peopleAtOnce: 4,
+  usersAtOnce: 4,
   measuresLastMs: 10_000,
   /** Between two looks for copies that are owed. It costs nothing while there are none. */
   lookMs: 3_000,

@@ -59,7 +59,7 @@ export interface DirectoryArguments {
 /** Null: there is none. A storage group whose copy is of an earlier version has none. */
 export async function directorySettings(context: AdminContext): Promise<DirectorySettings | null> {
   try {
-    const responses = await askOrganisation(context, settingsMethods.peopleSettings);
+    const responses = await askOrganisation(context, settingsMethods.userDirectorySettings);
     return responses.find(({ settings }) => settings !== null)?.settings ?? null;
   } catch (error) {
     if (!isProblem(error, 'UnknownMethod')) throw error;
@@ -69,7 +69,7 @@ export async function directorySettings(context: AdminContext): Promise<Director
 
 /** Null takes it away. */
 export async function setDirectory(context: AdminContext, settings: DirectorySettings | null): Promise<void> {
-  await changeOrganisation(context, settingsMethods.setPeopleSettings, { settings });
+  await changeOrganisation(context, settingsMethods.setUserDirectorySettings, { settings });
 }
 
 /** Queries the directory from `host`. Without an address, it only tests the connection. Problem('Unreachable' | …) */

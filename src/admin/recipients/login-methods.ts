@@ -30,8 +30,8 @@ export const lastLoginsMethod = defineMethod('last-logins', {
   callers: commandHosts,
   timeoutMs: 2 * LAST_LOGINS_MS,
   level: 7,
-  question: v.array(v.string()),
-  answer: v.array(v.nullable(loginSchema)),
+  request: v.array(v.string()),
+  response: v.array(v.nullable(loginSchema)),
 });
 
 const accountSchema = v.object({ guid: text(64), addresses: list(v.string(), adminLimits.addressesOfMailbox) });
@@ -44,8 +44,8 @@ export const recentLoginsMethod = defineMethod('recent-logins', {
   callers: ['access'],
   timeoutMs: 2 * LAST_LOGINS_MS,
   level: 7,
-  question: accountSchema,
-  answer: v.array(loginSchema),
+  request: accountSchema,
+  response: v.array(loginSchema),
 });
 
 /** Newest first. Of those that differ in their time alone the last one stays: a telephone logs in every minute. */

@@ -24,7 +24,9 @@ export function pinningRecipients(ask: Ask): Ask {
     try {
       if (fields !== undefined && guid !== undefined) {
         const wrapper = { ...pinnedRequest, timeoutMs: method.timeoutMs };
-        return method.answer.decode(await ask(storageGroup, wrapper, { guid, method: method.name, question: fields }));
+        return method.response.decode(
+          await ask(storageGroup, wrapper, { guid, method: method.name, question: fields }),
+        );
       }
     } catch (error) {
       // A copy of the previous release gets the plain request.

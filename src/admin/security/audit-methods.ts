@@ -64,9 +64,9 @@ export const auditMethods = {
   keep: defineMethod('keep-audit-records', {
     ...common,
     timeoutMs: 5_000,
-    question: list(auditRecordSchema, AUDIT_RECORDS_AT_ONCE),
+    request: list(auditRecordSchema, AUDIT_RECORDS_AT_ONCE),
   }),
-  compare: defineMethod('compare-audit-logs', { ...common, question: digests, answer: digests }),
+  compare: defineMethod('compare-audit-logs', { ...common, request: digests, response: digests }),
   /** The last record of each command, newest first. */
-  search: defineMethod('search-audit-log', { ...common, question: querySchema, answer: v.array(auditRecordSchema) }),
+  search: defineMethod('search-audit-log', { ...common, request: querySchema, response: v.array(auditRecordSchema) }),
 };

@@ -61,7 +61,7 @@ const marks = (generation: number): LogMarks => {
 function asOnTheWire<Q, A>(method: Method<Q, A>, request: Q, answer: (body: object) => Promise<unknown>): Promise<A> {
   const ask = async (_name: string, body: Uint8Array): Promise<Buffer> => {
     const sent = JSON.parse(String(body));
-    assert.deepEqual(method.question.decode(Buffer.from(body)) ?? {}, sent, method.name);
+    assert.deepEqual(method.request.decode(Buffer.from(body)) ?? {}, sent, method.name);
     return encodeBody(await answer(request ?? {}));
   };
   return call({ ask }, method, request);

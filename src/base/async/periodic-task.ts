@@ -5,7 +5,7 @@ import { messageOf } from '../problem.ts';
 
 export interface PeriodicTask {
   /** Runs the task now, or right after the run in progress. */
-  nudge(): void;
+  trigger(): void;
   stop(): void;
 }
 
@@ -42,7 +42,7 @@ export function runPeriodically(
 
   cancel = clock.after(0, () => void run());
   return {
-    nudge: () => {
+    trigger: () => {
       isNudged = true;
       if (isRunning || isStopped) return;
       cancel();

@@ -9,12 +9,12 @@ test('pace: at once after a quiet time, once for all wishes of a pause, and not 
   const doneMs: number[] = [];
   const pace = new Throttle(clock, 50, () => doneMs.push(clock.monotonicMs() - startMs));
   for (let wish = 0; wish < 4; wish++) {
-    pace.want();
+    pace.trigger();
     await clock.advance(10);
   }
   await clock.advance(160);
-  pace.want();
-  pace.want();
+  pace.trigger();
+  pace.trigger();
   pace.stop();
   await clock.advance(1_000);
   assert.deepEqual(doneMs, [0, 50, 200]);

@@ -17,11 +17,11 @@ export class Throttle {
     this.#work = work;
   }
 
-  want(): void {
+  trigger(): void {
     if (this.#cancel !== undefined) return;
     const leftMs = this.#doneMs + this.#pauseMs - this.#clock.monotonicMs();
-    if (leftMs <= 0) this.#do();
-    else this.#cancel = this.#clock.after(leftMs, () => this.#do());
+    if (leftMs <= 0) this.#run();
+    else this.#cancel = this.#clock.after(leftMs, () => this.#run());
   }
 
   /** Cancels a pending run. */
@@ -30,7 +30,7 @@ export class Throttle {
     this.#cancel = undefined;
   }
 
-  #do(): void {
+  #run(): void {
     this.#cancel = undefined;
     this.#doneMs = this.#clock.monotonicMs();
     this.#work();

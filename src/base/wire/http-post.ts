@@ -10,7 +10,7 @@ export interface PostRequest {
   readonly body: Pieces;
   /** For the whole request and response. */
   readonly timeoutMs: number;
-  readonly maxAnswerBytes: number;
+  readonly maxResponseBytes: number;
 }
 
 export interface PostResponse {

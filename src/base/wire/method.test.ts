@@ -7,8 +7,8 @@ import { BYTES, call, defineMethod, handler, handlersOf, type Peer } from './met
 import { count } from './schemas.ts';
 
 const about = { callers: ['hub'], timeoutMs: 700 } as const;
-const double = defineMethod('double', { ...about, level: 6, question: v.strictObject({ count }), answer: count });
-const reverse = defineMethod('reverse', { ...about, question: BYTES, answer: BYTES });
+const double = defineMethod('double', { ...about, level: 6, request: v.strictObject({ count }), response: count });
+const reverse = defineMethod('reverse', { ...about, request: BYTES, response: BYTES });
 const nudge = defineMethod('nudge', about);
 
 function peerFor(caller: string, waits: number[] = []): Peer {
@@ -42,7 +42,10 @@ test('method: JSON, bytes and nothing go there and back, within its time or the 
 test('method: another role, a stranger, or a question that is not as declared: nothing is carried out', async () => {
   await assert.rejects(call(peerFor('node1'), double, { count: 1 }), { code: 'NotAllowed', message: /role hub/ });
   await assert.rejects(call(peerFor('nobody'), nudge, undefined), { code: 'NotAllowed' });
-  await assert.rejects(call(peerFor('hub1'), double, { count: -1 }), { code: 'Malformed', message: /count is invalid/ });
+  await assert.rejects(call(peerFor('hub1'), double, { count: -1 }), {
+    code: 'Malformed',
+    message: /count is invalid/,
+  });
 });
 
 test('method: a host of another version: the problem says so, and what to do', async () => {

@@ -21,8 +21,8 @@ interface Codec<T> {
 
 export interface Method<Q = unknown, A = unknown> {
   readonly name: string;
-  readonly question: Codec<Q>;
-  readonly answer: Codec<A>;
+  readonly request: Codec<Q>;
+  readonly response: Codec<A>;
   /** The roles that need it; one of them is enough. */
   readonly callers: readonly CallerRole[];
   readonly timeoutMs: number;
@@ -33,8 +33,8 @@ export interface Method<Q = unknown, A = unknown> {
 type Frozen<T> = T extends Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T;
 /** The read-only type that a schema validates. */
 export type Checked<S extends v.GenericSchema> = Frozen<v.InferOutput<S>>;
-export type RequestOf<M> = M extends { readonly question: Codec<infer Q> } ? Q : never;
-export type ResponseOf<M> = M extends { readonly answer: Codec<infer A> } ? A : never;
+export type RequestOf<M> = M extends { readonly request: Codec<infer Q> } ? Q : never;
+export type ResponseOf<M> = M extends { readonly response: Codec<infer A> } ? A : never;
 
 /** Use this instead of a schema for a binary body that both ends encode themselves. */
 export const BYTES = v.instance(Buffer) as v.GenericSchema<Buffer>;
@@ -45,15 +45,15 @@ export const NOTHING = v.pipe(
 );
 
 interface Declaration<Q, A> extends Pick<Method, 'callers' | 'timeoutMs'>, Partial<Pick<Method, 'level'>> {
-  readonly question?: Q;
-  readonly answer?: A;
+  readonly request?: Q;
+  readonly response?: A;
 }
 
 export function defineMethod<Q extends v.GenericSchema = typeof NOTHING, A extends v.GenericSchema = typeof NOTHING>(
   name: string,
-  { question, answer, ...rest }: Declaration<Q, A>,
+  { request, response, ...rest }: Declaration<Q, A>,
 ): Method<Checked<Q>, Checked<A>> {
-  return { level: FIRST_LEVEL, ...rest, name, question: codecOf(question), answer: codecOf(answer) };
+  return { level: FIRST_LEVEL, ...rest, name, request: codecOf(request), response: codecOf(response) };
 }
 
 function codecOf<T>(schema: v.GenericSchema = NOTHING): Codec<T> {
@@ -95,8 +95,8 @@ export async function call<Q, A>(
   const { name, level } = method;
   let body: Buffer | undefined;
   try {
-    body = await peer.ask(name, method.question.encode(request), timeoutMs);
-    return method.answer.decode(body);
+    body = await peer.ask(name, method.request.encode(request), timeoutMs);
+    return method.response.decode(body);
   } catch (cause) {
     if (isProblem(cause, 'UnknownMethod')) {
       const state = `the host that was asked runs a version below format level ${level}`;
@@ -133,7 +133,7 @@ export function handlersOf<P>(
       const refusal = gate({ caller, service: method.name, roles: method.callers });
       if (refusal !== undefined) throw refusal;
       const parts = partsFor(caller);
-      return method.answer.encode(await carryOut(method.question.decode(body), parts));
+      return method.response.encode(await carryOut(method.request.decode(body), parts));
     };
   return Object.fromEntries(handlers.map((each) => [each.method.name, handlerOf(each)]));
 }

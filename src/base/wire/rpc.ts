@@ -62,7 +62,7 @@ export class Rpc {
   }
 
   /** The bytes sent after the latest request that got a response. A slow link may still be carrying them. */
-  get bytesOnTheWay(): number {
+  get bytesInFlight(): number {
     return this.#sentBytes - this.#arrivedBytes;
   }
 

@@ -13,7 +13,7 @@ export const accountWatchLimits = {
   /** Between two questions to a storage group. */
   intervalMs: 1_000,
   /** Between two rounds of questions to a directory of people. */
-  directoryIntervalMs: directoryLimits.peopleFreshMs,
+  directoryIntervalMs: directoryLimits.userFreshMs,
 };
 
 /** What a login has rested on. */

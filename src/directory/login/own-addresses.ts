@@ -40,7 +40,7 @@ export class OwnAddresses {
     const { version, isFollowed } = this.#finder.addresses;
     const isUnchanged = version === this.#listVersion;
     if (isUnchanged && isFollowed) return this.#account;
-    const waitMs = isUnchanged ? 0 : directoryLimits.wayOutWaitMs;
+    const waitMs = isUnchanged ? 0 : directoryLimits.outboundRouteWaitMs;
     const response = await tryActive(this.#finder, mailMethods.credential, { address }, { waitMs });
     if (response === undefined) return isUnchanged ? this.#account : 'undecided';
     const { found } = response;

@@ -55,7 +55,7 @@ export class LdapConnection {
     this.#client = new Client({
       url: server,
       connectTimeout: limits.connectTimeoutMs,
-      timeout: limits.answerTimeoutMs,
+      timeout: limits.responseTimeoutMs,
       ...(this.#url.protocol === 'ldaps:' && { tlsOptions: this.#tlsOptions() }),
       createConnection: ((port: number, host: string) => {
         this.#begin();
@@ -182,7 +182,7 @@ export class LdapConnection {
   /** The library's own bound ends a silence, not a server that says a little now and then. */
   #answered<T>(response: Promise<T>): Promise<T> {
     this.#receivedBytes = 0;
-    const limitMs = this.#limits.connectTimeoutMs + this.#limits.answerTimeoutMs;
+    const limitMs = this.#limits.connectTimeoutMs + this.#limits.responseTimeoutMs;
     return withTimeout(machineClock, limitMs, response, () => {
       this.close();
       throw new Error(`no response within ${limitMs} ms`);
@@ -192,7 +192,7 @@ export class LdapConnection {
   #bounded<S extends net.Socket>(socket: S): S {
     socket.on('data', (bytes: Buffer) => {
       this.#receivedBytes += bytes.length;
-      if (this.#receivedBytes > this.#limits.maxAnswerBytes) socket.destroy(new Error('the response is too large'));
+      if (this.#receivedBytes > this.#limits.maxResponseBytes) socket.destroy(new Error('the response is too large'));
     });
     socket.once('close', () => {
       this.#state = 'ended';

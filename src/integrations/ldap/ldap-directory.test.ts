@@ -9,7 +9,7 @@ import { machineClock } from '../../platform/process/machine.ts';
 import { LdapDirectory } from './ldap-directory.ts';
 import { ldapLimits } from './limits.ts';
 
-const LIMITS = { ...ldapLimits, connectTimeoutMs: HANG_LIMIT_MS, maxAnswerBytes: 1024 * 1024 };
+const LIMITS = { ...ldapLimits, connectTimeoutMs: HANG_LIMIT_MS, maxResponseBytes: 1024 * 1024 };
 const BIND_RESPONSE = 0x61;
 const SEARCH_ENTRY = 0x64;
 const SEARCH_DONE = 0x65;
@@ -71,7 +71,7 @@ function entry(id: number, dn: string, attributes: Readonly<Record<string, reado
 async function peopleAt(
   t: TestContext,
   answer: (socket: Socket, request: Request) => void,
-  answerTimeoutMs = HANG_LIMIT_MS,
+  responseTimeoutMs = HANG_LIMIT_MS,
 ) {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -87,7 +87,7 @@ async function peopleAt(
   const servers = [`ldap://127.0.0.1:${port}`];
   const people = new LdapDirectory({ ...settings, servers, requiresTls: false }, machineClock, {
     ...LIMITS,
-    answerTimeoutMs,
+    responseTimeoutMs,
   });
   t.after(() => {
     people.close();

@@ -183,7 +183,7 @@ function addressesOf(entry: Entry): readonly string[] {
     ...listed.map((value) => value.replace(LIST_KIND, '')),
   ].map((value) => value.trim());
   const byKey = new Map(all.filter(isAddress).map((address) => [canonicalAddress(address), address]));
-  return [...byKey.values()].slice(0, directoryLimits.maxAddressesOfPerson);
+  return [...byKey.values()].slice(0, directoryLimits.maxAddressesPerUser);
 }
 
 function isAddress(text: string): boolean {

@@ -3,11 +3,11 @@ import { HOUR_MS, MIB, MINUTE_MS } from '../../base/units.ts';
 export const ldapLimits = {
   connectTimeoutMs: 3_000,
   /** One question, from its first byte to the last one of its answer. */
-  answerTimeoutMs: 5_000,
+  responseTimeoutMs: 5_000,
   /** A server that did not answer is left alone for so long: nobody else waits for it. */
   pauseMs: 10_000,
   /** A server that sends more in one response is malfunctioning. */
-  maxAnswerBytes: 8 * MIB,
+  maxResponseBytes: 8 * MIB,
   /** Questions on the way at the same time, for the members of a group. */
   maxAtOnce: 20,
   /** Names of memberUid in one question. */

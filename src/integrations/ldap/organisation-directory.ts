@@ -70,7 +70,7 @@ export class OrganisationDirectory implements UserDirectory {
 
   /** Starts probing the directory periodically, so that an outage is reported before users notice it. */
   start(): void {
-    this.#cancelLook = this.#options.clock.after(directoryLimits.peopleSettingsMs, () => this.#look());
+    this.#cancelLook = this.#options.clock.after(directoryLimits.userDirectorySettingsMs, () => this.#look());
   }
 
   close(): void {
@@ -154,7 +154,7 @@ export class OrganisationDirectory implements UserDirectory {
   }
 
   async #people(): Promise<UserDirectory | undefined> {
-    if (this.#options.clock.monotonicMs() - this.#askedMs > directoryLimits.peopleSettingsMs) {
+    if (this.#options.clock.monotonicMs() - this.#askedMs > directoryLimits.userDirectorySettingsMs) {
       this.#asking ??= this.#learn().finally(() => {
         this.#asking = undefined;
       });

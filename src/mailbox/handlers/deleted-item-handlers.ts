@@ -13,7 +13,7 @@ export const deletedItemHandlers: readonly CopyHandler[] = [
   ),
   committed(messageMethods.restoreItems, async (store, { address, items, folderName }) => {
     const { id } = mailboxAt(store, address);
-    const wanted = items ?? store.deletedItems.list(id, directoryLimits.maxItemsPerQuestion);
+    const wanted = items ?? store.deletedItems.list(id, directoryLimits.maxItemsPerRequest);
     return { restored: await store.deletedItems.restore(id, wanted, folderName) };
   }),
 ];

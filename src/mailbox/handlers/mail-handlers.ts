@@ -63,7 +63,7 @@ export const mailHandlers: readonly CopyHandler[] = [
     await admitRenamed(store, renamed, { address, room }, () => identities[change](address, identity));
   }),
   committed(mailMethods.unboundMailboxes, async ({ recipients: { identities } }, { afterId }) => ({
-    mailboxes: identities.isKept() ? await identities.unbound(afterId, directoryLimits.peopleAtOnce) : null,
+    mailboxes: identities.isKept() ? await identities.unbound(afterId, directoryLimits.usersAtOnce) : null,
   })),
 ];
 

@@ -87,7 +87,7 @@ function contentsOf(
   const folders = store.folders(mailboxAt(store, address).id).toSorted((one, other) => one.id - other.id);
   const messages: MailboxContents['messages'][number][] = [];
   for (const { id, name } of folders.filter((folder) => folder.id >= afterFolderId)) {
-    const room = directoryLimits.maxContentsPerQuestion - messages.length;
+    const room = directoryLimits.maxContentsPerRequest - messages.length;
     if (room === 0) break;
     const first = id === afterFolderId ? afterUid + 1 : 1;
     for (const { uid, bodyId, sizeBytes, internalDateMs } of store.messages(id, first, MAX_UID, room)) {
@@ -96,7 +96,7 @@ function contentsOf(
       messages.push({ folderId: id, folderName: name, uid, ...content, ...(imported && { imported }) });
     }
   }
-  return { messages, isEnd: messages.length < directoryLimits.maxContentsPerQuestion };
+  return { messages, isEnd: messages.length < directoryLimits.maxContentsPerRequest };
 }
 
 /**

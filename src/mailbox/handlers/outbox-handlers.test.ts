@@ -75,7 +75,8 @@ async function world() {
 
 test('outgoing service: no connector, no way out; with one there is, and its password goes to hubs alone', async () => {
   const { ask, store, take, send } = await world();
-  const isOpen = async () => ((await ask(outgoingMethods.wayOut.name, { address: BO })) as { isOpen: boolean }).isOpen;
+  const isOpen = async () =>
+    ((await ask(outgoingMethods.outboundRoute.name, { address: BO })) as { isOpen: boolean }).isOpen;
   assert.equal(await isOpen(), false);
   await ask(settingsMethods.setSendConnector.name, { name: 'Out', connector: CONNECTOR });
   assert.equal(await isOpen(), true);

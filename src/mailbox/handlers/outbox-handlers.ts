@@ -11,7 +11,7 @@ import { openAccount } from './mail-handlers.ts';
 import { sendConnectors, signingKeys } from './settings-handlers.ts';
 
 export const outboxHandlers: readonly CopyHandler[] = [
-  committed(outgoingMethods.wayOut, (store, { address }) => ({
+  committed(outgoingMethods.outboundRoute, (store, { address }) => ({
     isOpen: store.outbox.isOpen && connectorFor(sendConnectors(store), domainOf(address)) !== undefined,
   })),
   committed(outgoingMethods.take, async (store, request, { outgoing, caller }) => {

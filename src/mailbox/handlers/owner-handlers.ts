@@ -24,8 +24,8 @@ export function ownerHandler(responses: readonly CopyHandler[]): CopyHandler {
       throw new Problem('Unauthorized', 'Cannot continue: the account has changed. Log in again.');
     }
     const { method, carryOut } = response;
-    const own = method.question.decode(encodeBody({ ...question, address: mailbox.address }));
-    return Buffer.from(method.answer.encode(await carryOut(own, { ...served, source: 'self-service' })));
+    const own = method.request.decode(encodeBody({ ...question, address: mailbox.address }));
+    return Buffer.from(method.response.encode(await carryOut(own, { ...served, source: 'self-service' })));
   });
 }
 

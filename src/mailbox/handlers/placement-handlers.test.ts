@@ -21,7 +21,7 @@ test('census: mailboxes by domain in any form, without groups; a removed one tak
   await store.recipients.remove(id);
   const response = await handlersOver(store)['census']!(Buffer.from('{}'), 'hub');
   assert.ok(usedBytes > 0);
-  assert.deepEqual(placementMethods.census.answer.decode(Buffer.from(response)), {
+  assert.deepEqual(placementMethods.census.response.decode(Buffer.from(response)), {
     mailboxes: 3,
     usedBytes,
     domains: [

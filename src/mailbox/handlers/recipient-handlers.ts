@@ -126,8 +126,8 @@ export function pinnedHandler(responses: readonly CopyHandler[]): CopyHandler {
     if (response === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for a mailbox's GUID.`);
     const field = addressFieldOf(question);
     const { address } = resolvedMailbox(served.store, guid, String(question[field]));
-    const current = response.method.question.decode(encodeBody({ ...question, [field]: address }));
-    return Buffer.from(response.method.answer.encode(await response.carryOut(current, served)));
+    const current = response.method.request.decode(encodeBody({ ...question, [field]: address }));
+    return Buffer.from(response.method.response.encode(await response.carryOut(current, served)));
   });
 }
 

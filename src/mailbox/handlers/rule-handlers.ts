@@ -107,6 +107,6 @@ function checkForwarding({ store, site }: Served, mailbox: Mailbox, { to }: Simp
     if (isInSite(address, mailbox.address, site)) continue;
     if (!store.scripts.redirectsOutside(mailbox.id))
       refuse('an administrator has forbidden forwarding to other domains');
-    if (!store.scripts.hasWayOut(address)) refuse(`no send connector takes mail for ${shown(address)}`);
+    if (!store.scripts.hasOutboundRoute(address)) refuse(`no send connector takes mail for ${shown(address)}`);
   }
 }

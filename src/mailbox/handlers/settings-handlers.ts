@@ -75,13 +75,13 @@ export const settingsHandlers: readonly CopyHandler[] = [
     ...(settingsOf(store, TIMES_SETTING)[0] as object | undefined),
   })),
   committed(settingsMethods.setSendingTimes, (store, times) => set(store, TIMES_SETTING, times)),
-  committed(settingsMethods.peopleSettings, (store) => {
+  committed(settingsMethods.userDirectorySettings, (store) => {
     const { version } = store.outbox.settings.version();
     const settings = (settingsOf(store, DIRECTORY_SETTING)[0] as DirectorySettings | undefined) ?? null;
     // An earlier version takes no further field.
     return version === 0 ? { settings } : { settings, version };
   }),
-  committed(settingsMethods.setPeopleSettings, (store, { settings }) => set(store, DIRECTORY_SETTING, settings)),
+  committed(settingsMethods.setUserDirectorySettings, (store, { settings }) => set(store, DIRECTORY_SETTING, settings)),
   committed(settingsMethods.acmeAccount, (store) => ({ key: null, ...(settingsOf(store, ACME_ACCOUNT)[0] as object) })),
   committed(settingsMethods.setAcmeAccount, (store, account) => set(store, ACME_ACCOUNT, account)),
   committed(settingsMethods.certificates, ({ outbox }) => {

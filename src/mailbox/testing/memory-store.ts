@@ -30,7 +30,7 @@ export class MemoryStore implements CopyStore {
     change: () => Promise.reject(noFolders()),
     redirectsOutside: () => true,
     setRedirectsOutside: () => Promise.reject(noFolders()),
-    hasWayOut: () => false,
+    hasOutboundRoute: () => false,
   };
   readonly deletedItems: DeletedItems = {
     list: () => [],

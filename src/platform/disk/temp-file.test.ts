@@ -6,18 +6,18 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { testNamelessFile } from '../../base/temp-file.port-suite.ts';
 import { removeFolder } from './folders.ts';
-import { namelessFiles } from './temp-file.ts';
+import { tempFilesIn } from './temp-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-nameless-'));
 process.once('exit', () => removeFolder(folder));
 
-testNamelessFile('files without a name on the disk', namelessFiles(join(folder, 'suite')));
+testNamelessFile('files without a name on the disk', tempFilesIn(join(folder, 'suite')));
 
 test('files without a name: the folder shows none of them, and what a killed process left is gone', async () => {
   const coming = join(folder, 'coming');
   mkdirSync(coming);
   writeFileSync(join(coming, 'left'), 'half a message');
-  const file = await namelessFiles(coming)();
+  const file = await tempFilesIn(coming)();
   await file.append([Buffer.from('here')]);
   assert.deepEqual(readdirSync(coming), []);
   await file.close();
@@ -27,7 +27,7 @@ test('files without a name: a few mebibytes are never synced; beyond that nothin
   const any = await open(folder);
   const { mock } = t.mock.method(Object.getPrototypeOf(any), 'datasync');
   await any.close();
-  const openFile = namelessFiles(join(folder, 'many'));
+  const openFile = tempFilesIn(join(folder, 'many'));
   const syncsFor = async (count: number): Promise<number> => {
     mock.resetCalls();
     const files = await Promise.all(Array.from({ length: count }, openFile));
@@ -39,7 +39,7 @@ test('files without a name: a few mebibytes are never synced; beyond that nothin
 });
 
 test('files without a name: an operation fails and is not awaited: the process has no unhandled rejection', async () => {
-  const file = await namelessFiles(join(folder, 'unawaited'))();
+  const file = await tempFilesIn(join(folder, 'unawaited'))();
   await file.close();
   void file.append([Buffer.from('late')]);
   await assert.rejects(file.append([Buffer.from('later')]), { name: 'Problem' });

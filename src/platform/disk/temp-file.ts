@@ -32,7 +32,7 @@ interface AllFiles {
  * `folder` is for them alone. It is recreated for the first file, without what a killed process has left there. Not
  * earlier: a process must start on a full disk, too.
  */
-export function namelessFiles(folder: string): OpenTempFile {
+export function tempFilesIn(folder: string): OpenTempFile {
   const lineFor = (maxTasks: number) => new Semaphore(maxTasks);
   const all: AllFiles = { unsyncedBytes: 0, writes: lineFor(1), syncs: lineFor(2) };
   let isMade = false;

@@ -102,7 +102,7 @@ export class HeldAddresses {
     if (isSame) return;
     const { clock, logger } = this.#options;
     this.#loop ??= runPeriodically({ clock, logger, name: 'addresses', intervalMs: RENEWAL_MS }, () => this.#follow());
-    this.#loop.nudge();
+    this.#loop.trigger();
     this.#duplicates ??= new DuplicateWatch({
       held: () => [...this.#held.values()].flatMap(askable),
       probe,
@@ -115,7 +115,7 @@ export class HeldAddresses {
   /** Another node has run the administrator's program, which may have taken the address from this one. */
   commandRanElsewhere(address: string): void {
     this.#repeats.get(address)?.notify();
-    this.#loop?.nudge();
+    this.#loop?.trigger();
   }
 
   async stop(): Promise<void> {
@@ -231,7 +231,7 @@ export class HeldAddresses {
     const held = [...this.#held.values()].find((each) => each.text === text);
     if (held === undefined) return;
     held.announcedMs = Number.NEGATIVE_INFINITY;
-    this.#loop?.nudge();
+    this.#loop?.trigger();
   }
 
   /** Only between two renewals: one that came while the address is gone would have the kernel yield to the other. */

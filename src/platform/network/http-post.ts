@@ -10,7 +10,7 @@ import { streamOfPieces } from '../../base/pieces.ts';
 import type { HttpPost } from '../../base/wire/http-post.ts';
 import { trustedAuthorities } from '../certificates/trusted-authorities.ts';
 
-export const httpPost: HttpPost = async ({ url, path, headers, body, timeoutMs, maxAnswerBytes }) => {
+export const httpPost: HttpPost = async ({ url, path, headers, body, timeoutMs, maxResponseBytes }) => {
   const target = new URL(path, url);
   const fields = Object.entries(headers).map(([name, value]) => [name, onTheWire(value)] as const);
   const request = (target.protocol === 'https:' ? https : http).request(target, {
@@ -24,7 +24,7 @@ export const httpPost: HttpPost = async ({ url, path, headers, body, timeoutMs, 
   const timer = setTimeout(() => fail(new Error(`no answer within ${timeoutMs / 1000} seconds`)), timeoutMs);
   const read = async () => {
     const response = await new Promise<http.IncomingMessage>((resolve) => request.once('response', resolve));
-    return { status: response.statusCode ?? 0, text: await textOf(response, maxAnswerBytes) };
+    return { status: response.statusCode ?? 0, text: await textOf(response, maxResponseBytes) };
   };
   // If several addresses refuse, Node reports one error without a message.
   request.on('error', (error) => fail(error instanceof AggregateError ? error.errors[0] : error));

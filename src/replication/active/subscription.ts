@@ -73,7 +73,9 @@ export class Subscription {
   constructor(options: SubscriptionOptions) {
     this.#options = options;
     this.host = options.copy;
-    this.#progressThrottle = new Throttle(options.clock, replicationLimits.progressPaceMs, () => this.#sendProgress());
+    this.#progressThrottle = new Throttle(options.clock, replicationLimits.progressIntervalMs, () =>
+      this.#sendProgress(),
+    );
     options.channel.onFrame((frame) => this.#onFrame(frame));
     options.channel.onClose((reason) => this.#onClose(reason));
   }
@@ -250,7 +252,7 @@ export class Subscription {
   #sendProgressSoon(): void {
     const progress = this.#options.progress(this.host);
     if (progress.inSync !== this.#sentProgress?.inSync) this.#sendProgress();
-    else if (!isSameProgress(progress, this.#sentProgress)) this.#progressThrottle.want();
+    else if (!isSameProgress(progress, this.#sentProgress)) this.#progressThrottle.trigger();
   }
 
   #sendProgress(): void {

@@ -50,11 +50,11 @@ const common = {
 } as const;
 
 export const historyMethods = {
-  describe: defineMethod('describe', { ...common, answer: description }),
+  describe: defineMethod('describe', { ...common, response: description }),
   /** Null if the record cannot be read. */
-  chainAt: defineMethod('chain-at', { ...common, question: count, answer: v.nullable(count) }),
+  chainAt: defineMethod('chain-at', { ...common, request: count, response: v.nullable(count) }),
   /** A `logBatch` that follows the record. It ends with a record, and is empty at the end of the log. */
-  readAfter: defineMethod('read-after', { ...common, question: count, answer: BYTES }),
+  readAfter: defineMethod('read-after', { ...common, request: count, response: BYTES }),
 };
 
 export interface HistorySource {

@@ -118,7 +118,7 @@ export class CopyHousekeeping {
     const { active, files, clock } = this.#options;
     const deadlineMs = clock.monotonicMs() + replicationLimits.backupWaitMs;
     while (active() === undefined && files.appliedLsn < lsn && clock.monotonicMs() < deadlineMs)
-      await sleep(clock, replicationLimits.progressPaceMs);
+      await sleep(clock, replicationLimits.progressIntervalMs);
   }
 
   /** Records a backup of any copy of this storage group, so that the log up to its end may be truncated. */

@@ -121,7 +121,7 @@ export class Follower {
 
   constructor(options: FollowerOptions) {
     this.#options = options;
-    this.#applyThrottle = new Throttle(options.clock, replicationLimits.progressPaceMs, () =>
+    this.#applyThrottle = new Throttle(options.clock, replicationLimits.progressIntervalMs, () =>
       this.#applyWanted.raise(),
     );
   }
@@ -322,7 +322,7 @@ export class Follower {
       return onFatal(error);
     }
     this.#acknowledge(channel, epoch, lsn);
-    this.#applyThrottle.want();
+    this.#applyThrottle.trigger();
   }
 
   /**
@@ -356,7 +356,7 @@ export class Follower {
     if (lsn <= this.#committedLsn) return;
     this.#committedLsn = lsn;
     if (this.#gatheredBytes >= replicationLimits.replayAtOnceBytes) this.#applyWanted.raise();
-    else this.#applyThrottle.want();
+    else this.#applyThrottle.trigger();
   }
 
   async #applyLoop(): Promise<void> {

@@ -29,8 +29,8 @@ const describeHostMethod = defineMethod('describe-host', {
   callers: ['mailbox'],
   timeoutMs: 1_500,
   level: neededLevel.archive,
-  question: text(64),
-  answer: unchecked<Known | null>(),
+  request: text(64),
+  response: unchecked<Known | null>(),
 });
 
 interface DescribingHost {

@@ -44,7 +44,7 @@ export class EtcdSpaceWatch {
   /** The last one stays while etcd is unavailable: an outage resolves nothing. */
   report(): EtcdSpaceReport | undefined {
     if (JSON.stringify(this.#options.settings()) === this.#opened?.key) return this.#report;
-    this.#work.nudge();
+    this.#work.trigger();
     return undefined;
   }
 

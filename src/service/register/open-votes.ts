@@ -24,8 +24,8 @@ const ASK_TIMEOUT_MS = 1_000;
 const acceptorMethod = defineMethod('acceptor', {
   callers: voteCallers.look,
   timeoutMs: ASK_TIMEOUT_MS,
-  question: unchecked<unknown>(),
-  answer: unchecked<unknown>(),
+  request: unchecked<unknown>(),
+  response: unchecked<unknown>(),
 });
 
 /** The vote on this host's disk, on hosts whose role lets them have one; whether it counts is the set's matter. */

@@ -428,7 +428,7 @@ class ActionPlan {
   }
 
   #isReachable(address: string): boolean {
-    return this.#isOurs(address) || this.#surroundings.scripts.hasWayOut(address);
+    return this.#isOurs(address) || this.#surroundings.scripts.hasOutboundRoute(address);
   }
 
   #mark(name: MarkName, forMs: number, note?: number): Mark {

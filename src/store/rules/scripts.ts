@@ -29,7 +29,7 @@ export interface Scripts {
   redirectsOutside(ownerId: number): boolean;
   setRedirectsOutside(isAllowed: boolean): Promise<void>;
   /** Whether a send connector takes mail for it. */
-  hasWayOut(address: string): boolean;
+  hasOutboundRoute(address: string): boolean;
 }
 
 const SCRIPTS_SETTING = 'sieve-scripts';
@@ -89,7 +89,7 @@ export class StoredScripts implements Scripts {
     return this.#record((state) => planSetting(state, REDIRECTS_SETTING, Buffer.from(String(isAllowed))));
   }
 
-  hasWayOut(address: string): boolean {
+  hasOutboundRoute(address: string): boolean {
     return connectorFor(this.#organisation.connectors, domainOf(address)) !== undefined;
   }
 

@@ -7,7 +7,7 @@ import { INBOX } from '../../mail/mailbox-name.ts';
 import { type ExportedMessage, exportedPage } from '../../mailbox/handlers/export-handlers.ts';
 import type { ExportedFile } from '../../store/data/data-kind.ts';
 import { plainUidl } from '../../store/imported/imported-rows.ts';
-import { folderIdsOf, heldMessages, type MergePort, patiently } from '../merge/merge-mailbox.ts';
+import { folderIdsOf, heldMessages, type MergePort, withRetries } from '../merge/merge-mailbox.ts';
 import type { WrittenIds } from './maildir-writer.ts';
 
 export interface ExportedFolder {
@@ -21,7 +21,7 @@ export interface ExportedFolder {
 /** Those with messages. */
 export async function foldersOf(port: MergePort, address: string): Promise<readonly ExportedFolder[]> {
   const known = await folderIdsOf(port, address);
-  const held = await patiently(port.rest, () => heldMessages(port, address, known && true));
+  const held = await withRetries(port.rest, () => heldMessages(port, address, known && true));
   const folders = new Map(known?.map((folder) => [folder.id, folder]));
   return [...Map.groupBy(held, ({ folderId }) => folderId)].map(([id, messages]) => {
     const [name, folder] = [messages[0]?.folderName ?? '', folders.get(id)];
@@ -35,7 +35,7 @@ export async function foldersOf(port: MergePort, address: string): Promise<reado
 /** What it has beside its mail. A copy of the previous release gives none of it. */
 export async function filesOf(port: MergePort, address: string): Promise<readonly ExportedFile[]> {
   try {
-    return await patiently(port.rest, () => call(port, messageMethods.exportFiles, { address }));
+    return await withRetries(port.rest, () => call(port, messageMethods.exportFiles, { address }));
   } catch (error) {
     if (isProblem(error, 'UnknownMethod')) return [];
     throw error;
@@ -48,7 +48,7 @@ export async function* messagesOf(port: MergePort, folderId: number): AsyncGener
     const request = { folderId, afterUid };
     const page = decode(
       exportedPage,
-      await patiently(port.rest, () => call(port, messageMethods.exportMessages, request)),
+      await withRetries(port.rest, () => call(port, messageMethods.exportMessages, request)),
     );
     const last = page.at(-1);
     if (last === undefined) return;

@@ -12,7 +12,7 @@ import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { quotedString } from '../../mail/sieve/folder-references.ts';
 import { checkCapacity, findScript } from '../../mail/sieve/script-set.ts';
 import { textOf } from '../../platform/config/yaml-text.ts';
-import { nameInRequests, patiently } from '../merge/merge-mailbox.ts';
+import { nameInRequests, withRetries } from '../merge/merge-mailbox.ts';
 import { type OldScript, type RewrittenScript, rewriteScripts, runningScripts } from './imported-rules.ts';
 import { importLimits } from './limits.ts';
 import type { OldLayout } from './old-names.ts';
@@ -129,7 +129,7 @@ function withIspConfig(files: readonly ScriptFile[], activePath: string | undefi
 async function bringOne({ path, name, text }: ScriptFile & RewrittenScript, wasActive: boolean, run: ImportRun) {
   const { port, before } = run;
   const owner = nameInRequests(run.target);
-  const scripts = await patiently(port.rest, () => call(port, ruleMethods.scripts, { owner }));
+  const scripts = await withRetries(port.rest, () => call(port, ruleMethods.scripts, { owner }));
   const known = findScript(scripts, name);
   const earlier = before.scripts.get(name);
   const skipped = (outcome: string) => ({ outcome, isStored: false });
@@ -140,7 +140,7 @@ async function bringOne({ path, name, text }: ScriptFile & RewrittenScript, wasA
     return skipped(`this script was not imported: the mailbox has another one called ${name}`);
   const isActive = wasActive && !scripts.some((each) => each.isActive);
   const script = { owner, name, text, ...(known === undefined ? { isActive } : {}) };
-  await patiently(port.rest, () =>
+  await withRetries(port.rest, () =>
     call(port, ruleMethods.importScript, script).catch((error: unknown) => {
       if (!isProblem(error, 'UnknownMethod')) throw error;
       // A copy of the previous release writes no notices.

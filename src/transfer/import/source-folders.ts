@@ -10,7 +10,7 @@ import { call } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { INBOX, normaliseMailboxName } from '../../mail/mailbox-name.ts';
-import { type MergePort, type MergeTarget, nameInRequests, patiently } from '../merge/merge-mailbox.ts';
+import { type MergePort, type MergeTarget, nameInRequests, withRetries } from '../merge/merge-mailbox.ts';
 import { folderOf } from '../merge/merge-plan.ts';
 import type { ImportedBefore } from './import-history.ts';
 import type { Tally } from './tally.ts';
@@ -49,7 +49,7 @@ export async function importFolders(
     const some = changed.slice(first, first + directoryLimits.maxImportedFolders);
     const request = { address: nameInRequests(target), folders: some };
     try {
-      const refused = await patiently(port.rest, () => call(port, messageMethods.importFolders, request));
+      const refused = await withRetries(port.rest, () => call(port, messageMethods.importFolders, request));
       for (const { name, why } of refused) tally.remark(name, `this folder was not imported: ${why}`);
       for (const { name, isSubscribed } of some)
         if (!refused.some((each) => each.name === name)) before.folders.set(name, isSubscribed);

@@ -147,8 +147,8 @@ export class MailboxMerger<M extends SourceMessage> {
     const folderNames = this.#source.subscriptions.map((folderName) =>
       targetFolder === null ? folderName : folderOf({ folderName }, targetFolder),
     );
-    for (let first = 0; first < folderNames.length; first += directoryLimits.maxSubscriptionsPerQuestion) {
-      const some = folderNames.slice(first, first + directoryLimits.maxSubscriptionsPerQuestion);
+    for (let first = 0; first < folderNames.length; first += directoryLimits.maxSubscriptionsPerRequest) {
+      const some = folderNames.slice(first, first + directoryLimits.maxSubscriptionsPerRequest);
       await call(this.#port, messageMethods.subscribe, { address, folderNames: some });
     }
   }
@@ -170,7 +170,7 @@ export async function heldMessages(copy: Peer, address: string, withIds?: true):
 /** Undefined below the format level at which mail keeps the ids of another server. */
 export async function folderIdsOf(port: MergePort, address: string) {
   try {
-    return await patiently(port.rest, () => call(port, importMethods.folderIds, { address }));
+    return await withRetries(port.rest, () => call(port, importMethods.folderIds, { address }));
   } catch (error) {
     if (isProblem(error, 'UnknownMethod') || isProblem(error, 'FormatLevelTooLow')) return undefined;
     throw error;
@@ -183,7 +183,7 @@ export function mayHelp(error: Problem): boolean {
 }
 
 /** For questions that may be asked again: a failover takes seconds. `rest`: between two attempts. */
-export async function patiently<T>(rest: () => Promise<void>, ask: () => Promise<T>): Promise<T> {
+export async function withRetries<T>(rest: () => Promise<void>, ask: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await ask();

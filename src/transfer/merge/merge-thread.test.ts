@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { temporaryProblem } from '../../base/problem.ts';
-import { patiently } from './merge-mailbox.ts';
+import { withRetries } from './merge-mailbox.ts';
 import { pauseAfter } from './merge-thread.ts';
 
 /** When a request that fails for `outageMs` succeeds. */
@@ -10,7 +10,7 @@ async function resumesAfter(outageMs: number): Promise<number> {
   const rest = async () => {
     nowMs += pauseAfter(++failures);
   };
-  return await patiently(rest, () =>
+  return await withRetries(rest, () =>
     nowMs < outageMs ? Promise.reject(temporaryProblem('NotActive', 'offline')) : Promise.resolve(nowMs),
   );
 }

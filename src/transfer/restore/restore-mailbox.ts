@@ -15,7 +15,7 @@ import {
   type MergePort,
   type MergeResult,
   type MergeTarget,
-  patiently,
+  withRetries,
 } from '../merge/merge-mailbox.ts';
 import { backupMail, mailboxInBackup } from './backup-mail.ts';
 
@@ -97,7 +97,7 @@ async function mergeFrom(
   // With a target folder the administrator wants to look at mail, and not to change the mailbox.
   if (order.guid !== undefined && order.targetFolder === null) {
     const request = { address: order.guid, saved: savedData(source, mail.mailbox) };
-    for (const note of await patiently(port.rest, () => call(port, messageMethods.restoreData, request)))
+    for (const note of await withRetries(port.rest, () => call(port, messageMethods.restoreData, request)))
       onProgress(note);
   }
   return { ...result, lsn: copy.lsn };

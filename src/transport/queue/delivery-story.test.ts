@@ -33,7 +33,7 @@ test('delivery: a large message is on its way: small ones pass it, and it takes 
   const large = story.send('x'.repeat(deliveryClientLimits.maxConcurrentBytes + 1));
   for (let turn = 0; turn < 20; turn++) await story.clock.advance(1);
   assert.equal(story.store.attempts, 1);
-  assert.ok(story.bytesOnTheWay < deliveryClientLimits.largeMessageBytes);
+  assert.ok(story.bytesInFlight < deliveryClientLimits.largeMessageBytes);
   const small = story.send('small');
   await story.calm();
   assert.equal(story.store.attempts, 2);

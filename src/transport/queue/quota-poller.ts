@@ -31,7 +31,7 @@ export class QuotaPoller {
     this.#isPolling = true;
     this.#forget();
     const owed = [...this.#options.queue.owed()].filter(([address]) => !this.#triedMs.has(address));
-    for (const [address, sizeBytes] of owed.slice(0, redeliveryLimits.maxRoomQuestions))
+    for (const [address, sizeBytes] of owed.slice(0, redeliveryLimits.maxQuotaChecks))
       await this.#check(address, sizeBytes);
     this.#isPolling = false;
   }

@@ -9,7 +9,7 @@ import type { SpamFilter } from './spam-filter.ts';
 
 export type ReceptionKind = 'smtp' | 'lmtp' | 'submission';
 
-type OutboundRoute = 'open' | keyof typeof replies.wayOut;
+type OutboundRoute = 'open' | keyof typeof replies.outboundRoute;
 
 export interface ReceptionPorts {
   /** `sizeBytes`: as the client declared it, or 0. */

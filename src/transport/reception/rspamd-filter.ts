@@ -146,9 +146,11 @@ export class RspamdFilter implements SpamFilter {
 
   /** Or why it has said nothing. */
   async #ask(url: string, headers: Record<string, string>, body: Pieces): Promise<Finding | string> {
-    const { timeoutMs, maxAnswerBytes } = spamFilterLimits;
+    const { timeoutMs, maxResponseBytes } = spamFilterLimits;
     try {
-      return readFinding(await this.#options.post({ url, path: '/checkv2', headers, body, timeoutMs, maxAnswerBytes }));
+      return readFinding(
+        await this.#options.post({ url, path: '/checkv2', headers, body, timeoutMs, maxResponseBytes }),
+      );
     } catch (error) {
       return messageOf(error);
     }

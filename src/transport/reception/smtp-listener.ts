@@ -235,7 +235,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   /** Returns a reply if the recipient is refused. Only logged-in clients may send to other domains. */
   async #resolve(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
     const back = await this.#ports.returnRoute(recipient);
-    if (typeof back === 'string') return replies.wayOut[back];
+    if (typeof back === 'string') return replies.outboundRoute[back];
     if (back !== undefined) return senderOf(session) === '' ? [back] : replies.onlyReports;
     const storageGroup = loginOf(session)?.storageGroup;
     const response = await this.#ports.resolve(recipient, declaredBytes(session), storageGroup !== undefined);
@@ -245,7 +245,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     }
     if (response.outcome !== 'not-local' || storageGroup === undefined) return replies.recipient[response.outcome];
     const way = await this.#ports.outboundRoute(recipient, storageGroup);
-    return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.wayOut[way];
+    return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.outboundRoute[way];
   }
 
   acceptedRecipients(session: SMTPServerSession): number {

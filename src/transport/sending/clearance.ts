@@ -17,7 +17,7 @@ export interface ClearanceOptions {
 
 type Located = { readonly finder: CopyFinder; readonly state: AccountState } | 'purged' | 'unavailable';
 
-const PATIENCE = { waitMs: directoryLimits.wayOutWaitMs };
+const PATIENCE = { waitMs: directoryLimits.outboundRouteWaitMs };
 
 export class Clearance {
   readonly #options: ClearanceOptions;

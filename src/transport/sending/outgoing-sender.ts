@@ -316,7 +316,7 @@ export class OutgoingSender {
       } catch (error) {
         if (!isProblem(error)) throw error;
       }
-      if (!isTold) await changeOrDelay(finder, clock, outgoingSenderLimits.tellPauseMs);
+      if (!isTold) await changeOrDelay(finder, clock, outgoingSenderLimits.notifyPauseMs);
     }
   }
 }

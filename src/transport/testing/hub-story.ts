@@ -100,8 +100,8 @@ export class HubStory {
   }
 
   /** On the channel that the hub keeps to the active copy. */
-  get bytesOnTheWay(): number {
-    return this.#parts.finder.active()?.rpc.bytesOnTheWay ?? 0;
+  get bytesInFlight(): number {
+    return this.#parts.finder.active()?.rpc.bytesInFlight ?? 0;
   }
 
   get #parts() {

@@ -22,8 +22,9 @@ export class SavedResult {
 
   private constructor(uids: UidSet) {
     this.uids = uids;
-    const text = uids.ranges().length * LEAST_RANGE_BYTES <= searchLimits.toldResultBytes ? uids.toString() : undefined;
-    this.told = text !== undefined && text.length <= searchLimits.toldResultBytes ? text : undefined;
+    const text =
+      uids.ranges().length * LEAST_RANGE_BYTES <= searchLimits.reportedResultBytes ? uids.toString() : undefined;
+    this.told = text !== undefined && text.length <= searchLimits.reportedResultBytes ? text : undefined;
   }
 
   /** `found` ascend, and are among `view`. */

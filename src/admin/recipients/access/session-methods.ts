@@ -27,6 +27,6 @@ export const openSessionsMethod = defineMethod('open-sessions', {
   callers: commandHosts,
   timeoutMs: 2 * LAST_LOGINS_MS,
   level: 8,
-  question: v.strictObject({ guid: text(64) }),
-  answer: v.array(sessionSchema),
+  request: v.strictObject({ guid: text(64) }),
+  response: v.array(sessionSchema),
 });

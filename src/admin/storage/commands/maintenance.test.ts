@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CopyComparison, CopyReport, CopyUpkeepReport } from '../../context.ts';
+import type { CopyComparison, CopyReport, HousekeepingReport } from '../../context.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
 
@@ -44,9 +44,9 @@ class MaintainedCluster extends FakeCluster {
 
 /** The passive copy says this of what is done for it. */
 class UpkeptCluster extends FakeCluster {
-  readonly #upkeep: Partial<CopyUpkeepReport>;
+  readonly #upkeep: Partial<HousekeepingReport>;
 
-  constructor(upkeep: Partial<CopyUpkeepReport>) {
+  constructor(upkeep: Partial<HousekeepingReport>) {
     super();
     this.#upkeep = upkeep;
   }
@@ -87,7 +87,7 @@ test('Test-StorageGroupCopy: copies that differ: the active host is asked, folde
 
 test('Get-ContentIndexStatus: an index that is behind: says how long it needs, unless its host is an earlier version', async () => {
   const earlier = { state: 'Crawling', backlog: 9_000, indexedLsn: 0, databaseLsn: 0, failure: null };
-  const secondsOf = async (contentIndex: CopyUpkeepReport['contentIndex']) => {
+  const secondsOf = async (contentIndex: HousekeepingReport['contentIndex']) => {
     const request = { command: 'Get-ContentIndexStatus', parameters: {} };
     const { rows } = await execute(new UpkeptCluster({ contentIndex }), request, 'View-Only Administrator');
     return rows.find((row) => row['Server'] === 'mbx01-node2')?.['ContentIndexSecondsLeft'];
@@ -153,7 +153,7 @@ test('Test-ReplicationHealth: mail in quarantine that nobody takes: fails the ch
 });
 
 test('Test-ReplicationHealth: a disk that runs full: fails the check of that copy and says what follows', async () => {
-  const errorWith = async (room: CopyUpkeepReport['room']): Promise<unknown> => {
+  const errorWith = async (room: HousekeepingReport['room']): Promise<unknown> => {
     const order = { command: 'Test-ReplicationHealth', parameters: {} };
     const { rows } = await execute(
       new UpkeptCluster(room === undefined ? {} : { room }),

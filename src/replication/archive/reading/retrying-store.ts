@@ -11,7 +11,7 @@ export function retryingStore(store: ObjectStore, clock: Clock, onWait?: OutageR
   let limitMs = archiveLimits.firstContactMs;
   const retried = async <T>(call: () => Promise<T>): Promise<T> => {
     const result = await retryDuringOutage({ clock, limitMs, onWait }, call);
-    limitMs = archiveLimits.restorePatienceMs;
+    limitMs = archiveLimits.restoreRetryLimitMs;
     return result;
   };
   async function* list(folder: string, after?: string): AsyncGenerator<StoredObject> {
