@@ -45,10 +45,14 @@ test('pinned recipients: an address changes hands during a command: it acts on t
   ] as const;
   for (const [command, parameters] of commands) {
     const { first, id, run, rename } = await changingHands();
-    const { recipients: people, scripts } = first;
+    const { recipients, scripts } = first;
     const changes = (each: number): number =>
-      [people.access.delegates(each), people.senders(each), people.access.appPasswords(each), scripts.of(each)].flat()
-        .length + Number(first.mailboxById(each) === undefined);
+      [
+        recipients.access.delegates(each),
+        recipients.senders(each),
+        recipients.access.appPasswords(each),
+        scripts.of(each),
+      ].flat().length + Number(first.mailboxById(each) === undefined);
     await run(command, parameters, rename);
     assert.deepEqual([changes(id), changes(first.mailboxByAddress(ANNA)?.id ?? 0)], [1, 0], command);
   }

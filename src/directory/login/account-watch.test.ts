@@ -53,18 +53,18 @@ const changes: readonly (readonly [string, number, (story: Story) => Promise<unk
   [
     'unlinked from its directory entry',
     7,
-    ({ store: { recipients: people }, id }) =>
-      people.identities.bind(ADDRESS, 'x').then(() => people.change(id, { unbinds: true })),
+    ({ store: { recipients }, id }) =>
+      recipients.identities.bind(ADDRESS, 'x').then(() => recipients.change(id, { unbinds: true })),
   ],
   [
     'locked and unlocked',
     7,
-    ({ store: { recipients: people }, id }) => people.setLocked(id, true).then(() => people.setLocked(id, false)),
+    ({ store: { recipients }, id }) => recipients.setLocked(id, true).then(() => recipients.setLocked(id, false)),
   ],
   [
     'removed and brought back',
     7,
-    ({ store: { recipients: people }, id }) => people.remove(id).then(() => people.bringBack(id, null)),
+    ({ store: { recipients }, id }) => recipients.remove(id).then(() => recipients.bringBack(id, null)),
   ],
 ];
 

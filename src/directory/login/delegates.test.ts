@@ -114,8 +114,8 @@ const changes: readonly (readonly [string, ends: number, (story: Story) => Promi
   [
     "somebody else's right is removed",
     0,
-    async ({ there: { recipients: people }, info, bo }) => {
-      for (const isGranted of [true, false]) await people.access.setDelegate(info.id, bo.guid, isGranted);
+    async ({ there: { recipients }, info, bo }) => {
+      for (const isGranted of [true, false]) await recipients.access.setDelegate(info.id, bo.guid, isGranted);
     },
   ],
 ];

@@ -65,14 +65,14 @@ export const outboxHandlers: readonly CopyHandler[] = [
     await store.settled(hasRecipients ? undefined : account?.id);
     return { verdict } as const;
   }),
-  committed(senderMethods.targets, ({ recipients: people }, { recipients }) => ({
-    recipients: people.sending.targetsOf(recipients),
+  committed(senderMethods.targets, (store, { recipients }) => ({
+    recipients: store.recipients.sending.targetsOf(recipients),
   })),
   committed(senderMethods.hold, (_, { guid }, { outgoing }) => outgoing().held.report(guid)),
 ];
 
-function stateOf({ recipients: people }: CopyStore, guid: string): AccountState | null {
-  const account = people.sending.find(guid);
+function stateOf({ recipients }: CopyStore, guid: string): AccountState | null {
+  const account = recipients.sending.find(guid);
   if (account === undefined || account.place === 'moved') return null;
   if (!account.isLocked) return 'open';
   return account.place === 'removed' ? 'removed' : 'locked';

@@ -37,19 +37,19 @@ async function worldOf(epoch: number, formatLevel = HIGHEST_LEVEL): Promise<Worl
 /** Anna gets data of every kind. A new kind adds its lines here. */
 async function fill(world: World): Promise<Mailbox> {
   const { store } = world;
-  const { recipients: people, settings } = store;
+  const { recipients, settings } = store;
   const { mailbox, inbox } = await makeMailbox(store, ANNA);
   const { id } = mailbox;
-  await people.identities.bind(ANNA, 'uid=anna');
+  await recipients.identities.bind(ANNA, 'uid=anna');
   await store.setCredential(id, '$hash');
-  await people.rename(id, { added: ['info@example.test'] });
+  await recipients.rename(id, { added: ['info@example.test'] });
   await settings.setLimits(id, { messages: 1_000 });
   await settings.set(id, { recipientsPerHour: 5 });
-  await people.access.setDelegate(id, 'a'.repeat(32), true);
-  await people.access.addAppPassword(id, 'phone');
-  await people.access.addPasskey(id, { id: 'a2V5', name: 'laptop', site: 'example.test', publicKey: 'cHVibGlj' });
-  await people.setSenders(id, ['b'.repeat(32)]);
-  await people.countSent(id, 5, LIMITS);
+  await recipients.access.setDelegate(id, 'a'.repeat(32), true);
+  await recipients.access.addAppPassword(id, 'phone');
+  await recipients.access.addPasskey(id, { id: 'a2V5', name: 'laptop', site: 'example.test', publicKey: 'cHVibGlj' });
+  await recipients.setSenders(id, ['b'.repeat(32)]);
+  await recipients.countSent(id, 5, LIMITS);
   await store.scripts.change(id, (none) => withActive(withScript(none, 'away', SCRIPT), 'away'));
   await store.deliver(letter(1));
   await store.append(inbox.id, [newMessage('kept'), newMessage('deleted', { flags: FLAG_DELETED })]);
@@ -65,8 +65,8 @@ async function fill(world: World): Promise<Mailbox> {
   await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });
   const values = [{ name: '/comment', value: Buffer.from('ours') }];
   await settings.setAnnotations([{ place: { mailboxId: id, folderId: 0, owner: SHARED }, values }]);
-  await people.forward(id, { to: 'anna@far.test', elsewhere: ['anna@far.test'], keepsCopy: true });
-  await people.setLocked(id, true);
+  await recipients.forward(id, { to: 'anna@far.test', elsewhere: ['anna@far.test'], keepsCopy: true });
+  await recipients.setLocked(id, true);
   return mailbox;
 }
 

@@ -41,18 +41,18 @@ function assertReplays(world: World): void {
 
 test('groups: nested: each person has a message once, whoever else is named beside the group', async () => {
   const world = await worldOf('anna', 'bo', 'cy');
-  const { recipients: people } = world.store;
-  await people.createGroup({ address: at('inner'), displayName: '' }, [at('bo'), at('cy')]);
-  await people.createGroup({ address: at('all'), displayName: 'All' }, [at('anna'), at('inner'), at('bo')]);
+  const { recipients } = world.store;
+  await recipients.createGroup({ address: at('inner'), displayName: '' }, [at('bo'), at('cy')]);
+  await recipients.createGroup({ address: at('all'), displayName: 'All' }, [at('anna'), at('inner'), at('bo')]);
   assert.deepEqual(await send(world, ['anna', 'all', 'inner'], ['anna', 'bo', 'cy']), {
     told: ['delivered', 'delivered', 'delivered'],
     got: [1, 1, 1],
   });
   const again = await world.store.deliver(newDelivery(deliveries, [at('all')]));
   assert.equal(again[0]?.outcome, 'duplicate', 'of an attempt whose answer was lost');
-  await people.changeMembers(idOf(world, 'all'), { added: [], removed: [at('anna'), at('inner')] });
+  await recipients.changeMembers(idOf(world, 'all'), { added: [], removed: [at('anna'), at('inner')] });
   assert.deepEqual((await send(world, ['all'], ['anna', 'bo', 'cy'])).got, [0, 1, 0]);
-  await people.removeGroup(idOf(world, 'inner'));
+  await recipients.removeGroup(idOf(world, 'inner'));
   assert.deepEqual((await send(world, ['inner'], [])).told, ['MailboxUnknown']);
   await makeMailbox(world.store, at('inner'));
   assertReplays(world);
@@ -60,71 +60,78 @@ test('groups: nested: each person has a message once, whoever else is named besi
 
 test('groups: circles, strangers, members that are there already, too many: refused as a whole', async () => {
   const world = await worldOf('anna', 'bo');
-  const { recipients: people } = world.store;
-  await people.createGroup({ address: at('a'), displayName: '' }, [at('anna')]);
-  await people.createGroup({ address: at('b'), displayName: '' }, [at('a')]);
+  const { recipients } = world.store;
+  await recipients.createGroup({ address: at('a'), displayName: '' }, [at('anna')]);
+  await recipients.createGroup({ address: at('b'), displayName: '' }, [at('a')]);
   const records = world.journal.records.length;
-  const add = (...names: string[]) => people.changeMembers(idOf(world, 'a'), { added: names.map(at), removed: [] });
+  const add = (...names: string[]) => recipients.changeMembers(idOf(world, 'a'), { added: names.map(at), removed: [] });
   await assert.rejects(add('bo', 'b'), hasCode('MailLoop'));
   await assert.rejects(add('a'), hasCode('MailLoop'));
   await assert.rejects(add('bo', 'nobody'), hasCode('RecipientNotFound'));
   await assert.rejects(add('bo', 'anna'), hasCode('MemberExists'));
   await assert.rejects(add('bo', 'bo'), hasCode('MemberExists'));
   await assert.rejects(
-    people.changeMembers(idOf(world, 'a'), { added: [], removed: [at('bo')] }),
+    recipients.changeMembers(idOf(world, 'a'), { added: [], removed: [at('bo')] }),
     hasCode('MemberUnknown'),
   );
-  await assert.rejects(people.createGroup({ address: at('bo'), displayName: '' }, []), hasCode('MailboxExists'));
+  await assert.rejects(recipients.createGroup({ address: at('bo'), displayName: '' }, []), hasCode('MailboxExists'));
   await assert.rejects(
-    people.createGroup({ address: at('c'), displayName: '' }, [at('x')]),
+    recipients.createGroup({ address: at('c'), displayName: '' }, [at('x')]),
     hasCode('RecipientNotFound'),
   );
-  await assert.rejects(people.changeMembers(idOf(world, 'bo'), { added: [], removed: [] }), hasCode('GroupNotFound'));
+  await assert.rejects(
+    recipients.changeMembers(idOf(world, 'bo'), { added: [], removed: [] }),
+    hasCode('GroupNotFound'),
+  );
   assert.equal(world.journal.records.length, records);
-  await people.createGroup({ address: at('empty'), displayName: '' }, []);
+  await recipients.createGroup({ address: at('empty'), displayName: '' }, []);
   assert.deepEqual((await send(world, ['empty'], [])).told, ['MailboxUnknown']);
 });
 
 test('groups: somebody is full: gets the message all the same; when everybody is, the sender hears of it', async () => {
   const world = await worldOf('anna', 'bo');
-  const { recipients: people, settings } = world.store;
-  await people.createGroup({ address: at('all'), displayName: '' }, [at('anna'), at('bo')]);
+  const { recipients, settings } = world.store;
+  await recipients.createGroup({ address: at('all'), displayName: '' }, [at('anna'), at('bo')]);
   await settings.setLimits(idOf(world, 'bo'), { messages: 0 });
   assert.deepEqual(await send(world, ['all'], ['anna', 'bo']), { told: ['delivered'], got: [1, 1] });
-  assert.equal(people.refusal(at('all'), 10), undefined);
+  assert.equal(recipients.refusal(at('all'), 10), undefined);
   await settings.setLimits(idOf(world, 'anna'), { messages: 0 });
   assert.deepEqual(await send(world, ['all'], ['anna', 'bo']), { told: ['MailboxFull'], got: [0, 0] });
-  assert.equal(people.refusal(at('all'), 10), 'MailboxFull');
+  assert.equal(recipients.refusal(at('all'), 10), 'MailboxFull');
 });
 
 test('forwarding: to somebody else, with and without a copy, and never into nothing', async () => {
   const world = await worldOf('anna', 'bo', 'cy');
-  const { recipients: people } = world.store;
+  const { recipients } = world.store;
   const [anna, bo] = [idOf(world, 'anna'), idOf(world, 'bo')];
-  await assert.rejects(people.forward(anna, { keepsCopy: true }), hasCode('NotForwarded'));
-  await people.forward(anna, { to: at('bo') });
+  await assert.rejects(recipients.forward(anna, { keepsCopy: true }), hasCode('NotForwarded'));
+  await recipients.forward(anna, { to: at('bo') });
   assert.deepEqual((await send(world, ['anna'], ['anna', 'bo'])).got, [0, 1]);
-  await people.forward(anna, { keepsCopy: true });
+  await recipients.forward(anna, { keepsCopy: true });
   assert.deepEqual((await send(world, ['anna', 'bo'], ['anna', 'bo'])).got, [1, 1]);
-  await people.forward(bo, { to: at('cy') });
+  await recipients.forward(bo, { to: at('cy') });
   assert.deepEqual((await send(world, ['anna'], ['anna', 'bo', 'cy'])).got, [1, 0, 1]);
-  await assert.rejects(people.forward(idOf(world, 'cy'), { to: at('anna') }), hasCode('MailLoop'));
-  await people.forward(anna, { keepsCopy: false });
-  await people.remove(bo);
+  await assert.rejects(recipients.forward(idOf(world, 'cy'), { to: at('anna') }), hasCode('MailLoop'));
+  await recipients.forward(anna, { keepsCopy: false });
+  await recipients.remove(bo);
   assert.deepEqual((await send(world, ['anna'], ['anna', 'cy'])).got, [1, 0], 'nobody is there to get it');
-  await assert.rejects(people.forward(idOf(world, 'cy'), { to: at('anna') }), hasCode('MailLoop'), 'bo may come back');
-  await people.forward(anna, { to: null });
-  assert.equal(people.recipients(anna), undefined);
+  await assert.rejects(
+    recipients.forward(idOf(world, 'cy'), { to: at('anna') }),
+    hasCode('MailLoop'),
+    'bo may come back',
+  );
+  await recipients.forward(anna, { to: null });
+  assert.equal(recipients.recipients(anna), undefined);
   assertReplays(world);
 });
 
 test('groups: a thousand people: one record, and no more than that', async () => {
   const names = Array.from({ length: 1_001 }, (_, index) => `p${index}`);
   const world = await worldOf(...names);
-  const { recipients: people } = world.store;
+  const { recipients } = world.store;
   const group = { address: at('all'), displayName: '' };
-  await assert.rejects(people.createGroup(group, names.map(at)), hasCode('GroupTooLarge'));
-  await people.createGroup(group, names.slice(1).map(at));
+  await assert.rejects(recipients.createGroup(group, names.map(at)), hasCode('GroupTooLarge'));
+  await recipients.createGroup(group, names.slice(1).map(at));
   const records = world.journal.records.length;
   assert.deepEqual((await send(world, ['all'], ['p0', 'p1', 'p1000'])).got, [0, 1, 1]);
   assert.equal(world.journal.records.length, records + 1);
@@ -134,9 +141,9 @@ test('groups: ten thousand people at format level 7: each gets the message, and 
   const world = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
   const names = Array.from({ length: 10_000 }, (_, index) => `p${index}`);
   for (const name of [...names, 'late']) await makeMailbox(world.store, at(name));
-  const { recipients: people } = world.store;
-  const { id } = await people.createGroup({ address: at('all'), displayName: '' }, names.map(at));
-  await assert.rejects(people.changeMembers(id, { added: [at('late')], removed: [] }), hasCode('GroupTooLarge'));
+  const { recipients } = world.store;
+  const { id } = await recipients.createGroup({ address: at('all'), displayName: '' }, names.map(at));
+  await assert.rejects(recipients.changeMembers(id, { added: [at('late')], removed: [] }), hasCode('GroupTooLarge'));
   assert.deepEqual((await send(world, ['all', 'late'], ['p0', 'p9999', 'late'])).got, [1, 1, 1]);
   assert.deepEqual((await send(world, names, ['p0', 'p9999', 'late'])).got, [1, 1, 0], 'as a directory names them');
 });

@@ -29,7 +29,7 @@ const worldAtSix = (seed: number): World => makeWorld({ journal: new MemoryJourn
 async function history(seed: number): Promise<World> {
   const [world, other, random] = [worldAtSix(seed), worldAtSix(seed + 1_000), new SeededRandom(seed)];
   const { store } = world;
-  const { recipients: people, outbox, departing, arriving } = store;
+  const { recipients, outbox, departing, arriving } = store;
   const one = <T>(list: readonly T[], otherwise: T): T => list[random.below(list.length || 1)] ?? otherwise;
   const address = (): string => one(ADDRESSES, '');
   const id = (): number => one(idsOf(store.mailboxes()), 1);
@@ -48,17 +48,17 @@ async function history(seed: number): Promise<World> {
   const leaves = (its: string) => departing.leave(its, departing.describe(its).digest, 'Other');
   const changes: readonly ((step: number) => Promise<unknown>)[] = [
     () => makeMailbox(store, address()),
-    () => people.rename(id(), { added: [address()] }),
-    () => people.rename(id(), { address: address() }),
-    () => people.remove(id()),
-    () => people.bringBack(one(idsOf(people.removed()), 1), random.below(2) === 0 ? null : address()),
-    () => people.forward(id(), { to: 'far@example.test', elsewhere: ['far@example.test'], keepsCopy: true }),
-    () => people.forward(id(), { to: random.below(2) === 0 ? null : address() }),
-    () => people.createGroup({ address: address(), displayName: 'Group' }, [address()]),
-    () => people.changeMembers(id(), { added: [address()], removed: [] }),
-    () => people.changeMembers(id(), { added: [], removed: [address()] }),
-    () => people.removeGroup(id()),
-    () => people.setSenders(id(), [guid(), guid()].slice(random.below(3))),
+    () => recipients.rename(id(), { added: [address()] }),
+    () => recipients.rename(id(), { address: address() }),
+    () => recipients.remove(id()),
+    () => recipients.bringBack(one(idsOf(recipients.removed()), 1), random.below(2) === 0 ? null : address()),
+    () => recipients.forward(id(), { to: 'far@example.test', elsewhere: ['far@example.test'], keepsCopy: true }),
+    () => recipients.forward(id(), { to: random.below(2) === 0 ? null : address() }),
+    () => recipients.createGroup({ address: address(), displayName: 'Group' }, [address()]),
+    () => recipients.changeMembers(id(), { added: [address()], removed: [] }),
+    () => recipients.changeMembers(id(), { added: [], removed: [address()] }),
+    () => recipients.removeGroup(id()),
+    () => recipients.setSenders(id(), [guid(), guid()].slice(random.below(3))),
     () => leaves(guid()),
     () => comes(random.below(3)),
     (step) => store.createFolder(id(), `F${step}`, { id: commandId(CONNECTION, step) }),
@@ -87,24 +87,24 @@ function replayed({ journal }: World, at: number): Database {
 }
 
 function answersOf(database: Database) {
-  const { recipients: people, commands, outgoing } = new Queries(database);
+  const { recipients, commands, outgoing } = new Queries(database);
   const halfLsn = database.tally.commandHalfLsn;
   const steps = Array.from({ length: STEPS }, (_, step) => step + 1);
   const hex = (bytes: Uint8Array | undefined) => bytes && Buffer.from(bytes).toString('hex');
   const outboxId = Number(database.connection.prepare('SELECT id FROM folder WHERE mailbox = 0').get()?.['id']);
   return {
-    owners: ADDRESSES.map((each) => people.ownerOf(each)),
-    departures: ADDRESSES.map((each) => people.departureOf(each)),
-    expected: ADDRESSES.map((each) => people.isExpected(each) || undefined),
-    addresses: IDS.map((id) => people.addressesOf(id).join() || undefined),
+    owners: ADDRESSES.map((each) => recipients.ownerOf(each)),
+    departures: ADDRESSES.map((each) => recipients.departureOf(each)),
+    expected: ADDRESSES.map((each) => recipients.isExpected(each) || undefined),
+    addresses: IDS.map((id) => recipients.addressesOf(id).join() || undefined),
 
-    removals: people.removals().sort((a, b) => a.mailboxId - b.mailboxId),
-    groups: IDS.filter((id) => people.isGroup(id) && people.groupIds().has(id)),
-    recipients: IDS.map((id) => people.recipientsOf(id)),
-    sources: IDS.map((id) => people.whoSendOnTo(id).join() || undefined),
-    senders: IDS.map((id) => people.sendersOf(id).join() || undefined),
-    moves: IDS.map((id) => people.moveOf(id)),
-    arrivingFolders: IDS.map((id) => people.arrivingFolder(id, 77)),
+    removals: recipients.removals().sort((a, b) => a.mailboxId - b.mailboxId),
+    groups: IDS.filter((id) => recipients.isGroup(id) && recipients.groupIds().has(id)),
+    recipients: IDS.map((id) => recipients.recipientsOf(id)),
+    sources: IDS.map((id) => recipients.whoSendOnTo(id).join() || undefined),
+    senders: IDS.map((id) => recipients.sendersOf(id).join() || undefined),
+    moves: IDS.map((id) => recipients.moveOf(id)),
+    arrivingFolders: IDS.map((id) => recipients.arrivingFolder(id, 77)),
     commands: steps.map((step) => hex(commands.responseTo({ halfLsn, id: commandId(CONNECTION, step), part: 0 }))),
     outgoing: steps.map((uid) => hex(outgoing.stateOf(outboxId, uid))),
   };

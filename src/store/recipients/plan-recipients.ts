@@ -120,12 +120,12 @@ export function recipientsSet(
   return [here, recipientAnnotation(mailboxId, { [ELSEWHERE]: value })];
 }
 
-/** The people behind these members, or the members, whichever are more. */
+/** The number of members, or of the recipients that they expand to, whichever is higher. */
 function countOf({ queries }: PlanContext, { recipientIds, elsewhere }: Taking): number {
-  const people = recipientsOf(queries, recipientIds);
-  if (people === undefined) return Number.POSITIVE_INFINITY;
-  const all = new Set([...people.elsewhere, ...elsewhere]);
-  return Math.max(people.mailboxes.length + all.size, recipientIds.length + elsewhere.length);
+  const reached = recipientsOf(queries, recipientIds);
+  if (reached === undefined) return Number.POSITIVE_INFINITY;
+  const all = new Set([...reached.elsewhere, ...elsewhere]);
+  return Math.max(reached.mailboxes.length + all.size, recipientIds.length + elsewhere.length);
 }
 
 /** Without those that are gone for good. */

@@ -246,8 +246,8 @@ export class StoredRecipients implements Recipients {
   }
 
   removed(): readonly RemovedMailbox[] {
-    const { recipients: people } = this.#queries;
-    return this.#queries.removedMailboxes().filter(({ id }) => people.moveOf(id).storageGroup === undefined);
+    const { recipients } = this.#queries;
+    return this.#queries.removedMailboxes().filter(({ id }) => recipients.moveOf(id).storageGroup === undefined);
   }
 
   bringBack(mailboxId: number, address: string | null): Promise<Mailbox> {
