@@ -416,7 +416,7 @@ function describe(fact: OtherFact): string {
     case 'MailboxPurged':
       return 'a removed mailbox was deleted for good';
     case 'IdentityBound':
-      return 'the mailbox was linked to a directory user';
+      return `the mailbox was ${fact.identity === null ? 'unlinked from its' : 'linked to a'} directory user`;
     case 'TakersSet':
       return 'its forwarding or members were set';
     case 'GroupCreated':

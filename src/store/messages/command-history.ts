@@ -84,6 +84,6 @@ export function uidsOf(pairs: readonly UidPairs[], end: 'source' | 'target'): nu
 function forgotten(): Problem {
   return new Problem(
     'CommandForgotten',
-    'Cannot determine whether the command was executed: its record has expired. Check the mailbox.',
+    'Cannot determine whether the command was executed: no record of it exists. Check the mailbox.',
   );
 }
