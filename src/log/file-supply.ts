@@ -1,8 +1,8 @@
 /**
  * Keeps log files prepared. An append to existing bytes syncs several times faster than one that extends a file, and
  * cannot find the disk full. Several are created ahead, because at full speed a file fills faster than one is created.
- * The cheapest is a truncated file, which is renamed and overwritten (record.ts explains how old records are told
- * apart). Two reserve files let the log write what a clean stop needs when the disk is full.
+ * The cheapest is a file that log truncation has freed: it is renamed and overwritten (record.ts explains how old
+ * records are told apart). Two reserve files let the log write what a clean stop needs when the disk is full.
  */
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';

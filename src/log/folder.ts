@@ -107,8 +107,8 @@ export async function readHeader(disk: Disk, folder: string, name: string): Prom
 }
 
 /**
- * Gives every file of the log its name, as the writer would have done. The last one is durably named when it resolves
- * and the folder is synced. True: some had not got theirs. `listed`: its files, where the caller has them.
+ * Gives every log file its final name, as the writer would have done, and resolves to true if it renamed any. The last
+ * file's name is durable only after the caller syncs the folder. `listed` saves listing the files again.
  */
 export async function settleNames(disk: Disk, folder: string, listed?: readonly FolderFile[]): Promise<boolean> {
   const files = listed ?? (await listLogFiles(disk, folder));

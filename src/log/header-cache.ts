@@ -1,11 +1,11 @@
 /**
- * The headers of a log's old files, in one file beside them, so that a start need not open thousands of files to learn
- * where each begins. It is only a cache: never synced, and whatever of it is missing, torn or stale is read from the
- * files and written again. Earlier releases do not read it, and may cut or replace the log under it.
+ * Caches the headers of a log's old files in one file beside them, so that a start need not open thousands of files.
+ * The cache is never synced: whatever is missing, torn or stale is read from the files and written again. Earlier
+ * releases do not read it, and may cut or replace the log without updating it.
  *
- * It is believed when its last header is that of the file on the disk. A header has the chain value of the log before
- * it, so that one vouches for all earlier ones. It grows by blocks, whose checksums are chained too: blocks of two
- * histories never pass for one.
+ * The cache is trusted if its last header matches the file on disk. A header holds the chain value of the log before
+ * it, so it vouches for all earlier ones. The cache grows by blocks, whose checksums are chained too, so blocks of two
+ * histories are never mixed.
  *
  *     block   0  magic       u32      entry   0  epoch          u32      24  previousMs  u64
  *             4  generation  u32              4  previousChain  u32      32  sizeBytes   u32

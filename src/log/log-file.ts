@@ -1,8 +1,7 @@
 /**
- * A log file: a header of 4 KiB, then records, then zeros, or, in a file that is written again, an end mark and what it
- * held before. The header ties the file to the one before it (generation, creation time, log end and chain value), so
- * that a file that is missing, swapped, doubled or from another storage group is seen from the headers alone, and so
- * that recovery knows where an older file ends without reading it.
+ * A log file: a header of 4 KiB, then records, then zeros or, in a recycled file, an end mark and the old contents. The
+ * header links the file to its predecessor (generation, creation time, log end and chain value). The headers alone
+ * therefore reveal a missing, swapped, duplicated or foreign file, and tell recovery where an older file ends.
  *
  *     0  "HFLOG\0\0\0"          40  firstLsn       u64        80  sizeBytes  u32  of the file, as prepared
  *     8  format        u32      48  previousLsn    u64        84  crc        u32  over 0..84, then 88..4096

@@ -7,16 +7,16 @@
  *    12  kind         u16
  *    14  reserved     u16  0
  *    16  lsn          u64
- *    24  durableUpTo  u64  everything up to here had been durable (and could have been answered) when this was written
+ *    24  durableUpTo  u64  everything up to here had been durable (and possibly acknowledged) when this was written
  *    32  payload
  *
  * The crc is not chained but covers the chain: a record can be checked alone, wherever it is found, and equal crcs of
  * two records still prove equal histories. The salt is the checksum of the stream's random signature. It keeps a mail
  * from carrying bytes that recovery takes for a record: nobody outside knows it.
  *
- * A file that is written again still holds older records behind its end. They are never taken for new ones: their LSNs
- * are lower. But where the end is must be told from a record that was torn, so each write there ends with a mark of 8
- * bytes, which the next record overwrites: a length of 0, then a checksum of what that record will chain to.
+ * A recycled file still holds older records after its end. Their LSNs are lower, so they are never taken for new ones.
+ * To tell that end from a torn record, each write to such a file ends with a mark of 8 bytes, which the next record
+ * overwrites: a length of 0, then a checksum of the value that the next record will chain to.
  */
 import { assert, assertUnsigned } from '../base/assert.ts';
 import { crc32 } from '../base/checksum.ts';

@@ -219,8 +219,8 @@ export class TransactionLog {
   }
 
   /**
-   * Active side: the next record. Problems: `LogBusy` (too much waits), `DiskFull` (no room for a further
-   * file; `evenIfFull` uses the reserve, for what a clean stop must write), `LogFailed` after an error of the device.
+   * Active side: appends a record. Problems: `LogBusy` (the queue is full), `DiskFull` (no space for another file;
+   * `evenIfFull` uses the reserve, for what a clean stop must write), `LogFailed` after a device error.
    */
   append(kind: number, payload: Uint8Array, options: AppendOptions = {}): { lsn: number; frame: Buffer } {
     const size = frameBytes(payload.length);

@@ -40,7 +40,7 @@ export const DUPLICATE_WINDOW_MS = DAY_MS;
 /** Delivery ids are remembered this long: longer than the transport dumpster keeps a message (7 days). */
 export const DELIVERY_MEMORY_MS = 8 * DAY_MS;
 
-/** A delivery in a divergent tail is returned only this long before the newest one, while its id is remembered. */
+/** A delivery in a divergent tail that is at most this much older than the newest one is certainly remembered. */
 export const RETURN_WITHIN_MS = DELIVERY_MEMORY_MS - DAY_MS;
 
 /** Expired delivery ids that one delivery clears away: more than come in, and never a long step after a quiet week. */

@@ -1,4 +1,4 @@
-/** The messages that a record brings in, whatever kind it is of. */
+/** Extracts the messages that a record of any kind carries. */
 import type { Fact } from '../facts.ts';
 
 export interface CarriedMessage {

@@ -341,7 +341,7 @@ export function openReader(path: string): DatabaseSync {
   assert(path !== ':memory:', 'A database in memory has one connection');
   try {
     const connection = new DatabaseSync(path, { readOnly: true, timeout: BUSY_TIMEOUT_MS });
-    // Even a mere copy into another file needs it.
+    // Even copying the database into another file needs the checksum function.
     enableRowSums(connection);
     return connection;
   } catch (error) {

@@ -1,14 +1,14 @@
 /**
- * How the schema changes: the one list of steps that lead on from the first schema (schema.ts). A step is a record of
- * the log, so every copy takes it at the same place, within the transaction that a rollback takes back. It is written
- * from its format level on: until Set-ClusterVersion a host may go back to a version that would refuse the database.
- * A new database begins with the first schema too, because replay from zero must give what a year of service gave.
+ * The migrations that follow the first schema (schema.ts). A migration is a log record, so every copy applies it at the
+ * same LSN, in a transaction that a rollback undoes. It is written only from its format level on: until
+ * Set-ClusterVersion, a host may be downgraded to a version that would refuse the database. A new database also starts
+ * with the first schema, because replay from zero must give the same database as a year of service.
  *
- * Checks, repair and digests learn the tables from this list. They rely on two rules: a table is WITHOUT ROWID, and
- * its key begins with an integer. Where that column is called `mailbox`, `folder` or `body`, the rows go with that one.
- * The table's name is part of each row's checksum, so that a row found on a stray page says whose it is.
+ * Checks, repair and digests take their tables from this list. They rely on two rules: a table is WITHOUT ROWID, and
+ * its key begins with an integer. If that column is called `mailbox`, `folder` or `body`, the rows belong to that
+ * object. The table's name is part of each row's checksum, which identifies the table of a row on a stray page.
  *
- * A step that was released never changes, down to its white space: databases are compared with its text.
+ * A released migration never changes, not even its white space: databases are compared with its text.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import type { FactOf } from '../facts.ts';

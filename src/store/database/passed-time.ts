@@ -1,14 +1,13 @@
 /**
- * How much time has certainly passed since something was recorded. No date answers that: a machine whose clock is weeks
- * ahead would take what was deleted today for old, and one whose clock is behind would date it back. So the active copy
- * counts the time for which it serves, on the clock that nobody sets, and records it every few minutes. What the
- * records add up to is never more than the time that has truly passed: hours in which nobody served are missing.
- * Whatever is forgotten for good because it is old is forgotten by this count.
+ * Counted time: a lower bound for the time that has passed since something was recorded. Dates cannot give that: a host
+ * whose clock is weeks ahead would take today's deletions for old, and one that is behind would backdate them. The
+ * active copy therefore counts its time in service on the monotonic clock, and records it every few minutes. The sum
+ * never exceeds the real time, since downtime is missing. Everything that is purged by age is purged by this count.
  *
- * The counted periods are kept, the newest first. A deleted item has a date and no position in the log, so each period
- * knows between which dates its removals lie, whatever clock gave them. An item may go when its date lies outside all
- * that the periods of its retention have given. A wrong clock thus makes a few items stay longer, and none for ever:
- * its dates go out of use with their period.
+ * The counted periods are stored, newest first. A deleted item has a date but no LSN, so each period records the range
+ * of its removal dates, whichever clock gave them. An item may be purged when its date is outside the ranges of all
+ * periods within its retention. A wrong clock thus keeps a few items longer, but none forever: its dates expire with
+ * their period.
  */
 import { PERIOD_PRECISION } from '../limits.ts';
 import type { Tally } from './database.ts';

@@ -1,21 +1,20 @@
 /**
- * A checksum in every row of the database, so that a bit that turned over on the disk is noticed before its value is
- * given out. SQLite checks nothing of what it reads back: a flag, a date or a body's place that changed is a value like
- * any other. What was weighed:
+ * A checksum in every row of the database, so that a flipped bit is noticed before its value is returned. SQLite
+ * verifies nothing that it reads: a damaged flag, date or body position looks like any other value. The options were:
  *
- * - Checksums of pages, in SQLite's checksum VFS: the thing itself, and not to be had without compiled code of our own.
+ * - Checksums of pages, in SQLite's checksum VFS: ideal, but they would need compiled code of our own.
  * - A side file of page checksums, written by the checkpoint: costs nothing when rows are read, because it can only be
- *   compared when a copy is opened or scrubbed. What turns over in between is served for a day.
+ *   compared when a copy is opened or scrubbed. Damage in between is served for up to a day.
  * - A checksum in each row: is compared whenever a row is read, goes through the same transaction as the row, and says
  *   which row it was. It is the only one that also covers what passes through memory, a copy by `backup`, or a seed.
  *
- * The last one was taken. It is a stored generated column that SQLite fills in by a function of ours: no statement can
- * forget it, and a row that is changed has a new one. Measured by itself, in processor time: a body, a message and
- * their folder are written in 5.4 µs instead of 3, the rows of 100,000 messages are read in a tenth to a quarter more.
+ * The last option is used. It is a stored generated column that SQLite fills by calling our function, so no statement
+ * can forget it and every update renews it. Measured in isolation, in CPU time: a body, a message and their folder are
+ * written in 5.4 µs instead of 3, and reading the rows of 100,000 messages takes a tenth to a quarter longer.
  *
- * A row that is missing has no checksum: folder.uid_total (queries.ts), SQLite's integrity check and the rules of
- * maintenance/check-database.ts are for those. A change takes the other columns of its row as it finds them; what is
- * served or planned from was checked when it was read, and the copies' digests are compared for the rest.
+ * Missing rows are detected by folder.uid_total (queries.ts), SQLite's integrity check and the rules of
+ * maintenance/check-database.ts. An update does not verify the other columns of its row. Whatever is served or planned
+ * from was verified when it was read, and comparing the copies' digests covers the rest.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { crc32 } from '../../base/checksum.ts';

@@ -32,7 +32,7 @@ export const SCHEMA_VERSION_WITH_HEADS = 4;
 export const SCHEMA_VERSION_WITH_OUTBOX = 5;
 
 /**
- * The same for people (recipient-rows.ts), of whom an earlier program would show those that were removed. The first
+ * The same for recipients (recipient-rows.ts), of whom an earlier program would show those that were removed. The first
  * further address, new name or removal takes the step.
  */
 export const SCHEMA_VERSION_WITH_RECIPIENTS = 6;

@@ -27,10 +27,7 @@ export interface TailMessage {
   readonly index: number;
   readonly sizeBytes: number;
   readonly crc32: number;
-  /**
-   * By which the new history knows it: of a delivery its own, of what a session or a restore
-   * added one that follows from its command or its record.
-   */
+  /** The id in the new history: a delivery's own, or for an appended message one derived from its command or record. */
   readonly deliveryId: Buffer;
   /** For an appended message, the creation time of its log file. */
   readonly acceptedMs: number;
@@ -38,9 +35,9 @@ export interface TailMessage {
   /** Only for a delivery. */
   readonly recipients: readonly string[];
   readonly targets: readonly TailTarget[];
-  /** Where it was put, of what was added or had come back; undefined for a delivery. */
+  /** The folder of an appended or returned message; undefined for a delivery. */
   readonly folderId: number | undefined;
-  /** For a message that had come back from a quarantine before: the record behind its own has them. */
+  /** For a message that was already returned from a quarantine once: its flags, which the next record sets. */
   marks?: Pick<AppendedMessage, 'flags' | 'keywords'>;
   /** The tail removes it again, everywhere. */
   isRemoved: boolean;
@@ -50,7 +47,7 @@ export interface TailRecord {
   readonly lsn: number;
   /** Undefined for one that this version does not know. */
   readonly fact: Fact | undefined;
-  /** The creation time of the record's log file. */
+  /** This and `fileCreatedMs` come from the header of the record's log file. */
   readonly signature: Buffer;
   readonly fileCreatedMs: number;
   /** For mail that was exported from a database: the folder that the fact's id stood for. */
@@ -77,15 +74,15 @@ export interface TailChange {
 
 /** What has become of a message of the tail in the history that won. */
 export type TailMessageState =
-  /** `placeless`: its folder was removed since then, and with it whose it was. */
+  /** `placeless`: its folder has been removed since, so its mailbox is unknown. */
   | { readonly state: 'there' | 'removed' | 'too-old' | 'placeless' }
   /**
-   * `recipients`: those who do not have it, except any whose address has passed to another user; `place`: where it
-   * belongs, of what was added.
+   * `recipients`: those who lack the message, except any whose address has passed to another user. `place`: the folder
+   * of an appended message.
    */
   | { readonly state: 'missing'; readonly recipients: readonly string[]; readonly place: MailPlace | undefined };
 
-/** A tail may be days long: of its messages only those from `first` on are kept, and of everything only so much. */
+/** A tail can cover days, so only a bounded part of it is held: messages from `first` on, and the first changes. */
 export interface TailWindow {
   readonly first: number;
   readonly maxMessages: number;
@@ -95,7 +92,7 @@ export interface TailWindow {
 export class DivergentTail {
   readonly messages: TailMessage[] = [];
   readonly changes: TailChange[] = [];
-  /** Of the whole tail. */
+  /** The counts cover the whole tail, not only the window. */
   messageCount = 0;
   changeCount = 0;
   /** One of its epochs began with a gap of UIDs. */
@@ -245,10 +242,7 @@ export class DivergentTail {
     }
   }
 
-  /**
-   * Of the tail's own messages. A range may span a whole folder, and a folder may
-   * have many of them: the smaller is walked.
-   */
+  /** Covers only the tail's own messages. Either a range or that set can be large, so the smaller one is iterated. */
   #uidsIn(folderId: number, ranges: readonly UidRange[]): number[] {
     const folder = this.#places.get(folderId);
     if (folder === undefined) return [];
@@ -262,8 +256,8 @@ export class DivergentTail {
   // ── in the history that won ──────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * `queries`: of a copy of that history. A delivery whose id may have been forgotten there is not asked for: it would
-   * come back to a user who deleted it long ago.
+   * `queries` reads a copy of the surviving history. A delivery whose id may have expired there is not returned: a user
+   * may have deleted the message long ago.
    */
   stateOf(message: TailMessage, queries: Queries): TailMessageState {
     if (message.isRemoved) return { state: 'removed' };
@@ -350,7 +344,7 @@ function foldersOf(fact: Fact): readonly number[] {
   return 'folderId' in fact && !/^(AnnotationsSet|RightsSet|RightsGranted)$/.test(fact.type) ? [fact.folderId] : [];
 }
 
-/** An LSN is given once in a stream, so every copy that lost the record makes the same of it. */
+/** An LSN is unique in a stream, so every copy that lost the record derives the same id. */
 function idOfAdded({ fact, signature, lsn }: TailRecord, index: number): Buffer {
   const command = fact?.type === 'MessagesAppended' ? fact.command : undefined;
   return command ? returnIdOfCommand(command, index) : returnIdOf(`${signature.toString('hex')} ${lsn}`, index);
@@ -368,7 +362,7 @@ function subjectOf(fact: OtherFact): Pick<TailChange, 'mailboxId' | 'folderId'> 
   return { mailboxId, folderId };
 }
 
-/** For people who decide whether to do it again. */
+/** Describes a change for the administrator, who decides whether to repeat it. */
 function describe(fact: OtherFact): string {
   if (isAboutAccess(fact)) return describeAccess(fact);
   switch (fact.type) {

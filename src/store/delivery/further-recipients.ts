@@ -120,7 +120,7 @@ function onlyElsewhere(queries: Queries, targets: Targets): readonly string[] | 
   return away.values().take(MAX_FALLBACK_RECIPIENTS).toArray();
 }
 
-/** Whether mail to `from` may come by `to`, also by way of those who are removed now and may come back. */
+/** Whether mail to `from` can reach `to`, also through removed mailboxes, which may be restored. */
 export function leadsTo(queries: Queries, from: readonly number[], to: number): boolean {
   const seen = new Set(from);
   for (const each of seen) {

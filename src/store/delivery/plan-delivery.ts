@@ -4,7 +4,7 @@
  * attempt was lost, the message has been deleted, or another copy is active now.
  *
  * Group members and forwarding targets in other storage groups get it through the outbox, in the same step, and a hub
- * carries it there (transport/sending/sending-on.ts). So do the redirects and replies of scripts.
+ * carries it there (transport/sending/internal-forwarder.ts). So do the redirects and replies of scripts.
  *
  * The log may end between two records, and the hub then retries. The order of the records makes that safe: first the
  * outbox, whose ids the next attempt finds, then the scripts' marks, and the delivery last.

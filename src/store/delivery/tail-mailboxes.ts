@@ -1,6 +1,6 @@
 /**
- * Which mailbox of the history that won is the one that a divergent tail means. An id from before the tail means the
- * same mailbox in both, whatever its address has become. An id that the tail itself gave out means nothing there.
+ * Maps the mailboxes of a divergent tail to those of the surviving history. An id from before the tail means the same
+ * mailbox in both, even if its address has changed. An id that the tail assigned has no meaning there.
  */
 
 import { guidIn, referenceTo } from '../../mail/transit/recipient-reference.ts';

@@ -1,9 +1,8 @@
 /**
- * Which words of a text the content index may not have yet. Nearly all are old, so they are compared as bytes where
- * they stand: to cut each one out and ask the vocabulary costs more than FTS5 needs for the whole text.
+ * Finds the words of a text that the content index may not have yet. Nearly all are known, so they are compared in
+ * place as bytes: extracting each one and querying the vocabulary costs more than FTS5 needs for the whole text.
  *
- * It is a hash table with linear probing. When it is full it forgets everything, and words are told as new once more,
- * which does no harm.
+ * It is a hash table with linear probing. A full table is cleared, and words are then harmlessly reported as new again.
  */
 import { isWordUnit } from '../../mail/search/search-words.ts';
 import { KNOWN_WORDS } from '../limits.ts';

@@ -1,12 +1,11 @@
 /**
- * Keeps the content index in step with the database, a small step at a time, through a connection that only reads. It
- * follows what is committed and not the stream of records: bodies get ascending ids that are never used twice, so what
- * is new is what lies behind the last id, and the way of every second is also the way after a restart or a rebuild.
- * There is no queue that could overflow, and the serving thread has no part in it.
+ * Keeps the content index up to date in small steps, through a read-only connection. It follows the committed database,
+ * not the log: body ids ascend and are never reused, so the new bodies are those above the last indexed id. The same
+ * code therefore handles normal operation, a restart and a rebuild. No queue can overflow, and the serving thread is
+ * not involved.
  *
- * A sweep compares both sides from time to time: bodies that nobody refers to any more leave the index. The first sweep
- * after the opening comes before anything is answered, because the database may be another one than last time
- * (restored, seeded, or set back by a loss of power).
+ * A periodic sweep removes unreferenced bodies from the index. The first sweep runs before any search is answered,
+ * because the database may have been restored, seeded or set back by a power loss since the last run.
  */
 
 import type { DatabaseSync, StatementSync } from 'node:sqlite';

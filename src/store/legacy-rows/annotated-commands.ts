@@ -1,4 +1,4 @@
-/** command-rows.ts as databases have it before schema 10. As in annotated-recipients.ts, nothing here may change. */
+/** The command history (command-rows.ts) before schema 10. As in annotated-recipients.ts, the format is frozen. */
 import type { StatementSync } from 'node:sqlite';
 import { ByteWriter } from '../../base/bytes.ts';
 import type { Database } from '../database/database.ts';

@@ -1,4 +1,4 @@
-/** The annotations of whole mailboxes under one owner, which is no mailbox. Mailbox 0 stands for the storage group. */
+/** Mailbox-wide annotations under one reserved owner id. Mailbox 0 stands for the storage group. */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';

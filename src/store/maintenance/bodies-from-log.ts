@@ -1,4 +1,4 @@
-/** Message bodies that are still in the log: in the records that brought messages in, or in pieces before them. */
+/** Finds message bodies that are still in the log, in the records that added them or in their pieces. */
 import { crc32 } from '../../base/checksum.ts';
 import { type Disk, joinName, readFile } from '../../log/disk.ts';
 import { listLogFiles } from '../../log/folder.ts';

@@ -1,12 +1,11 @@
 /**
- * Moves message bodies out of packs in which little is referred to any more, while the copy is in use, so that those
- * packs become empty and go. A body moves with its row, in the database's open transaction, and its old bytes stay
- * until that was committed and carried over: whichever commit a crash brings back, every place that it names holds its
- * body.
+ * Moves message bodies out of sparsely used packs while the copy runs, so that those packs can be deleted. A body's row
+ * is updated in the open transaction, and its old bytes stay until that is committed and checkpointed. Whichever commit
+ * survives a crash, every position in it is therefore valid.
  *
- * Moved bodies have a pack of their own: the order of the ids in it stays ascending, as a walk without a database wants
- * it, and a long body can be written in pieces, with other work in between, without a hole in the pack that grows with
- * the log. Nothing else changes: a move is not logged or replicated, and the digest leaves positions out.
+ * Moved bodies have their own pack. Its ids stay ascending, as a scan without the database requires, and a long body
+ * can be written in pieces, with other work in between, without leaving a hole in the pack for new mail. A move is not
+ * logged or replicated, and the digest leaves positions out.
  */
 import type { StatementSync } from 'node:sqlite';
 import { assert } from '../../base/assert.ts';

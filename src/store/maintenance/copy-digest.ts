@@ -1,7 +1,7 @@
 /**
- * What a copy holds as one number, and as one for each folder, so that a difference can be narrowed down. Unlike
- * store/digest.ts it leaves out where bodies lie: places are a copy's own affair (defragmentation changes them), their
- * checksums are not. What it sees is the last commit, so two copies are compared when both stand at the same LSN.
+ * A hash of a copy's contents, and one for each folder to narrow a difference down. Unlike store/digest.ts it covers
+ * the checksums of bodies but not their positions, which defragmentation changes on each copy. It sees the last commit,
+ * so two copies are compared when both are at the same LSN.
  */
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';

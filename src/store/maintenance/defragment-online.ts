@@ -1,10 +1,9 @@
 /**
- * Defragmentation of a copy that is in use, active or passive: packs in which little is referred to are emptied and go,
- * free pages of the database are given back. It works in steps of a few milliseconds, in turn with the changes, and
- * rests longer than it works. Every step is whole in itself: it may be stopped, or killed, anywhere, and what was done
- * by then stays done.
+ * Defragments a running copy, active or passive: it empties sparsely used packs and releases the database's free pages.
+ * It works in steps of a few milliseconds between changes, and pauses longer than it works. Each step is atomic, so it
+ * can be stopped or killed at any point without losing its progress.
  *
- * The bytes of a pack go when the database's next complete checkpoint has made the new places safe (commit.ts).
+ * An emptied pack is deleted after the next complete checkpoint has made the new positions durable (commit.ts).
  */
 import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Packs } from '../bodies/packs.ts';

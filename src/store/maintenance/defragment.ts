@@ -1,9 +1,7 @@
 /**
- * Defragmentation: database and packs rewritten, without free pages and without bodies that nobody refers to. What
- * the copy holds stays the same record for record; only places change, and places are each copy's own affair: another
- * copy needs no seed for it.
- *
- * Everything goes into new files first. A body that is damaged ends it, before anything was replaced.
+ * Offline defragmentation: rewrites the database and packs without free pages and unreferenced bodies. Only positions
+ * change, which each copy chooses for itself, so no other copy needs reseeding. Everything is written to new files
+ * first. A damaged body aborts the run before anything is replaced.
  */
 import { DatabaseSync } from 'node:sqlite';
 import { crc32 } from '../../base/checksum.ts';

@@ -1,4 +1,4 @@
-/** The facts behind the dumps of a copy (header, log, space): plain numbers, for people and for commands alike. */
+/** Collects the figures for the dumps of a copy (header, log, space), for printed reports and for commands. */
 import type { DatabaseSync } from 'node:sqlite';
 import { type Disk, joinName } from '../../log/disk.ts';
 import { listLogFiles } from '../../log/folder.ts';

@@ -1,11 +1,10 @@
 /**
- * Rows out of the pages of a database file, without its trees: what lies below an interior page that is
- * damaged is out of every walk's reach, and whole all the same. A leaf does not say whose it is; a row does,
- * by its shape and its checksum (row-sum.ts), and what has none that agrees is no row of ours. Shapes of pages
- * and cells: sqlite.org/fileformat2.html.
+ * Reads rows directly from the pages of a database file, because intact leaves below a damaged interior page cannot be
+ * reached through the tree. A leaf does not name its table, so a row is identified by its shape and checksum
+ * (row-sum.ts), and ignored if it matches no table. For the format of pages and cells, see sqlite.org/fileformat2.html.
  *
- * Pages that are free still hold rows that were removed, and older states of others. The map of pages, which
- * auto_vacuum keeps, says which they are; where it is damaged, the list of free pages does.
+ * Free pages still hold deleted and outdated rows. The pointer map that auto_vacuum maintains identifies those pages;
+ * if it is damaged, the free list does.
  */
 import type { Disk } from '../../log/disk.ts';
 import { MIGRATED_TABLES, type MigratedTable } from '../database/migrations.ts';

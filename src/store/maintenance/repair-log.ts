@@ -1,8 +1,8 @@
 /**
- * A damaged log made usable again. Records that the database holds already are not needed: files up to the damaged one
- * are put aside and the log begins behind them. Behind what the database holds, the log ends at the last record before
- * the damage. Where neither leaves a log that continues the database, the whole log is put aside, and the copy goes on
- * as one that was just seeded. Nothing is deleted: `quarantine/` keeps every file.
+ * Makes a damaged log usable again. If the database already holds the damaged records, the files up to the damaged one
+ * are quarantined and the log begins after them. Otherwise the log ends at the last record before the damage. If the
+ * result does not continue the database, the whole log is quarantined and the copy continues as if it had just been
+ * seeded. Nothing is deleted: `quarantine/` keeps every file.
  */
 import { encodeCheckedJson } from '../../base/checked-json.ts';
 import { formatLsn } from '../../base/lsn.ts';
@@ -24,7 +24,7 @@ export interface LogRepairOptions {
 }
 
 export interface LogRepair {
-  /** What was done, for people; empty when the log was whole. */
+  /** What was done, for the report; empty if the log was intact. */
   readonly actions: readonly string[];
   readonly hasLog: boolean;
 }

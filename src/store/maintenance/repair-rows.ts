@@ -1,7 +1,6 @@
 /**
- * Rows that agree with each other and with the packs again, in a database of which parts are missing: every message
- * that has its bytes stays, where it was if its folder is known, else in a mailbox of its own that nobody can log in
- * to. What cannot be kept is listed.
+ * Makes the rows of a partly lost database consistent with each other and with the packs. Every message whose bytes
+ * exist is kept: in its folder if that is known, otherwise in a separate mailbox without a login. Losses are listed.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { FLAG_SEEN } from '../../mail/flags.ts';

@@ -1,8 +1,7 @@
 /**
- * Repair of a copy that nobody else can make whole again: every message that can still be read is kept, and what cannot
- * be kept is listed, message by message. The database is rewritten; the old one and the packs stay untouched until
- * the caller puts the new one in place, except that bodies which the copy's own log still holds are written back over
- * the damaged bytes.
+ * Repairs a copy that cannot be restored from another one. Every readable message is kept, and each lost one is listed.
+ * The database is rewritten. The old one and the packs stay untouched until the caller installs the new one, except
+ * that damaged bodies are overwritten with their bytes from the copy's own log, if it still has them.
  *
  *   rows that can be read, by the trees and page by page
  *     -> bodies found in packs for rows that are missing -> damaged bodies from the log

@@ -1,11 +1,11 @@
 /**
- * What a damaged log still holds and the database does not have. Records that follow the database are applied as ever.
- * Behind records that are lost nothing can be replayed in the strict sense; but a record states facts with all their
- * values, so each that is whole is applied by itself, and what does not fit (a message that moves and never came) is
- * left out and told. The applied LSN stays before the hole: that far, and no further, this copy equals others.
+ * Applies the records that a damaged log holds and the database lacks. Those that continue the database are replayed
+ * normally. After a gap, strict replay is impossible, but a record carries all its values, so each intact one is
+ * applied by itself. One that does not fit (the move of a message that never arrived) is skipped and reported. The
+ * applied LSN stays before the gap, because this copy equals the others only up to there.
  *
- * The files stay as they are; repair-log.ts puts them in order after. A run that is stopped between the two finds in
- * the database how far it came behind the hole.
+ * The files are not changed; repair-log.ts does that afterwards. If a run is interrupted between the two steps, the
+ * database records how far it came after the gap.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { numberOf } from '../../base/lsn.ts';

@@ -1,10 +1,10 @@
 /**
- * Every row of a damaged database that can still be read. A damaged page ends a walk along a tree, so each table is
- * walked from both ends of its keys; what lies between two damaged places is looked for by halving the range of keys,
- * down to about what one page holds. What no walk reaches any more is then found page by page (page-rows.ts).
+ * Recovers every readable row of a damaged database. A damaged page ends a tree scan, so each table is scanned from
+ * both ends. The range between two damaged places is bisected, down to about one page. Rows that no scan reaches are
+ * then read page by page (page-rows.ts).
  *
- * A row that does not agree with its checksum is kept, for it may be all that is left of a message, and is named. A
- * body's row is not: it is rebuilt from its pack.
+ * A row with a wrong checksum is kept and reported, since it may be all that is left of a message. The exception is a
+ * body's row, which is rebuilt from its pack.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { messageOf } from '../../base/problem.ts';

@@ -1,10 +1,10 @@
 /**
- * Soft recovery: what the log holds and the database does not yet is replayed, as at every start of a copy, and left
- * committed in the database's main file.
+ * Soft recovery: replays the records that the database lacks, as every start of a copy does, and checkpoints them into
+ * the database's main file.
  *
- * A copy that is one of several must not get ahead of the others: a record behind the last one that the log itself
- * proves as committed may have been answered to nobody, and another copy may go on without it. Such records stay in
- * the log, where the cluster can still withdraw them, unless the caller wants all.
+ * A copy that is one of several must not get ahead of the others. A record after the last one that the log proves
+ * committed may never have been acknowledged, and another copy may continue without it. Unless the caller wants all
+ * records, those are left in the log, where the cluster can still withdraw them.
  */
 import { readFrame } from '../../log/record.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';

@@ -1,8 +1,7 @@
 /**
- * A pack read without its database, entry by entry from its beginning, as every entry's head allows.
- * Behind a damaged place it goes on at the next whole entry. A message may carry bytes that look like an
- * entry; so behind damage only an entry with the next higher body ids and a right checksum counts, and the
- * search costs a bounded multiple of the bytes.
+ * Reads a pack without its database, entry by entry, and continues at the next intact entry after damage. A message can
+ * contain bytes that look like an entry, so after damage an entry counts only if it has one of the next higher body ids
+ * and a correct checksum. That search costs a bounded multiple of the bytes.
  */
 import { crc32 } from '../../base/checksum.ts';
 import type { Disk } from '../../log/disk.ts';

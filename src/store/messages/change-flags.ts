@@ -1,6 +1,6 @@
 /**
- * Changes the flags of a folder's messages, in slices. Users mark 100,000 messages as read with one click, so each row
- * is read once, and the new flags are computed once for adjacent messages with equal flags.
+ * Changes flags in slices; all flags of one message change together. Users mark 100,000 messages as read with one
+ * click, so each row is read once, and the new flags are computed once for adjacent messages with equal flags.
  */
 import { ALL_FLAGS, addKeywords, removeKeywords } from '../../mail/flags.ts';
 import type { UidRange, UidSet } from '../../mail/uid-set.ts';

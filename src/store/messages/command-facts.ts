@@ -11,7 +11,7 @@ export const COMMAND_ID_BYTES = 24;
 
 /** `uidValidity`: of the folder with the targets, or 0. */
 const answerFields = { uidValidity: b.varint, pairs: b.list(uidPairs) };
-/** What a client is told of a command that was done; neither UIDs nor a UIDVALIDITY where its answer has none. */
+/** The recorded response of a command. It has no UIDs and no UIDVALIDITY if the command's response has none. */
 export const commandResponse = b.struct(answerFields);
 export type CommandResponse = b.ValueOf<typeof commandResponse>;
 

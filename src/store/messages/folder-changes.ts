@@ -11,7 +11,7 @@ import type { MessageRow } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 
 export interface FolderChanges {
-  /** Those that changed behind `sinceModseq`, with UIDs behind `afterUid`, ascending; at most `limit`. */
+  /** At most `limit` messages above `afterUid` that changed after `sinceModseq`, ascending. */
   messages(folderId: number, since: { afterUid: number; sinceModseq: number }, limit: number): readonly MessageRow[];
   /** Undefined when that is so long ago that it is forgotten. */
   removed(folderId: number, sinceModseq: number): UidSet | undefined;

@@ -13,7 +13,7 @@ const MIN_UIDS = 1_000;
 
 export class FolderUids {
   readonly #queries: Pick<Queries, 'uids' | 'hasUids'>;
-  /** The one that was asked for last comes last. */
+  /** In order of use, the most recent last. */
   readonly #lists = new Map<number, UidList>();
 
   constructor(queries: Pick<Queries, 'uids' | 'hasUids'>) {

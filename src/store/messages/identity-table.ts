@@ -15,7 +15,7 @@ export class IdentityTable {
   constructor(database: Database) {
     this.#database = database;
     this.#rows = new TableRows(database, 'message_identity');
-    // A message may have gone while its turn was prepared.
+    // A message may have gone while its batch was prepared.
     this.#insert = database.prepareLater(
       'INSERT OR REPLACE INTO message_identity SELECT id, ?, ? FROM body WHERE id = ?',
     );
@@ -27,7 +27,7 @@ export class IdentityTable {
     return row && { emailId: row[1] as Uint8Array, threadId: row[2] as Uint8Array };
   }
 
-  /** Among the next `limit` unprocessed bodies: those that stand behind no head, and the last id. */
+  /** Among the next `limit` unprocessed bodies: those that are not heads, and the last id. */
   waiting(limit: number): { readonly bodyIds: readonly number[]; readonly throughBodyId: number } {
     const { identifiedBodyId, nextBodyId } = this.#database.tally;
     const rows = this.#waiting().all(identifiedBodyId, limit) as unknown as readonly [number, number | null][];

@@ -39,7 +39,7 @@ interface Block {
 
 export class MessageBlocks {
   readonly #queries: Pick<Queries, 'messages'>;
-  /** The one that was asked for last comes last. */
+  /** In order of use, the most recent last. */
   readonly #blocks = new BoundedMap<number, Block>(MAX_BLOCKS);
 
   constructor(queries: Pick<Queries, 'messages'>) {

@@ -33,11 +33,11 @@ export const messageKinds = {
   MessagesCopied: { kind: 11, fields: pairFields },
   MessagesMoved: { kind: 12, fields: pairFields },
   MessagesExpunged: { kind: 13, fields: { folderId: id, ranges: uidRanges } },
-  /** As MessagesAppended; messages that were delivered once bring along from where. */
+  /** Like MessagesAppended, with the envelope of each message that was originally delivered. */
   MessagesMerged: { kind: 20, fields: { folderId: id, messages: b.list(mergedMessage) } },
   /** When the messages with these UIDs came into the folder (save-dates.ts). */
   MessagesSaved: { kind: 105, level: neededLevel.saveDates, fields: { folderId: id, runs: b.list(savedRun) } },
-  /** One turn of message-identities.ts. All bodies up to `throughBodyId` have had theirs. */
+  /** One batch of message-identities.ts. All bodies up to `throughBodyId` have been processed. */
   MessagesIdentified: {
     kind: 94,
     level: neededLevel.messageIdentities,

@@ -1,9 +1,9 @@
 /**
- * The id and the thread of each message (mail/message/identity.ts). They are noted in a table, so that a list of them
- * reads no mail. That is done in turns behind everything else, for the mail that a migration finds as for new mail:
- * no delivery waits for it. Each turn is one record, so copies stay equal, and a turn that is broken off is no loss.
+ * The id and the thread of each message (mail/message/identity.ts), stored in a table so that listing them reads no
+ * mail. A background task fills the table in batches, for old and new mail alike, so no delivery waits for it. Each
+ * batch is one record, so copies stay equal and an interrupted batch does no harm.
  *
- * Nobody waits for a turn either: what is not noted yet is worked out when it is asked for, and is the same.
+ * Readers do not wait either: an identity that is not stored yet is computed on request, with the same result.
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -19,9 +19,9 @@ export class MessageIdentities {
   readonly #port: ChangePort;
   readonly #packs: Pick<Packs, 'readBodyUnchecked'>;
   #isCatchingUp = false;
-  /** At the last call. */
+  /** The counters at the last call of `catchUp`. */
   #seen: Pick<Tally, 'nextBodyId' | 'pack' | 'packEnd'> | undefined;
-  /** The next body id at the last call before which little mail had come. */
+  /** The next body id at the last call that found the delivery rate low. */
   #dueBodyId = 0;
 
   constructor(port: ChangePort, packs: Pick<Packs, 'readBodyUnchecked'>) {
@@ -40,8 +40,8 @@ export class MessageIdentities {
   }
 
   /**
-   * To be called every second. Takes turns as long as there are enough bodies for one; a call meanwhile begins none.
-   * Mail that pours in waits until that is over: it is not in the system's cache. Problems of the journal.
+   * Call it every second. It records batches while there are enough bodies for one; a concurrent call starts none. Mail
+   * of a burst waits until the burst is over, since it is not in the page cache. Throws the journal's Problems.
    */
   async catchUp(): Promise<void> {
     const { nextBodyId, pack, packEnd } = this.#port.state().tally;
@@ -88,7 +88,7 @@ export class MessageIdentities {
     }
   }
 
-  /** To check a message would mean to read all of it. No byte of it is given out, and damage only makes another id. */
+  /** Verifying the message would mean reading all of it. No byte reaches a client, and damage only changes the id. */
   #workOut(bodyId: number): MessageIdentity {
     const contents = this.#port.state().queries.contents(bodyId) ?? bodyNotFound(bodyId);
     return identityOf(contents.uncheckedHeader(this.#packs), contents.sizeBytes, contents.checksum);

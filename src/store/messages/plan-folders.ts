@@ -223,7 +223,7 @@ function freeUseOf(state: PlanContext, mailboxId: number, name: string): Special
 /** The year 2097 in seconds. A clock that is further ahead would use up the remaining values for good. */
 const LAST_DATED_UIDVALIDITY = 0xf000_0000;
 
-/** The last UIDVALIDITY after data loss. Creating many folders takes it ahead of the clock, so time is no gap. */
+/** The last UIDVALIDITY after data loss. It can be ahead of the clock, so the time alone would not leave a gap. */
 export function validityAfterGap(last: number, timeMs: number, jump: number): number {
   const seconds = Math.floor(timeMs / 1000);
   const known = Math.max(last, seconds < LAST_DATED_UIDVALIDITY ? seconds : 0);

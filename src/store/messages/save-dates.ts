@@ -1,10 +1,10 @@
 /**
- * When each message came into its folder (RFC 8514). For a delivery that is its internal date, which costs nothing. For
- * what is appended, copied, moved or restored, a row of `save_date` names a run of UIDs: one for a copy of thousands,
- * and one for all that an import brings within a second. What came before there were rows goes by its internal date.
+ * When each message arrived in its folder (RFC 8514). For a delivery that is its internal date, which needs no row.
+ * Appended, copied, moved and restored messages have one row of `save_date` for each run of UIDs: one for a copy of
+ * thousands, or for all that an import adds within a second. Messages older than that table use their internal date.
  *
- * The record stands behind the one that adds the messages. Where a log ends between the two, nobody was told of them,
- * and they go by their internal dates too. Before it, it could be left naming UIDs that other messages get.
+ * The record follows the one that adds the messages. If the log ends between the two, the messages were never
+ * acknowledged, and use their internal dates too. In the other order it could name UIDs that other messages get.
  */
 import type { StatementSync } from 'node:sqlite';
 import { neededLevel } from '../../base/format-levels.ts';

@@ -1,6 +1,7 @@
 /**
  * A separate allowance for Trash, so that a full mailbox can be emptied: most clients delete by a copy to Trash and an
- * expunge. Trash accepts copies from the same mailbox up to the quota again, or up to the usage if that is higher.
+ * expunge. Trash accepts copies from the same mailbox up to the quota again. If the other folders exceed a lowered
+ * quota, it accepts a copy of all their mail on top.
  *
  * This does not circumvent the quota. Deliveries and APPEND are refused while the total is above it, copies share their
  * bytes with the original, and what is moved out of Trash counts again.
@@ -9,7 +10,7 @@ import type { Folder } from '../mail-store.ts';
 import type { MailboxQuota } from '../mailbox-state.ts';
 import type { Growth } from './quota.ts';
 
-/** Where programs put what is deleted that do not ask which folder is for it: last level, lower case. */
+/** The names that clients use for Trash if they ignore special uses: the last level, in lower case. */
 const NAMES = new Set([
   'trash',
   'deleted',

@@ -1,6 +1,6 @@
 /**
- * The UIDs of a folder as one session knows them, ascending, four bytes each: a folder of a million messages costs its
- * sessions 4 MB, and a message that comes costs no copy of the others. Index + 1 is the sequence number.
+ * The UIDs of a folder as one session knows them, ascending, four bytes each. A million messages cost the folder's
+ * sessions 4 MB, and adding a message does not copy the list. Index + 1 is the sequence number.
  */
 const LEAST_ROOM = 64;
 

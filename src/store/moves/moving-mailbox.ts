@@ -1,4 +1,4 @@
-/** A mailbox on its way to another storage group: what one store tells the other of it. */
+/** The description of a moving mailbox that the source store sends to the target. */
 import type { ImportedMessage } from '../imported/imported-facts.ts';
 import type { MessageSource, SpecialUse } from '../mail-store.ts';
 

@@ -1,7 +1,7 @@
 /**
- * What is set for the whole organisation, as one storage group has it: connectors, keys, the directory, held queues. A
- * password in it is as well kept as the mail. From format level 7 on it has a version, by which all storage groups come
- * to have the same (service/organisation/organisation-sync.ts).
+ * One storage group's copy of the organisation's settings: connectors, keys, the directory and held queues. Passwords
+ * in it have the same protection as the mail. From format level 7 it has a version, by which all storage groups are
+ * synchronised (service/organisation/organisation-sync.ts).
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';

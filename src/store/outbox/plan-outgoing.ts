@@ -21,7 +21,7 @@ export const TIMES_SETTING = 'times';
 
 export interface Leaving {
   readonly delivery: Delivery;
-  /** Under which people of other storage groups get it; absent for mail to other domains. */
+  /** The delivery id for recipients in other storage groups; absent for mail to other domains. */
   readonly originalId?: Buffer | undefined;
   readonly fallbacks?: readonly Fallback<string>[] | undefined;
   /** By recipient: the GUID of the mailbox whose script has queued it. */

@@ -1,6 +1,6 @@
 /**
- * Iterates over up to 100,000 mailboxes and groups in batches, and yields in between, so it is not a snapshot. By id it
- * visits each mailbox that exists throughout exactly once. By address it may miss or repeat a renamed one.
+ * Iterates over all mailboxes and groups, possibly 100,000, in batches. It yields in between, so it is not a snapshot.
+ * By id it visits each mailbox that exists throughout exactly once. By address it may miss or repeat a renamed one.
  */
 import type { ChangePort } from '../database/change-port.ts';
 import type { Mailbox } from '../mail-store.ts';

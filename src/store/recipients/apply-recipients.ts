@@ -1,4 +1,4 @@
-/** The records about whose a mailbox is, as rows (recipient-rows.ts). Only apply.ts calls it. */
+/** Applies the records of recipient-facts.ts to rows (recipient-rows.ts). Only apply.ts calls it. */
 import type { Database, Prepared } from '../database/database.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';

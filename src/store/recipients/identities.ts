@@ -36,7 +36,7 @@ export interface UnboundMailbox {
 export interface Identities {
   /** False below the format level that has them. */
   isKept(): boolean;
-  /** The primary address of the user's mailbox. Problem('Busy') for one that will be here in a moment, as the next. */
+  /** The primary address of the user's mailbox. This and `holderOf` throw Problem('Busy') while it is moved here. */
   addressOf(identity: string): string | undefined;
   holderOf(address: string): AddressHolder | undefined;
   /** Pages through the mailboxes without a password, after this id. */

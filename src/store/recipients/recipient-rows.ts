@@ -1,7 +1,7 @@
 /**
- * What is known of mailboxes beside their own rows: further addresses, when they were removed, which are groups, who
- * gets their mail, who may send as them, and where they are moving. It has tables (recipient-tables.ts); until their
- * migration it stands among the annotations (legacy-rows/annotated-recipients.ts).
+ * The data of mailboxes beyond their own rows: additional addresses, removals, groups, forwardings, rights to send, and
+ * moves. It is stored in tables (recipient-tables.ts) or, before their migration, in annotations
+ * (legacy-rows/annotated-recipients.ts).
  */
 import { addressKeys } from '../../mail/address.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';

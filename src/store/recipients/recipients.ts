@@ -76,7 +76,7 @@ export interface RemovedMailbox extends Mailbox {
 /** Mailboxes and groups have ids of the same row of numbers, and share what is said of a mailbox unless it says so. */
 export interface Recipients {
   readonly all: AllMailboxes;
-  /** Whose they are in a directory of people. */
+  /** The links between mailboxes and directory users. */
   readonly identities: Identities;
   /** Delegates, app passwords and passkeys. */
   readonly access: MailboxAccess;

@@ -1,6 +1,7 @@
 /**
- * Runs the scripts of one delivery. Nearly all end within the step that plans it. One that does not, because it is slow
- * or wants bytes of a large message, is put off: it runs in turns between two plans, and the next one finds its result.
+ * Runs the scripts of one delivery. Nearly all finish within the step that plans it. A script that is slow or needs the
+ * bytes of a large message is deferred: it runs between two plans, yielding as it goes, and the next plan uses its
+ * result.
  */
 import { crc32 } from '../../base/checksum.ts';
 import { decodeStructure } from '../../mail/message/structure-codec.ts';

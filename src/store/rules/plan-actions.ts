@@ -1,6 +1,6 @@
 /**
- * Turns what the scripts of a mailbox want into what the delivery records: folders and flags, what the outbox owes, and
- * marks. Whatever cannot be done leaves the message in the mailbox, and is told.
+ * Turns the actions of a mailbox's scripts into what the delivery records: folders, flags, outgoing messages and marks.
+ * If an action cannot be carried out, the message stays in the mailbox and the failure is reported.
  */
 
 import { sha256 } from '../../base/checksum.ts';

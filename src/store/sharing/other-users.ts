@@ -1,6 +1,6 @@
 /**
- * Folders of other mailboxes of the storage group, by name (RFC 2342, "other users"): `Other Users/`, the address, `/`
- * and the folder's own name. A folder of one's own that is called so keeps its name and comes first.
+ * Names the folders of other mailboxes in the storage group (RFC 2342, "other users"): `Other Users/`, the address, `/`
+ * and the folder's name. If the user has a folder with such a name, that one takes precedence.
  */
 import { HIERARCHY_SEPARATOR, isOthers, OTHER_USERS, writtenMailboxName } from '../../mail/mailbox-name.ts';
 import type { Folder, MailStore } from '../mail-store.ts';
