@@ -27,7 +27,7 @@ export class IdentityTable {
     return row && { emailId: row[1] as Uint8Array, threadId: row[2] as Uint8Array };
   }
 
-  /** Among the next `limit` unprocessed bodies: those that are not heads, and the last id. */
+  /** Among the next `limit` unprocessed bodies: those that no head among them refers to, and the last id. */
   waiting(limit: number): { readonly bodyIds: readonly number[]; readonly throughBodyId: number } {
     const { identifiedBodyId, nextBodyId } = this.#database.tally;
     const rows = this.#waiting().all(identifiedBodyId, limit) as unknown as readonly [number, number | null][];
