@@ -104,7 +104,7 @@ function Group({ row, group, isUnprotected }: GroupProps) {
 function archiveFacts(row: Row) {
   const status = <State state={textOf(row['Status'])} />;
   const behind = row['SecondsBehind'];
-  if (typeof behind !== 'number') return { Archive: status, Behind: 'No active copy reports' };
+  if (typeof behind !== 'number') return { Archive: status, Behind: 'Unknown: no report from an active copy' };
   const [level, result] =
     row['LastDrillResult'] === 'Passed' ? (['good', 'Passed'] as const) : (['bad', 'Failed'] as const);
   const timeOf = (name: string): string => shownValue(row[name], 'time') || 'None yet';

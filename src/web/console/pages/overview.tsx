@@ -70,7 +70,7 @@ function Headline({ picture: { headline, registerFault, groups } }: { picture: C
         ))}
         {failed.length > MOST_BLOCKED_SHOWN && (
           <p>
-            <a href="#storage">{failed.length - MOST_BLOCKED_SHOWN} more on the page Storage</a>
+            <a href="#storage">{failed.length - MOST_BLOCKED_SHOWN} more on the Storage page</a>
           </p>
         )}
       </div>

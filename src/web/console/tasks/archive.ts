@@ -3,7 +3,7 @@ import type { Row } from '../../../admin/command.ts';
 import { textOf } from '../labels.ts';
 import { type FieldSpec, onObject, type Task } from '../task.ts';
 
-const keep: FieldSpec = { name: 'Keep', help: 'How far back any second can be restored, such as 30d or 8w.' };
+const keep: FieldSpec = { name: 'Keep', help: 'How far back a point-in-time restore can go, such as 30d or 8w.' };
 const drillInterval: FieldSpec = {
   name: 'DrillInterval',
   help: 'How often the archive is restored as a test, such as 7d or 30d. Each drill downloads a base.',
@@ -54,7 +54,7 @@ export const editArchive = (archive: Row): Task => ({
 export const disableArchive = (archive: Row): Task => ({
   label: 'Disable archive',
   subject: textOf(archive['To']),
-  intro: 'What is in the store stays there, and can be restored with the key file.',
+  intro: 'Archived data is kept, and can be restored with the key file.',
   command: 'Disable-Archive',
   submit: 'Disable',
   isDestructive: true,

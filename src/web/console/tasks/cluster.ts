@@ -119,7 +119,7 @@ const password: FieldSpec = { name: 'Password', generates: true, help: 'At least
 
 const domains: FieldSpec = {
   name: 'Domains',
-  help: 'For a customer: the role then holds for these domains only. Leave it empty for the whole cluster.',
+  help: 'For a customer: limits the role to these domains. Leave it empty for the whole cluster.',
   cleared: 'all',
 };
 

@@ -58,7 +58,7 @@ const connectorFields: readonly FieldSpec[] = [
   { name: 'RequireTLS' },
   {
     name: 'MaxOutboundConnections',
-    help: 'From all hubs together. The default is 20; Microsoft 365 allows 3.',
+    help: 'The total for all hubs. The default is 20; Microsoft 365 allows 3.',
     cleared: '20',
   },
   { name: 'IPVersion', choices: { Any: 'IPv4 and IPv6', IPv4: 'Only IPv4', IPv6: 'Only IPv6' } },

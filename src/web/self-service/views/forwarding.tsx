@@ -10,7 +10,7 @@ export function ForwardingView({ mailbox }: { mailbox: Mailbox }) {
   const asked = useAnswer('rules');
   return (
     <>
-      <PageHead title="Forwarding" about="Send all new mail on to somebody else." />
+      <PageHead title="Forwarding" about="Forward all new mail to other addresses." />
       {forwardedTo !== null && (
         <p class="notice weak">Your administrator forwards your mail to {forwardedTo}. You cannot change that here.</p>
       )}

@@ -28,7 +28,7 @@ function LoginTable({ logins, isWhole }: OutputOf<'logins'>) {
             <th>Time</th>
             <th>IP address</th>
             <th>Protocol</th>
-            <th>Login with</th>
+            <th>Method</th>
           </tr>
         </thead>
         <tbody>
@@ -39,7 +39,7 @@ function LoginTable({ logins, isWhole }: OutputOf<'logins'>) {
               </td>
               <td data-label="IP address">{login.from.replace(/^::ffff:(?=\d+\.)/, '')}</td>
               <td data-label="Protocol">{login.protocol}</td>
-              <td data-label="Login with">{proofOf(login)}</td>
+              <td data-label="Method">{proofOf(login)}</td>
             </tr>
           ))}
         </tbody>
@@ -49,7 +49,7 @@ function LoginTable({ logins, isWhole }: OutputOf<'logins'>) {
 }
 
 function proofOf({ delegate, appPassword, passkey }: OutputOf<'logins'>['logins'][number]): string {
-  if (delegate !== undefined) return `Full access of ${delegate}`;
+  if (delegate !== undefined) return `Opened by ${delegate} (full access)`;
   if (appPassword !== undefined) return `App password “${appPassword}”`;
   return passkey === undefined ? 'Password' : `Passkey “${passkey}”`;
 }

@@ -104,7 +104,7 @@ function Passkeys({ mailbox }: { mailbox: Mailbox }) {
           {confirmation.field}
         </Form>
       ) : (
-        <p class="inset quiet">To add one, open this page by the name of the server in a current browser.</p>
+        <p class="inset quiet">To add one, use a current browser and the server name, not its IP address.</p>
       )}
     </>
   );
