@@ -106,7 +106,7 @@ export function sameName(names: readonly string[], name: string): string | undef
 }
 
 export function hostNotFound(identity: string, names: readonly string[]): Problem {
-  return new Problem('HostNotFound', `Cannot find host ${quoted(identity)}: it is none of ${names.join(', ')}.`);
+  return new Problem('HostNotFound', `Cannot find host ${quoted(identity)}: the known hosts are ${names.join(', ')}.`);
 }
 
 /** The host of the selected copy: the active one unless `server` is given. Problem('CopyNotFound') */
@@ -120,7 +120,7 @@ export function copyHost({ identity, record }: StorageGroup, server: string | un
 function notFound(code: string, kind: string, identity: string, names: readonly string[]): Problem {
   const near = nearestNames(identity, names, 1)[0] ?? (names.length === 1 ? names[0] : undefined);
   const next = near === undefined ? '' : ` Did you mean ${quoted(near)}?`;
-  return new Problem(code, `Cannot find ${kind} ${quoted(identity)}: there is none of this name.${next}`);
+  return new Problem(code, `Cannot find ${kind} ${quoted(identity)}: it does not exist.${next}`);
 }
 
 /** Quotes a text for a message. Unlike JSON, it does not double a backslash. */

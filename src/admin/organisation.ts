@@ -59,7 +59,7 @@ export async function homeOutside(context: AdminContext, leaving?: string): Prom
   if (home === undefined)
     throw temporaryProblem(
       'OrganisationAway',
-      `Cannot reach the organisation's settings: no ${leaving === undefined ? '' : 'other '}storage group that is served has their last change. Mount ${organisationOf(document).home}, or wait for its failover.`,
+      `Cannot reach the organisation's settings: no ${leaving === undefined ? '' : 'other '}online storage group has their last change. Mount ${organisationOf(document).home}, or wait for its failover.`,
     );
   if (await context.changeRegister((current) => moveHome(current, home)))
     context.reportProgress(`the organisation's settings are changed in ${home} from now on`);

@@ -229,7 +229,7 @@ test('references: the upgrade to level 8: addresses become GUIDs, and what canno
   const report = await world.finish(migrateReferences(world.cluster, groups));
   assert.equal(report.isComplete, true);
   assert.deepEqual(
-    report.warnings.map((warning) => /(\S+@a.test) .*nobody had (\S+)/.exec(warning)?.slice(1)),
+    report.warnings.map((warning) => /(\S+@a.test) .*no recipient had (\S+)/.exec(warning)?.slice(1)),
     [ANNA, TEAM].map((owner) => [owner, 'info@a.test']),
   );
   await run('Set-Mailbox', 'cy.new@a.test', { RemoveEmailAddress: [CY] });

@@ -132,7 +132,7 @@ test('archive: a move, and the death of the active node: it goes on, and a drill
   await demo.kill(await demo.waitUntilHealthy());
   await demo.waitForActive();
   await append(31, 40);
-  await mustSay(0, /Warning: .* does not answer, so it has not tried/, 'Set-Archive');
+  await mustSay(0, /Warning: .* does not answer, so it has not tested/, 'Set-Archive');
   await demo.startHost(otherNode(first));
   await demo.waitUntilHealthy();
   await untilArchived();

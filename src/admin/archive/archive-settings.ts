@@ -106,7 +106,7 @@ export async function changeSettings(
     return withArchive(document, changed(archive, change));
   });
   if (keepMs < before.keepMs)
-    context.reportProgress(`Warning: what is older than ${printDuration(keepMs)} will be removed from the archive`);
+    context.reportProgress(`Warning: data older than ${printDuration(keepMs)} will be removed from the archive`);
   await untilSettingsApplied(context);
 }
 

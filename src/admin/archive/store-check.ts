@@ -44,7 +44,7 @@ export async function mustReachHistory(context: AdminContext, archive: ArchiveRe
   if (silent.length === trials.length) throw noNode(cannot);
   for (const { host } of silent)
     context.reportProgress(
-      `Warning: ${host} does not answer, so it has not tried ${history.to}. Run Set-Archive without parameters when it is back`,
+      `Warning: ${host} does not answer, so it has not tested ${history.to}. Run Set-Archive without parameters when it is back`,
     );
 }
 

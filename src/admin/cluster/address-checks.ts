@@ -49,7 +49,7 @@ export async function checkAddresses(context: AdminContext, order: AddressPlan):
   }
   const repeated = findRepeated(addresses);
   if (repeated !== undefined)
-    throw new Problem('AddressInvalid', `${cannot} ${repeated}: the list has it twice. Write it once.`);
+    throw new Problem('AddressInvalid', `${cannot} ${repeated}: it is in the list twice. Remove one.`);
   if (addresses.length === 0) return;
   const frontEnds = context.configuration.hosts.filter(
     (host) => server.record.redundantMachines.includes(host.name) && isFrontEnd(host),

@@ -43,7 +43,7 @@ export async function changeMovingAddresses(
   const cannot = `Cannot change the addresses of ${called}`;
   mustWriteLevel(document, neededLevel.movingAddresses, cannot);
   const record = addressOwner(document, owner);
-  if (record === undefined) throw new Problem('ServerNotFound', `${cannot}: it is not there any more.`);
+  if (record === undefined) throw new Problem('ServerNotFound', `${cannot}: it no longer exists.`);
   const isNone = given?.length === 1 && given[0]?.toLowerCase() === 'none';
   const addresses = isNone ? [] : (given ?? record.addresses ?? []);
   const command =

@@ -89,7 +89,7 @@ function votesOf(nodes: readonly string[], acceptors: readonly AcceptorReport[])
 
 function risksOf(survivors: Survivors, forced: RegisterDocument): readonly string[] {
   const evicted = hostsToEvict(survivors).join(', ');
-  const splitBrain = `${evicted} will be evicted, and must be switched off. Hosts that still run and have a majority go on serving until they reach a survivor (split brain), and what they acknowledge is missing here`;
+  const splitBrain = `${evicted} will be evicted, and must be switched off. Hosts that still run and have a majority keep serving until they reach a survivor (split brain), and what they acknowledge is missing here`;
   const groups = storageGroupsOf(forced);
   const weakened = groups.filter(
     ({ name, record }) => record.mode !== member(survivors.document.storageGroups, name)?.mode,
@@ -117,7 +117,7 @@ export function describeLoss({ record }: StorageGroup): string {
 function quorumHolds(host: string): Problem {
   return new Problem(
     'QuorumHolds',
-    `${CANNOT}: a majority of the votes answers ${host}, so it is not needed. Test-ReplicationHealth shows what is missing, and Remove-ClusterNode evicts a lost host.`,
+    `${CANNOT}: ${host} can reach a majority of the votes, so forcing is not needed. Test-ReplicationHealth shows what is missing, and Remove-ClusterNode evicts a lost host.`,
   );
 }
 

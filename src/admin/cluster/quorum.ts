@@ -17,7 +17,7 @@ export const witnessParameters = {
 export type WitnessParameters = z.infer<z.ZodObject<typeof witnessParameters>>;
 
 export const WITNESS_MISSING =
-  'an even number of nodes votes without a witness. Join one with New-ClusterToken -Witness, or run Set-ClusterQuorum -WitnessShare';
+  'the cluster has an even number of nodes and no voting witness. Join one with New-ClusterToken -Witness, or run Set-ClusterQuorum -WitnessShare';
 
 export function nodesOf(acceptors: readonly AcceptorReport[]): readonly string[] {
   return acceptors.filter(({ kind }) => kind === 'host').map(({ name }) => name);

@@ -52,7 +52,7 @@ function rule<Q, A>(method: Method<Q, A>, way: ConfinedCall<Q, NoInfer<A>>): Rul
 /** Null means a whole storage group or the organisation, and is always refused. Problem('PermissionDenied') */
 function mustBeOwn({ domains }: DomainView, ...addresses: readonly (string | null)[]): void {
   if (!addresses.every((address) => isInDomains(domains, address ?? '')))
-    throw notForDomains('Cannot go on with the command');
+    throw notForDomains('Cannot continue the command');
 }
 
 /** For requests that concern only the mailbox or group at `address`. */
@@ -320,7 +320,7 @@ export function askHostWithin<Q, A>(view: DomainView, host: string, method: Meth
 
 /** Also redacts errors: a copy that refuses an address names its owner, who may be in another domain. */
 async function applyRule(way: Rule[1] | undefined, request: unknown, ask: Ask, view: DomainView, to: string) {
-  if (way === undefined) throw notForDomains('Cannot go on with the command');
+  if (way === undefined) throw notForDomains('Cannot continue the command');
   try {
     return await way(request, ask, view, to);
   } catch (error) {

@@ -61,7 +61,7 @@ function confinedContext(whole: AdminContext, domains: readonly string[]): Admin
   return new Proxy(open, {
     get: (_, name) => {
       if (Object.hasOwn(open, name)) return Reflect.get(open, name);
-      throw notForDomains('Cannot go on with the command');
+      throw notForDomains('Cannot continue the command');
     },
   }) as AdminContext;
 }

@@ -79,7 +79,7 @@ test('limits of a domain: lowered below what it has: a warning, and it can shrin
   await limit({ DefaultMailboxQuota: '5GB' });
   await make('a@own.test');
   await limit({ MaxSpace: '1GB' });
-  assert.match(cluster.progress.join(), /Warning: own.test has more than its limits allow/);
+  assert.match(cluster.progress.join(), /Warning: own.test exceeds its limits/);
   await setQuota('a', '4GB');
   await assert.rejects(setQuota('a', '5GB'), FULL);
 });

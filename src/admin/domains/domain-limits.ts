@@ -60,9 +60,7 @@ export async function changeLimits(context: AdminContext, written: string, chang
       await context.askActiveCopy(group.name, recipientMethods.setLimits, { address, limits: { storageBytes } });
   }
   if (isBeyond(limits, totalUse((await orUndefinedOnProblem(useOfDomains(context, groups, [domain]))) ?? [])))
-    context.reportProgress(
-      `Warning: ${written} has more than its limits allow. Nothing is removed, but it cannot grow`,
-    );
+    context.reportProgress(`Warning: ${written} exceeds its limits. Nothing is removed, but it cannot grow`);
 }
 
 function limitsAfter(before: DomainLimits | undefined, change: LimitsChange): DomainLimits {

@@ -31,7 +31,7 @@ export function mustBeOfPresentOwner(document: RegisterDocument, removed: Remove
   if (isOfPresentOwner(document, removed)) return;
   throw new Problem(
     'DomainChangedOwner',
-    `Cannot restore ${removed.address}: its domain has been removed since, and may be another customer's now. Give -User with the address that it is to have.`,
+    `Cannot restore ${removed.address}: its domain has been removed since, and may be another customer's now. Give -User with its new address.`,
   );
 }
 

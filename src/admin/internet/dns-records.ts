@@ -127,11 +127,11 @@ export function zoneFile(domain: string, records: readonly DnsRecord[]): readonl
 }
 
 export const recordColumns: readonly Column[] = [
-  { name: 'Domain', type: 'text', description: 'The accepted domain, as DNS spells it.' },
+  { name: 'Domain', type: 'text', description: 'The accepted domain, in its DNS form.' },
   { name: 'Purpose', type: 'text', description: 'What the record or port is for.' },
   { name: 'Name', type: 'text', description: 'The name of the record.' },
   { name: 'Type', type: 'text', description: 'A, AAAA, CNAME, MX, TXT, SRV or PTR.' },
-  { name: 'Value', type: 'text', description: 'What it should say.' },
+  { name: 'Value', type: 'text', description: 'The required value.' },
   { name: 'Required', type: 'boolean', description: 'Whether mail depends on it.' },
 ];
 

@@ -86,12 +86,12 @@ function changedClient(connector: GivenConnector, given: GivenOptions): OAuthCli
   }
   const tokenEndpoint = readEndpoint(endpoint ?? before?.tokenEndpoint ?? '');
   const clientId = id ?? before?.clientId;
-  if (user === null) throw incomplete('the mailbox that sends is missing. Add -AuthenticationCredential');
+  if (user === null) throw incomplete('the sending mailbox is missing. Add -AuthenticationCredential');
   if (secret) throw incomplete('it uses no password. Give -OAuthClientSecret, or -OAuthTokenEndpoint none');
-  if (clientId === undefined) throw incomplete('the application is missing. Add -OAuthClientId');
+  if (clientId === undefined) throw incomplete('the application ID is missing. Add -OAuthClientId');
   // A stored secret goes to no other server than the one that it was entered for.
   if (clientSecret === undefined && (before === undefined || new URL(before.tokenEndpoint).host !== tokenEndpoint.host))
-    throw incomplete(`the secret for ${tokenEndpoint.host} is missing. Add -OAuthClientSecret, which asks for it`);
+    throw incomplete(`the secret for ${tokenEndpoint.host} is missing. Add -OAuthClientSecret, which prompts for it`);
   const chosen = scope?.toLowerCase() === NONE ? undefined : (scope ?? before?.scope);
   const usual = tokenEndpoint.host === MICROSOFT_HOST ? MICROSOFT_SCOPE : null;
   return { tokenEndpoint: tokenEndpoint.href, clientId, scope: chosen ?? usual };

@@ -152,7 +152,7 @@ function readLogin(
   if (colon > 0 && colon < credential.length - 1)
     return { user: credential.slice(0, colon), password: credential.slice(colon + 1) };
   if (isOAuth) return { user: credential };
-  throw incomplete('the password is missing. Add -Password, which asks for it');
+  throw incomplete('the password is missing. Add -Password, which prompts for it');
 }
 
 /** What was given is not repeated: it may be a password. */

@@ -69,9 +69,9 @@ test('backup check: the newest backup that any copy knows counts, for 8 days; on
   cluster.lastBackupMs = { 'mbx01-node1': NOW_MS - 20 * DAY_MS, 'mbx01-node2': NOW_MS - 8 * DAY_MS };
   assert.deepEqual(await failed(cluster), {});
   cluster.lastBackupMs = { 'mbx01-node2': NOW_MS - 9 * DAY_MS };
-  assert.match((await failed(cluster))['Backup'] ?? '', /^the last backup is of 2026-11-13, and there is no archive/);
+  assert.match((await failed(cluster))['Backup'] ?? '', /^the last backup is from 2026-11-13, and there is no archive/);
   cluster.lastBackupMs = { 'mbx01-node2': NOW_MS + 365 * DAY_MS };
-  assert.match((await failed(cluster))['Backup'] ?? '', /^the last backup is of 2027-11-22/);
+  assert.match((await failed(cluster))['Backup'] ?? '', /^the last backup is from 2027-11-22/);
 });
 
 test('archive checks: it works: all three pass, without a backup by hand', async () => {

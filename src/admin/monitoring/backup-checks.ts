@@ -110,7 +110,7 @@ function drillFault({ archive, archivedForMs, drillIntervalMs, nowMs }: Judged):
 function backupFault({ archive, archivedForMs, lastBackupMs, servedMs, nowMs }: Judged): string | undefined {
   if (servedMs === null || servedMs < adminLimits.backupGraceMs) return undefined;
   if (lastBackupMs !== null && Math.abs(nowMs - lastBackupMs) <= adminLimits.backupOverdueMs) return undefined;
-  const backup = lastBackupMs === null ? 'no backup was ever taken' : `the last backup is of ${dayOf(lastBackupMs)}`;
+  const backup = lastBackupMs === null ? 'no backup was ever taken' : `the last backup is from ${dayOf(lastBackupMs)}`;
   if (archivedForMs === null) return `${backup}, and there is no archive. Run Enable-Archive, or Backup-StorageGroup`;
   const flaw = archive === null ? undefined : flawOf(archive);
   return flaw && `${backup}, and ${flaw}. See Get-Archive, or run Backup-StorageGroup`;

@@ -144,7 +144,7 @@ const advice: Readonly<Record<string, Advice>> = {
     page: 'docs/guide/ldap.md',
   },
   LdapEntries: {
-    title: 'An LDAP entry is faulty',
+    title: 'An LDAP entry is invalid',
     next: 'Other users are unaffected. Test-LdapDirectory with the address shows who is skipped; correct the entry.',
     page: 'docs/guide/ldap.md',
   },

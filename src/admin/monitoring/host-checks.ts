@@ -148,6 +148,6 @@ export function certificateFault(report: CertificateReport, nowMs: number): stri
 function certificateError({ wallMs }: HostCondition): (report: CertificateReport) => readonly string[] {
   return (report) => {
     const fault = certificateFault(report, wallMs);
-    return fault === undefined ? [] : [`the one that ${report.shownTo} see: ${fault}`];
+    return fault === undefined ? [] : [`the certificate for ${report.shownTo}: ${fault}`];
   };
 }

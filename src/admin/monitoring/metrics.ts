@@ -338,7 +338,7 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_queue_bytes',
     type: 'gauge',
-    help: 'Their size.',
+    help: 'The size of the messages that are in the transport dumpster of this hub only.',
     samples: ofQueues('bytes'),
   },
 ];

@@ -134,7 +134,7 @@ function redundancyFault(facts: ClusterFacts, group: StorageGroup): string | und
     return able.length > 1 ? undefined : `no host but ${able.join(', ') || 'none'} could serve it`;
   }
   if (unplacedCopies(group.record) > 0)
-    return `it is to have ${group.record.wantedCopies} copies, and waits for a node that is up, has space and is not in maintenance`;
+    return `it should have ${group.record.wantedCopies} copies, and waits for a node that is up, has space and is not in maintenance`;
   if (copies.length < 2) return 'it has one copy only';
   if (mode === 'async') {
     const healthy = passiveHosts(group).some((host) => viewOf(facts, group.name, host)?.mayTakeOver ?? false);
@@ -246,8 +246,8 @@ function roomFault(facts: ClusterFacts, group: StorageGroup, host: string): stri
   if (room === undefined) return undefined;
   const { freeBytes, isLogFull, isShort } = room;
   const free = freeBytes === null ? '' : `, ${Math.floor(freeBytes / MIB)} MiB free`;
-  if (isLogFull) return `the disk is full: no further log file fits${free}`;
-  if (isShort) return `the disk is nearly full${free}: this copy takes no more of what is new`;
+  if (isLogFull) return `the disk is full: there is no space for another log file${free}`;
+  if (isShort) return `the disk is nearly full${free}: this copy accepts no new data`;
   return lowDiskSpace(freeBytes);
 }
 

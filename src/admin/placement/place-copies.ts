@@ -31,7 +31,7 @@ export async function nodesForNewGroup(
   const choice = chooseNodes(document, measures, { count, among, beside: [], sizeBytes: 0 });
   const { nodes } = choice;
   if (nodes.length < count) {
-    const next = 'Fix that, or ask for fewer and add the others later with Set-StorageGroup -Copies';
+    const next = 'Fix that, or request fewer copies and add the others later with Set-StorageGroup -Copies';
     throw new Problem('TooFewNodes', `${cannot}: ${describeUnfit(choice)}. ${next}.`, { temporary: true });
   }
   const neighbours = nodes.filter((one) => nodes.some((other) => other !== one && sharedBy(document, one, other).rack));
@@ -86,5 +86,8 @@ export function replacementLines(before: RegisterDocument, after: RegisterDocume
 
 function tooFewNodes(cannot: string, nodes: number): Problem {
   const state = `each needs a node of its own, and there ${nodes === 1 ? 'is only 1' : `are only ${nodes}`}`;
-  return new Problem('TooFewNodes', `${cannot}: ${state}. Ask for fewer, or add a node first (New-ClusterToken).`);
+  return new Problem(
+    'TooFewNodes',
+    `${cannot}: ${state}. Request fewer copies, or add a node first (New-ClusterToken).`,
+  );
 }

@@ -53,7 +53,7 @@ export async function makeMailboxes(
   const takesHashes = formatLevelOf(await context.register()) >= neededLevel.importedHashes;
   const { people, unused, notes } = takesHashes ? list : withoutHashes(list);
   if (context.caller.domains !== undefined && people.some((person) => person.storageGroup !== undefined))
-    refuseUserList(['your role does not choose storage groups, so remove the column StorageGroup']);
+    refuseUserList(['your role may not choose storage groups, so remove the column StorageGroup']);
   const plans = await planOf(context, people, storageGroup);
   const needed = plans.filter(({ known, added }) => known === undefined || added.length > 0);
   const roomOf = await mustAllFit(

@@ -47,7 +47,7 @@ export function parseEmailAddresses(items: readonly string[]): AddressChange {
 function wholeList(items: readonly string[]): AddressChange {
   const named = items.map((item) => item.trim()).filter((item) => item !== '');
   const primary = named.filter((item) => item.startsWith('SMTP:')).map(withoutPrefix);
-  if (primary.length > 1) throw invalid('SMTP: marks the primary address, and there can be one');
+  if (primary.length > 1) throw invalid('SMTP: marks the primary address, and there can be only one');
   const others = named.filter((item) => !item.startsWith('SMTP:')).map(withoutPrefix);
   return primary[0] === undefined ? { others } : { address: primary[0], others };
 }

@@ -60,7 +60,7 @@ export async function grantAccess(context: AdminContext, change: Change): Promis
   const user = await findMailbox(context, change.User);
   const { guid, address, isShared } = user.mailbox;
   if (isShared === true)
-    throw new Problem('ParameterInvalid', `${cannot}: nobody logs in as ${address}, which is shared. Name a user.`);
+    throw new Problem('ParameterInvalid', `${cannot}: no user can log in as ${address}, which is shared. Name a user.`);
   await setDelegate(context, opened, guid, true);
   const senders = await sendersOf(context, opened);
   if (change.SendAs && !senders.includes(guid)) await setSenders(context, opened, [...senders, guid]);

@@ -80,7 +80,7 @@ export function checkDerivable(wishes: IdOptions): void {
 function bareToken(text: string): string {
   const token = text.trim().replace(/^Bearer +/i, '');
   if (/^[!#-z|~]+$/.test(token)) return token;
-  throw invalid('the OAuth token is the value of access_token alone, without quotes or blanks');
+  throw invalid('the OAuth token is the value of access_token alone, without quotes or spaces');
 }
 
 function invalid(state: string): Problem {

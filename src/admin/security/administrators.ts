@@ -38,7 +38,7 @@ export const permissionOf: Readonly<Record<AdministratorRole, Permission>> = {
   view: 'View-Only Administrator',
 };
 
-export const administratorIdentity = name('The login name.').refine(isValidRegisterName, 'it cannot be a name');
+export const administratorIdentity = name('The login name.').refine(isValidRegisterName, 'it is not a valid name');
 
 export const administratorRole = z
   .enum(exchangeRoles)

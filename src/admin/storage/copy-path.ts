@@ -68,7 +68,7 @@ export async function moveCopyPath(context: AdminContext, order: PathOrder): Pro
     throw refused(
       group,
       copy,
-      `its move to ${movingTo} was interrupted or is under way. Try again when its host has ended it`,
+      `its move to ${movingTo} was interrupted or is under way. Try again when its host has finished it`,
     );
   const response = isGoingOn
     ? { folder: movingTo }

@@ -21,10 +21,10 @@ export interface Missing {
 export function describeMissing({ missingGenerations: count, lastKept, hint }: Missing): string {
   const ends = `its log ends with record ${formatLsn(lastKept.lsn)} in log file ${lastKept.generation}`;
   if (lastKept.lsn >= hint.lsn) {
-    return `${ends} and reaches the last one known to be acknowledged, ${formatLsn(hint.lsn)}; only what was acknowledged after that was published may be missing`;
+    return `${ends} and reaches the last one known to be acknowledged, ${formatLsn(hint.lsn)}; only changes that were acknowledged later may be missing`;
   }
   const files = count === 0 ? 'no whole log file' : `${count} whole log file${count === 1 ? '' : 's'}`;
-  return `${ends}, but record ${formatLsn(hint.lsn)} in log file ${hint.generation} was acknowledged: ${files} and the rest of the open one are missing, and perhaps what came after`;
+  return `${ends}, but record ${formatLsn(hint.lsn)} in log file ${hint.generation} was acknowledged: ${files} and the rest of the open one are missing, and perhaps later changes`;
 }
 
 /** Without a full stop. */

@@ -24,7 +24,7 @@ export async function makeCopy(context: AdminContext, order: CopyRequest): Promi
   const begun = copyBegun(group, order);
   if (begun !== undefined) return await seedNew(context, { group, host: begun }, order);
   const present = copyInFolder(group, order);
-  if (present !== undefined) return context.reportProgress(`${present} is there already, in this folder`);
+  if (present !== undefined) return context.reportProgress(`${present} already exists in this folder`);
   if (group.record.sharedStorage) return await shareFiles(context, group, order);
   const { copy, traits } = await newCopy(context, group, order);
   const isAdded = await context.changeRegister((document) => addCopy(document, group.name, copy, NOT_SEEDED, traits));
@@ -51,10 +51,11 @@ async function shareFiles(context: AdminContext, group: StorageGroup, order: Cop
   const { StandbyMachine: machine = ownerOf(group) ?? '', CopyLogFolderPath: folder } = order;
   if (folder !== undefined || lagOf(order) !== undefined) {
     const next = 'Create another storage group with copies, and move the mailboxes with Move-Mailbox';
-    throw cannot(group, machine, `its files are on shared storage, and there are no copies beside them. ${next}`);
+    throw cannot(group, machine, `its files are on shared storage, which has no copies. ${next}`);
   }
   const host = await nodeCalled(context, group, machine, true);
-  if (group.record.copies.includes(host)) throw cannot(group, host, 'it reaches the files already. Name another host');
+  if (group.record.copies.includes(host))
+    throw cannot(group, host, 'it already has access to the files. Name another host');
   await shareWithHost(context, group, host);
   context.reportProgress(`${host} may serve ${group.identity} from now on`);
 }
@@ -101,11 +102,15 @@ async function newCopy(context: AdminContext, group: StorageGroup, place: CopyRe
     return standby === undefined ? { copy } : { copy, traits: { standby } };
   }
   if (standby !== undefined) {
-    throw cannot(group, host, 'a standby copy is on a host of its own. Leave out the folder, or the lag');
+    throw cannot(group, host, 'a standby copy needs a host of its own. Leave out the folder, or the lag');
   }
   const known = await nodeCalled(context, group, host);
   if (!group.record.copies.includes(known)) {
-    throw cannot(group, known, 'it has none yet, and its first copy is in its data folder. Leave out the folder');
+    throw cannot(
+      group,
+      known,
+      'the host has no copy yet, and its first copy must be in its data folder. Leave out the folder',
+    );
   }
   return await prepareLocalCopy(context, { group, host: known, folder, activatesItself: place.AutomaticActivation });
 }
@@ -144,7 +149,7 @@ async function nodeCalled(
   if (host === undefined || report === undefined) {
     throw new Problem(
       'HostNotFound',
-      `Cannot find host ${quoted(machine)}: it is none of ${names.join(', ')}. Add-ClusterNode adds it.`,
+      `Cannot find host ${quoted(machine)}: the known hosts are ${names.join(', ')}. Add-ClusterNode adds it.`,
     );
   }
   if (!report.roles.includes('mailbox'))

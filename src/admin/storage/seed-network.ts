@@ -42,11 +42,11 @@ function networkCalled(networks: ClusterNetworks, name: string, { target, source
   if (found === undefined) {
     throw new Problem(
       'DataHostNameUnknown',
-      `Cannot seed over ${quoted(name)}: no host has this name or address on a network. These are known: ${ends.map(nameOf).join(', ')}.`,
+      `Cannot seed over ${quoted(name)}: no host has this name or address on a network. Known names: ${ends.map(nameOf).join(', ')}.`,
     );
   }
   if (!ends.some(({ host }) => host === found.host)) {
-    throw unfit(`${name} is neither of ${target}, which is seeded, nor of ${source ?? 'an active copy'}`);
+    throw unfit(`${name} belongs neither to ${target}, which is seeded, nor to ${source ?? 'an active copy'}`);
   }
   return found.network;
 }

@@ -37,7 +37,7 @@ test('attached file system: too early, half given, or for another kind of storag
   await assert.rejects(run('New-StorageGroup', { ...attached, DetachCommand: undefined }), /Give both/);
   await assert.rejects(run('New-StorageGroup', { ...attached, DetachCommand: 'none' }), /a shell command is expected/);
   await assert.rejects(run('New-StorageGroup', { Identity: 'Sales', AttachCommand: 'on' }), /-SharedStoragePath too/);
-  await assert.rejects(run('Set-StorageGroup', { Identity: IDENTITY, AttachCommand: 'on' }), /was made without/);
+  await assert.rejects(run('Set-StorageGroup', { Identity: IDENTITY, AttachCommand: 'on' }), /was created without/);
   assert.deepEqual(cluster.asked, []);
 });
 

@@ -28,7 +28,7 @@ export function sharedStorageOf(
   if (folder === undefined) {
     const stray = (['FenceCommand', 'AttachCommand', 'DetachCommand'] as const).find((key) => given[key] !== undefined);
     if (stray === undefined) return undefined;
-    throw refused(storageGroup, 'make', `-${stray} is for shared storage. Give -SharedStoragePath too`);
+    throw refused(storageGroup, 'create', `-${stray} is for shared storage. Give -SharedStoragePath too`);
   }
   const shared = { folder, fence: fenceOf(given.FenceCommand ?? '') };
   if (attach === undefined && detach === undefined) {
@@ -36,7 +36,7 @@ export function sharedStorageOf(
     return shared;
   }
   if (attach === undefined || detach === undefined)
-    throw refused(storageGroup, 'make', '-AttachCommand and -DetachCommand go together. Give both');
+    throw refused(storageGroup, 'create', '-AttachCommand and -DetachCommand go together. Give both');
   mustWriteLevel(document, neededLevel.attachedStorage, `Cannot create ${storageGroup} on an attached file system`);
   return { ...shared, attachment: { attach, detach } };
 }

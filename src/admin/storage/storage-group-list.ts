@@ -56,7 +56,7 @@ export async function withStorageGroup(
     const order = { storageGroup, copy: host, ...shared, ...(place && { others: localFolders(document, host) }) };
     const { port, isShared } = await context.askHost(host, storageMethods.prepare, order);
     if (place !== undefined && host !== hosts[0] && isShared !== true) {
-      const state = `${host} finds another folder there than ${hosts[0] ?? ''}. Mount the same storage on both`;
+      const state = `${host} sees a different folder there than ${hosts[0] ?? ''}. Mount the same storage on both`;
       throw new Problem('StorageNotShared', `Cannot share ${place.folder}: ${state}.`);
     }
     next[host] = { ...next[host], [storageGroup]: port };
@@ -104,7 +104,7 @@ export async function shareWithHost(context: AdminContext, group: StorageGroup, 
   if (isOnAll) await ask(owner, 'leave');
   const { port, isShared } = await ask(host, 'find');
   if (isOnAll && isShared !== true) {
-    const state = `${host} does not find there what ${owner} has. Mount the same storage on both`;
+    const state = `${host} does not see the files of ${owner} there. Mount the same storage on both`;
     throw new Problem('StorageNotShared', `Cannot share ${folder}: ${state}.`);
   }
   if (isOnAll) await mustKeepLocks(context, { folder, hosts: [owner, host] }, fenceCommand);
@@ -192,7 +192,7 @@ async function mustAnswer(context: AdminContext, name: string, hosts: readonly s
   if (silent.length === 0) return;
   throw temporaryProblem(
     'HostsSilent',
-    `Cannot create storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, where a copy is to be. Start the hosts that are down, or name only running machines; Enable-StorageGroupCopy adds the others later.`,
+    `Cannot create storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, which would get a copy. Start the hosts that are down, or name only running machines; Enable-StorageGroupCopy adds the others later.`,
   );
 }
 
@@ -229,8 +229,8 @@ export async function refuseTaken(context: AdminContext, document: RegisterDocum
   await adoptSendingSettings(context, taken.name);
   throw refused(
     name,
-    'make',
-    `${taken.identity} ${sameName([taken.shownName], name) ? 'is there' : 'was made with this name'}`,
+    'create',
+    `${taken.identity} ${sameName([taken.shownName], name) ? 'already exists' : 'was created with this name'}`,
   );
 }
 

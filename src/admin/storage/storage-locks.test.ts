@@ -42,7 +42,7 @@ test('shared storage: it forgets locks, and there is no fence command: said by n
   cluster.keepsLocks = false;
   const said = (await cluster.said()) ?? '';
   assert.ok(
-    said.startsWith(`${IDENTITY}: ${FOLDER} does not enforce locks: ${SECOND} got one that ${FIRST} held.`),
+    said.startsWith(`${IDENTITY}: ${FOLDER} does not enforce locks: ${SECOND} acquired a lock that ${FIRST} held.`),
     said,
   );
   assert.match(said, /Set-StorageGroup a -FenceCommand, or mount it/);

@@ -25,7 +25,7 @@ export async function mustKeepLocks(context: AdminContext, place: SharedPlace, f
   if (others.length === 0) return;
   const recipient = await whoTakesHeldLock(context, place.folder, holder, others);
   if (recipient === undefined) return;
-  const state = `it does not enforce locks: ${recipient} got one that ${holder} held`;
+  const state = `it does not enforce locks: ${recipient} acquired a lock that ${holder} held`;
   if (fence !== null) {
     const meaning = 'Only the fence command prevents two hosts from writing there at once. Test it before you need it';
     return context.reportProgress(`Warning about ${place.folder}: ${state}. ${meaning}`);
@@ -74,7 +74,8 @@ async function forgetfulStorage(
   try {
     const recipient = await whoTakesHeldLock(context, folder, holder, others);
     const next = `Give Set-StorageGroup a -FenceCommand, or ${REMEDY}`;
-    const fault = recipient && `${folder} does not enforce locks: ${recipient} got one that ${holder} held. ${next}`;
+    const fault =
+      recipient && `${folder} does not enforce locks: ${recipient} acquired a lock that ${holder} held. ${next}`;
     context.storageTrials.set(group.name, { trial, fault });
     return fault;
   } catch (error) {

@@ -56,7 +56,7 @@ test('missing copies: no node is fit: the health check says so, and the copy is 
   await look();
   assert.match(
     JSON.stringify(await cluster.run('Test-ReplicationHealth')),
-    /it is to have 2 copies, and waits for a node/,
+    /it should have 2 copies, and waits for a node/,
   );
   cluster.silentHosts.delete('n2');
   await look(limits.noNodePauseMs);

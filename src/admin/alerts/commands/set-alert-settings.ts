@@ -65,7 +65,7 @@ export const setAlertSettings = declareCommand({
   name: 'Set-AlertSettings',
   synopsis: 'Sets where alerts are sent: by mail, to a webhook, or to a command.',
   description:
-    'Changes the given settings for all hosts; the value none clears one. A setting takes precedence over the same key under alerts in holdfast.yaml, and the other keys there stay in effect. Every host keeps the settings on its disk, so it sends alerts without a quorum too. Test-Alert tries them.',
+    'Changes the given settings for all hosts; the value none clears one. A setting takes precedence over the same key under alerts in holdfast.yaml, and the other keys there stay in effect. Every host keeps the settings on its disk, so it sends alerts without a quorum too. Test-Alert tests them.',
   parameters,
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change where alerts are sent' },
@@ -119,7 +119,7 @@ function changed(before: AlertSettings, change: Change): AlertSettings {
   };
   const hasLogin = after.relayUser !== undefined;
   if (hasLogin !== (after.sealedRelayPassword !== undefined))
-    refuse('a login has a user and a password. Give -RelayUser and -RelayPassword');
+    refuse('a login needs both a user and a password. Give -RelayUser and -RelayPassword');
   if (after.relay === undefined && (hasLogin || after.isImplicitTls))
     refuse('a login and implicit TLS are for a relay. Add -Relay');
   // Otherwise an administrator could have the stored password sent to a relay of her own.

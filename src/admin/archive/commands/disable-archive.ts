@@ -5,7 +5,7 @@ import { untilSettingsApplied } from '../../until-applied.ts';
 
 export const disableArchive = declareCommand({
   name: 'Disable-Archive',
-  synopsis: 'Stops archiving; what is in the store stays.',
+  synopsis: 'Stops archiving; the archived data stays in the store.',
   description:
     'Nothing more is sent to the archive or removed from it, and the cluster forgets its key and credentials. `holdfast restore` can still read it with the key file. A later Enable-Archive starts again with full bases.',
   permission: 'Server Administrator',
@@ -17,7 +17,7 @@ export const disableArchive = declareCommand({
     await context.changeRegister((document) => withArchive(document, undefined));
     await untilSettingsApplied(context);
     context.reportProgress(
-      `What is in ${before.to} stays there and no longer expires. Keep the key file for as long as you keep that`,
+      `The data in ${before.to} stays there and no longer expires. Keep the key file for as long as you keep the data`,
     );
   },
 });

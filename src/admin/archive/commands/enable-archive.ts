@@ -25,7 +25,7 @@ export const enableArchive = declareCommand({
   name: 'Enable-Archive',
   synopsis: 'Starts the continuous, encrypted backup of the cluster to a bucket or a share.',
   description:
-    'From now on, the log of every storage group is sent to the archive within seconds, with a base from time to time, so that any point in time within -Keep can be restored. Everything is compressed, and encrypted with the key in -KeyFile; without that key nothing can be restored, so keep a copy away from the cluster. Every node tries the store first. Running the command again with the same location and key only applies the other settings.',
+    'From now on, the log of every storage group is sent to the archive within seconds, with a base from time to time, so that any point in time within -Keep can be restored. Everything is compressed, and encrypted with the key in -KeyFile; without that key nothing can be restored, so keep a copy away from the cluster. Every node tests access to the store first. Running the command again with the same location and key only applies the other settings.',
   parameters: () =>
     z.strictObject({
       To: name('s3://BUCKET/PATH, or the absolute path of a folder on a share that every node has mounted.'),
@@ -103,7 +103,7 @@ function neighbours(begun: ResponseOf<typeof archiveMethods.begin>): readonly st
   const { otherClusters, unreadableHistories, ownHistories } = begun;
   return [
     otherClusters.length > 0 &&
-      `also has the archive of another cluster (${otherClusters.join(', ')}). It is left alone, but a restore will need --history. A path for each cluster is better`,
+      `also has the archive of another cluster (${otherClusters.join(', ')}). It is left alone, but a restore will need --history. Use a separate path for each cluster`,
     unreadableHistories > 0 &&
       "also has an archive that this key does not open: another cluster's, or one with an earlier key. It is left alone",
     ownHistories > 0 &&

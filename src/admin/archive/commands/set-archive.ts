@@ -8,7 +8,7 @@ export const setArchive = declareCommand({
   name: 'Set-Archive',
   synopsis: "Changes the archive's credentials, endpoint, retention or drill interval.",
   description:
-    'Every node tries the store with the new settings first, and nothing is changed if one fails; without parameters, only this test is run. -Keep and -DrillInterval alone can be changed while the store is unreachable. An empty -Endpoint or -Region removes it. For another location or key, use Disable-Archive and Enable-Archive.',
+    'Every node tests access to the store with the new settings first, and nothing is changed if one fails; without parameters, only this test is run. -Keep and -DrillInterval alone can be changed while the store is unreachable. An empty -Endpoint or -Region removes it. For another location or key, use Disable-Archive and Enable-Archive.',
   parameters: () => z.strictObject(settingParameters()),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change the settings of the archive' },

@@ -81,7 +81,7 @@ export const optimizeCluster = declareCommand({
     const { moved, failures } = await moveMailboxes(context, moves, atOnce);
     if (failures[0] !== undefined)
       throw unfinished(`${moved.length} of ${moves.length} mailboxes have moved`, failures[0]);
-    if (rows.length + moved.length === 0) context.reportProgress('Nothing is to be done');
+    if (rows.length + moved.length === 0) context.reportProgress('Nothing to do');
     return [...rows, ...moved.map((move) => mailboxRow(survey.document, move))];
   },
 });
@@ -157,7 +157,7 @@ function summaryOf({ newGroups, activeMoves, mailboxMoves }: Optimization): stri
     ...(activeMoves.length > 0 ? [`move ${counted(activeMoves, 'active copy', 'active copies')}`] : []),
     ...(mailboxMoves.length > 0 ? [`move ${counted(mailboxMoves, 'mailbox', 'mailboxes')}`] : []),
   ];
-  return parts.length === 0 ? 'nothing is to be done' : parts.join(', ');
+  return parts.length === 0 ? 'nothing to do' : parts.join(', ');
 }
 
 function counted({ length }: readonly unknown[], one: string, many: string): string {

@@ -29,7 +29,7 @@ export const startNodeMaintenance = declareCommand({
     z.strictObject({
       Identity: name('The node.'),
       Comment: comment('The reason; status and alerts show it.').optional(),
-      Force: flag('Accepts that mail is on one disk, or without a front end, while the node is off.'),
+      Force: flag('Accepts that mail is on only one disk, or that no front end is available, while the node is off.'),
     }),
   permission: 'Server Administrator',
   change: {
@@ -97,7 +97,7 @@ function risksOf(facts: MaintenanceFacts): readonly string[] {
   if (objections.length === 0) return risks;
   throw new Problem(
     'MaintenanceRefused',
-    `${cannot(facts.host)}: ${objections.join('; ')}. Repair what Test-ReplicationHealth names, or end the maintenance of other nodes. A storage group that may be offline can be dismounted first.`,
+    `${cannot(facts.host)}: ${objections.join('; ')}. Fix the problems that Test-ReplicationHealth reports, or end the maintenance of other nodes. A storage group that may be offline can be dismounted first.`,
   );
 }
 

@@ -91,7 +91,7 @@ async function tellOthers(
     const wanted = context.networks.networks.map((network) => `'${network.name}=ADDRESS'`).join(',');
     throw new Problem(
       'NetworksUnfit',
-      `Cannot add ${order.entry.name}: its addresses do not fit the networks of the cluster. Give those that it has there: -NetworkAddresses ${wanted}.`,
+      `Cannot add ${order.entry.name}: its addresses do not fit the networks of the cluster. Give its address on each network: -NetworkAddresses ${wanted}.`,
       { cause: error },
     );
   }
@@ -133,7 +133,10 @@ function entryOf(context: AdminContext, parameters: EntryParameters): Configured
   }
   const like = present ?? hosts.find(({ roles }) => roles.includes('mailbox'));
   if (like === undefined)
-    throw new Problem('NoNodeToBeLike', `Cannot add ${identity}: ${context.hostName} knows no node.`);
+    throw new Problem(
+      'NoNodeToBeLike',
+      `Cannot add ${identity}: ${context.hostName} has no node in its configuration to take the defaults from.`,
+    );
   const clusterPort = parameters.ClusterPort ?? like.clusterPort;
   const other = hosts.find((host) => host !== present && host.address === address && host.clusterPort === clusterPort);
   if (other !== undefined) {

@@ -85,7 +85,7 @@ function networkFor(context: AdminContext, host: string, wanted: Wanted): Cluste
   if (present === undefined || isSame) return known;
   throw new Problem(
     'AddressKnown',
-    `Cannot use ${address} between nodes: ${host} is on ${known.name} with ${present} already, which carries the log and seeds by its role. Nothing is to be done.`,
+    `Cannot use ${address} between nodes: ${host} is on ${known.name} with ${present} already, and that network carries log shipping and seeding. No change is needed.`,
   );
 }
 
@@ -95,7 +95,7 @@ function newNetwork(networks: readonly ClusterNetwork[], wanted: Wanted): Cluste
   if (sameName(names, called) !== undefined) {
     throw new Problem(
       'NetworkExists',
-      `Cannot create a network ${called} for ${wanted.IPv4Address}: there is one of this name in another subnet. Give another name with -Network.`,
+      `Cannot create a network ${called} for ${wanted.IPv4Address}: a network with this name exists in another subnet. Give another name with -Network.`,
     );
   }
   const priority = wanted.Priority ?? freePriority(networks, MAX_NETWORK_PRIORITY);

@@ -31,7 +31,7 @@ export const getClusterQuorum = declareCommand({
       description: 'The directory of a share or a quorum disk; the URLs and the prefix of etcd.',
     },
     { name: 'Votes', type: 'boolean', description: 'Whether it responds, is writable, and its vote counts.' },
-    { name: 'Error', type: 'text', description: 'Why not.' },
+    { name: 'Error', type: 'text', description: 'Why the vote does not count.' },
     {
       name: 'Verified',
       type: 'boolean',

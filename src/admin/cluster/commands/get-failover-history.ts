@@ -21,7 +21,7 @@ export const getFailoverHistory = declareCommand({
     { name: 'Noticed', type: 'text', description: 'The cause of the failover.' },
     { name: 'Decided', type: 'text', description: 'Why this copy was eligible.' },
     { name: 'Lost', type: 'text', description: 'Get-LossReport has the figures.' },
-    { name: 'Epoch', type: 'number', description: 'The epoch that began with it.' },
+    { name: 'Epoch', type: 'number', description: 'The epoch that began with the failover.' },
   ],
   table: ['Time', 'Identity', 'From', 'To', 'UnservedSeconds', 'Noticed'],
   examples: [

@@ -62,7 +62,7 @@ test('moving address: what cannot be one: refused with what to write, and nothin
   await refused('NothingToSet', /Give -Address or -AddressCommand/, {});
   await refused('AddressInvalid', /write it as 192\.0\.2\.20/, { Address: ['mail.example.org'] });
   await refused('AddressInvalid', /write it as/, { Address: ['192.0.2.20/33'] });
-  await refused('AddressInvalid', /192\.0\.2\.20\/24: the list has it twice/, {
+  await refused('AddressInvalid', /192\.0\.2\.20\/24: it is in the list twice/, {
     Address: ['192.0.2.20', '192.0.2.20/24'],
   });
   await refused('AddressOfHost', /it is mbx01-node2's own/, { Address: ['10.0.0.2'] });

@@ -42,9 +42,9 @@ export const newClusteredMailboxServer = declareCommand({
   handler: async (context, { Identity: server, StorageGroup: storageGroup, Machines: wanted, ...storage }) => {
     const document = await context.register();
     await refuseTaken(context, document, storageGroup);
-    refuseServerName(context, document, server, 'make');
+    refuseServerName(context, document, server, 'create');
     if (Object.keys(document.clusteredMailboxServers).length >= MAX_CLUSTERED_MAILBOX_SERVERS)
-      throw serverRefused(server, 'make', `the limit of ${MAX_CLUSTERED_MAILBOX_SERVERS} is reached`);
+      throw serverRefused(server, 'create', `the limit of ${MAX_CLUSTERED_MAILBOX_SERVERS} is reached`);
     const nodes = context.configuration.hosts.filter(({ roles }) => roles.includes('mailbox')).map((host) => host.name);
     const redundantMachines = wanted === undefined ? nodes : machinesNamed(context, wanted);
     const shared = sharedStorageOf(document, storageGroup, storage);

@@ -158,7 +158,7 @@ test('add node: the new one is silent, its name or a network is wrong: refused, 
   cluster.onAskHost = () => {
     throw new Problem('NetworksUnfit', 'Cannot use the networks');
   };
-  const wanted = /Give those that it has there: -NetworkAddresses 'Public=ADDRESS','Private=ADDRESS'/;
+  const wanted = /Give its address on each network: -NetworkAddresses 'Public=ADDRESS','Private=ADDRESS'/;
   await refused({ NetworkAddresses: [] }, { code: 'NetworksUnfit', message: wanted });
   cluster.onAskHost = () => undefined;
   cluster.silentHosts.add(THIRD);

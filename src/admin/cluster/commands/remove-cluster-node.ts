@@ -100,7 +100,7 @@ function votesWithout(
   if (isNeeded || next.witness !== undefined || nodes.length === 0 || nodes.length % 2 === 1)
     return nextPlaces(acceptors, (all) => all.filter((node) => node !== host), next);
   const instead = 'Or name another witness with -WitnessShare or -WitnessHost.';
-  mustWriteLevel(document, neededLevel.forcedQuorum, `Cannot evict ${host} and go on without a witness`, instead);
+  mustWriteLevel(document, neededLevel.forcedQuorum, `Cannot evict ${host} and continue without a witness`, instead);
   return votesOfNodes(nodes);
 }
 
@@ -135,7 +135,7 @@ async function mustLeaveFrontEnds(context: AdminContext, host: string): Promise<
   if (waiting.length === 0) return;
   throw temporaryProblem(
     'MailWaits',
-    `Cannot evict ${host}: it has queued mail. Wait until Get-Queue shows none there, or stop the host: another hub delivers what it has, too.`,
+    `Cannot evict ${host}: it has queued mail. Wait until Get-Queue shows none there, or stop the host: another hub then delivers the mail of which it has a copy.`,
   );
 }
 

@@ -22,7 +22,7 @@ export const restoreClusterVote = declareCommand({
         'The acceptor: the name of a mailbox host or of the witness process, witness for a share, or etcd. Test-ReplicationHealth names it.',
       ),
       AcceptDataLoss: flag(
-        'For etcd: goes on without nodes that do not respond. Mail that only they have may be lost.',
+        'For etcd: continues without nodes that do not respond. Mail that only they have may be lost.',
       ),
       Force: force,
     }),
@@ -46,7 +46,7 @@ export const restoreClusterVote = declareCommand({
     if (reports.some((report) => report.name === acceptor && report.failure === null)) {
       throw new Problem(
         'VoteCounts',
-        `Cannot restore the vote of ${acceptor}: it already has one. Nothing is to be done.`,
+        `Cannot restore the vote of ${acceptor}: it already has one. No change is needed.`,
       );
     }
     if (reports[0]?.kind === 'etcd') return await restoreEtcd(context, acceptsLoss);

@@ -118,6 +118,6 @@ function heartbeatOf(network: string, before: HeartbeatSettings, settings: Setti
       : 'connections would notice the loss long before';
   throw new Problem(
     'HeartbeatsUnfit',
-    `Cannot change the heartbeats of ${network}: ${heartbeat.toleratedMissed} of them, one every ${heartbeat.intervalMs} ms, are ${silenceMs} ms, and ${why}. Give -HeartbeatIntervalMs and -ToleratedHeartbeats that make ${LEAST_SILENCE_MS} to ${MOST_SILENCE_MS} ms.`,
+    `Cannot change the heartbeats of ${network}: ${heartbeat.toleratedMissed} heartbeats, one every ${heartbeat.intervalMs} ms, take ${silenceMs} ms, and ${why}. Give -HeartbeatIntervalMs and -ToleratedHeartbeats whose product is ${LEAST_SILENCE_MS} to ${MOST_SILENCE_MS} ms.`,
   );
 }

@@ -35,7 +35,7 @@ export const setClusterQuorum = declareCommand({
     describe: ({ WitnessShare: share, WitnessHost: host, QuorumDisk: disk, NodeMajority: nodes, Etcd: etcd }) => {
       if (etcd !== undefined) return 'Keep the register in etcd';
       if (disk !== undefined) return `Make ${disk} the only vote`;
-      return nodes ? 'Leave the votes to the nodes' : `Make ${share ?? host ?? 'nothing'} the witness`;
+      return nodes ? 'Let only the nodes vote' : `Make ${share ?? host ?? 'nothing'} the witness`;
     },
   },
   examples: [
@@ -82,7 +82,7 @@ async function placesFor(context: AdminContext, parameters: QuorumParameters): P
   if (witness !== undefined && nodes.length % 2 === 1) {
     throw new Problem(
       'WitnessNotNeeded',
-      `Cannot use a witness: ${nodes.length} nodes are an odd number, and it would not vote. Give -NodeMajority if they do not vote yet; else nothing is to be done.`,
+      `Cannot use a witness: ${nodes.length} nodes are an odd number, so it would not vote. Give -NodeMajority if the nodes do not vote yet; otherwise no change is needed.`,
     );
   }
   return placesOf({ nodes, witness: etcd ? { etcd } : witness, quorumDisk });

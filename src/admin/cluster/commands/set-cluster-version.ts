@@ -85,6 +85,6 @@ function refuseUnlessRise(document: RegisterDocument, level: number): void {
   if (hosts.length === 0) return;
   throw new Problem(
     'FormatLevelNotRead',
-    `Cannot raise the format level to ${level}: ${hosts.join(', ')} cannot read it. Install a version that does there, and start it once.`,
+    `Cannot raise the format level to ${level}: ${hosts.join(', ')} cannot read it. Upgrade Holdfast there, and start it once.`,
   );
 }

@@ -74,6 +74,6 @@ async function watchHosts(context: AdminContext, takeoverMs: number): Promise<vo
   }
   const missing = silent.length > 0 ? silent : slowToObey(await context.register());
   context.reportProgress(
-    `${missing.join(', ')} will apply it later: until then the longer time is used. Get-Cluster shows when all have`,
+    `${missing.join(', ')} will apply it later: until then the longer time is used. Get-Cluster shows which hosts are pending`,
   );
 }

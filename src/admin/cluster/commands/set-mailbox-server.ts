@@ -122,7 +122,7 @@ function failbackOf(text: string): FailbackPolicy {
   if (fromHour === undefined || toHour === undefined || Number(fromHour) === Number(toHour)) {
     throw new Problem(
       'ParameterInvalid',
-      `Cannot set -Failback ${text}: it is two different hours from 0 to 23, such as 22-4.`,
+      `Cannot set -Failback ${text}: give two different hours from 0 to 23, such as 22-4.`,
     );
   }
   return { policy: 'window', fromHour: Number(fromHour), toHour: Number(toHour) };

@@ -20,7 +20,7 @@ import { WITNESS_MISSING } from '../quorum.ts';
 
 export const startClusterNode = declareCommand({
   name: 'Start-ClusterNode',
-  synopsis: 'Forces the quorum after a majority of the votes is lost for good.',
+  synopsis: 'Forces the quorum after a majority of the votes is permanently lost.',
   description:
     'The nodes that still respond become the whole cluster, with new votes in place of the old ones or of etcd. Nodes and witnesses that do not respond are evicted. Each storage group continues on the surviving copy with the longest log, and the possible loss is recorded (Get-LossReport). Switch the absent hosts off first: if they run and have a majority, both sides serve until they reach each other (split brain). Refused while a majority of the votes responds. -WhatIf shows what may be lost; on a terminal you confirm twice. If the command is interrupted, run it again.',
   parameters: () =>

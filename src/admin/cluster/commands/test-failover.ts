@@ -101,7 +101,7 @@ async function keep(context: AdminContext, report: FailoverTest): Promise<void> 
     await context.changeRegister((document) => keepFailoverTest(document, report));
   } catch (error) {
     if (!isProblem(error)) throw error;
-    context.reportProgress(`The report is not kept: ${messageOf(error)}`);
+    context.reportProgress(`The report was not saved: ${messageOf(error)}`);
   }
 }
 
@@ -189,7 +189,7 @@ function untilServed(context: AdminContext, storageGroup: string): Promise<void>
   return untilAccepted(context, (facts) => {
     if (isServing(facts, findStorageGroup(facts.document, storageGroup))) return;
     const state = `no copy of ${storageGroup} serves. Get-StorageGroupCopyStatus says why`;
-    throw new Problem('NotActive', `Cannot go on: ${state}.`);
+    throw new Problem('NotActive', `Cannot continue the test: ${state}.`);
   });
 }
 

@@ -33,7 +33,7 @@ export const setAcceptedDomain = declareCommand({
     },
     {
       line: 'Set-AcceptedDomain example.org -MaxMailboxes 25 -MaxSpace 100GB -DefaultMailboxQuota 2GB',
-      what: 'Limits what a customer may have.',
+      what: 'Limits the mailboxes and space of a customer.',
     },
   ],
   handler: async (context, { Identity: wanted, DomainType: type, ...given }) => {

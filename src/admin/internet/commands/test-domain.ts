@@ -13,7 +13,7 @@ export const testDomain = declareCommand({
   name: 'Test-Domain',
   synopsis: 'Checks the DNS records, ports and certificates of a domain.',
   description:
-    'Asks DNS for each record of Get-DnsRecord, connects to the public ports, and says what differs and what to publish. A record that means the same passes, such as an SPF record with further senders. The check DomainSetup of Test-ReplicationHealth shows the last result.',
+    'Queries DNS for each record of Get-DnsRecord, connects to the public ports, and reports what differs and what to publish. An equivalent record passes, such as an SPF record with further senders. The check DomainSetup of Test-ReplicationHealth shows the last result.',
   parameters: () =>
     z.strictObject({
       Domain: acceptedDomain.describe('An accepted domain. Default: all of them.').optional(),

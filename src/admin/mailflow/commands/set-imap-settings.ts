@@ -13,7 +13,7 @@ export const setImapSettings = declareCommand({
   name: 'Set-ImapSettings',
   synopsis: 'Sets the IMAP connection limits and login methods.',
   description:
-    'Sets how many concurrent IMAP connections each access host accepts, in total and per address. Further clients are told that there are too many. The change is in effect when the command returns; open connections are kept. After a failover all users may connect to one host, so size the total for all of them, not for a third.',
+    'Sets how many concurrent IMAP connections each access host accepts, in total and per address. Further connections are refused. The change is in effect when the command returns; open connections are kept. After a failover all users may connect to one host, so size the total for all of them, not for a third.',
   parameters: () => z.strictObject(settingParameters(imapSettings)),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change the settings of all hosts with the role access' },

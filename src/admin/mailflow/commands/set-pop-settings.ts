@@ -9,7 +9,7 @@ export const setPopSettings = declareCommand({
   name: 'Set-PopSettings',
   synopsis: 'Turns POP3 on or off, and sets its connection limits.',
   description:
-    'Opens or closes the ports 110 and 995 on every access host. POP3 is off until it is turned on. The change is in effect when the command returns, and nothing is restarted. If another program has a port, the command warns, and the host opens it as soon as it is free.',
+    'Opens or closes the ports 110 and 995 on every access host. POP3 is off until it is turned on. The change is in effect when the command returns, and nothing is restarted. If another program uses a port, the command warns, and the host opens it as soon as it is free.',
   parameters: () => z.strictObject(settingParameters(switchedSettings)),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change the POP3 settings of all hosts with the role access' },

@@ -62,7 +62,7 @@ test('health: certificates that end within 30 days, and a full disk below a queu
   assert.deepEqual(await failed(cluster), []);
   cluster.conditions['hub1'] = { certificates: [ends(29.5)], freeBytes: 5 * 1024 ** 2 };
   const expected = [
-    'hub1 Certificates: the one that clients see: it expires in 29 days. Renew it',
+    'hub1 Certificates: the certificate for clients: it expires in 29 days. Renew it',
     'hub1 QueueDiskSpace: the disk is nearly full, 5 MiB free',
   ];
   assert.deepEqual(await failed(cluster), expected);

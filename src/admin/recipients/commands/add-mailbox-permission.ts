@@ -23,7 +23,7 @@ export const addMailboxPermission = declareCommand({
   examples: [
     {
       line: 'Add-MailboxPermission info@example.test -User anna@example.test -SendAs',
-      what: 'Anna may read the mail of info@example.test and answer from that address.',
+      what: 'Anna may read the mail of info@example.test and reply from that address.',
     },
   ],
   handler: async (context, given) => [await grantAccess(context, given)],

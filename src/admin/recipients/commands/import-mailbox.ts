@@ -22,7 +22,7 @@ export const importMailbox = declareCommand({
   name: 'Import-Mailbox',
   synopsis: 'Imports (migrates) mail from files or another server into a mailbox.',
   description:
-    'Imports mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Sieve scripts (.sieve files) among the files come along. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. UIDs and POP3 ids are kept, so clients do not download the mail again, and a rerun follows flag changes and moves on the old server. No mail is deleted without -Mirror, and the source is unchanged. Every source message is either stored or listed in Report with the reason.',
+    'Imports mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Sieve scripts (.sieve files) among the files are imported too. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. UIDs and POP3 ids are kept, so clients do not download the mail again, and a rerun follows flag changes and moves on the old server. No mail is deleted without -Mirror, and the source is unchanged. Every source message is either stored or listed in Report with the reason.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox to import into: its mail address, alias, display name or GUID.').optional(),
@@ -68,7 +68,7 @@ export const importMailbox = declareCommand({
   permission: 'Server Administrator',
   change: {
     asks: false,
-    describe: ({ Identity: identity = 'the mailboxes of the list', From: path = 'where the list says' }) =>
+    describe: ({ Identity: identity = 'the mailboxes of the list', From: path = 'the sources in the list' }) =>
       `Import mail from ${path} into ${identity}`,
   },
   columns: [

@@ -104,7 +104,7 @@ test('New-Mailbox -FromPasswdFile: a wrong line or parameter: nothing is created
     [{ FromPasswdFile: `anna:${MD5}`, Domain: 'rival.test' }, /rival\.test is not an accepted one/],
     [{ FromPasswdFile: '# nobody' }, /it contains no users/],
     [{ FromPasswdFile: 'anna:x', DefaultScheme: 'ROT13' }, /not a supported scheme/],
-    [{ FromPasswdFile: 'anna:x', FromCsv: 'Email\nbo@own.test' }, /either -FromCsv or -FromPasswdFile/],
+    [{ FromPasswdFile: 'anna:x', FromCsv: 'Email\nbo@own.test' }, /only one of the three/],
     ...[MD5, `!${MD5}`, `{CRAM-MD5}${'7f'.repeat(32)}`, `$y$j9T$salt$${'h'.repeat(43)}`].map(
       (Password) => [{ Identity: 'anna@own.test', Password }, /it is a password hash/] as const,
     ),

@@ -49,7 +49,7 @@ test('mailbox permissions: added, listed and removed, with and without Send As, 
   await add('info', 'anna', true);
   await assert.rejects(add('anna', 'bo', true), /not a shared mailbox/);
   await assert.rejects(add('anna', 'anna'), { code: 'OwnerHasAllRights' });
-  await assert.rejects(add('anna', 'info'), /nobody logs in as/);
+  await assert.rejects(add('anna', 'info'), /no user can log in as/);
   await run('Remove-MailboxPermission', { Identity: INFO, User: ANNA });
   assert.match(warnings.join(), /may still send as/);
   await assert.rejects(run('Remove-MailboxPermission', { Identity: INFO, User: ANNA }), { code: 'PermissionNotFound' });

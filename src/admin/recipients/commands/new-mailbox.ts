@@ -118,6 +118,6 @@ function listOf(parameters: ListParameters, acceptedDomains: readonly string[]):
 function oneOrMany(): Problem {
   return new Problem(
     'ParameterInvalid',
-    'Cannot run New-Mailbox: -Identity creates one mailbox, and either -FromCsv or -FromPasswdFile alone many. Get-Help New-Mailbox says more.',
+    'Cannot run New-Mailbox: -Identity creates one mailbox, and -FromCsv or -FromPasswdFile creates many. Give only one of the three. Get-Help New-Mailbox says more.',
   );
 }

@@ -28,7 +28,7 @@ export const setLdapDirectory = declareCommand({
       CertificateAuthority: directoryParameters.CertificateAuthority.optional(),
     }),
   permission: 'Server Administrator',
-  change: { asks: false, describe: () => 'Change how the LDAP directory is reached' },
+  change: { asks: false, describe: () => 'Change the settings of the LDAP directory' },
   examples: [
     {
       line: 'Set-LdapDirectory -Servers ldaps://dc1.example.org,ldaps://dc2.example.org -BaseDN dc=example,dc=org -User holdfast@example.org -Password',
@@ -46,6 +46,6 @@ export const setLdapDirectory = declareCommand({
     const { fault, isInvalid } = await askDirectoryFrom(context, context.hostName, settings, null);
     if (fault !== null && isInvalid) throw new Problem('ParameterInvalid', fault);
     await setDirectory(context, settings);
-    if (fault !== null) context.reportProgress(`It is set, but does not work yet. ${fault}`);
+    if (fault !== null) context.reportProgress(`The directory is configured, but does not work yet. ${fault}`);
   },
 });

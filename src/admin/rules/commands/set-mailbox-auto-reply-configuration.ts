@@ -20,7 +20,7 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
   name: 'Set-MailboxAutoReplyConfiguration',
   synopsis: "Turns a mailbox's automatic replies (out of office, absence note) on or off.",
   description:
-    "Omitted settings are unchanged. Each sender is answered once in 7 days. Mailing lists, automatic mail and spam are never answered. The user's own rules go on running.",
+    "Omitted settings are unchanged. Each sender is answered once in 7 days. Mailing lists, automatic mail and spam are never answered. The user's own rules keep running.",
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,
@@ -31,7 +31,7 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
       StartTime: time('When scheduled replies start'),
       EndTime: time('When they end; a day is included'),
       Subject: lineOfText(simpleRuleLimits.lineCharacters)
-        .describe('The subject of the replies; initially that of the message, behind "Auto:".')
+        .describe('The subject of the replies; initially that of the message, prefixed with "Auto:".')
         .optional(),
       InternalMessage: note("The text for senders in the mailbox's own domains."),
       ExternalMessage: note('The text for other senders; initially the internal one.'),

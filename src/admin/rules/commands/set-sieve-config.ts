@@ -8,7 +8,7 @@ export const setSieveConfig = declareCommand({
   name: 'Set-SieveConfig',
   synopsis: 'Allows or forbids users to forward their mail to other domains.',
   description:
-    "Applies to users' Sieve scripts, not to Set-Mailbox -ForwardingAddress or to the organisation's script. A script that redirects although it is forbidden fails: the message stays in the inbox, and the user is told.",
+    "Applies to users' Sieve scripts, not to Set-Mailbox -ForwardingAddress or to the organisation's script. A script that redirects although it is forbidden fails: the message stays in the inbox, and the user is notified.",
   parameters: () =>
     z.strictObject({
       ExternalRedirect: z.boolean().describe('Whether users may forward mail to other domains; initially true.'),

@@ -74,7 +74,9 @@ export const addExchangeAdministrator = declareCommand({
       return [administratorRow(made.identity, made.record)];
     }
     const isThere = administratorCalled(document, identity) !== undefined;
-    const state = isThere ? 'there is one of this name. Set-ExchangeAdministrator changes it.' : tooMany(record);
+    const state = isThere
+      ? 'an administrator with this name exists. Set-ExchangeAdministrator changes it.'
+      : tooMany(record);
     throw new Problem('AdministratorExists', `Cannot create the administrator ${quoted(identity)}: ${state}`);
   },
 });

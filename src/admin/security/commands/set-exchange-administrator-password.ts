@@ -72,6 +72,6 @@ function ownName({ caller }: AdminContext, wanted: string | undefined): string {
   if (caller.name.toLowerCase() === wanted.toLowerCase()) return caller.name;
   throw new Problem(
     'PermissionDenied',
-    'Cannot set the password: this command is for your own. Set-ExchangeAdministrator sets that of others.',
+    'Cannot set the password: this command changes only your own. Use Set-ExchangeAdministrator for other accounts.',
   );
 }

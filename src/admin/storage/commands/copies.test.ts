@@ -129,7 +129,7 @@ test('second copy: as scripts for Exchange make it, for the database and then fo
   const asked = cluster.asked.length;
   await run(cluster, 'Enable-StorageGroupCopy', { CopyLogFolderPath: '/disk2/first' });
   assert.equal(cluster.asked.length, asked);
-  assert.match(cluster.progress.at(-1) ?? '', /is there already/);
+  assert.match(cluster.progress.at(-1) ?? '', /already exists/);
 });
 
 test('second copy: a host is away: it learns the port from the register', async () => {
@@ -344,7 +344,10 @@ test('shared storage: it forgets locks: refused without a fence command, nothing
     cluster.answers['lock-storage'] = { isHeld: !isTry };
   };
   const given = { Identity: 'Second', SharedStoragePath: '/mnt/mail/second' };
-  const expected = { code: 'StorageForgetsLocks', message: /mbx01-node2 got one that mbx01-node1 held.*-FenceCommand/ };
+  const expected = {
+    code: 'StorageForgetsLocks',
+    message: /mbx01-node2 acquired a lock that mbx01-node1 held.*-FenceCommand/,
+  };
   await assert.rejects(run(cluster, 'New-StorageGroup', given), expected);
   assert.equal(cluster.document().storageGroups['Second'], undefined);
   assert.ok(cluster.asked.every(({ method }) => method !== 'change-storage-groups'));

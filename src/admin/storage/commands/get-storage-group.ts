@@ -46,7 +46,7 @@ export const getStorageGroup = declareCommand({
       name: 'ExposedChanges',
       type: 'number',
       description:
-        "Acknowledged changes that are only on the active copy's disk, as far as it has learned since activation; empty if it does not respond.",
+        "Acknowledged changes that are only on the active copy's disk, as far as is known since its activation; empty if it does not respond.",
     },
     { name: 'SuspendedCopies', type: 'list', description: 'Copies that an administrator has suspended.' },
     {

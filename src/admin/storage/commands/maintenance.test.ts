@@ -170,13 +170,13 @@ test('Test-ReplicationHealth: a disk that runs full: fails the check of that cop
   assert.match(String(await errorWith({ ...room, freeBytes: 1023.5 * MiB })), /nearly full, 1023 MiB free$/);
   assert.match(
     String(await errorWith({ ...room, freeBytes: 63 * MiB, isShort: true })),
-    /63 MiB free: this copy takes no more of what is new$/,
+    /63 MiB free: this copy accepts no new data$/,
   );
   assert.match(
     String(await errorWith({ freeBytes: 0, isLogFull: true, isShort: true })),
-    /the disk is full: no further log file fits, 0 MiB free$/,
+    /the disk is full: there is no space for another log file, 0 MiB free$/,
   );
-  assert.match(String(await errorWith({ ...room, isLogFull: true })), /no further log file fits$/);
+  assert.match(String(await errorWith({ ...room, isLogFull: true })), /there is no space for another log file$/);
 });
 
 test('Test-ReplicationHealth: damage and a difference: fail the check of that copy', async () => {

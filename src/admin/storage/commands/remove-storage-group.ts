@@ -24,7 +24,7 @@ export const removeStorageGroup = declareCommand({
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove storage group ${identity}; its files stay` },
   examples: [
-    { line: "Remove-StorageGroup 'Second Storage Group'", what: 'Removes a server that is no longer needed.' },
+    { line: "Remove-StorageGroup 'Second Storage Group'", what: 'Removes a storage group that is no longer needed.' },
   ],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();

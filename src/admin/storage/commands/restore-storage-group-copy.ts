@@ -186,15 +186,15 @@ interface Wanted {
  * Problem('CopyActive' | 'CopyNotStandby' | 'CopyNotFound' | 'CopyAmbiguous' | 'CopyUnusable')
  */
 function standbyCandidate(facts: ClusterFacts, group: StorageGroup, wanted: Wanted, point: string): Candidate {
-  const cannot = `Cannot go back to ${point} with ${group.identity}`;
+  const cannot = `Cannot roll ${group.identity} back to ${point}`;
   if (group.record.mounted || isServing(facts, group)) {
-    throw new Problem('CopyActive', `${cannot}: it is mounted, and mail arrives. Run Dismount-Database first.`);
+    throw new Problem('CopyActive', `${cannot}: it is mounted and receives mail. Run Dismount-Database first.`);
   }
   const late = group.record.copies.filter((copy) => traitsOf(group.record, copy).standby !== undefined);
   const [only, other] = late;
   const named = wanted.StandbyMachine ?? only;
   if (named === undefined || (wanted.StandbyMachine !== undefined && sameName(late, named) === undefined)) {
-    const those = late.length === 0 ? 'it has none' : `those are ${late.join(', ')}`;
+    const those = late.length === 0 ? 'it has none' : `the standby copies are ${late.join(', ')}`;
     throw new Problem(
       'CopyNotStandby',
       `${cannot}: only a standby copy has a replay lag, and ${those}. Restore-Mailbox can use a backup instead.`,
@@ -203,7 +203,7 @@ function standbyCandidate(facts: ClusterFacts, group: StorageGroup, wanted: Want
   if (wanted.StandbyMachine === undefined && other !== undefined) {
     throw new Problem(
       'CopyAmbiguous',
-      `${cannot}: several could (${late.join(', ')}). Choose one with -StandbyMachine.`,
+      `${cannot}: there are several standby copies (${late.join(', ')}). Choose one with -StandbyMachine.`,
     );
   }
   const host = usableOn(facts, group, named, cannot);
@@ -233,7 +233,7 @@ function onlyUsable(facts: ClusterFacts, group: StorageGroup, cannot: string): s
   const ends = usable.map((host) => `${host}: ${lossAt(facts, group, host)}`);
   throw new Problem(
     'CopyAmbiguous',
-    `${cannot}: several could be (${ends.join('. ')}). Choose one with -StandbyMachine.`,
+    `${cannot}: several are usable (${ends.join('. ')}). Choose one with -StandbyMachine.`,
   );
 }
 

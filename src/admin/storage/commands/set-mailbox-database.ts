@@ -52,7 +52,7 @@ export const setMailboxDatabase = declareCommand({
     if (provisioning.targetMailboxes === 0 || provisioning.targetBytes === 0)
       throw new Problem(
         'ParameterInvalid',
-        `${cannot}: a target is above 0. -IsExcludedFromProvisioning:true closes it.`,
+        `${cannot}: a target must be above 0. To stop automatic placement, use -IsExcludedFromProvisioning:true.`,
       );
     // The register's part needs no active copy.
     if (Object.keys(limits).length > 0 || Object.keys(wanted).length === 0)

@@ -28,7 +28,7 @@ export const setStorageGroupCopy = declareCommand({
     }),
   positional: ['Identity', 'StandbyMachine'],
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ Identity: identity }) => `Change what a copy of ${identity} does` },
+  change: { asks: false, describe: ({ Identity: identity }) => `Change the settings of a copy of ${identity}` },
   examples: [
     {
       line: "Set-StorageGroupCopy 'First Storage Group' -AutomaticActivation:true",
@@ -55,7 +55,7 @@ function chosen(copies: readonly string[], machine: string | undefined, cannot: 
   const known =
     copies.length === 0
       ? 'there is no standby copy and no second copy on a host'
-      : `these can be: ${copies.join(', ')}. Choose one with -StandbyMachine`;
+      : `the copies that can be changed are ${copies.join(', ')}. Choose one with -StandbyMachine`;
   throw new Problem('CopyNotFound', `${cannot}: ${known}.`);
 }
 

@@ -122,7 +122,7 @@ export const setStorageGroup = declareCommand({
       throw refused(
         group.shownName,
         'rename',
-        `${namesake.identity} has this name, or was made with it. Choose another one`,
+        `${namesake.identity} has this name, or was created with it. Choose another one`,
       );
     if (isRefused) {
       throw temporaryProblem(
@@ -137,7 +137,7 @@ export const setStorageGroup = declareCommand({
 function mustBeAttached({ record, shownName }: StorageGroup): void {
   if (record.attachment !== undefined) return;
   const next = 'Create another storage group with them, and move the mailboxes with Move-Mailbox';
-  throw refused(shownName, 'change', `it was made without -AttachCommand and -DetachCommand. ${next}`);
+  throw refused(shownName, 'change', `it was created without -AttachCommand and -DetachCommand. ${next}`);
 }
 
 /** Only hosts that answer can try. Problem('StorageForgetsLocks' | …) */
