@@ -128,7 +128,7 @@ export function quoted(text: string): string {
   return `"${text.slice(0, 200).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '?')}"`;
 }
 
-/** Prints an LSN as epoch:number (log/lsn.ts). */
+/** Prints an LSN as epoch:number (base/lsn.ts). */
 export function formatPosition(lsn: number): string {
   return `${Math.floor(lsn / 2 ** 32)}:${lsn % 2 ** 32}`;
 }
