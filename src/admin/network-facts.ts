@@ -36,10 +36,7 @@ export function networkCalled({ networks }: ClusterNetworks, identity: string): 
   const names = networks.map(({ name }) => name);
   const found = networks.find(({ name }) => name === sameName(names, identity));
   if (found !== undefined) return found;
-  throw new Problem(
-    'NetworkUnknown',
-    `Cannot find network ${quoted(identity)}: the known networks are ${names.join(', ')}.`,
-  );
+  throw new Problem('NetworkUnknown', `Cannot find network ${quoted(identity)}: the networks are ${names.join(', ')}.`);
 }
 
 export interface ReplicationNames {

@@ -44,9 +44,7 @@ export async function moveDomainsToRegister(context: AdminContext): Promise<void
     await context.changeRegister((document) => domains && setDomains(document, document.acceptedDomains ?? domains));
   } catch (error) {
     if (!isProblem(error)) throw error;
-    context.reportProgress(
-      `The accepted domains will be stored in the register when they are next changed: ${error.message}`,
-    );
+    context.reportProgress(`The next change stores the accepted domains in the register: ${error.message}`);
   }
 }
 

@@ -34,9 +34,7 @@ export async function testDomains(
   const endMs = performance.now() + limitMs;
   for (let first = 0; first < domains.length; first += DOMAINS_AT_ONCE) {
     if (performance.now() > endMs) {
-      context.reportProgress(
-        `Not shown: ${domains.length - first} domains, because DNS is slow. Test them one at a time.`,
-      );
+      context.reportProgress(`Not shown: ${domains.length - first} domains, because DNS is slow. Test each alone.`);
       break;
     }
     const tested = await Promise.all(domains.slice(first, first + DOMAINS_AT_ONCE).map((domain) => test.of(domain)));

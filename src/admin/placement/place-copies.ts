@@ -86,8 +86,5 @@ export function replacementLines(before: RegisterDocument, after: RegisterDocume
 
 function tooFewNodes(cannot: string, nodes: number): Problem {
   const state = `each needs a node of its own, and there ${nodes === 1 ? 'is only 1' : `are only ${nodes}`}`;
-  return new Problem(
-    'TooFewNodes',
-    `${cannot}: ${state}. Request fewer copies, or add a node first (New-ClusterToken).`,
-  );
+  return new Problem('TooFewNodes', `${cannot}: ${state}. Use fewer copies, or add a node (New-ClusterToken).`);
 }

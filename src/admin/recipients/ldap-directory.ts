@@ -86,10 +86,7 @@ export async function askDirectoryFrom(
 export function changedDirectory(before: DirectorySettings | null, given: DirectoryArguments): DirectorySettings {
   const { Servers: servers = before?.servers, BaseDN: baseDn = before?.baseDn } = given;
   if (servers === undefined || baseDn === undefined)
-    throw new Problem(
-      'ParameterInvalid',
-      'Cannot set the directory: none is configured yet. Give -Servers and -BaseDN.',
-    );
+    throw new Problem('ParameterInvalid', 'Cannot set the directory: none is set yet. Give -Servers and -BaseDN.');
   const isAnonymous = given.User?.toLowerCase() === NONE;
   const user = isAnonymous ? null : (given.User ?? before?.user ?? null);
   const secret = isAnonymous ? null : (given.Password ?? before?.password ?? null);

@@ -54,8 +54,7 @@ async function shareFiles(context: AdminContext, group: StorageGroup, order: Cop
     throw cannot(group, machine, `its files are on shared storage, which has no copies. ${next}`);
   }
   const host = await nodeCalled(context, group, machine, true);
-  if (group.record.copies.includes(host))
-    throw cannot(group, host, 'it already has access to the files. Name another host');
+  if (group.record.copies.includes(host)) throw cannot(group, host, 'it already shares the files. Name another host');
   await shareWithHost(context, group, host);
   context.reportProgress(`${host} may serve ${group.identity} from now on`);
 }
@@ -106,11 +105,7 @@ async function newCopy(context: AdminContext, group: StorageGroup, place: CopyRe
   }
   const known = await nodeCalled(context, group, host);
   if (!group.record.copies.includes(known)) {
-    throw cannot(
-      group,
-      known,
-      'the host has no copy yet, and its first copy must be in its data folder. Leave out the folder',
-    );
+    throw cannot(group, known, "a host's first copy must be in its data folder. Leave out the folder");
   }
   return await prepareLocalCopy(context, { group, host: known, folder, activatesItself: place.AutomaticActivation });
 }

@@ -133,10 +133,7 @@ function entryOf(context: AdminContext, parameters: EntryParameters): Configured
   }
   const like = present ?? hosts.find(({ roles }) => roles.includes('mailbox'));
   if (like === undefined)
-    throw new Problem(
-      'NoNodeToBeLike',
-      `Cannot add ${identity}: ${context.hostName} has no node in its configuration to take the defaults from.`,
-    );
+    throw new Problem('NoNodeToBeLike', `Cannot add ${identity}: ${context.hostName} has no node configured.`);
   const clusterPort = parameters.ClusterPort ?? like.clusterPort;
   const other = hosts.find((host) => host !== present && host.address === address && host.clusterPort === clusterPort);
   if (other !== undefined) {

@@ -95,7 +95,7 @@ test('Update-StorageGroupCopy -DataHostNames: unknown, of another host, of two n
   });
   await assert.rejects(seedOver(cluster, 'hub1/Public'), {
     code: 'DataHostNameUnfit',
-    message: /neither of mbx01-node2/,
+    message: /neither to mbx01-node2/,
   });
   await assert.rejects(seedOver(cluster, '10.0.0.1', '192.0.2.2'), { code: 'DataHostNameUnfit', message: /Name one/ });
   await assert.rejects(seedOver(cluster, 'a', 'b', 'c'), { code: 'ParameterInvalid' });
@@ -155,8 +155,8 @@ test('Set-ClusterNetwork: heartbeats: what is not given stays; what is too short
   const body = { what: 'set', network: 'Private', role: undefined, priority: undefined, heartbeat };
   assert.deepEqual(cluster.asked.at(-1)?.body, body);
   const told = cluster.asked.length;
-  await assert.rejects(set({ HeartbeatIntervalMs: 50 }), { code: 'HeartbeatsUnfit', message: /are 400 ms.*500 to/ });
-  await assert.rejects(set({ HeartbeatIntervalMs: 5_000 }), { code: 'HeartbeatsUnfit', message: /are 40000 ms/ });
+  await assert.rejects(set({ HeartbeatIntervalMs: 50 }), { code: 'HeartbeatsUnfit', message: /take 400 ms.*500 to/ });
+  await assert.rejects(set({ HeartbeatIntervalMs: 5_000 }), { code: 'HeartbeatsUnfit', message: /take 40000 ms/ });
   await assert.rejects(set({ HeartbeatIntervalMs: 10 }), { code: 'ParameterInvalid' });
   assert.equal(cluster.asked.length, told);
 });

@@ -11,8 +11,7 @@ import { findMailbox } from '../mailboxes.ts';
 export const removeAppPassword = declareCommand({
   name: 'Remove-AppPassword',
   synopsis: "Revokes a user's app password.",
-  description:
-    "Connections that logged in with it are closed within about two seconds. The user's other connections stay open.",
+  description: 'Connections that logged in with it are closed within about two seconds. Other ones stay open.',
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,

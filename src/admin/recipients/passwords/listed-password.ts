@@ -29,9 +29,7 @@ export function listedPassword(
     );
   if (field.kind !== 'hash') return { password: field.kind === 'plain' ? field.password : undefined, ...lock };
   if (field.guessedScheme !== undefined && (source.holds !== 'hashes' || field.guessedScheme !== 'DES-CRYPT'))
-    note(
-      `the password of ${address} is read as a ${field.guessedScheme} hash. If it is not a hash, write {PLAIN} before it`,
-    );
+    note(`the password of ${address} is read as a ${field.guessedScheme} hash. If it is not, write {PLAIN} before it`);
   return { password: { kind: 'hash', text: field.text }, ...lock };
 }
 

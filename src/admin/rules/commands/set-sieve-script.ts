@@ -33,10 +33,7 @@ export const setSieveScript = declareCommand({
     describe: ({ Identity: name, Mailbox: mailbox }) => `Change the script ${name} of ${ownerText(mailbox)}`,
   },
   examples: [
-    {
-      line: 'Set-SieveScript everybody -Script first.sieve -Active:true',
-      what: "Runs this before every user's rules.",
-    },
+    { line: 'Set-SieveScript everybody -Script first.sieve -Active:true', what: 'Runs it before all user rules.' },
     { line: 'Set-SieveScript roundcube -Mailbox anna@example.test -Active:false', what: "Turns Anna's script off." },
   ],
   handler: async (context, { Identity: name, Mailbox: mailbox, Script: text, Active: isActive }) => {

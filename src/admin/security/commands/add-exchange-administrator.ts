@@ -74,9 +74,7 @@ export const addExchangeAdministrator = declareCommand({
       return [administratorRow(made.identity, made.record)];
     }
     const isThere = administratorCalled(document, identity) !== undefined;
-    const state = isThere
-      ? 'an administrator with this name exists. Set-ExchangeAdministrator changes it.'
-      : tooMany(record);
+    const state = isThere ? 'the name is in use. Set-ExchangeAdministrator changes it.' : tooMany(record);
     throw new Problem('AdministratorExists', `Cannot create the administrator ${quoted(identity)}: ${state}`);
   },
 });

@@ -80,10 +80,7 @@ export const newClusterToken = declareCommand({
 async function kindOf(context: AdminContext, wish: { Witness: boolean; WithCopies: boolean }) {
   if (!wish.Witness && !wish.WithCopies) return undefined;
   if (wish.Witness && wish.WithCopies)
-    throw new Problem(
-      'ParameterInvalid',
-      'Cannot create a token: a witness has no copies. Give either -Witness or -WithCopies.',
-    );
+    throw new Problem('ParameterInvalid', 'Cannot create a token: a witness has no copies. Omit -WithCopies.');
   mustWriteLevel(await context.register(), neededLevel.joinKinds, 'Cannot create a token with -Witness or -WithCopies');
   return wish.Witness ? ('witness' as const) : ('with-copies' as const);
 }

@@ -330,7 +330,7 @@ test('shared storage: every host reaches the folder, and the register has it; on
   const third = { ...given, Identity: 'Third' };
   await assert.rejects(run(cluster, 'New-StorageGroup', third), {
     code: 'StorageNotShared',
-    message: /mbx01-node2 finds/,
+    message: /mbx01-node2 sees a different/,
   });
   assert.equal(cluster.document().storageGroups['Third'], undefined);
 });

@@ -23,11 +23,7 @@ export const getLossReport = declareCommand({
   columns: [
     { name: 'Identity', type: 'text', description: 'server\\name' },
     { name: 'Report', type: 'text', description: 'A one-sentence summary.' },
-    {
-      name: 'Epoch',
-      type: 'number',
-      description: 'The epoch that began with the failover; empty when there was none.',
-    },
+    { name: 'Epoch', type: 'number', description: 'The epoch that the failover began; empty when there was none.' },
     { name: 'From', type: 'text', description: 'The previous owner; empty if it had been released.' },
     { name: 'To', type: 'text', description: 'The host that took over.' },
     { name: 'Cause', type: 'text', description: 'dial, forced-after or administrator.' },
