@@ -124,7 +124,7 @@ const alertsSchema = z
 
 const etcdSetting = z.string().min(1).max(MAX_ETCD_SETTING_LENGTH);
 
-/** cluster/etcd/etcd-settings.ts checks the rest, with the quorum. */
+/** cluster/register/etcd-settings.ts checks the rest, with the quorum. */
 export const etcdSchema = z.strictObject({
   endpoints: z.array(etcdSetting).readonly(),
   prefix: etcdSetting.default(DEFAULT_PREFIX),
