@@ -13,7 +13,7 @@ import {
   type SourceMessage,
 } from '../merge/merge-mailbox.ts';
 import { folderOf } from '../merge/merge-plan.ts';
-import { IdKeeper, type ImportTarget } from './ids/id-keeper.ts';
+import { IdPreserver, type ImportTarget } from './ids/id-preserver.ts';
 import type { OldIds } from './ids/old-ids.ts';
 import { ImportedBefore } from './import-history.ts';
 import type { SieveFiles } from './sieve-files.ts';
@@ -103,7 +103,7 @@ async function keeperOf<M extends OldMessage>(
   { messages, ids, tally }: { messages: readonly M[]; ids: OldIds<M> | undefined; tally: Tally },
   target: ImportTarget,
   port: MergePort,
-): Promise<IdKeeper<M> | undefined> {
+): Promise<IdPreserver<M> | undefined> {
   if (
     ids === undefined ||
     ids.folders.size + ids.unreadable.size + ids.messages.size === 0 ||
@@ -111,7 +111,7 @@ async function keeperOf<M extends OldMessage>(
   )
     return undefined;
   if ((await folderIdsOf(port, nameInRequests(target))) !== undefined)
-    return new IdKeeper({ messages, ids, unread: tally.unread }, port, target);
+    return new IdPreserver({ messages, ids, unread: tally.unread }, port, target);
   const why = `UIDs and POP3 ids are kept from format level ${neededLevel.importedIds} on, so clients will resync and download all mail again`;
   tally.remark('the source', `${why}: run Set-ClusterVersion before an import`);
   return undefined;

@@ -1,6 +1,6 @@
 /**
  * The two sides of one hub put together: what others keep of its queues (other-hubs.ts), and what it keeps of theirs
- * (shadow-keeper.ts).
+ * (shadow-holder.ts).
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -10,7 +10,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { OtherHubs } from './other-hubs.ts';
 import type { DeliveryQueue } from './queue.ts';
 import { SecondDisk } from './second-disk.ts';
-import { ShadowKeeper } from './shadow-keeper.ts';
+import { ShadowHolder } from './shadow-holder.ts';
 import { SHADOW_SERVICE, shadowCallers, shadowEndpoint } from './shadow-protocol.ts';
 
 export interface HubsOptions {
@@ -35,13 +35,13 @@ export interface HubShadowsOptions extends HubsOptions {
 export class HubShadows {
   readonly #options: HubShadowsOptions;
   readonly #others: OtherHubs;
-  readonly #keeper: ShadowKeeper;
+  readonly #keeper: ShadowHolder;
   #stopListening: () => void = () => undefined;
 
   constructor(options: HubShadowsOptions) {
     this.#options = options;
     this.#others = new OtherHubs(options);
-    this.#keeper = new ShadowKeeper(options);
+    this.#keeper = new ShadowHolder(options);
   }
 
   /** Returns what a reply waits for while no copy takes mail, and in async mode. */

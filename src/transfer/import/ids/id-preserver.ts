@@ -47,7 +47,7 @@ const REASONS: Readonly<Record<Reason, string>> = {
   Clash: 'mail that arrived here has taken a UID of the old server',
 };
 
-export class IdKeeper<M extends SourceMessage & { readonly place: string }> implements MergeGuide<M> {
+export class IdPreserver<M extends SourceMessage & { readonly place: string }> implements MergeGuide<M> {
   readonly #source: readonly M[];
   readonly #ids: OldIds<M>;
   readonly #old: ReadonlyMap<string, OldFolder>;

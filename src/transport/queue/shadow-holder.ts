@@ -13,7 +13,7 @@ import type { ShadowedQueue } from './hub-shadows.ts';
 import type { DeliveryQueue } from './queue.ts';
 import { decodeIds, decodeShadowMessage, encodeIds, shadowMethods } from './shadow-protocol.ts';
 
-export interface ShadowKeeperOptions {
+export interface ShadowHolderOptions {
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -27,13 +27,13 @@ interface KeptQueue extends ShadowedQueue {
 
 const NOTHING = Buffer.alloc(0);
 
-export class ShadowKeeper {
-  readonly #options: ShadowKeeperOptions;
+export class ShadowHolder {
+  readonly #options: ShadowHolderOptions;
   #queues: KeptQueue[] = [];
   readonly #channels = new Set<Channel>();
   #cancel: Cancel = () => undefined;
 
-  constructor(options: ShadowKeeperOptions) {
+  constructor(options: ShadowHolderOptions) {
     this.#options = options;
     this.#lookLater();
   }
