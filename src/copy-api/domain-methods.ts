@@ -22,8 +22,8 @@ export const domainIds = v.optional(v.record(mailAddress, text(64)));
 export const addedTimesSchema = v.optional(v.record(mailAddress, count));
 
 /**
- * Of the mailboxes in use whose primary address is in the domain. `spaceBytes`: their quotas; one without a quota,
- * or over it, counts with what it holds.
+ * Counts the live mailboxes whose primary address is in the domain. `spaceBytes` sums their quotas; a mailbox without
+ * a quota, or over it, counts with its size.
  */
 const useSchema = v.object({ mailboxes: count, spaceBytes: v.number(), usedBytes: count });
 export type DomainUse = Checked<typeof useSchema>;

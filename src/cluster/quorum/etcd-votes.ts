@@ -32,7 +32,7 @@ export class EtcdVotes {
   }
 
   get #access(): EtcdAccess {
-    return present(this.#given, 'Whoever has etcd among his votes can connect to it');
+    return present(this.#given, 'A host with an etcd vote can connect to etcd');
   }
 
   at(place: EtcdPlace): { readonly etcd: Etcd; readonly memory: RegisterMemory; readonly vote: EtcdVote } {

@@ -80,7 +80,7 @@ export function keysFor<K extends DkimKey>(keys: readonly K[], domain: string): 
 }
 
 /**
- * Of the keys of one domain: the newest of each kind that may sign. `published`: whether the line of a key was seen.
+ * For each algorithm, the newest key of a domain that may sign. `published`: whether its DNS record was seen.
  */
 export function signersOf<K extends DkimKey>(keys: readonly K[], published: (key: K) => boolean): readonly K[] {
   const usable = keys.filter((key) => key.signing === 'Always' || (key.signing === 'Auto' && published(key)));

@@ -44,8 +44,8 @@ export function encodedInPieces(delivery: Delivery): Pieces {
 }
 
 /**
- * Of encodeDelivery's bytes: all but the message, and of that at least `firstBytes`. How long the rest is, it says
- * itself. Problem('Malformed'), and as of Pieces.
+ * Reads the start of an encoded delivery: its fields, which include the message's length, and at least `firstBytes` of
+ * the message. Problem('Malformed'), and those of Pieces.
  */
 export async function beginningOf(
   encoded: Pieces,

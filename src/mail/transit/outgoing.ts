@@ -66,8 +66,8 @@ export interface OutgoingMessage {
   /** As they were when it was taken; absent: the default ones. */
   readonly times?: SendingTimes | undefined;
   /**
-   * Of a message for people of other storage groups: the delivery id under which it arrives there, as hex. It is the
-   * one under which the message came here, so nobody has it twice who was also named besides.
+   * For a message to other storage groups: its delivery id there, in hex. It equals the id under which the message
+   * arrived here, so a recipient who was also addressed directly gets it only once.
    */
   readonly originalId?: string;
   /** The submitter's GUID, for held mail whose trace has none (mailbox/outbox/held-mail.ts). */

@@ -158,8 +158,8 @@ export class OutgoingWork {
   }
 
   /**
-   * Of the message as it goes out to all its recipients: with the field that says how it came here (RFC 5321 4.4), and
-   * what it lacks. That follows from what was accepted, so every hub sends the same. Undefined when it is gone.
+   * A piece of the outgoing message, including its Received field (RFC 5321 4.4) and any added fields. These derive
+   * from the accepted message, so every hub sends the same bytes. Undefined if the message is no longer queued.
    * Problem('BodyDamaged')
    */
   piece(id: number, from: number): Buffer | undefined {

@@ -24,8 +24,8 @@ export function freshSnapshotPath(root: string): string {
 }
 
 /**
- * Of the active copy in `root`, whose database was copied to `copy`. Packs get a second name beside it, before anything
- * else happens: one that becomes empty meanwhile goes from its folder and stays readable here.
+ * Opens a snapshot of the active copy in `root`, whose database was copied to `copy`. The packs are hard-linked first,
+ * so that a pack that is deleted meanwhile stays readable.
  */
 export async function openSnapshot(
   root: string,

@@ -131,7 +131,7 @@ async function readIfThere(disk: Disk, name: string): Promise<Buffer | undefined
   try {
     return await disk.read(name, 0, sizeBytes);
   } catch (error) {
-    if (isProblem(error, 'FileMissing')) return undefined; // somebody removes that backup
+    if (isProblem(error, 'FileMissing')) return undefined; // that backup is being removed
     throw error;
   }
 }

@@ -33,7 +33,7 @@ type Votes = Pick<HostConfig, 'witness' | 'quorumDisk'>;
 const DESCRIBED = "of the cluster's description";
 
 export function writerOf({ hosts, writtenBy }: ClusterDescription): HostDescription {
-  return present(member(hosts, writtenBy), 'Whoever writes a description describes itself');
+  return present(member(hosts, writtenBy), 'A description includes the host that wrote it');
 }
 
 /** Problem('ConfigInvalid' | 'NetworksUnfit') */

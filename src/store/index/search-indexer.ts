@@ -294,7 +294,6 @@ export class SearchIndexer {
   }
 }
 
-/** Of those that come next. */
 function oneBatch(found: unknown): { readonly rows: readonly BodyRow[]; readonly isAll: boolean } {
   const next = found as readonly BodyRow[];
   let bytes = 0;

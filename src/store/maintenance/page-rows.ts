@@ -90,7 +90,7 @@ class PageFile {
     this.header = header;
   }
 
-  /** Of the walk through all pages. */
+  /** For the sequential scan: reads a run of pages ahead. */
   async page(page: number): Promise<Buffer> {
     const { pageBytes } = this.header;
     const at = (page - this.#firstOfRun) * pageBytes;

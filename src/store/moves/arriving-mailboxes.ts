@@ -32,7 +32,7 @@ import { planArrival, planArrivalOfFolders } from './plan-arrival.ts';
 
 /** Where something belongs that is told. */
 export type MovedPlace = Pick<MovedFolder, 'id' | 'name' | 'uidValidity'> & {
-  /** Of the mailbox. */
+  /** The mailbox's GUID. */
   readonly guid: string;
 };
 

@@ -123,8 +123,8 @@ async function searchBatches(
 }
 
 /**
- * Of the batches that continue after `lsn` and end in `epoch`, the one that was sent first. What is
- * sent again, as for a base, no longer has the times of its commits.
+ * The earliest-sent batch that continues after `lsn` and ends in `epoch`. A batch that is sent again, as for a base,
+ * no longer has the times of its commits.
  */
 function firstSent(batches: readonly DatedBatch[], epoch: number, lsn: number): DatedBatch | undefined {
   return batches
