@@ -118,16 +118,16 @@ export const recipientHandlers: readonly CopyHandler[] = [
   }),
 ];
 
-/** `responses`: those that a pinned request may wrap are taken from them. */
-export function pinnedHandler(responses: readonly CopyHandler[]): CopyHandler {
-  const allowed = responses.filter(({ method }) => PINNED_METHODS.includes(method));
+/** Handles a pinned request with the one of `handlers` that it wraps, if that method may be pinned. */
+export function pinnedHandler(handlers: readonly CopyHandler[]): CopyHandler {
+  const allowed = handlers.filter(({ method }) => PINNED_METHODS.includes(method));
   return handler(pinnedRequest, async ({ guid, method: name, question }, served: Served) => {
-    const response = allowed.find(({ method }) => method.name === name);
-    if (response === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for a mailbox's GUID.`);
+    const wrapped = allowed.find(({ method }) => method.name === name);
+    if (wrapped === undefined) throw new Problem('UnknownMethod', `Cannot answer ${name} for a mailbox's GUID.`);
     const field = addressFieldOf(question);
     const { address } = resolvedMailbox(served.store, guid, String(question[field]));
-    const current = response.method.request.decode(encodeBody({ ...question, [field]: address }));
-    return Buffer.from(response.method.response.encode(await response.carryOut(current, served)));
+    const current = wrapped.method.request.decode(encodeBody({ ...question, [field]: address }));
+    return Buffer.from(wrapped.method.response.encode(await wrapped.carryOut(current, served)));
   });
 }
 
