@@ -12,7 +12,7 @@ const INTERVAL_MS = 3_000;
 /** The holder before this one may have it for four more seconds, and is no fault. */
 const HANDOVER_MS = 5_000;
 /**
- * The other machine may be the next holder, which this host will learn shortly. Defending would draw all clients back
+ * The other machine may be the next holder, as this host would soon learn. Announcing again would draw clients back
  * here, just before the address is given up. So it counts only if the address is still here after this time.
  */
 const SUCCESSOR_MS = 1_500;

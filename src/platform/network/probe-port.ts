@@ -26,6 +26,7 @@ const HTTP_QUESTION = 'GET /health/serving HTTP/1.1\r\nHost: localhost\r\nConnec
 
 const MAX_GREETING_BYTES = 1_024;
 
+/** Returns what is wrong with the port, or undefined if it serves. */
 export async function probePort(port: MailPort, timeoutMs: number): Promise<string | undefined> {
   const fault = await portError(port, timeoutMs);
   return fault && `${port.name} at ${port.address}:${port.port}: ${fault}`;

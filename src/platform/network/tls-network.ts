@@ -168,7 +168,7 @@ export class TlsNetwork implements Network {
 
   /**
    * Returns the authenticated peer, or the reason to refuse it: with guests, the handshake itself refuses nothing. Node
-   * reports a session resumed without a certificate as authorised, and our clients never resume one.
+   * reports a session resumed without a certificate as authorised, so resumed sessions are refused. Ours never resume.
    */
   #provenHolder(socket: TLSSocket): Holder | string {
     if (!socket.authorized || socket.isSessionReused())

@@ -211,7 +211,7 @@ async function rescueFromLog({ root, folder, print, progress }: Work): Promise<R
 function tellRescue(rescue: Rescue, root: string, print: Print): void {
   const { applied, appliedBehindHole, missing, leftOut } = rescue;
   print(
-    `Records of the damaged log: ${applied} continue the database, and ${appliedBehindHole} after lost records were kept.`,
+    `Records of the damaged log: ${applied} were applied in sequence, and ${appliedBehindHole} after lost records were kept.`,
   );
   if (missing.length + leftOut.length > 0) writeList(root, 'repair-log', { missing, leftOut }, print);
   for (const { firstLsn, lastLsn } of missing.slice(0, MAX_PRINTED))

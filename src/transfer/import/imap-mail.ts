@@ -39,7 +39,7 @@ interface Listed extends OldFolder, ImapNumbers {
 
 type Listing = Pick<FetchMessageObject, 'uid' | 'flags' | 'size' | 'emailId'>;
 
-const NOT_SENT = 'the old server returns no data for it';
+const NOT_SENT = 'no data was returned';
 /** Exchange sends a notice of its own in place of a message that it cannot convert. */
 const STAND_IN = /^Subject: Retrieval using the IMAP4 protocol failed for the following message/m;
 
