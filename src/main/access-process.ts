@@ -64,7 +64,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
       groups.close();
     },
     onHostsChanged: () => groups.reread(),
-    onClusterChange: () => live.noticed(),
+    onClusterNews: () => live.noticed(),
     onAddresses: (addresses) => {
       api.isAlsoAt(addresses);
       further.listenAt(addresses);

@@ -47,7 +47,7 @@ export interface RoleNotices {
   /** The complete list of additional addresses on which to listen. */
   readonly onAddresses: (addresses: readonly string[]) => void;
   /** The cluster's state has changed, so the console should refresh. */
-  readonly onClusterChange: () => void;
+  readonly onClusterNews: () => void;
 }
 
 /** Requests from the service to a front end. */
@@ -68,9 +68,9 @@ export interface RoleRequests {
 
 /** Only a hub has a disk that clients wait for, and only the access process serves the console. */
 export interface RoleHandlers
-  extends Omit<RoleNotices, 'onClusterChange'>,
+  extends Omit<RoleNotices, 'onClusterNews'>,
     Pick<RoleRequests, 'report' | 'read' | 'lastLogins' | 'recentLogins' | 'openSessions'>,
-    Partial<Pick<RoleNotices & RoleRequests, 'onClusterChange' | 'probe' | 'testAlert'>> {
+    Partial<Pick<RoleNotices & RoleRequests, 'onClusterNews' | 'probe' | 'testAlert'>> {
   /** Called after the settings were read again. */
   readonly onSettings: () => Promise<void> | void;
   readonly stop: () => Promise<void>;
@@ -101,7 +101,7 @@ export function endWithService(logger: Logger, duties: RoleHandlers): void {
 }
 
 function serveRequests(duties: RoleHandlers): void {
-  const { report, read, lastLogins, recentLogins, probe, onHostsChanged, onAddresses, onClusterChange } = duties;
+  const { report, read, lastLogins, recentLogins, probe, onHostsChanged, onAddresses, onClusterNews } = duties;
   const turns = new TurnWatch();
   new Rpc(new IpcChannel(process, 'service'), {
     clock: machineClock,
@@ -119,7 +119,7 @@ function serveRequests(duties: RoleHandlers): void {
         await duties.onSettings();
       },
     }),
-    notices: noticesFor<RoleNotices>({ onHostsChanged, onAddresses, onClusterChange: () => onClusterChange?.() }),
+    notices: noticesFor<RoleNotices>({ onHostsChanged, onAddresses, onClusterNews: () => onClusterNews?.() }),
   });
 }
 

@@ -81,7 +81,7 @@ export class HostFrontEnds {
 
   /** Makes the consoles that are open on this host refresh. */
   clusterChanged(): void {
-    for (const frontEnd of this.processes) frontEnd.notify('onClusterChange');
+    for (const frontEnd of this.processes) frontEnd.notify('onClusterNews');
   }
 
   /** Sets the additional addresses to listen on. Call it repeatedly, because a process may have just restarted. */
