@@ -7,7 +7,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
-import { getCACertificates, setDefaultCACertificates } from 'node:tls';
+import { createSecureContext } from 'node:tls';
 import { silentLogger } from '../base/logger.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { DnsServer } from '../integrations/mailauth/testing/dns-server.ts';
@@ -136,16 +136,18 @@ test('mail to the world: a server with IPv6 alone: delivered', {
 
 test('mail to the world: under MTA-STS: to the first server that is allowed and proves its name', async (t) => {
   const authority = await createAuthority('world', 'world', Date.now());
-  const trusted = getCACertificates();
-  setDefaultCACertificates([authority.certificate]);
-  t.after(() => setDefaultCACertificates(trusted));
+  // The process-wide trust store is read only once, perhaps by another test file, so the sender gets its own.
+  const trust = () => createSecureContext({ ca: authority.certificate });
   const alternativeNames = ['mx.outside.test', 'mx.other.test'];
   const { certificate: cert, key } = await issueCertificate(
     authority,
     { name: 'mx', role: 'clients', alternativeNames },
     Date.now(),
   );
-  const { publish, send } = await world(t, { policies: { find: async () => ({ patterns: ['*.outside.test'] }) } });
+  const { publish, send } = await world(t, {
+    trust,
+    policies: { find: async () => ({ patterns: ['*.outside.test'] }) },
+  });
   const tls = { disabledCommands: [], cert, key };
   const sinks = Object.entries({
     'mx.other.test': sinkOf(t, tls),

@@ -166,7 +166,7 @@ test('organisation: only one that is behind serves: it is shown with a warning, 
   assert.match(org.said.at(-1) ?? '', /may be out of date/);
   org.mount('A', true);
   org.mount('C', false);
-  await assert.rejects(homeOutside(org.context, 'A'), /no other storage group/, 'so it cannot be removed');
+  await assert.rejects(homeOutside(org.context, 'A'), /no other online storage group/, 'so it cannot be removed');
 });
 
 test('organisation: the home has lost the last change: it comes back from the others; lost by all, the version still rises', async () => {
