@@ -33,6 +33,6 @@ function headerDamage(file: string): Damage {
     lastGoodLsn: 0,
     firstLsn: 0,
     lastLsn: undefined,
-    evidence: 'its header is not whole',
+    evidence: 'its header is invalid',
   };
 }

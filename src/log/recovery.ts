@@ -106,7 +106,7 @@ export async function recover(options: RecoveryOptions): Promise<Recovered> {
   return { files: new LogFiles(files), report, cacheExtent: cached.extent };
 }
 
-const HEADER_NOT_WHOLE = 'its header is not whole';
+const INVALID_HEADER = 'its header is invalid';
 
 interface FoundFile {
   name: string;
@@ -126,7 +126,7 @@ function refuseIfMissing(options: RecoveryOptions): void {
 function withHeaders(found: FolderFile[]): FoundFile[] {
   return found.map(({ name, generation, header }, index) => {
     if (header !== undefined && (generation === undefined || header.generation === generation)) return { name, header };
-    const evidence = header === undefined ? HEADER_NOT_WHOLE : `its header says generation ${header.generation}`;
+    const evidence = header === undefined ? INVALID_HEADER : `its header says generation ${header.generation}`;
     throw damagedHeader(name, generation, found[index - 1]?.header, evidence);
   });
 }
@@ -203,7 +203,7 @@ async function readClosedFiles(options: RecoveryOptions, found: FoundFile[], unr
     const bytes = await readWhole(options, name);
     // The header that is listed may be the cache's.
     if (decodeHeader(bytes)?.crc !== header.crc)
-      throw damagedHeader(name, header.generation, found[index - 1]?.header, HEADER_NOT_WHOLE);
+      throw damagedHeader(name, header.generation, found[index - 1]?.header, INVALID_HEADER);
     files.push(checkClosedFile(bytes, emptyLogFile(header, name), successor));
   }
   return files;

@@ -46,7 +46,7 @@ async function holds(demo: Demo, numbers: readonly number[]): Promise<void> {
 /** Its database was committed beyond the point before it stopped. */
 async function seedTheOther(demo: Demo): Promise<void> {
   const row = await demo.waitForStatus('Failed');
-  assert.match(String(row['FailedMessage']), /the database holds records behind 1:\d+ that it does not have/);
+  assert.match(String(row['FailedMessage']), /the database has records after 1:\d+ that the active copy lacks/);
   await demo.cmdlet('Update-StorageGroupCopy', { Identity: STORAGE_GROUP, DeleteExistingFiles: true });
 }
 

@@ -90,7 +90,7 @@ export class CachedKeys {
 
   /** Problem('EtcdDamaged') */
   takeAll(found: readonly StoredKey[], revision: number): void {
-    if (!this.#take(found, revision, new Map(), undefined)) throw damaged('somebody else has changed its keys');
+    if (!this.#take(found, revision, new Map(), undefined)) throw damaged('another program has changed its keys');
     const keys = new Set(found.map(({ key }) => key));
     for (const host of this.#leases.keys()) if (!keys.has(LEASES + host)) this.takeLease(host, undefined, revision);
   }

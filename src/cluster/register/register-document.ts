@@ -328,7 +328,7 @@ export interface RegisterDocument {
 export function parseRegisterDocument(value: unknown): RegisterDocument {
   const fault = checkDocument(value);
   if (fault !== undefined) {
-    throw new Problem('RegisterDocumentInvalid', `Cannot use the cluster register: ${fault}. Restore an acceptor.`);
+    throw new Problem('RegisterDocumentInvalid', `Cannot use the cluster register: ${fault}. See Restore-ClusterVote.`);
   }
   return value as RegisterDocument;
 }

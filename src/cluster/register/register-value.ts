@@ -97,7 +97,7 @@ function isWrites(value: unknown): value is Record<string, string> {
 }
 
 function invalid(state: string, cause?: unknown): Problem {
-  return new Problem('RegisterDocumentInvalid', `Cannot use the cluster register: ${state}. Restore an acceptor.`, {
+  return new Problem('RegisterDocumentInvalid', `Cannot use the cluster register: ${state}. See Restore-ClusterVote.`, {
     cause,
   });
 }

@@ -47,13 +47,13 @@ export function decideContinuation(facts: ContinuationFacts): Continuation {
 
 /** Does not apply if the log already ends at that point: then damage removed the records, and they are refetched. */
 export function databaseIsAhead(commonLsn: number): Problem {
-  return diverged(`the database holds records behind ${formatLsn(commonLsn)} that it does not have`);
+  return diverged(`the database has records after ${formatLsn(commonLsn)} that the active copy lacks`);
 }
 
 export function databaseAhead(appliedLsn: number, endLsn: number): Problem {
   return new Problem(
     'DatabaseAhead',
-    `Cannot open this copy: its database stands at ${formatLsn(appliedLsn)}, its log ends at ${formatLsn(endLsn)}. Seed this copy with Update-StorageGroupCopy.`,
+    `Cannot open this copy: its database is at ${formatLsn(appliedLsn)}, but its log ends at ${formatLsn(endLsn)}. Seed this copy with Update-StorageGroupCopy.`,
   );
 }
 

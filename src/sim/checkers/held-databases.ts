@@ -46,7 +46,7 @@ export class HeldDatabases implements Checker {
       if (typeof view?.failedMessage !== 'string') return false;
       const isBeforeLoss = revertedCopies.has(name) && epochOf(view.endLsn) < (group?.lossy?.epoch ?? 0);
       if (isBeforeLoss && /no epoch in common|no longer has the log files/.test(view.failedMessage)) return true;
-      if (!view.failedMessage.includes('the database holds records behind')) return false;
+      if (!view.failedMessage.includes('the database has records after')) return false;
       const isBeyondDial = view.generation - lastKept.generation > DIAL_LOG_FILES.BestAvailability;
       return isBeyondDial || revertedCopies.has(serving.name) || this.#exhausted.get(name) === epochOf(view.endLsn);
     });

@@ -233,7 +233,7 @@ class LogRun {
 function openFindings(bytes: Buffer, file: string): readonly Finding[] {
   const header = decodeHeader(bytes);
   if (header === undefined) {
-    return [{ file, fromByte: 0, toByte: LOG_HEADER_BYTES, what: 'its header is not whole' }];
+    return [{ file, fromByte: 0, toByte: LOG_HEADER_BYTES, what: 'its header is invalid' }];
   }
   const open = emptyLogFile(header, OPEN_NAME);
   const stop = scanRecords(bytes, open);

@@ -115,7 +115,7 @@ async function dumpLogFolder({ root, name }: CopyPlace, print: Print, progress: 
   const files = await describeLogFiles(disk, folder);
   for (const { name: file, header } of files) {
     const created = header === undefined ? '' : new Date(header.createdMs).toISOString();
-    const position = header === undefined ? 'its header is not whole' : `from ${formatLsn(header.firstLsn)}`;
+    const position = header === undefined ? 'its header is invalid' : `from ${formatLsn(header.firstLsn)}`;
     print(`  ${file}  ${created}  ${position}`);
   }
   const totalBytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
