@@ -104,7 +104,7 @@ test('rspamd: each of its actions: followed and counted; what nobody gets is log
   const counts = { clean: 3, junk: 2, quarantined: 1, discarded: 1, refused: 1, deferred: 1, unjudged: 0 };
   assert.deepEqual(filter.report()?.messages, counts);
   const words = events.map((event) => event.split(' ').at(-1));
-  assert.deepEqual(words, ['refused', 'deferred', 'quarantined', 'discarded', 'here']);
+  assert.deepEqual(words, ['refused', 'deferred', 'quarantined', 'discarded', 'ignored']);
 });
 
 test('rspamd: too large for clamd: passes or waits, and is a fault for some minutes', { skip }, async () => {
