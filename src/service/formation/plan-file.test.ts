@@ -92,7 +92,10 @@ test('plan: addresses that cannot be, or that two have: refused with the field a
       clean.replace('node2: 192.0.2.2', 'node2: 192.0.2.1'),
       /networks: Office: node1 and node2 both have .*192\.0\.2\.1/,
     ],
-    [`${frontEnds}address: [192.0.2.20, 192.0.2.20/24]\n`, /address: 192\.0\.2\.20\/24 is listed twice\. Write it once/],
+    [
+      `${frontEnds}address: [192.0.2.20, 192.0.2.20/24]\n`,
+      /address: 192\.0\.2\.20\/24 is listed twice\. Write it once/,
+    ],
     [`${frontEnds}address: 192.0.2.255\n`, /address: 192\.0\.2\.255 means the whole subnet of Office/],
     [`${frontEnds.replaceAll(': 192.0.2.1,', ': 192.0.2.9,')}address: 192.0.2.9\n`, /192\.0\.2\.9 is node1's own/],
   ];
