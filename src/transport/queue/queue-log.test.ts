@@ -266,3 +266,16 @@ for (const [way, becomeOurs] of Object.entries(WAYS_TO_BECOME_OURS)) {
     await close();
   });
 }
+
+test('queue log: the epoch goes back after a revert: the active copy can confirm mail, and an earlier one cannot', async () => {
+  for (const mode of ['sync', 'async'] as const) {
+    const { queue, close } = await openQueue(new MemoryDisk(), mode);
+    for (const number of [1, 2]) await queue.add(messageOf(number), 'waiting');
+    queue.onActive(18, false);
+    queue.onActive(2, false);
+    queue.confirm(messageOf(1).deliveryId, 2);
+    queue.confirm(messageOf(2).deliveryId, 1);
+    assert.deepEqual(await numbersOf(queue), [2], mode);
+    await close();
+  }
+});

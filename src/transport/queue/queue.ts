@@ -293,10 +293,11 @@ export class DeliveryQueue {
 
   /**
    * Called when a copy is active in `epoch`. If its failover was lossy, or this hub has missed an epoch, every retained
-   * message that an earlier epoch confirmed is delivered again.
+   * message that an earlier epoch confirmed is delivered again. The epoch goes back when all nodes were reverted to
+   * snapshots. The queue must follow it, or it would distrust every confirmation and redeliver without end.
    */
   onActive(epoch: number, lossy: boolean): void {
-    if (epoch <= this.#knownEpoch) return;
+    if (epoch === this.#knownEpoch) return;
     const unbroken = !lossy && epoch === this.#knownEpoch + 1;
     this.#knownEpoch = epoch;
     if (unbroken) return;
