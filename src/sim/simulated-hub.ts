@@ -170,14 +170,14 @@ export class SimulatedHub {
     });
     this.#core = core;
     const { onInternalError } = this.#options;
-    const response = async (body: Buffer): Promise<Buffer> => {
+    const respond = async (body: Buffer): Promise<Buffer> => {
       const reply = await receive(core, JSON.parse(body.toString('utf8')) as Transaction);
       return Buffer.from(JSON.stringify(reply));
     };
     port.listen(receptionEndpoint(this.name), (channel) => {
       new Rpc(channel, {
         clock,
-        handlers: { [RECEPTION_METHOD]: response },
+        handlers: { [RECEPTION_METHOD]: respond },
         // An error of the log ends a connection; everything else is ours.
         onInternalError: (_method, error) => log.failure === undefined && onInternalError(error),
       });

@@ -174,11 +174,11 @@ test('network of TLS: a large frame, small ones behind it, and a close: all of i
   const places = [{ address: '127.0.0.9', port, network: 'Public' }];
   const lengths: number[] = [];
   const closed = Promise.withResolvers<string>();
-  const response = (channel: Channel): void => {
+  const respond = (channel: Channel): void => {
     channel.onFrame((frame) => lengths.push(frame.length));
     channel.onClose((reason) => closed.resolve(reason));
   };
-  undo.push(network(farIdentity, places).listen('far/cluster', response));
+  undo.push(network(farIdentity, places).listen('far/cluster', respond));
   const channel = await network(nearIdentity, places).connect('far/cluster', HANG_LIMIT_MS);
   channel.send([Buffer.alloc(7), Buffer.alloc(9_000_000), Buffer.alloc(1)]);
   channel.send(Buffer.from('small'));

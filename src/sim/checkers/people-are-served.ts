@@ -82,11 +82,11 @@ export class PeopleAreServed implements Checker {
   #decides({ name, isUp, isPaused }: SimulatedHost): boolean {
     const { votes, hosts, network, etcd } = this.#cluster;
     if (etcd?.isWellFor(name) === false) return false;
-    const responses = (vote: string): boolean => {
+    const responds = (vote: string): boolean => {
       const host = hosts.find((each) => each.name === vote);
       return (host === undefined || (host.isUp && !host.isPaused && !host.disk.isHung)) && network.reaches(name, vote);
     };
-    return isUp && !isPaused && votes.filter(responses).length * 2 > votes.length;
+    return isUp && !isPaused && votes.filter(responds).length * 2 > votes.length;
   }
 }
 

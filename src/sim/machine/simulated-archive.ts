@@ -136,8 +136,8 @@ export class SimulatedArchive {
     return new Promise((resolve) => {
       const arrive = (): void => {
         const outcome = this.#refusalOf(machine) ?? work();
-        const response = (): void => this.#travel(machine, () => process.run(() => resolve(outcome)));
-        outcome.then(response, response);
+        const respond = (): void => this.#travel(machine, () => process.run(() => resolve(outcome)));
+        outcome.then(respond, respond);
       };
       process.run(() => {
         onSent?.();
