@@ -2,6 +2,7 @@
 import type { Cancel, Clock } from '../clock.ts';
 import type { Logger } from '../logger.ts';
 import { messageOf } from '../problem.ts';
+import { nextTickMs, type Ticks } from './ticks.ts';
 
 export interface PeriodicTask {
   /** Runs the task now, or right after the run in progress. */
@@ -9,12 +10,15 @@ export interface PeriodicTask {
   stop(): void;
 }
 
-/** Starts at once, and then `intervalMs` after each start. A run that takes longer is followed at once. */
+/**
+ * Starts at once, and then `intervalMs` after each start. With `phaseMs`, it starts at the next tick instead, which
+ * suits frequent work. A run that takes longer is followed at once.
+ */
 export function runPeriodically(
-  options: { clock: Clock; logger: Logger; name: string; intervalMs: number },
+  options: Ticks & { clock: Clock; logger: Logger; name: string },
   work: () => Promise<void>,
 ): PeriodicTask {
-  const { clock, logger, name, intervalMs } = options;
+  const { clock, logger, name, intervalMs, phaseMs } = options;
   let isStopped = false;
   let isRunning = false;
   let isNudged = false;
@@ -36,7 +40,9 @@ export function runPeriodically(
     isRunning = false;
     if (isStopped) return;
     // The pause applies after a failure too, so that work that fails at once does not spin.
-    const restMs = intervalMs - (clock.monotonicMs() - startMs);
+    const nowMs = clock.monotonicMs();
+    const restMs =
+      phaseMs === undefined ? intervalMs - (nowMs - startMs) : Math.ceil(nextTickMs(startMs, options) - nowMs);
     cancel = clock.after(isNudged ? 0 : Math.max(0, restMs), () => void run());
   };
 
