@@ -2,7 +2,7 @@
  * The form in which the list of recipients outlives a restart: a line that names the format and the checksum of the
  * rest, then JSON. A file that is not exactly what was written is of no use: better to ask than to bounce.
  */
-import { z } from 'zod';
+import * as v from 'valibot';
 import { sha256 } from '../base/checksum.ts';
 import { Problem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
@@ -10,9 +10,12 @@ import { addressKeys } from '../mail/address.ts';
 
 const HEAD = 'holdfast-directory 1 ';
 
-const schema = z.strictObject({
-  storageGroups: z.array(
-    z.strictObject({ name: z.string(), addresses: z.array(z.string()).max(directoryLimits.maxMailboxes) }),
+const schema = v.strictObject({
+  storageGroups: v.array(
+    v.strictObject({
+      name: v.string(),
+      addresses: v.pipe(v.array(v.string()), v.maxLength(directoryLimits.maxMailboxes)),
+    }),
   ),
 });
 
@@ -28,9 +31,9 @@ export function decodeDirectory(bytes: Buffer): ReadonlyMap<string, readonly str
   const head = bytes.subarray(0, Math.max(lineEnd, 0)).toString('latin1');
   const body = bytes.subarray(lineEnd + 1);
   if (bytes.length > directoryLimits.maxCacheBytes || head !== HEAD + sha256(body).toString('hex')) throw damaged();
-  const result = schema.safeParse(JSON.parse(body.toString('utf8')));
+  const result = v.safeParse(schema, JSON.parse(body.toString('utf8')));
   if (!result.success) throw damaged();
-  return new Map(result.data.storageGroups.map(({ name, addresses }) => [name, addresses]));
+  return new Map(result.output.storageGroups.map(({ name, addresses }) => [name, addresses]));
 }
 
 /** Those of `addresses` that the file has in a storage group. Null: it says nothing of that one. */

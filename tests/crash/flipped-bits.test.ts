@@ -252,5 +252,5 @@ test('flipped bits: notes, votes and manifests: say what they said, or are refus
 
 /** By a Problem, or by the schema of a file that is not ours any more. */
 function refused(error: unknown): undefined {
-  assert.ok(isProblem(error) || (error instanceof Error && error.name.includes('ZodError')), String(error));
+  assert.ok(isProblem(error) || (error instanceof Error && error.name === 'ValiError'), String(error));
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import * as v from 'valibot';
 import { MINUTE_MS } from '../../base/units.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import { overviewOf } from '../testing/overview-of.ts';
@@ -41,7 +42,7 @@ test('history: three days by the minute: each period keeps its length, and the l
   const { values, count } = history.month[7] ?? assert.fail();
   assert.deepEqual([count, values.waiting, values.freeBytes], [120, 4, 96]);
   assert.ok(Math.abs((values.messages ?? 0) - 6) < 1e-9);
-  assert.deepEqual(historySchema.parse(JSON.parse(JSON.stringify(history))), history);
+  assert.deepEqual(v.parse(historySchema, JSON.parse(JSON.stringify(history))), history);
 });
 
 test('history: a clock that was an hour ahead is set right: what lies in the future is not shown, and it goes on', () => {
@@ -116,5 +117,9 @@ test('history: takeovers: one that goes on is told again, and what the register 
     ],
   );
   assert.deepEqual(mergeFailovers(joined, []), joined, 'no register answers');
-  assert.deepEqual(historySchema.parse({ hour: [], day: [], month: [] }), noHistory, 'as an earlier version wrote it');
+  assert.deepEqual(
+    v.parse(historySchema, { hour: [], day: [], month: [] }),
+    noHistory,
+    'as an earlier version wrote it',
+  );
 });

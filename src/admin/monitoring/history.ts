@@ -4,7 +4,7 @@
  * failovers than the register does, and has them when the register is unavailable.
  */
 
-import { z } from 'zod';
+import * as v from 'valibot';
 import { HOUR_MS, MINUTE_MS } from '../../base/units.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { FailoverSummary } from '../cluster/failover-summaries.ts';
@@ -40,47 +40,47 @@ export const periods = {
 
 export type Period = keyof typeof periods;
 
-const value = z.number().nullable();
-const pointSchema = z.object({
-  atMs: z.number(),
+const value = v.nullable(v.number());
+const pointSchema = v.object({
+  atMs: v.number(),
   /** Readings that went into it. */
-  count: z.number().int().min(1),
-  values: z.object({
+  count: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
+  values: v.object({
     messages: value,
     replyMs: value,
     /** This, outgoing mail and free memory: not in the file of an earlier version. */
-    commitMs: value.default(null),
+    commitMs: v.optional(value, null),
     waiting: value,
-    outgoing: value.default(null),
+    outgoing: v.optional(value, null),
     sessions: value,
     behind: value,
     freeBytes: value,
-    freeMemoryBytes: value.default(null),
+    freeMemoryBytes: v.optional(value, null),
   }),
 });
 
-export type HistoryPoint = Readonly<z.infer<typeof pointSchema>>;
+export type HistoryPoint = Readonly<v.InferOutput<typeof pointSchema>>;
 
 const MAX_TAKEOVERS = 100;
 
-const takeOverSchema = z.object({
-  storageGroup: z.string(),
-  epoch: z.number(),
-  atMs: z.number(),
-  from: z.string().nullable(),
-  to: z.string(),
-  noticed: z.string(),
-  decided: z.string(),
-  lost: z.string(),
+const takeOverSchema = v.object({
+  storageGroup: v.string(),
+  epoch: v.number(),
+  atMs: v.number(),
+  from: v.nullable(v.string()),
+  to: v.string(),
+  noticed: v.string(),
+  decided: v.string(),
+  lost: v.string(),
   unservedMs: value,
 });
 
-export const historySchema = z.object({
-  hour: z.array(pointSchema).max(periods.hour.points),
-  day: z.array(pointSchema).max(periods.day.points),
-  month: z.array(pointSchema).max(periods.month.points),
+export const historySchema = v.object({
+  hour: v.pipe(v.array(pointSchema), v.maxLength(periods.hour.points)),
+  day: v.pipe(v.array(pointSchema), v.maxLength(periods.day.points)),
+  month: v.pipe(v.array(pointSchema), v.maxLength(periods.month.points)),
   /** Absent in the file of an earlier version. */
-  takeOvers: z.array(takeOverSchema).max(MAX_TAKEOVERS).default([]),
+  takeOvers: v.optional(v.pipe(v.array(takeOverSchema), v.maxLength(MAX_TAKEOVERS)), []),
 });
 
 export type History = Readonly<Record<Period, readonly HistoryPoint[]>> & {

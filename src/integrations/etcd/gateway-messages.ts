@@ -2,7 +2,7 @@
  * The messages of etcd's JSON gateway. Keys and values are base64, 64-bit numbers are strings, and a field with its
  * default value is left out: a lost comparison has no `succeeded`. etcd ignores a field that it does not know.
  */
-import { z } from 'zod';
+import * as v from 'valibot';
 import { assert } from '../../base/assert.ts';
 import type {
   KeyValue,
@@ -17,41 +17,49 @@ import { etcdLimits } from './limits.ts';
 
 const encode = (text: string): string => Buffer.from(text).toString('base64');
 
-const count = z
-  .string()
-  .regex(/^\d{1,15}$/)
-  .transform(Number);
-const text = z.string().transform((base64) => Buffer.from(base64, 'base64').toString());
-const header = z.object({ revision: count });
-const keyValue = z.object({ key: text, value: text.default(''), mod_revision: count });
-const response = z.object({
-  response_range: z.object({ kvs: z.array(keyValue).default([]) }).optional(),
-  get response_txn() {
-    return z.object({ responses: z.array(response).default([]) }).optional();
-  },
+const count = v.pipe(v.string(), v.regex(/^\d{1,15}$/), v.transform(Number));
+const text = v.pipe(
+  v.string(),
+  v.transform((base64) => Buffer.from(base64, 'base64').toString()),
+);
+const header = v.object({ revision: count });
+const keyValue = v.object({ key: text, value: v.optional(text, ''), mod_revision: count });
+const rangeResponse = v.object({ kvs: v.optional(v.array(keyValue), []) });
+
+interface OperationResponse {
+  readonly response_range?: v.InferOutput<typeof rangeResponse> | undefined;
+  readonly response_txn?: { readonly responses: readonly OperationResponse[] } | undefined;
+}
+
+const response: v.GenericSchema<unknown, OperationResponse> = v.object({
+  response_range: v.optional(rangeResponse),
+  response_txn: v.optional(v.object({ responses: v.optional(v.array(v.lazy(() => response)), []) })),
 });
-const transactionReply = z.object({
+const transactionReply = v.object({
   header,
-  succeeded: z.boolean().default(false),
-  responses: z.array(response).default([]),
+  succeeded: v.optional(v.boolean(), false),
+  responses: v.optional(v.array(response), []),
 });
-const statusReply = z.object({ header, raftIndex: count });
-const headerReply = z.object({ header });
-const spaceReply = z.object({
+const statusReply = v.object({ header, raftIndex: count });
+const headerReply = v.object({ header });
+const spaceReply = v.object({
   dbSize: count,
-  dbSizeQuota: z.coerce.number().optional(),
-  errors: z.array(z.string()).default([]),
+  dbSizeQuota: v.optional(v.pipe(v.unknown(), v.transform(Number), v.number())),
+  errors: v.optional(v.array(v.string()), []),
 });
-const loginReply = z.object({ token: z.string().regex(/^[!-~]{1,8192}$/) });
-const errorReply = z.object({ message: z.string(), code: z.number() });
-const watchMessage = z.union([
-  z.object({ error: z.object({ message: z.string() }) }),
-  z.object({
-    result: z.object({
-      created: z.boolean().default(false),
-      canceled: z.boolean().default(false),
-      cancel_reason: z.string().default('the watch was cancelled'),
-      events: z.array(z.object({ type: z.enum(['PUT', 'DELETE']).default('PUT'), kv: keyValue })).default([]),
+const loginReply = v.object({ token: v.pipe(v.string(), v.regex(/^[!-~]{1,8192}$/, 'not a token')) });
+const errorReply = v.object({ message: v.string(), code: v.number() });
+const watchMessage = v.union([
+  v.object({ error: v.object({ message: v.string() }) }),
+  v.object({
+    result: v.object({
+      created: v.optional(v.boolean(), false),
+      canceled: v.optional(v.boolean(), false),
+      cancel_reason: v.optional(v.string(), 'the watch was cancelled'),
+      events: v.optional(
+        v.array(v.object({ type: v.optional(v.picklist(['PUT', 'DELETE']), 'PUT'), kv: keyValue })),
+        [],
+      ),
     }),
   }),
 ]);
@@ -80,7 +88,7 @@ export function transactionCall(prefix: string, transaction: Transaction): Gatew
         header: { revision },
         succeeded,
         responses,
-      } = transactionReply.parse(reply);
+      } = v.parse(transactionReply, reply);
       return { isAsExpected: succeeded, revision, found: foundIn(prefix, responses) };
     },
   };
@@ -120,7 +128,7 @@ function nested(operations: readonly object[], allowed: number, taken = 0): read
   }));
 }
 
-function foundIn(prefix: string, responses: readonly z.infer<typeof response>[]): StoredKey[] {
+function foundIn(prefix: string, responses: readonly OperationResponse[]): StoredKey[] {
   return responses.flatMap(({ response_range, response_txn }) => {
     if (response_txn !== undefined) return foundIn(prefix, response_txn.responses);
     return (response_range?.kvs ?? []).map(({ key, value, mod_revision }) => {
@@ -134,7 +142,7 @@ export const statusCall: GatewayCall<MemberStatus> = {
   path: '/v3/maintenance/status',
   body: '{}',
   read(reply) {
-    const status = statusReply.parse(reply);
+    const status = v.parse(statusReply, reply);
     return { revision: status.header.revision, raftIndex: status.raftIndex };
   },
 };
@@ -142,7 +150,7 @@ export const statusCall: GatewayCall<MemberStatus> = {
 export const spaceCall: GatewayCall<Omit<MemberSpace, 'endpoint'>> = {
   ...statusCall,
   read(reply) {
-    const { dbSize, dbSizeQuota, errors } = spaceReply.parse(reply);
+    const { dbSize, dbSizeQuota, errors } = v.parse(spaceReply, reply);
     const hasSpaceAlarm = errors.some((error) => error.includes('NOSPACE'));
     return { sizeBytes: dbSize, quotaBytes: dbSizeQuota || undefined, hasSpaceAlarm };
   },
@@ -166,18 +174,18 @@ export const metricsCall: GatewayCall<Record<'sizeBytes' | 'quotaBytes', number 
 /** Gives the current revision, unless `revision` has been compacted. 0 reads at the current one. */
 export function revisionCall(key: string, revision: number): GatewayCall<number> {
   const body = JSON.stringify({ key: encode(key), revision: String(revision), count_only: true });
-  return { path: '/v3/kv/range', body, read: (reply) => headerReply.parse(reply).header.revision };
+  return { path: '/v3/kv/range', body, read: (reply) => v.parse(headerReply, reply).header.revision };
 }
 
 export function compactionCall(revision: number): GatewayCall<unknown> {
   const body = JSON.stringify({ revision: String(revision) });
-  return { path: '/v3/kv/compaction', body, read: (reply) => headerReply.parse(reply) };
+  return { path: '/v3/kv/compaction', body, read: (reply) => v.parse(headerReply, reply) };
 }
 
 /** Gives the token. */
 export function loginCall(name: string, password: string): GatewayCall<string> {
   const body = JSON.stringify({ name, password });
-  return { path: '/v3/auth/authenticate', body, read: (reply) => loginReply.parse(reply).token };
+  return { path: '/v3/auth/authenticate', body, read: (reply) => v.parse(loginReply, reply).token };
 }
 
 export interface WatchUpdate {
@@ -193,7 +201,7 @@ export function watchCall(key: string): GatewayCall<WatchUpdate> {
     path: '/v3/watch',
     body: JSON.stringify({ create_request: { key: encode(key) } }),
     read(line) {
-      const message = watchMessage.parse(line);
+      const message = v.parse(watchMessage, line);
       if ('error' in message) return { isCreated: false, changes: [], end: message.error.message };
       const { created, canceled, cancel_reason, events } = message.result;
       const changes = events.map(({ type, kv }) => ({
@@ -208,7 +216,7 @@ export function watchCall(key: string): GatewayCall<WatchUpdate> {
 /** Extracts etcd's error text from a reply whose status is not 200. Undefined if the reply is not from etcd. */
 export function errorIn(reply: string): string | undefined {
   try {
-    return errorReply.parse(JSON.parse(reply)).message;
+    return v.parse(errorReply, JSON.parse(reply)).message;
   } catch {
     return undefined;
   }

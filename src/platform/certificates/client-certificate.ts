@@ -5,7 +5,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -14,7 +14,7 @@ import { type Identity, readIdentity, validityError } from './identity.ts';
 
 /** The last good certificate. A bad renewal does no harm until a process restarts, which then falls back on this. */
 const LAST_SHOWN_FILE = 'last-shown.json';
-const identitySchema = z.object({ certificate: z.string(), key: z.string(), ca: z.string() });
+const identitySchema = v.object({ certificate: v.string(), key: v.string(), ca: v.string() });
 const POLL_INTERVAL_MS = 5_000;
 const ONE_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
@@ -149,7 +149,7 @@ function isSame(left: Identity, right: Identity): boolean {
 /** undefined: none was kept, or what is there cannot be read. */
 function readLastShown(folder: string): Identity | undefined {
   try {
-    return identitySchema.parse(JSON.parse(readFileSync(join(folder, LAST_SHOWN_FILE), 'utf8')));
+    return v.parse(identitySchema, JSON.parse(readFileSync(join(folder, LAST_SHOWN_FILE), 'utf8')));
   } catch {
     return undefined;
   }

@@ -3,31 +3,34 @@
  * forming was interrupted is known to hold nothing of value, and a folder without the file is never touched.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { MAX_NODES } from '../../cluster/limits.ts';
 import { replaceFile } from '../disk/synced-files.ts';
 import { clusterFiles } from './cluster-files.ts';
+import { fieldError, readFields } from './field-error.ts';
+import { fields } from './written-values.ts';
 
-const markerSchema = z.strictObject({
-  format: z.literal(1),
-  what: z.literal('holdfast cluster'),
-  clusterId: z.string().regex(/^[0-9a-f]{32}$/),
-  clusterName: z.string(),
-  formed: z.boolean(),
-  mode: z.enum(['sync', 'sync-strict', 'async']),
+const markerSchema = fields({
+  format: v.literal(1),
+  what: v.literal('holdfast cluster'),
+  clusterId: v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/)),
+  clusterName: v.string(),
+  formed: v.boolean(),
+  mode: v.picklist(['sync', 'sync-strict', 'async']),
   /** Clusters formed before there was a choice have a share. */
-  witness: z.enum(['share', 'process', 'none', 'disk', 'etcd']).default('share'),
+  witness: v.optional(v.picklist(['share', 'process', 'none', 'disk', 'etcd']), 'share'),
   /** Set if the demo runs an etcd beside its hosts. */
-  etcdPort: z.int().min(1).max(65_534).exactOptional(),
-  basePort: z.int().min(0).max(65_535),
-  hosts: z
-    .array(z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/))
-    .min(1)
-    .max(MAX_NODES),
+  etcdPort: v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.minValue(1), v.maxValue(65_534))),
+  basePort: v.pipe(v.number(), v.safeInteger(), v.minValue(0), v.maxValue(65_535)),
+  hosts: v.pipe(
+    v.array(v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/))),
+    v.minLength(1),
+    v.maxLength(MAX_NODES),
+  ),
 });
 
-export type ClusterMarker = z.infer<typeof markerSchema>;
+export type ClusterMarker = v.InferOutput<typeof markerSchema>;
 
 /** Undefined where there is none. Problem('MarkerInvalid' | 'MarkerUnreadable') */
 export function readMarker(folder: string): ClusterMarker | undefined {
@@ -43,12 +46,11 @@ export function readMarker(folder: string): ClusterMarker | undefined {
       { cause: error },
     );
   }
-  const result = markerSchema.safeParse(value);
-  if (result.success) return result.data;
-  const issue = result.error.issues[0];
+  const result = readFields(markerSchema, value);
+  if (result.success) return result.output;
   throw new Problem(
     'MarkerInvalid',
-    `Cannot use the data folder ${folder}: ${path} is not of this version of Holdfast (${issue?.path.join('.')}: ${issue?.message}). Use another folder with --data.`,
+    `Cannot use the data folder ${folder}: ${path} is not of this version of Holdfast (${fieldError(result.issues)}). Use another folder with --data.`,
   );
 }
 

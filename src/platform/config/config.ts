@@ -6,7 +6,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
 import {
   MAX_ETCD_SETTING_LENGTH,
@@ -24,160 +24,192 @@ import { DEFAULT_PREFIX } from '../../cluster/register/etcd-settings.ts';
 import { type AcceptorPlace, placesOf, votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import { CONFIG_FILE_NAME } from './config-file-name.ts';
 import { networkHosts } from './config-lookups.ts';
-import { fieldError } from './field-error.ts';
-import { writtenBoolean, writtenNumber, writtenWord, writtenWords } from './written-values.ts';
+import { fieldError, readFields } from './field-error.ts';
+import {
+  byName,
+  fields,
+  writtenBoolean,
+  writtenNumber,
+  writtenText,
+  writtenWord,
+  writtenWords,
+} from './written-values.ts';
 import { parseYaml, textOf } from './yaml-text.ts';
 
 export { hostEntry, networkHosts, networksOf } from './config-lookups.ts';
 
-const port = writtenNumber(z.number().int().min(1).max(65535));
-export const hostNameSchema = z
-  .string()
-  .regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, 'a host name: letters, digits and hyphens');
+const port = writtenNumber(1, 65535);
+export const hostNameSchema = v.pipe(
+  v.string(),
+  v.regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, 'a host name: letters, digits and hyphens'),
+);
 
 const name = hostNameSchema;
-export const rolesSchema = writtenWords(z.enum(['mailbox', 'hub', 'access', 'witness']));
+export const rolesSchema = writtenWords(['mailbox', 'hub', 'access', 'witness']);
 
-const hostSchema = z.strictObject({
+const hostSchema = fields({
   name,
   roles: rolesSchema,
-  address: z.string(),
+  address: v.string(),
   /** The cluster service: register, status, administration; mutual TLS. */
   clusterPort: port,
   /** For each copy that this host has, by storage group: its port, or 0 for the cluster port (endpoints.ts). */
-  copyPorts: z.record(z.string(), writtenNumber(z.number().int().min(0).max(65535))),
+  copyPorts: byName(writtenNumber(0, 65535)),
   /** The certificate's key, from the register (base/wire/callers.ts). Absent: any key is accepted for this name. */
-  key: z.string().exactOptional(),
+  key: v.exactOptional(v.string()),
 });
 
-const locationName = z.preprocess(
-  (value) => (typeof value === 'number' ? String(value) : value),
-  z
-    .string()
-    .trim()
-    .regex(LOCATION_NAME, LOCATION_NAME_RULE)
-    .refine((text) => text.toLowerCase() !== NO_LOCATION, 'leave it out for none'),
+const locationName = writtenText(
+  v.pipe(
+    v.string(),
+    v.trim(),
+    v.regex(LOCATION_NAME, LOCATION_NAME_RULE),
+    v.check((text) => text.toLowerCase() !== NO_LOCATION, 'leave it out for none'),
+  ),
 );
-export const locationSchema = z.strictObject({
-  site: locationName.exactOptional(),
-  rack: locationName.exactOptional(),
+export const locationSchema = fields({
+  site: v.exactOptional(locationName),
+  rack: v.exactOptional(locationName),
 });
 
-const heartbeatSchema = z
-  .strictObject({
-    intervalMs: writtenNumber(z.number().int().min(MIN_HEARTBEAT_INTERVAL_MS).max(MAX_HEARTBEAT_INTERVAL_MS)),
-    toleratedMissed: writtenNumber(z.number().int().min(MIN_TOLERATED_HEARTBEATS).max(MAX_TOLERATED_HEARTBEATS)),
-  })
-  .default(defaultHeartbeat);
+const heartbeatSchema = v.optional(
+  fields({
+    intervalMs: writtenNumber(MIN_HEARTBEAT_INTERVAL_MS, MAX_HEARTBEAT_INTERVAL_MS),
+    toleratedMissed: writtenNumber(MIN_TOLERATED_HEARTBEATS, MAX_TOLERATED_HEARTBEATS),
+  }),
+  defaultHeartbeat,
+);
 
 /** Without a list there is one mixed network, on the hosts' addresses. */
-export const networkSchema = z.strictObject({
-  name: z
-    .string()
-    .normalize()
-    .regex(/^[\p{L}\p{N}][\p{L}\p{M}\p{N} -]{0,62}$/u, 'a network name: letters, digits, spaces and hyphens'),
-  role: writtenWord(z.enum(['private', 'public', 'mixed'])),
-  priority: writtenNumber(z.number().int().min(1).max(MAX_NETWORK_PRIORITY)),
-  prefixLength: writtenNumber(z.number().int().min(1).max(128)),
+export const networkSchema = fields({
+  name: v.pipe(
+    v.string(),
+    v.normalize(),
+    v.regex(/^[\p{L}\p{N}][\p{L}\p{M}\p{N} -]{0,62}$/u, 'a network name: letters, digits, spaces and hyphens'),
+  ),
+  role: writtenWord(['private', 'public', 'mixed']),
+  priority: writtenNumber(1, MAX_NETWORK_PRIORITY),
+  prefixLength: writtenNumber(1, 128),
   heartbeat: heartbeatSchema,
-  addresses: z.record(z.string(), z.string()),
-  hostNames: z.record(name, name).optional(),
+  addresses: byName(v.string()),
+  hostNames: v.optional(byName(name, name)),
 });
 
-const clientPortsSchema = z.strictObject({
-  address: z.string(),
+const clientPortsSchema = fields({
+  address: v.string(),
   smtp: port,
   lmtp: port,
   submission: port,
   /** Submission inside TLS. Without it there is none. */
-  submissions: port.exactOptional(),
+  submissions: v.exactOptional(port),
   imap: port,
   imaps: port,
   /** Holdfast does not write these four: without them they follow from `imap` (settings/switched-protocols.ts). */
-  pop3: port.exactOptional(),
-  pop3s: port.exactOptional(),
-  sieve: port.exactOptional(),
-  selfService: port.exactOptional(),
+  pop3: v.exactOptional(port),
+  pop3s: v.exactOptional(port),
+  sieve: v.exactOptional(port),
+  selfService: v.exactOptional(port),
   /** The HTTP interface without TLS. */
   api: port,
   /** The same inside TLS. Without it there is none. */
-  apiTls: port.exactOptional(),
+  apiTls: v.exactOptional(port),
 });
 
-const mailAddress = z.string().regex(/^[^\s@<>]+@[^\s@<>]+$/, 'a mail address is expected');
+const mailAddress = v.pipe(v.string(), v.regex(/^[^\s@<>]+@[^\s@<>]+$/, 'a mail address is expected'));
+
+const webAddress = v.pipe(
+  v.string(),
+  v.trim(),
+  v.check((text) => /^https?:\/\//i.test(text) && URL.canParse(text), 'Invalid URL'),
+  // The URL parser ignores these characters too.
+  v.transform((text) => text.replaceAll(/[\t\n\r]/g, '')),
+);
 
 /** Where alerts are sent. */
-const alertsSchema = z
-  .strictObject({
-    mail: z.union([mailAddress.transform((address) => [address]), z.array(mailAddress).min(1).max(20)]).exactOptional(),
+const alertsSchema = v.pipe(
+  fields({
+    mail: v.exactOptional(
+      v.union([
+        v.pipe(
+          mailAddress,
+          v.transform((address) => [address]),
+        ),
+        v.pipe(v.array(mailAddress), v.minLength(1), v.maxLength(20)),
+      ]),
+    ),
     /** `relay.example.net:25`, for the mail. Without it the servers that DNS names. */
-    relay: z
-      .string()
-      .regex(/^(\[[\da-f:.]+\]|[a-z\d][a-z\d.-]*)(:\d{1,5})?$/i, 'a server is expected, such as relay.example.net:25')
-      .exactOptional(),
-    webhook: z.url({ protocol: /^https?$/ }).exactOptional(),
-    command: z.string().min(1).max(1_000).exactOptional(),
-  })
-  .refine(({ mail, webhook, command }) => [mail, webhook, command].some((way) => way !== undefined), {
-    error: 'one of mail, webhook or command is required',
-  });
+    relay: v.exactOptional(
+      v.pipe(
+        v.string(),
+        v.regex(
+          /^(\[[\da-f:.]+\]|[a-z\d][a-z\d.-]*)(:\d{1,5})?$/i,
+          'a server is expected, such as relay.example.net:25',
+        ),
+      ),
+    ),
+    webhook: v.exactOptional(webAddress),
+    command: v.exactOptional(v.pipe(v.string(), v.minLength(1), v.maxLength(1_000))),
+  }),
+  v.check(
+    ({ mail, webhook, command }) => [mail, webhook, command].some((way) => way !== undefined),
+    'one of mail, webhook or command is required',
+  ),
+);
 
-const etcdSetting = z.string().min(1).max(MAX_ETCD_SETTING_LENGTH);
+const etcdSetting = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_ETCD_SETTING_LENGTH));
+const etcdEndpoints: v.GenericSchema<unknown, readonly string[]> = v.array(etcdSetting);
 
 /** cluster/register/etcd-settings.ts checks the rest, with the quorum. */
-export const etcdSchema = z.strictObject({
-  endpoints: z.array(etcdSetting).readonly(),
-  prefix: etcdSetting.default(DEFAULT_PREFIX),
-  authorityFile: etcdSetting.exactOptional(),
-  certificateFile: etcdSetting.exactOptional(),
-  keyFile: etcdSetting.exactOptional(),
-  user: etcdSetting.exactOptional(),
-  passwordFile: etcdSetting.exactOptional(),
+export const etcdSchema = fields({
+  endpoints: etcdEndpoints,
+  prefix: v.optional(etcdSetting, DEFAULT_PREFIX),
+  authorityFile: v.exactOptional(etcdSetting),
+  certificateFile: v.exactOptional(etcdSetting),
+  keyFile: v.exactOptional(etcdSetting),
+  user: v.exactOptional(etcdSetting),
+  passwordFile: v.exactOptional(etcdSetting),
 });
 
-const configSchema = z.strictObject({
-  format: z.literal(1),
-  cluster: z.strictObject({ id: z.string().regex(/^[0-9a-f]{32}$/), name }),
+const configSchema = fields({
+  format: v.literal(1),
+  cluster: fields({ id: v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/)), name }),
   host: name,
   /** This node's location, from the register (Set-ClusterNode). */
-  location: locationSchema.optional(),
-  hosts: z.array(hostSchema).min(1).max(MAX_NODES),
-  networks: z.array(networkSchema).min(1).max(8).optional(),
+  location: v.optional(locationSchema),
+  hosts: v.pipe(v.array(hostSchema), v.minLength(1), v.maxLength(MAX_NODES)),
+  networks: v.optional(v.pipe(v.array(networkSchema), v.minLength(1), v.maxLength(8))),
   /**
    * The vote beside the nodes': a file share, as this host reaches it, or a host that runs nothing but its vote. Or
    * etcd, in place of all.
    */
-  witness: z
-    .union([
-      z.strictObject({ share: z.string().min(1) }),
-      z.strictObject({ host: name }),
-      z.strictObject({ etcd: etcdSchema }),
-    ])
-    .optional(),
+  witness: v.optional(
+    v.union([
+      fields({ share: v.pipe(v.string(), v.minLength(1)) }),
+      fields({ host: name }),
+      fields({ etcd: etcdSchema }),
+    ]),
+  ),
   /** A directory on shared storage that is the only vote, then. */
-  quorumDisk: z.string().min(1).optional(),
+  quorumDisk: v.optional(v.pipe(v.string(), v.minLength(1))),
   /** An eviction has left an even number of nodes without a witness, which no cluster may be formed with. */
-  lacksWitness: writtenBoolean().exactOptional(),
-  clusteredMailboxServer: z.strictObject({ name, storageGroups: z.array(z.string()).min(1) }),
+  lacksWitness: v.exactOptional(writtenBoolean),
+  clusteredMailboxServer: fields({ name, storageGroups: v.pipe(v.array(v.string()), v.minLength(1)) }),
   /** Where clients connect; only on hosts with the role hub or access. */
-  clients: clientPortsSchema.optional(),
+  clients: v.optional(clientPortsSchema),
   /** Domains whose recipients are ours, in either form; the first is the main one. */
-  acceptedDomains: z.array(z.string()),
+  acceptedDomains: v.array(v.string()),
   /** Mail for name+tag@ reaches name@ ('' = it does not). Without it the separator is a plus. */
-  tagSeparator: z
-    .string()
-    .regex(/^[-+=_#]?$/, 'one of + - = _ # is expected, or nothing')
-    .exactOptional(),
+  tagSeparator: v.exactOptional(v.pipe(v.string(), v.regex(/^[-+=_#]?$/, 'one of + - = _ # is expected, or nothing'))),
   /** Log in without TLS: only sensible where clients connect over loopback. */
-  allowPlaintextLogin: writtenBoolean(),
+  allowPlaintextLogin: writtenBoolean,
   /** The HTTP interface without TLS beyond loopback. Absent: so it was before there was a choice. */
-  allowPlaintextApi: writtenBoolean().exactOptional(),
-  alerts: alertsSchema.exactOptional(),
+  allowPlaintextApi: v.exactOptional(writtenBoolean),
+  alerts: v.exactOptional(alertsSchema),
 });
 
-export type HostConfig = z.infer<typeof configSchema>;
-export type HostEntry = z.infer<typeof hostSchema>;
-export type ClientPorts = z.infer<typeof clientPortsSchema>;
+export type HostConfig = v.InferOutput<typeof configSchema>;
+export type HostEntry = v.InferOutput<typeof hostSchema>;
+export type ClientPorts = v.InferOutput<typeof clientPortsSchema>;
 
 /** Problem('ConfigUnreadable' | 'ConfigInvalid' | 'NetworksUnfit'), each with the file and the line or field. */
 export function loadConfig(dataFolder: string): HostConfig {
@@ -226,14 +258,17 @@ export function parseConfig(text: string, path: string): HostConfig {
 
 /** Its networks may be unfit. Problem('ConfigInvalid') */
 export function parseWrittenConfig(text: string, path: string): HostConfig {
-  const result = configSchema.safeParse(understood(path, () => parseYaml(text)));
+  const result = readFields(
+    configSchema,
+    understood(path, () => parseYaml(text)),
+  );
   if (!result.success) {
     throw new Problem(
       'ConfigInvalid',
-      `Cannot use the configuration ${path}: ${fieldError(result.error)}. Correct it and start again.`,
+      `Cannot use the configuration ${path}: ${fieldError(result.issues)}. Correct it and start again.`,
     );
   }
-  const config = result.data;
+  const config = result.output;
   checkQuorum(config, path);
   if (!config.hosts.some((host) => host.name === config.host)) {
     throw new Problem(

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { z } from 'zod';
-import { fieldError } from './field-error.ts';
-import { writtenNumber } from './written-values.ts';
+import * as v from 'valibot';
+import { fieldError, readFields } from './field-error.ts';
+import { byName, fields, writtenNumber } from './written-values.ts';
 
-const schema = z.strictObject({
-  name: z.string(),
-  port: writtenNumber(z.int().max(10)).optional(),
-  hosts: z.array(z.strictObject({ address: z.string() })).optional(),
-  mode: z.enum(['sync', 'async']).optional(),
-  folder: z.string().startsWith('/').max(9).optional(),
-  domains: z.array(z.string().min(1)).min(1).max(2).optional(),
-  witness: z.union([z.strictObject({ host: z.string() }), z.strictObject({ share: z.string() })]).optional(),
+const schema = fields({
+  name: v.string(),
+  port: v.optional(writtenNumber(0, 10)),
+  hosts: v.optional(v.array(fields({ address: v.string() }))),
+  mode: v.optional(v.picklist(['sync', 'async'])),
+  folder: v.optional(v.pipe(v.string(), v.startsWith('/'), v.maxLength(9))),
+  domains: v.optional(v.pipe(v.array(v.pipe(v.string(), v.minLength(1))), v.minLength(1), v.maxLength(2))),
+  witness: v.optional(v.union([fields({ host: v.string() }), fields({ share: v.string() })])),
 });
 
 test('fields of a file: what is wrong: said in our words, with the place', () => {
@@ -25,6 +25,7 @@ test('fields of a file: what is wrong: said in our words, with the place', () =>
     [{ name: 'a', hosts: 'b' }, 'hosts: a list such as [one, another] is expected'],
     [{ name: 'a', hosts: [{ address: 'b' }, {}] }, 'hosts.1.address: it is missing'],
     [{ name: 'a', speed: 3 }, 'the whole file: unknown field speed'],
+    [{ name: 'a', speed: 3, constructor: 1 }, 'the whole file: unknown field speed, constructor'],
     [{ name: 'a', mode: 'fast' }, 'mode: write sync or async'],
     [{ name: 'a', folder: 'mail' }, 'folder: it must begin with /'],
     [{ name: 'a', folder: '/mnt/mailbox' }, 'folder: at most 9 characters'],
@@ -35,8 +36,13 @@ test('fields of a file: what is wrong: said in our words, with the place', () =>
     [{ name: 'a', witness: {} }, 'witness: it matches none of the allowed forms'],
   ];
   for (const [value, fault] of wrong) {
-    const { error } = schema.safeParse(value);
-    assert.ok(error);
-    assert.equal(fieldError(error), fault);
+    const { issues } = readFields(schema, value);
+    assert.ok(issues);
+    assert.equal(fieldError(issues), fault);
   }
+});
+
+test('fields of a file: a name that every object has as a property: is kept', () => {
+  const ports = { constructor: 1, prototype: 2 };
+  assert.deepEqual(readFields(byName(writtenNumber(0, 10)), ports).output, ports);
 });

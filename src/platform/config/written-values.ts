@@ -1,27 +1,75 @@
 /**
- * Lenient schemas for hand-written files: a number may be quoted, a keyword may have any letter case, and a single word
- * may replace a list. The wrapped schema still applies.
+ * Schemas for hand-written files. They are lenient: a number may be quoted, a keyword may have any letter case, and a
+ * single word may replace a list. Every process reads such a file at its start, so they use valibot, not zod.
  */
-import { z } from 'zod';
+import * as v from 'valibot';
 
-export function writtenNumber<T extends z.ZodType<number>>(schema: T) {
-  return z.preprocess(
-    (value) => (typeof value === 'string' && /^ *\d{1,15} *$/.test(value) ? Number(value) : value),
-    schema,
+type Schema<T> = v.GenericSchema<unknown, T>;
+
+/** Valibot's own objects and records also accept a list. */
+const group = v.custom<Record<string, unknown>>(
+  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+);
+
+/** Like `v.strictObject`, but it names every unknown field, and a missing field is judged by its own schema. */
+export function fields<const T extends v.ObjectEntries>(
+  entries: T,
+): Schema<v.InferOutput<v.ObjectSchema<T, undefined>>> {
+  return v.lazy((input) => {
+    const required = Object.entries(entries).filter(([, { type }]) => !type.endsWith('optional'));
+    const missing = Object.fromEntries(required.map(([key]) => [key, undefined]));
+    const unknown = Object.keys(input ?? {}).filter((key) => !Object.hasOwn(entries, key));
+    return v.pipe(
+      group,
+      v.transform((given) => ({ ...missing, ...given })),
+      v.object(entries),
+      v.check(() => unknown.length === 0, `unknown field ${unknown.join(', ')}`),
+    );
+  });
+}
+
+/** Like `v.record`, which drops the keys `constructor` and `prototype`. A host or storage group may be called so. */
+export function byName<T>(value: Schema<T>, name: Schema<string> = v.string()): Schema<Record<string, T>> {
+  return v.pipe(
+    group,
+    v.transform((given) => new Map<unknown, unknown>(Object.entries(given))),
+    v.map(name, value),
+    v.transform((entries) => Object.fromEntries(entries)),
   );
 }
 
-export function writtenBoolean() {
-  return z.union([z.boolean(), z.stringbool({ truthy: ['true', 'yes', 'on'], falsy: ['false', 'no', 'off'] })]);
+/** Passes the value through `prepare` before `schema` checks it. */
+export function prepared<T>(prepare: (value: unknown) => unknown, schema: Schema<T>): Schema<T> {
+  return v.pipe(v.unknown(), v.transform(prepare), schema);
 }
 
-/** One of our words. */
-export function writtenWord<T extends z.ZodType<string>>(schema: T) {
-  return z.preprocess((value) => (typeof value === 'string' ? value.trim().toLowerCase() : value), schema);
+export function writtenNumber(min: number, max: number): Schema<number> {
+  return prepared(
+    (value) => (typeof value === 'string' && /^ *\d{1,15} *$/.test(value) ? Number(value) : value),
+    v.pipe(v.number(), v.finite(), v.integer(), v.minValue(min), v.maxValue(max)),
+  );
 }
 
-/** Several of them; `hub, access` is as good as a list. */
-export function writtenWords<T extends z.ZodType<string>>(schema: T) {
-  const separate = (value: unknown): unknown => (typeof value === 'string' ? value.split(',') : value);
-  return z.preprocess(separate, z.array(writtenWord(schema)));
+/** A name or a duration may consist of digits, which YAML reads as a number. */
+export function writtenText<T>(schema: Schema<T>): Schema<T> {
+  return prepared((value) => (typeof value === 'number' ? String(value) : value), schema);
+}
+
+export const writtenBoolean: Schema<boolean> = v.union([
+  v.boolean(),
+  v.pipe(
+    v.string(),
+    v.toLowerCase(),
+    v.picklist(['true', 'yes', 'on', 'false', 'no', 'off']),
+    v.transform((word) => ['true', 'yes', 'on'].includes(word)),
+  ),
+]);
+
+export function writtenWord<const T extends string>(words: readonly T[]): Schema<T> {
+  return prepared((value) => (typeof value === 'string' ? value.trim().toLowerCase() : value), v.picklist(words));
+}
+
+/** `hub, access` is as good as a list. */
+export function writtenWords<const T extends string>(words: readonly T[]): Schema<T[]> {
+  return prepared((value) => (typeof value === 'string' ? value.split(',') : value), v.array(writtenWord(words)));
 }

@@ -3,7 +3,8 @@
  * are derived from it. Its networks have the same form as in holdfast.yaml.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { z } from 'zod';
+import * as v from 'valibot';
+import type { z } from 'zod';
 import { acceptedDomain } from '../../admin/domains/accepted-domains.ts';
 import { addressOfMachine, mailAddress } from '../../admin/schemas.ts';
 import { lagOf, lagText } from '../../admin/storage/standby-lag.ts';
@@ -19,8 +20,15 @@ import {
   networkSchema,
   rolesSchema,
 } from '../../platform/config/config.ts';
-import { fieldError } from '../../platform/config/field-error.ts';
-import { writtenBoolean, writtenNumber, writtenWord } from '../../platform/config/written-values.ts';
+import { fieldError, readFields } from '../../platform/config/field-error.ts';
+import {
+  fields,
+  prepared,
+  writtenBoolean,
+  writtenNumber,
+  writtenText,
+  writtenWord,
+} from '../../platform/config/written-values.ts';
 import { parseYaml, textOf } from '../../platform/config/yaml-text.ts';
 import type { ClusterSpecification, HostSpecification } from './cluster-specification.ts';
 import { plannedFault } from './plan-addresses.ts';
@@ -31,89 +39,113 @@ const HIGHEST_BASE_PORT = 60_000;
 /** Every commit waits for all of them. */
 const MAX_COPIES = 16;
 
-const lagSchema = z.preprocess((value) => (typeof value === 'number' ? String(value) : value), lagText());
+/** A text that is checked like the command parameter with the same meaning. */
+function asParameter(parameter: z.ZodString) {
+  return v.pipe(
+    v.string(),
+    v.rawTransform(({ dataset: { value }, addIssue }) => {
+      const { data, error } = parameter.safeParse(value);
+      for (const { message } of error?.issues ?? []) addIssue({ message });
+      return data ?? value;
+    }),
+  );
+}
 
-const movingAddress = z
-  .string()
-  .refine(
+const lagSchema = writtenText(asParameter(lagText()));
+
+const movingAddress = v.pipe(
+  v.string(),
+  v.check(
     (text) => parseFloatingAddress(text) !== undefined,
     'an address is expected, such as 192.0.2.20 or 192.0.2.20/24',
-  );
+  ),
+);
 
-const planSchema = z.strictObject({
+const planSchema = fields({
   cluster: hostNameSchema,
   server: hostNameSchema,
-  storageGroups: z.array(z.string().min(1).max(64)).min(1).max(MAX_STORAGE_GROUPS).default(['First Storage Group']),
+  storageGroups: v.optional(
+    v.pipe(
+      v.array(v.pipe(v.string(), v.minLength(1), v.maxLength(64))),
+      v.minLength(1),
+      v.maxLength(MAX_STORAGE_GROUPS),
+    ),
+    ['First Storage Group'],
+  ),
   /** On how many nodes each of them has a copy; absent: on all. */
-  copies: writtenNumber(z.int().min(1).max(MAX_COPIES)).exactOptional(),
-  mode: writtenWord(z.enum(['sync', 'sync-strict', 'async'])).default('sync'),
-  acceptedDomains: z.array(acceptedDomain).min(1),
+  copies: v.exactOptional(writtenNumber(1, MAX_COPIES)),
+  mode: v.optional(writtenWord(['sync', 'sync-strict', 'async']), 'sync'),
+  acceptedDomains: v.pipe(v.array(asParameter(acceptedDomain)), v.minLength(1)),
   /** The server's floating addresses. They move to the node at which clients reach their mail. */
-  address: z
-    .preprocess((written) => (typeof written === 'string' ? [written] : written), z.array(movingAddress).min(1).max(8))
-    .exactOptional(),
-  addressCommand: z
-    .string()
-    .startsWith('/', 'the absolute path of a program, such as /usr/local/bin/move-address')
-    .exactOptional(),
+  address: v.exactOptional(
+    prepared(
+      (written) => (typeof written === 'string' ? [written] : written),
+      v.pipe(v.array(movingAddress), v.minLength(1), v.maxLength(8)),
+    ),
+  ),
+  addressCommand: v.exactOptional(
+    v.pipe(v.string(), v.startsWith('/', 'the absolute path of a program, such as /usr/local/bin/move-address')),
+  ),
   /** The recipient of mail for postmaster. The mailbox may be created later. */
-  postmaster: mailAddress.exactOptional(),
-  hosts: z
-    .array(
-      z.strictObject({
+  postmaster: v.exactOptional(asParameter(mailAddress)),
+  hosts: v.pipe(
+    v.array(
+      fields({
         name: hostNameSchema,
-        roles: rolesSchema.refine((roles) => roles.length > 0, 'at least one role'),
-        address: addressOfMachine('Where the others find it.'),
-        location: locationSchema.exactOptional(),
+        roles: v.pipe(
+          rolesSchema,
+          v.check((roles) => roles.length > 0, 'at least one role'),
+        ),
+        address: asParameter(addressOfMachine('Where the others find it.')),
+        location: v.exactOptional(locationSchema),
         /** Its copies are standby ones, so late. */
-        standby: z
-          .strictObject({ replayLag: lagSchema.default('1d'), truncationLag: lagSchema.default('0') })
-          .exactOptional(),
+        standby: v.exactOptional(
+          fields({ replayLag: v.optional(lagSchema, '1d'), truncationLag: v.optional(lagSchema, '0') }),
+        ),
         /** A folder on another disk of it, for a second copy of each storage group. */
-        secondDisk: z.string().startsWith('/', 'an absolute path, such as /disk2/holdfast').exactOptional(),
+        secondDisk: v.exactOptional(v.pipe(v.string(), v.startsWith('/', 'an absolute path, such as /disk2/holdfast'))),
       }),
-    )
-    .min(1)
-    .max(MAX_NODES),
+    ),
+    v.minLength(1),
+    v.maxLength(MAX_NODES),
+  ),
   /** Every mailbox host reaches this directory by this path; in place of copies. */
-  sharedStorage: z
-    .strictObject({
-      folder: z.string().startsWith('/', 'an absolute path, such as /mnt/mail'),
-      fenceCommand: z.string().min(1).max(1_000).exactOptional(),
-    })
-    .exactOptional(),
-  networks: z.array(networkSchema).min(1).max(8).optional(),
+  sharedStorage: v.exactOptional(
+    fields({
+      folder: v.pipe(v.string(), v.startsWith('/', 'an absolute path, such as /mnt/mail')),
+      fenceCommand: v.exactOptional(v.pipe(v.string(), v.minLength(1), v.maxLength(1_000))),
+    }),
+  ),
+  networks: v.optional(v.pipe(v.array(networkSchema), v.minLength(1), v.maxLength(8))),
   /**
    * A directory that every host reaches by this path, or a host with the role
    * witness; none with an odd number of nodes. Or etcd, with any number.
    */
-  witness: z
-    .union(
+  witness: v.optional(
+    v.union(
       [
-        z.strictObject({ share: z.string().startsWith('/') }),
-        z.strictObject({ host: hostNameSchema }),
-        z.strictObject({ etcd: etcdSchema }),
+        fields({ share: v.pipe(v.string(), v.startsWith('/')) }),
+        fields({ host: hostNameSchema }),
+        fields({ etcd: etcdSchema }),
       ],
-      {
-        error: ({ input }) => witnessFault(input),
-      },
-    )
-    .optional(),
+      ({ input }) => witnessFault(input),
+    ),
+  ),
   /** A directory that every host reaches by this path; it alone votes. In place of a witness. */
-  quorumDisk: z.string().startsWith('/', 'an absolute path, such as /mnt/quorum').exactOptional(),
+  quorumDisk: v.exactOptional(v.pipe(v.string(), v.startsWith('/', 'an absolute path, such as /mnt/quorum'))),
   /** Added to every port; 0 = the well-known ones. */
-  basePort: writtenNumber(z.int().min(0).max(HIGHEST_BASE_PORT)).default(0),
-  allowPlaintextLogin: writtenBoolean().default(false),
-  allowPlaintextApi: writtenBoolean().default(false),
-  pop3: writtenBoolean().exactOptional(),
-  manageSieve: writtenBoolean().exactOptional(),
-  selfService: writtenBoolean().exactOptional(),
+  basePort: v.optional(writtenNumber(0, HIGHEST_BASE_PORT), 0),
+  allowPlaintextLogin: v.optional(writtenBoolean, false),
+  allowPlaintextApi: v.optional(writtenBoolean, false),
+  pop3: v.exactOptional(writtenBoolean),
+  manageSieve: v.exactOptional(writtenBoolean),
+  selfService: v.exactOptional(writtenBoolean),
 });
 
 function witnessFault(written: unknown): string {
   if (typeof written === 'object' && written !== null && 'etcd' in written) {
-    const { error } = z.strictObject({ etcd: etcdSchema }).safeParse(written);
-    if (error !== undefined) return fieldError(error);
+    const { issues } = readFields(fields({ etcd: etcdSchema }), written);
+    if (issues !== undefined) return fieldError(issues);
   }
   if (written === 'etcd') return 'write { etcd: { endpoints: [https://etcd1.example.org:2379] } }';
   if (typeof written === 'string' && written.startsWith('/')) return `write { share: ${written} }`;
@@ -190,7 +222,7 @@ function mustBeDirectory(field: string, folder: string, path: string): void {
   );
 }
 
-function specificationOf({ standby, ...host }: z.infer<typeof planSchema>['hosts'][number]): HostSpecification {
+function specificationOf({ standby, ...host }: v.InferOutput<typeof planSchema>['hosts'][number]): HostSpecification {
   if (standby === undefined) return host;
   const lag = lagOf({ ReplayLagTime: standby.replayLag, TruncationLagTime: standby.truncationLag });
   return { ...host, standby: present(lag, 'The schema has both lags') };
@@ -223,16 +255,16 @@ function readPlanFile(path: string): Buffer {
   }
 }
 
-function parsePlan(bytes: Buffer, path: string): z.infer<typeof planSchema> {
+function parsePlan(bytes: Buffer, path: string): v.InferOutput<typeof planSchema> {
   let value: unknown;
   try {
     value = parseYaml(textOf(bytes));
   } catch (error) {
     throw invalid(path, messageOf(error));
   }
-  const result = planSchema.safeParse(value);
-  if (result.success) return result.data;
-  throw invalid(path, fieldError(result.error));
+  const result = readFields(planSchema, value);
+  if (result.success) return result.output;
+  throw invalid(path, fieldError(result.issues));
 }
 
 function mustBeWitness(hosts: ClusterSpecification['hosts'], name: string, path: string): void {

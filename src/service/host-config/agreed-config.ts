@@ -4,7 +4,7 @@
  * command changes both files, so that a host that was down never mistakes its old holdfast.yaml for an edit.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { isProblem } from '../../base/problem.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
@@ -19,11 +19,11 @@ export interface Agreed {
   readonly hasMoved: boolean;
 }
 
-const noteSchema = z.strictObject({
-  format: z.literal(1),
-  config: z.record(z.string(), z.unknown()),
-  refused: z.record(z.string(), z.string()),
-  hasMoved: z.boolean(),
+const noteSchema = v.strictObject({
+  format: v.literal(1),
+  config: v.record(v.string(), v.unknown()),
+  refused: v.record(v.string(), v.string()),
+  hasMoved: v.boolean(),
 });
 
 /**
@@ -33,11 +33,11 @@ const noteSchema = z.strictObject({
 export function readAgreed(dataFolder: string, written: HostConfig): Agreed | undefined {
   const path = hostFiles.agreed(dataFolder);
   if (!existsSync(path)) return undefined;
-  const note = noteSchema.safeParse(decodeCheckedJson(readFileSync(path)));
+  const note = v.safeParse(noteSchema, decodeCheckedJson(readFileSync(path)));
   if (!note.success) return undefined;
-  const { refused, hasMoved } = note.data;
+  const { refused, hasMoved } = note.output;
   try {
-    const config = parseConfig(JSON.stringify(note.data.config), path);
+    const config = parseConfig(JSON.stringify(note.output.config), path);
     const isOurs = config.host === written.host && config.cluster.id === written.cluster.id;
     return isOurs ? { config, refused, hasMoved } : undefined;
   } catch (error) {

@@ -4,6 +4,7 @@
  * list briefly has one host too many. Domains, storage groups and network settings affect mail, so for them a peek only
  * triggers a read of the decided register.
  */
+import * as v from 'valibot';
 import type { DescriptionSync } from '../../admin/cluster-nodes.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
@@ -122,7 +123,7 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
     const before = known.find((host) => host.name === name);
     const copyPorts = { ...before?.copyPorts, ...withPorts(peeked.document, place).copyPorts };
     const addresses = { ...before?.addresses, ...place.addresses };
-    const where = { name, address, clusterPort, copyPorts, roles: rolesSchema.parse(place.roles) };
+    const where = { name, address, clusterPort, copyPorts, roles: v.parse(rolesSchema, place.roles) };
     const entry = key === undefined ? where : { ...where, key };
     changes.push(hostList.add({ entry, addresses, version: peeked.document.version, ...witness }));
   }

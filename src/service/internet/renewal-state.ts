@@ -5,7 +5,7 @@
  */
 
 import { readFile, rm } from 'node:fs/promises';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { sha256 } from '../../base/checksum.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
@@ -14,41 +14,41 @@ import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 import { retryDelayMs, setbackKinds, type WantedCertificate } from './certificate-plan.ts';
 
-const setbackSchema = z.object({
-  kind: z.enum(setbackKinds),
-  fault: z.string(),
+const setbackSchema = v.object({
+  kind: v.picklist(setbackKinds),
+  fault: v.string(),
   /** Failures of this kind in a row. */
-  count: z.number(),
+  count: v.number(),
   /** The wall-clock times of the first and the latest failure. */
-  sinceMs: z.number(),
-  atMs: z.number(),
-  delayMs: z.number(),
+  sinceMs: v.number(),
+  atMs: v.number(),
+  delayMs: v.number(),
   /** It holds up the orders of all certificates. */
-  isGeneral: z.boolean(),
+  isGeneral: v.boolean(),
   /** An optional name that DNS does not point here: no fault as long as it costs nothing. */
-  isHarmless: z.boolean(),
+  isHarmless: v.boolean(),
 });
-export type Setback = z.infer<typeof setbackSchema>;
+export type Setback = v.InferOutput<typeof setbackSchema>;
 
-const stateSchema = z.object({
+const stateSchema = v.object({
   /** The note counts only for this authority and these wanted names, */
-  request: z.string(),
+  request: v.string(),
   /** and while this certificate is stored. Another host may have renewed it meanwhile. */
-  replaces: z.string(),
-  order: z
-    .object({
-      url: z.string(),
-      names: z.array(z.string()).readonly(),
-      key: z.string(),
-      csr: z.string(),
-      placedMs: z.number(),
-      certificate: z.string().optional(),
-    })
-    .optional(),
-  setback: setbackSchema.optional(),
-  names: z.record(z.string(), setbackSchema),
+  replaces: v.string(),
+  order: v.optional(
+    v.object({
+      url: v.string(),
+      names: v.pipe(v.array(v.string()), v.readonly()),
+      key: v.string(),
+      csr: v.string(),
+      placedMs: v.number(),
+      certificate: v.optional(v.string()),
+    }),
+  ),
+  setback: v.optional(setbackSchema),
+  names: v.record(v.string(), setbackSchema),
 });
-export type RenewalState = z.infer<typeof stateSchema>;
+export type RenewalState = v.InferOutput<typeof stateSchema>;
 
 /**
  * What of `known` still applies. An order is forgotten only when its certificate has been read back from the cluster.
@@ -101,7 +101,7 @@ export class RenewalStateFile {
    */
   async read(): Promise<Map<string, RenewalState>> {
     try {
-      const notes = z.record(z.string(), stateSchema).parse(JSON.parse(await readFile(this.#path, 'utf8')));
+      const notes = v.parse(v.record(v.string(), stateSchema), JSON.parse(await readFile(this.#path, 'utf8')));
       for (const setback of Object.values(notes).flatMap(setbacksOf))
         if (!outlastsRestart(setback)) setback.delayMs = 0;
       return new Map(Object.entries(notes));

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import * as v from 'valibot';
 import { joinTokenId, sealAuthority } from '../../admin/security/sealed-authority.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../base/logger.ts';
@@ -104,13 +105,13 @@ function openFrontEnd(clock = stallProofClock) {
 test('join listener: a machine that is reached: gets certificates for its own keys, and is added', async () => {
   const { cluster, commands, ask } = openFrontEnd();
   const request = await requestOf();
-  const plan = planSchema.parse(await ask('plan', request));
+  const plan = v.parse(planSchema, await ask('plan', request));
   const place = { name: NEW, address: '127.0.9.3', addresses: {}, clusterPort: 44_343 };
   assert.partialDeepStrictEqual(plan, { ...place, movesAddress: false, ports: [41_025, 41_993] });
   assert.equal(Object.values(cluster.joining ?? {})[0]?.claimedBy, undefined, 'a plan changes nothing');
   const stopGreeting = await greetAt([plan.address], plan.clusterPort, request.greeting);
-  const certified = certifiedSchema.parse(await ask('certify', request));
-  const again = certifiedSchema.parse(await ask('certify', request));
+  const certified = v.parse(certifiedSchema, await ask('certify', request));
+  const again = v.parse(certifiedSchema, await ask('certify', request));
   stopGreeting();
   assert.deepEqual(again.configuration, certified.configuration);
   const certificate = new X509Certificate(certified.certificates.host);

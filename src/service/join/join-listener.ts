@@ -5,6 +5,7 @@
  *
  * Callers are unauthenticated, so their number and time are limited, and they are served one at a time.
  */
+import * as v from 'valibot';
 import { nodesOf } from '../../admin/cluster/quorum.ts';
 import { nextPlaces, nextWitness } from '../../admin/cluster-nodes.ts';
 import type { AcceptorReport, AdminContext } from '../../admin/context.ts';
@@ -254,7 +255,7 @@ async function addWitness(context: AdminContext, run: Run, place: { readonly Ide
 
 function parseRequest(body: Buffer): JoinRequest {
   try {
-    return joinRequestSchema.parse(JSON.parse(body.toString('utf8')));
+    return v.parse(joinRequestSchema, JSON.parse(body.toString('utf8')));
   } catch (error) {
     throw new Problem('RequestInvalid', 'Cannot let this machine join: it runs another version. Install the same.', {
       cause: error,
@@ -277,7 +278,7 @@ function nameOf({ name, machineName }: JoinRequest, { host }: JoinRecord): strin
     throw new Problem('NameDiffers', `Cannot join as ${name}: this token is for ${host}. Leave --name out.`);
   }
   const found = host ?? name ?? machineName.replace(/\..*$/, '');
-  if (found !== 'localhost' && hostNameSchema.safeParse(found).success) return found;
+  if (found !== 'localhost' && v.is(hostNameSchema, found)) return found;
   throw new Problem(
     'NameMissing',
     `Cannot join as ${JSON.stringify(found)}: that is not a valid host name. Give one with --name: letters, digits and hyphens.`,

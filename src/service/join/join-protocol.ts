@@ -7,11 +7,13 @@
  *   certify   it listens there: the token is claimed, and the files of its folder follow
  *   add       its service runs: it becomes a node
  */
-import { z } from 'zod';
+
+import * as v from 'valibot';
 import { MINUTE_MS } from '../../base/units.ts';
 import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
 import { JOIN_SECRET_BYTES } from '../../cluster/join/join-token.ts';
 import { etcdSchema, hostNameSchema } from '../../platform/config/config.ts';
+import { byName } from '../../platform/config/written-values.ts';
 
 export const joinLimits = {
   /** Machines that join, or say so, at once. */
@@ -33,62 +35,62 @@ export const joinLimits = {
 /** One line of UTF-8 for the person who waits. */
 export const JOIN_PROGRESS_NOTICE = 'join-progress';
 
-const address = z.string().min(1).max(253);
-const proof = z.string().max(2_000);
+const address = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
+const proof = v.pipe(v.string(), v.maxLength(2_000));
 
-export const joinRequestSchema = z.strictObject({
+export const joinRequestSchema = v.strictObject({
   /** In hex. */
-  secret: z.string().length(2 * JOIN_SECRET_BYTES),
+  secret: v.pipe(v.string(), v.length(2 * JOIN_SECRET_BYTES)),
   /** PKCS #10, of the key for hosts and of that for clients. */
-  proofs: z.strictObject({ host: proof, clients: proof }),
+  proofs: v.strictObject({ host: proof, clients: proof }),
   /** As given by hand. */
-  name: hostNameSchema.optional(),
+  name: v.optional(hostNameSchema),
   /** What the machine is called otherwise. */
-  machineName: z.string().max(253),
-  address: address.optional(),
-  networks: z.record(z.string().max(64), address),
-  cards: z.array(address).max(64),
-  wallMs: z.number(),
+  machineName: v.pipe(v.string(), v.maxLength(253)),
+  address: v.optional(address),
+  networks: byName(address, v.pipe(v.string(), v.maxLength(64))),
+  cards: v.pipe(v.array(address), v.maxLength(64)),
+  wallMs: v.number(),
   /** What it answers where it listens, so that another machine there is not taken for it. */
-  greeting: z.string().max(64),
+  greeting: v.pipe(v.string(), v.maxLength(64)),
 });
 
-export type JoinRequest = z.infer<typeof joinRequestSchema>;
+export type JoinRequest = v.InferOutput<typeof joinRequestSchema>;
 
-export const welcomeSchema = z.object({ cluster: z.string(), host: z.string(), authority: z.string() });
+export const welcomeSchema = v.object({ cluster: v.string(), host: v.string(), authority: v.string() });
 
-const kind = z.enum(['witness', 'with-copies']).optional();
+const kind = v.optional(v.picklist(['witness', 'with-copies']));
 
-export const planSchema = z.object({
-  name: z.string(),
-  address: z.string(),
-  addresses: z.record(z.string(), z.string()),
-  clusterPort: z.number(),
+export const planSchema = v.object({
+  name: v.string(),
+  address: v.string(),
+  addresses: byName(v.string()),
+  clusterPort: v.number(),
   /** An earlier version says none of these. */
   kind,
-  ports: z.array(z.number()).readonly().optional(),
-  movesAddress: z.boolean().optional(),
+  ports: v.optional(v.pipe(v.array(v.number()), v.readonly())),
+  movesAddress: v.optional(v.boolean()),
   /** The register is there, so the machine must reach it. */
-  etcd: etcdSchema.optional(),
+  etcd: v.optional(etcdSchema),
 });
 
-export type JoinPlan = z.infer<typeof planSchema>;
+export type JoinPlan = v.InferOutput<typeof planSchema>;
 
-export const certifiedSchema = z.object({
+export const certifiedSchema = v.object({
   /** PEM. */
-  certificates: z.object({ host: z.string(), clients: z.string() }),
-  authority: z.string(),
+  certificates: v.object({ host: v.string(), clients: v.string() }),
+  authority: v.string(),
   /** holdfast.yaml as JSON. The joining machine validates it before writing it. */
-  configuration: z.unknown(),
-  heartbeatKey: z.string().length(2 * HEARTBEAT_KEY_BYTES),
+  configuration: v.unknown(),
+  heartbeatKey: v.pipe(v.string(), v.length(2 * HEARTBEAT_KEY_BYTES)),
   /** The file votes.json. */
-  votes: z.string(),
+  votes: v.string(),
   /** The digest of the HTTP interface's token. Absent if the responding host has none. */
-  tokenSha256: z.string().optional(),
+  tokenSha256: v.optional(v.string()),
   /** For a node that is to stand in for the first machine in everything. All PEM. */
-  administration: z.object({ certificate: z.string(), key: z.string(), authorityKey: z.string() }).optional(),
+  administration: v.optional(v.object({ certificate: v.string(), key: v.string(), authorityKey: v.string() })),
 });
 
-export type CertifiedHost = z.infer<typeof certifiedSchema>;
+export type CertifiedHost = v.InferOutput<typeof certifiedSchema>;
 
-export const addedSchema = z.object({ storageGroups: z.array(z.string()), kind });
+export const addedSchema = v.object({ storageGroups: v.array(v.string()), kind });

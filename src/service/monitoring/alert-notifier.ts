@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { TEST_ALERT_MS, type TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndReport } from '../../admin/context.ts';
 import {
@@ -29,11 +29,11 @@ import type { AlertChannel } from './alert-channels.ts';
 const TRIES = 3;
 const RETRY_MS = 20_000;
 
-const stateSchema = z.object({
-  ways: z.string(),
-  told: z.array(z.object({ title: z.string(), sinceMs: z.number() })),
+const stateSchema = v.object({
+  ways: v.string(),
+  told: v.array(v.object({ title: v.string(), sinceMs: v.number() })),
 });
-type SavedState = z.infer<typeof stateSchema>;
+type SavedState = v.InferOutput<typeof stateSchema>;
 
 export interface AlertNotifierOptions {
   readonly host: string;
@@ -162,7 +162,7 @@ function fromFile(channels: readonly AlertChannel[]): readonly AlertChannel[] {
 /** An unreadable file must not stop the process. At worst an alert is sent twice. */
 function readState({ path, logger }: AlertNotifierOptions): SavedState {
   try {
-    if (existsSync(path)) return stateSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+    if (existsSync(path)) return v.parse(stateSchema, JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
     logger.warn({ path, reason: messageOf(error) }, 'the state of sent alerts cannot be read');
   }

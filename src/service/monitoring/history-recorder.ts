@@ -2,7 +2,9 @@
  * Records the history that the console plots, one sample a minute, in memory and in a file of this host. An unreadable
  * file is reset.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
+import * as v from 'valibot';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import {
   type History,
@@ -92,7 +94,7 @@ export class HistoryRecorder {
 function readHistory({ path, logger }: HistoryRecorderOptions): History {
   if (!existsSync(path)) return noHistory;
   try {
-    return historySchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+    return v.parse(historySchema, JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
     logger.warn({ path, reason: messageOf(error) }, 'the history for plots cannot be read, and is reset');
     return noHistory;

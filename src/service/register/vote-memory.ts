@@ -3,7 +3,7 @@
  * commands change it, and an edited file must not create a second set.
  */
 import { readFileSync } from 'node:fs';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
@@ -12,10 +12,10 @@ import { isVoteSet, type VoteSet } from '../../cluster/register/vote-set.ts';
 import { type HostConfig, placesIn } from '../../platform/config/config.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 
-const schema = z.strictObject({
-  format: z.literal(1),
-  clusterId: z.string(),
-  set: z.custom<VoteSet>(isVoteSet, 'not a set of votes'),
+const schema = v.strictObject({
+  format: v.literal(1),
+  clusterId: v.string(),
+  set: v.custom<VoteSet>(isVoteSet, 'not a set of votes'),
 });
 
 export class VoteMemory {
@@ -58,8 +58,8 @@ export function encodeVotes(clusterId: string, set: VoteSet): Buffer {
 }
 
 /** Throws when it is not what was encoded. */
-export function decodeVotes(bytes: Buffer): z.infer<typeof schema> {
-  return schema.parse(decodeCheckedJson(bytes));
+export function decodeVotes(bytes: Buffer): v.InferOutput<typeof schema> {
+  return v.parse(schema, decodeCheckedJson(bytes));
 }
 
 function asFormed(config: HostConfig): VoteSet {

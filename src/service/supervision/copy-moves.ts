@@ -7,7 +7,7 @@
  * the data folder records it. If that file is lost, the only harm is that files stay behind.
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { z } from 'zod';
+import * as v from 'valibot';
 import type { AdminContext } from '../../admin/context.ts';
 import {
   advanceMove,
@@ -44,10 +44,10 @@ interface Watched extends OwnCopy {
   noted: CopyMove | undefined;
 }
 
-const folder = z.string().nullable();
-const stateSchema = z.strictObject({
-  format: z.literal(1),
-  moves: z.array(z.strictObject({ storageGroup: z.string(), copy: z.string(), from: folder, to: folder })),
+const folder = v.nullable(v.string());
+const stateSchema = v.strictObject({
+  format: v.literal(1),
+  moves: v.array(v.strictObject({ storageGroup: v.string(), copy: v.string(), from: folder, to: folder })),
 });
 
 export class CopyMoves {
@@ -57,8 +57,8 @@ export class CopyMoves {
   constructor(options: CopyMovesOptions) {
     this.#options = options;
     const path = hostFiles.moving(options.dataFolder);
-    const note = stateSchema.safeParse(existsSync(path) ? decodeCheckedJson(readFileSync(path)) : undefined);
-    for (const move of note.data?.moves ?? []) this.#watch(move).noted = move;
+    const note = v.safeParse(stateSchema, existsSync(path) ? decodeCheckedJson(readFileSync(path)) : undefined);
+    for (const move of note.success ? note.output.moves : []) this.#watch(move).noted = move;
   }
 
   /** A command's step. Problems as of moveCopy. */

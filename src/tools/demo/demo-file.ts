@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import type { ClientPorts } from '../../platform/config/config.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
@@ -17,12 +17,12 @@ export interface DemoDescription {
   readonly etcd?: { readonly endpoint: string; readonly processGroup: number };
 }
 
-const descriptionSchema = z.object({
-  ports: z.record(z.string(), z.number()),
-  address: z.string(),
-  users: z.array(z.object({ address: z.string(), password: z.string() })),
-  hosts: z.array(z.object({ name: z.string(), processGroup: z.number(), data: z.string() })),
-  etcd: z.object({ endpoint: z.string(), processGroup: z.number() }).exactOptional(),
+const descriptionSchema = v.object({
+  ports: v.record(v.string(), v.number()),
+  address: v.string(),
+  users: v.array(v.object({ address: v.string(), password: v.string() })),
+  hosts: v.array(v.object({ name: v.string(), processGroup: v.number(), data: v.string() })),
+  etcd: v.exactOptional(v.object({ endpoint: v.string(), processGroup: v.number() })),
 });
 
 export function describePorts(clients: ClientPorts): Pick<DemoDescription, 'ports' | 'address'> {
@@ -48,7 +48,7 @@ export function removeDescription(folder: string): void {
  */
 export function updateProcessGroup(folder: string, host: string | undefined): void {
   for (const path = clusterFiles.demo(folder); existsSync(path); ) {
-    const description = descriptionSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+    const description = v.parse(descriptionSchema, JSON.parse(readFileSync(path, 'utf8')));
     const isListed = description.hosts.some(({ name }) => name === host);
     const added =
       isListed || host === undefined ? [] : [{ name: host, processGroup: 0, data: clusterFiles.host(folder, host) }];

@@ -2,13 +2,16 @@
  * `holdfast init-host NAME` creates the folder of a new node, or replaces a lost one. It takes the current
  * configuration from a running host's folder, and signs the certificate with the authority's folder.
  */
+
 import { existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
+import * as v from 'valibot';
 import { addressOfMachine } from '../../admin/schemas.ts';
 import { Problem } from '../../base/problem.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { readIdentity } from '../../platform/certificates/identity.ts';
 import { type HostConfig, hostEntry, hostNameSchema, loadConfig, rolesSchema } from '../../platform/config/config.ts';
+import { readFields } from '../../platform/config/field-error.ts';
 import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { makeNodeFolder, type NewNode } from '../../service/formation/make-node.ts';
 import { etcdIn } from '../../service/formation/reach-etcd.ts';
@@ -22,8 +25,7 @@ const usage =
 export async function runInitHost(words: readonly string[], print: (line: string) => void): Promise<void> {
   const { values, positionals } = parseArguments(words, usage, optionsOf, ['from', 'authority', 'to']);
   const [name = ''] = positionals;
-  if (positionals.length !== 1 || !hostNameSchema.safeParse(name).success)
-    throw usageError('one host name is expected', usage);
+  if (positionals.length !== 1 || !v.is(hostNameSchema, name)) throw usageError('one host name is expected', usage);
   const knownFolder = resolve(String(values['from']));
   const known = loadConfig(knownFolder);
   const authority = readIdentity(resolve(String(values['authority'])));
@@ -61,9 +63,8 @@ function newNode(known: HostConfig, name: string, values: Readonly<Record<string
   if (address === undefined) throw usageError('--address is missing', usage);
   const place = addressOfMachine('Where the others find it.').safeParse(address);
   if (!place.success) throw usageError(`--address ${address}: ${place.error.issues[0]?.message}`, usage);
-  const read = rolesSchema.safeParse(roles);
-  if (roles !== undefined && !read.success)
-    throw usageError(`--roles ${roles}: ${read.error.issues[0]?.message}`, usage);
+  const read = readFields(rolesSchema, roles);
+  if (roles !== undefined && !read.success) throw usageError(`--roles ${roles}: ${read.issues[0].message}`, usage);
   const names = (known.networks ?? []).map((network) => network.name);
   const addresses = given.map((each) => {
     const [called = '', there = ''] = each.split('=');
@@ -76,7 +77,12 @@ function newNode(known: HostConfig, name: string, values: Readonly<Record<string
     }
     return [network, there] as const;
   });
-  return { name, address, addresses: Object.fromEntries(addresses), ...(read.success ? { roles: read.data } : {}) };
+  return {
+    name,
+    address,
+    addresses: Object.fromEntries(addresses),
+    ...(read.success ? { roles: read.output } : {}),
+  };
 }
 
 interface NewNodeValues {

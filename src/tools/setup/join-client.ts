@@ -4,7 +4,7 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { type TLSSocket, connect as tlsConnect } from 'node:tls';
-import type { z } from 'zod';
+import * as v from 'valibot';
 import { authorityMark } from '../../admin/security/sealed-authority.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -17,7 +17,7 @@ import { JOIN_PROGRESS_NOTICE, joinLimits, welcomeSchema } from '../../service/j
 export interface ClusterRequest<T> {
   readonly method: 'plan' | 'certify' | 'add';
   readonly request: object;
-  readonly answer: z.ZodType<T>;
+  readonly answer: v.GenericSchema<unknown, T>;
   readonly timeoutMs: number;
 }
 
@@ -39,7 +39,7 @@ export async function askCluster<T>(
   const { method, request, answer, timeoutMs } = question;
   const body = Buffer.from(JSON.stringify(request));
   return await ofFirstHost(token, reportProgress, async (rpc) =>
-    answer.parse(JSON.parse((await rpc.ask(method, body, timeoutMs)).toString('utf8'))),
+    v.parse(answer, JSON.parse((await rpc.ask(method, body, timeoutMs)).toString('utf8'))),
   );
 }
 
@@ -80,7 +80,7 @@ async function withHost<T>(
   });
   try {
     const welcome = await rpc.ask('welcome', Buffer.alloc(0), joinLimits.connectMs);
-    const { authority } = welcomeSchema.parse(JSON.parse(welcome.toString('utf8')));
+    const { authority } = v.parse(welcomeSchema, JSON.parse(welcome.toString('utf8')));
     mustBeOfCluster(socket, authority, token, place);
     return await ask(rpc, socket);
   } finally {

@@ -4,7 +4,7 @@
  * host's. The state file is removed once the machine is a node.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { assert } from '../../base/assert.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { type RequestedKey, requestKey } from '../../platform/certificates/certificates.ts';
@@ -18,8 +18,8 @@ import { makeHostFolder } from '../../service/formation/form-cluster.ts';
 import { refuseEvicted } from '../../service/host-config/host-list.ts';
 import type { CertifiedHost } from '../../service/join/join-protocol.ts';
 
-const requestedKey = z.strictObject({ key: z.string(), proof: z.string() });
-const noteSchema = z.strictObject({ format: z.literal(1), host: requestedKey, clients: requestedKey });
+const requestedKey = v.strictObject({ key: v.string(), proof: v.string() });
+const noteSchema = v.strictObject({ format: v.literal(1), host: requestedKey, clients: requestedKey });
 
 export interface JoinKeys {
   readonly host: RequestedKey;
@@ -47,7 +47,7 @@ export function isBegun(dataFolder: string): boolean {
 
 function readNote(path: string): JoinKeys {
   try {
-    return noteSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+    return v.parse(noteSchema, JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
     throw new Problem(
       'JoinNoteUnreadable',

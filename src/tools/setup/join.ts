@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import type { z } from 'zod';
+import type * as v from 'valibot';
 import type { Row } from '../../admin/command.ts';
 import { retry } from '../../base/async/retry.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -199,7 +199,7 @@ function placesIn({ address, addresses }: JoinPlan): readonly string[] {
   return [...new Set([address, ...Object.values(addresses)])];
 }
 
-type Added = z.infer<typeof addedSchema>;
+type Added = v.InferOutput<typeof addedSchema>;
 
 function beAdded(joining: Joining): Promise<Added> {
   const question = { method: 'add', answer: addedSchema, timeoutMs: joinLimits.guestMs } as const;

@@ -1,5 +1,7 @@
 /** What `holdfast setup` needs to know: from flags, from the machine, or by asking at a terminal. */
+
 import { hostname } from 'node:os';
+import * as v from 'valibot';
 import { z } from 'zod';
 import { hostNameOf, mailAddress } from '../../admin/schemas.ts';
 import { administratorIdentity } from '../../admin/security/administrators.ts';
@@ -107,7 +109,7 @@ export function isOwnOnly(address: string): boolean {
 function hostQuestion(name: string, domain: string): Question {
   const isPublic = (host: string): boolean => hostNameOf(`${host}.${domain}`) === name;
   const isFit = (host: string): boolean =>
-    hostNameSchema.safeParse(host).success && !isPublic(host) && !['localhost', SHARE_NAME, DISK_NAME].includes(host);
+    v.is(hostNameSchema, host) && !isPublic(host) && !['localhost', SHARE_NAME, DISK_NAME].includes(host);
   const own = hostname().replace(/\..*$/, '');
   return {
     flag: 'host',

@@ -5,7 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { outcomeUnknown, PROGRESS_NOTICE, USER_NOTICE } from '../../admin/admin-protocol.ts';
 import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
 import { silentLogger } from '../../base/logger.ts';
@@ -83,9 +83,9 @@ function anyConfig(folder: string, hosts: readonly string[]): readonly HostEntry
   throw faults[0] ?? new Problem('ClusterNotFound', `Cannot find a cluster in ${folder}: it names no host`);
 }
 
-const responseSchema = z.object({
-  rows: z.array(z.record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.null(), z.array(z.string())]))),
-  whatIf: z.string().optional(),
+const responseSchema = v.object({
+  rows: v.array(v.record(v.string(), v.union([v.string(), v.number(), v.boolean(), v.null(), v.array(v.string())]))),
+  whatIf: v.optional(v.string()),
 });
 
 export class AdminClient {
@@ -187,7 +187,7 @@ export async function hostAnswers(folder: string, host: string): Promise<boolean
 
 function parseResponse(response: Buffer): AdminResponse {
   try {
-    const { rows, whatIf } = responseSchema.parse(JSON.parse(response.toString('utf8')));
+    const { rows, whatIf } = v.parse(responseSchema, JSON.parse(response.toString('utf8')));
     return whatIf === undefined ? { rows } : { rows, whatIf };
   } catch (error) {
     throw new Problem(

@@ -3,7 +3,7 @@
  * token. An administrator with a security key first gets a challenge. `LoginService` checks passwords and keys.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { adminLimits } from '../../admin/limits.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ApiCaller, NewSession } from './sessions.ts';
@@ -52,14 +52,14 @@ export const loginPaths: readonly string[] = ['/api/v1/session', '/api/v1/sessio
 /** Marks a route that reveals nothing about other domains. Callers bound to domains can use no other (http.ts). */
 export const forDomains = { config: { isForDomains: true } };
 
-const text = z.string().max(adminLimits.passwordCharacters);
-const response = z.record(z.string(), z.unknown());
-const loginSchema = z.strictObject({ name: text, password: text });
-const answerSchema = z.strictObject({ ticket: text, response });
-const newKeySchema = z.strictObject({
+const text = v.pipe(v.string(), v.maxLength(adminLimits.passwordCharacters));
+const response = v.record(v.string(), v.unknown());
+const loginSchema = v.strictObject({ name: text, password: text });
+const answerSchema = v.strictObject({ ticket: text, response });
+const newKeySchema = v.strictObject({
   ticket: text,
   response,
-  title: z.string().trim().min(1).max(adminLimits.nameCharacters),
+  title: v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(adminLimits.nameCharacters)),
 });
 
 export function addSessionRoutes(
@@ -100,10 +100,10 @@ export function placeOf({ headers, protocol, ip }: FastifyRequest): BrowserPlace
   return { origin: headers.origin ?? `${protocol}://${headers.host}`, remoteAddress: ip };
 }
 
-function read<T>(schema: z.ZodType<T>, { body }: FastifyRequest): T {
-  const result = schema.safeParse(body);
-  if (result.success) return result.data;
+function read<T>(schema: v.GenericSchema<unknown, T>, { body }: FastifyRequest): T {
+  const result = v.safeParse(schema, body);
+  if (result.success) return result.output;
   // What was typed is not repeated: it may be a password.
-  const at = result.error.issues[0]?.path.join('.') ?? '';
+  const at = v.getDotPath(result.issues[0]) ?? '';
   throw new Problem('RequestInvalid', `Cannot read the request: ${at === '' ? 'its body' : at} is missing or wrong`);
 }
