@@ -298,7 +298,10 @@ export interface AdminContext {
   readonly hostName: string;
   readonly networks: ClusterNetworks;
   readonly configuration: ClusterConfiguration;
-  /** Reads the committed register through a majority. Problem('NoQuorum') */
+  /**
+   * The committed register, read through a majority. Calls within a second share one read, unless the command has
+   * changed the register or waited for a change in between (service/commands/register-view.ts). Problem('NoQuorum')
+   */
   register(): Promise<RegisterDocument>;
   /**
    * Makes one change of the register: `change` returns the next document, or undefined when there is nothing to change.

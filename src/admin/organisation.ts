@@ -127,7 +127,7 @@ export async function organisationChecks(context: AdminContext, facts: ClusterFa
   const groups = storageGroupsOf(document);
   if (groups.length === 1 || organisationOf(document).version === 0) return [];
   const behind: StorageGroup[] = [];
-  // Sequential, because each request reads the register, which must stay available for lease renewals.
+  // Sequential, so that a periodic check does not open connections to all copies at once.
   for (const group of groups)
     if (isServing(facts, group) && (await hasCurrent(context, document, group.name)) === false) behind.push(group);
   return Object.keys(document.clusteredMailboxServers).map((server) => {

@@ -91,6 +91,8 @@ export class CopyService {
   readonly #clients = new Set<Rpc>();
   /** The clients that are notified of address changes. */
   readonly #followers = new WeakSet<Rpc>();
+  /** Connections of commands and background tasks. They stay open when idle, but bring no mail clients. */
+  readonly #services = new WeakSet<Rpc>();
   readonly #claims: PlacementClaims;
   #store: CopyStore | undefined;
   #outgoing: OutgoingWork | undefined;
@@ -107,13 +109,14 @@ export class CopyService {
     return this.#state;
   }
 
-  /** The hosts that are connected to this service. */
+  /** The hosts whose front ends are connected to this service. */
   get callers(): readonly string[] {
-    return [...new Set([...this.#clients].map((client) => client.channel.remoteHost))].sort();
+    const frontEnds = [...this.#clients].filter((client) => !this.#services.has(client));
+    return [...new Set(frontEnds.map((client) => client.channel.remoteHost))].sort();
   }
 
   /** Serves a channel whose hello named the mail service. The client gets the state at once. */
-  serve(channel: Channel): void {
+  serve(channel: Channel, isService = false): void {
     const { clock, gate } = this.#options;
     const announce = handler(mailMethods.announce, (body, served: Served) =>
       handleDelivery(
@@ -142,6 +145,7 @@ export class CopyService {
         this.#options.logger.error({ method, error: messageOf(error) }, 'mail service: internal error'),
     });
     this.#clients.add(rpc);
+    if (isService) this.#services.add(rpc);
     rpc.notify(copyNotices.state, encodeBody(this.#state));
   }
 

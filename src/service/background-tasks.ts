@@ -1,5 +1,4 @@
 /** The work that a host's service does without being asked. Most of it reacts to what the register says. */
-import type { AdminContext } from '../admin/context.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { accessOf } from '../platform/archive/archive-access.ts';
 import { openForSending } from '../platform/archive/open-archive.ts';
@@ -27,9 +26,7 @@ export type BackgroundTasks = ReturnType<typeof openBackgroundTasks>;
 /** The caller starts the periodic ones, since that depends on the host's roles. */
 export function openBackgroundTasks(options: Options) {
   const { config, dataFolder, links, contexts } = options;
-  const ask: AdminContext['askActiveCopy'] = async (storageGroup, method, request) =>
-    contexts.askActiveCopy(await contexts.peekRegister(), storageGroup, method, request);
-  const common = { ...options, host: config.host, ask, context: contexts.forBackground };
+  const common = { ...options, host: config.host, ask: contexts.askInBackground, context: contexts.forBackground };
   const organisation = new OrganisationSync({ ...common, changeRegister: contexts.changeRegister });
   const arrivals = new MoveFinisher(common);
   const references = new ReferenceMigrator(common);
@@ -49,6 +46,7 @@ export function openBackgroundTasks(options: Options) {
   const copyMaker = new CopyMaker(common);
   /** Called for each read of the register. */
   const seen = (document: RegisterDocument): void => {
+    contexts.seen(document);
     void organisation.seen(document);
     description.seen(document);
     void arrivals.seen(document);

@@ -11,6 +11,8 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { csvRows } from '../../src/admin/recipients/csv-rows.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { DnsServer } from '../../src/integrations/mailauth/testing/dns-server.ts';
+import { ClusterCosts } from '../support/cluster-costs.ts';
+import { costsOfPages } from '../support/console-costs.ts';
 import { barriers, type Hands, keyboardOn, mouseOn, openBrowser, withPageText } from '../support/console-page.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { runHoldfast } from '../support/program.ts';
@@ -23,13 +25,15 @@ const EVIL = '=1+1<img src=x onerror="document.title=1">';
 
 let demo: Demo;
 let browser: Browser;
+let costs: ClusterCosts;
 const dns = new DnsServer();
 /** A smart host that defers everything. */
 const remote = createServer((socket) => socket.on('error', () => socket.destroy()).end('421 <b>later</b>\r\n'));
 
 before(async () => {
   if (skip !== false) return;
-  [demo, browser] = [await Demo.start({ users: 2, takeover: 'long' }), await openBrowser()];
+  costs = new ClusterCosts();
+  [demo, browser] = [await Demo.start({ users: 2, takeover: 'long', env: costs.env }), await openBrowser()];
   await demo.waitUntilHealthy();
   await new Promise<void>((done) => remote.listen(0, '127.0.0.1', done));
   await demo.cmdlet('Set-InternetConfig', { DnsServers: [await dns.start()], SendingAddresses: ['127.0.0.1'] });
@@ -37,6 +41,7 @@ before(async () => {
 after(async () => {
   if (skip !== false) return;
   await Promise.all([browser.close(), demo.stop()]);
+  costs.close();
   remote.close();
   dns.stop();
 });
@@ -434,6 +439,20 @@ test('console: on a telephone in dark mode, as a view-only administrator: every 
     assert.equal(await page.getByText(/^(Add sender|Export mailbox)$/).count(), 0);
   };
   await atConsole(t, story, { colorScheme: 'dark', viewport: { width: 360, height: 740 } });
+});
+
+test('console: every page that links lead to: one quorum read at most, over pooled connections', {
+  skip,
+}, async (t) => {
+  await atConsole(t, async (page) => {
+    const loads = await costsOfPages(page, costs);
+    t.diagnostic(loads.map((load) => Object.values(load).join(' ')).join('; '));
+    assert.ok(loads.length > places.length && loads.some(({ queries, reads }) => queries > 2 && reads === 1));
+    const wasteful = loads.filter(({ reads, repetitions }) => reads > 1 + repetitions);
+    assert.deepEqual(wasteful, []);
+    const sum = (name: 'queries' | 'handshakes'): number => loads.reduce((all, load) => all + load[name], 0);
+    assert.ok(sum('handshakes') < sum('queries') / 2, `${sum('handshakes')} for ${sum('queries')} queries`);
+  });
 });
 
 async function logInAs(page: Page, role: string): Promise<void> {

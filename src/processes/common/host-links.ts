@@ -7,8 +7,9 @@ import { hostMethods } from '../../admin/host-methods.ts';
 import { withDeadline } from '../../base/async/timeout.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import { ConnectionPool } from '../../base/wire/connection-pool.ts';
 import { call, type Method } from '../../base/wire/method.ts';
-import type { Network } from '../../base/wire/network.ts';
+import type { Channel, Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 
 const CONNECT_TIMEOUT_MS = 1_000;
@@ -16,10 +17,11 @@ const CONNECT_TIMEOUT_MS = 1_000;
 const MAX_CONNECT_MS = 5_000;
 const RECONNECT_PAUSE_MS = 100;
 const POLL_MS = 200;
+const STEP_NOTICE = 'step-progress';
 
 /** The notice by which a host reports progress. Its body is one line of UTF-8. */
 export function progressNoticeOf(method: Method): string {
-  return method === hostMethods.command ? PROGRESS_NOTICE : 'step-progress';
+  return method === hostMethods.command ? PROGRESS_NOTICE : STEP_NOTICE;
 }
 
 /** For `catch`, where a host that fails to respond is simply left out. Internal errors are rethrown. */
@@ -33,17 +35,31 @@ interface Link {
   pausedUntilMs: number;
 }
 
+/** A connection for long requests. `onProgress` belongs to the request that is using it. */
+class LongConnection {
+  readonly rpc: Rpc;
+  onProgress: ((line: string) => void) | undefined;
+
+  constructor(channel: Channel, clock: Clock) {
+    const report = (line: Buffer): void => this.onProgress?.(line.toString('utf8'));
+    this.rpc = new Rpc(channel, { clock, notices: { [PROGRESS_NOTICE]: report, [STEP_NOTICE]: report } });
+  }
+}
+
 export class HostLinks {
   /** The factor for timeouts on which a lease depends (cluster/timing.ts). */
   readonly timeoutScale: () => number;
   readonly #network: Network;
   readonly #clock: Clock;
   readonly #links = new Map<string, Link>();
+  readonly #pool: ConnectionPool<LongConnection>;
 
   constructor(options: { network: Network; clock: Clock; timeoutScale?: () => number }) {
     this.timeoutScale = options.timeoutScale ?? (() => 1);
     this.#network = options.network;
     this.#clock = options.clock;
+    const open = (channel: Channel): LongConnection => new LongConnection(channel, options.clock);
+    this.#pool = new ConnectionPool({ ...options, connectTimeoutMs: CONNECT_TIMEOUT_MS, open });
   }
 
   isConnected(host: string): boolean {
@@ -88,7 +104,7 @@ export class HostLinks {
     }
   }
 
-  /** Uses a connection of its own, so that the progress notices on it belong to this request. */
+  /** Has a pooled connection to itself, so that the progress notices on it belong to this request. */
   async askLong<Q, A>(
     host: string,
     method: Method<Q, A>,
@@ -96,16 +112,14 @@ export class HostLinks {
     onProgress: (line: string) => void,
     timeoutMs?: number,
   ): Promise<A> {
-    const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS);
-    const rpc = new Rpc(channel, {
-      clock: this.#clock,
-      notices: { [progressNoticeOf(method)]: (line) => onProgress(line.toString('utf8')) },
+    return await this.#pool.use(`${host}/cluster`, async (connection) => {
+      connection.onProgress = onProgress;
+      try {
+        return await call(connection.rpc, method, request, timeoutMs);
+      } finally {
+        connection.onProgress = undefined;
+      }
     });
-    try {
-      return await call(rpc, method, request, timeoutMs);
-    } finally {
-      channel.close('done');
-    }
   }
 
   async #rpc(host: string): Promise<Rpc> {

@@ -27,6 +27,11 @@ function readRequest(request: unknown): { command: Command; given: Record<string
   return command && { command, given };
 }
 
+export function isReadOnly(request: unknown): boolean {
+  const { command } = readRequest(request) ?? {};
+  return command !== undefined && command.change === undefined;
+}
+
 /** What the logs may show. A misspelt parameter may be a password, so only known ones keep their values. */
 export function loggedParts(request: unknown): { command: string; parameters: Readonly<Record<string, unknown>> } {
   const { command, given = {} } = readRequest(request) ?? {};

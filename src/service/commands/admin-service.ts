@@ -22,7 +22,14 @@ import { addSecurityKey } from '../../cluster/register/administrators.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { progressNoticeOf } from '../../processes/common/host-links.ts';
 import type { ApiCaller } from '../../web/server/sessions.ts';
-import { type Auditing, audited, auditedCommand, type CommandOrigin, loggedParts } from '../audit/audited-command.ts';
+import {
+  type Auditing,
+  audited,
+  auditedCommand,
+  type CommandOrigin,
+  isReadOnly,
+  loggedParts,
+} from '../audit/audited-command.ts';
 import { takesCommands } from '../security/host-callers.ts';
 import { type CommandSource, identifyCaller } from './command-caller.ts';
 
@@ -37,9 +44,16 @@ export interface Call {
 }
 export type RequestHandler = MethodHandler<Call>;
 
+/** Determines when a command reads the register (register-view.ts). */
+export interface CommandScope {
+  readonly isReadOnly?: boolean;
+  /** Identifies one load of a console page by one caller. */
+  readonly pageLoad?: string | undefined;
+}
+
 export interface AdminServiceOptions {
   readonly config: HostConfig;
-  readonly context: (onProgress: OnProgress) => AdminContext;
+  readonly context: (onProgress: OnProgress, scope?: CommandScope) => AdminContext;
   /** The handlers of all requests that are not commands. */
   readonly handlers: readonly RequestHandler[];
   readonly audit: Auditing['log'];
@@ -68,7 +82,7 @@ export class AdminService {
     const shell = { address: channel.remoteAddress };
     const gated = this.handlers.map((each) => {
       const onProgress: OnProgress = (line) => rpc.notify(progressNoticeOf(each.method), Buffer.from(line));
-      return handlersOf([each], gate, (caller) => ({ caller, shell, onProgress }));
+      return handlersOf([withoutLateProgress(each)], gate, (caller) => ({ caller, shell, onProgress }));
     });
     const rpc: Rpc = new Rpc(channel, {
       clock,
@@ -93,7 +107,8 @@ export class AdminService {
   /** Every command passes through here, whatever its source, so every change is audited. `execute` checks the role. */
   run(request: unknown, caller: ApiCaller, origin: CommandOrigin, report: OnProgress): Promise<AdminResponse> {
     const isDenied = ({ permission }: Command): boolean => !isAllowed(permission, caller.permission);
-    const whole = this.#options.context(report);
+    const pageLoad = caller.pageLoad && JSON.stringify([caller.session, caller.pageLoad]);
+    const whole = this.#options.context(report, { isReadOnly: isReadOnly(request), pageLoad });
     const context = { ...whole, askActiveCopy: pinningRecipients(whole.askActiveCopy.bind(whole)) };
     const withIds = async (domains: readonly string[]) => domainsWithIds(await context.register(), domains);
     return auditedCommand({ ...this.#auditing(origin), isDenied, withIds, warn: report }, request, (noteRecipient) =>
@@ -117,6 +132,18 @@ export class AdminService {
     const { config, audit, clock, logger } = this.#options;
     return { log: audit, host: config.host, clock, origin, warn: (line) => logger.warn({ line }, 'audit log') };
   }
+}
+
+/** After the response, the connection may carry the request of another administrator. */
+function withoutLateProgress({ method, carryOut }: RequestHandler): RequestHandler {
+  return handler(method, async (request, call: Call) => {
+    let isOpen = true;
+    try {
+      return await carryOut(request, { ...call, onProgress: (line) => isOpen && call.onProgress(line) });
+    } finally {
+      isOpen = false;
+    }
+  });
 }
 
 /** The other hosts accept no changes from a witness. */

@@ -29,14 +29,21 @@ export function identifyCaller(body: unknown, sender: CommandSource): Identified
     return { request: body, caller: { name: null, permission: 'Server Administrator' }, origin };
   }
   const { caller, ...request } = body;
-  const { name, permission, domains, session, address, isBrowser } = (caller ?? {}) as Record<keyof ApiCaller, unknown>;
+  const given = (caller ?? {}) as Record<keyof ApiCaller, unknown>;
+  const { name, permission, domains, session, address, isBrowser, pageLoad } = given;
   const held: Permission = permissions.find((each) => each === permission) ?? 'View-Only Administrator';
   const named = typeof name === 'string' ? name : null;
   // A malformed list restricts the caller to no domain at all.
   const bound = domains === undefined ? {} : { domains: Array.isArray(domains) ? domains.map(String) : [] };
   return {
     request,
-    caller: { name: named, permission: held, ...bound, ...(typeof session === 'string' && { session }) },
+    caller: {
+      name: named,
+      permission: held,
+      ...bound,
+      ...(typeof session === 'string' && { session }),
+      ...(typeof pageLoad === 'string' && { pageLoad }),
+    },
     origin: {
       caller: named ?? '(token)',
       ...bound,

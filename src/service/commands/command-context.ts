@@ -2,6 +2,7 @@
  * Implements the port through which commands reach the cluster (admin/context.ts): reads and changes of the register,
  * reports of all hosts, and requests to a host or to the active copy of a storage group.
  */
+import { channel } from 'node:diagnostics_channel';
 import { gatherFacts } from '../../admin/cluster-facts.ts';
 import type { AdminContext } from '../../admin/context.ts';
 import { LONG_CALL_MS } from '../../admin/host-methods.ts';
@@ -9,15 +10,14 @@ import { adminLimits } from '../../admin/limits.ts';
 import { present } from '../../base/assert.ts';
 import { pollUntil } from '../../base/async/poll.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
-import { call, type Method } from '../../base/wire/method.ts';
+import type { Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
-import { Rpc } from '../../base/wire/rpc.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { askRegister, changeRegister } from '../../cluster/register/change-register.ts';
-import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { howToRegainQuorum } from '../../cluster/votes/acceptor-places.ts';
-import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
 import { networkHosts, networksOf } from '../../platform/config/config.ts';
@@ -29,9 +29,11 @@ import { clusterAuthority } from '../join/cluster-authority.ts';
 import type { HostRegister } from '../register/host-register.ts';
 import { reportVotes } from '../register/vote-reports.ts';
 import type { HostConditions } from '../supervision/host-conditions.ts';
-import type { OnProgress, RequestHandler } from './admin-service.ts';
+import { ActiveCopies } from './active-copies.ts';
+import type { CommandScope, OnProgress, RequestHandler } from './admin-service.ts';
 import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from './cluster-reports.ts';
 import { PasswordVerifier } from './password-verifier.ts';
+import { RegisterView, viewLimits } from './register-view.ts';
 
 const SETTINGS_WRITE_MS = 3_000;
 /** A command waits at least this long for a copy, even if the method has a shorter timeout. */
@@ -39,6 +41,9 @@ const COPY_TIMEOUT_MS = 10_000;
 const HOST_START_LIMIT_MS = 30_000;
 const REGISTER_WAIT = { limitMs: 90_000, pauseMs: 200 };
 const FACTS_WAIT = { limitMs: adminLimits.obeyedWithinMs, pauseMs: 100 };
+
+/** Gets a message for each read with a ballot, so that a test or a profiler can count them. */
+const quorumReads = channel('holdfast:quorum-read');
 
 export interface CommandContextOptions extends ClusterReportsOptions, Pick<HostRegister, 'register'> {
   readonly dataFolder: string;
@@ -51,22 +56,63 @@ export interface CommandContextOptions extends ClusterReportsOptions, Pick<HostR
   readonly onChanged: (document: RegisterDocument) => void;
 }
 
+type Change = Parameters<AdminContext['changeRegister']>[0];
+
 export class CommandContexts {
   readonly reports: ClusterReports;
   readonly #options: CommandContextOptions;
   readonly #probes: AdminContext['internet'];
   readonly #passwords: PasswordVerifier;
   readonly #storageTrials: AdminContext['storageTrials'] = new Map();
+  readonly #copies: ActiveCopies;
+  /** The views that the read-only requests of a console page share, by the id of its load. */
+  readonly #pages = new BoundedMap<string, RegisterView>(viewLimits.pages);
+  /** Routes the requests of `askInBackground`. */
+  readonly #routes: RegisterView;
 
   constructor(options: CommandContextOptions) {
     this.#options = options;
     this.reports = new ClusterReports(options);
     this.#passwords = new PasswordVerifier({ clock: options.clock, random: machineRandom });
     this.#probes = machineProbes(options.config, options.logger);
+    this.#copies = new ActiveCopies(options);
+    this.#routes = new RegisterView(this.peekRegister, options.clock);
   }
 
-  readonly forCommand = (reportProgress: OnProgress = () => undefined): AdminContext => {
+  /** For one command. Its first use of the register is a read with a ballot, which its later uses share. */
+  readonly forCommand = (reportProgress?: OnProgress, { isReadOnly, pageLoad }: CommandScope = {}): AdminContext => {
+    const shared = isReadOnly && pageLoad !== undefined ? this.#viewOfPage(pageLoad) : undefined;
+    const view = shared ?? new RegisterView(this.readRegister, this.#options.clock);
+    return this.#context(view, reportProgress, isReadOnly);
+  };
+
+  /** For monitoring and background tasks. It only peeks, because a ballot would compete with lease renewals. */
+  readonly forBackground = (reportProgress?: OnProgress): AdminContext =>
+    this.#context(new RegisterView(this.peekRegister, this.#options.clock), reportProgress);
+
+  /** Routes by the register that this host has just seen, if there is one. */
+  readonly askInBackground: AdminContext['askActiveCopy'] = (storageGroup, method, request) =>
+    this.#copies.ask(this.#routes, { storageGroup, method, request, timeoutMs: method.timeoutMs });
+
+  /** Called for each read of the register by this host's watchers. */
+  seen(document: RegisterDocument): void {
+    this.#routes.adopt(document);
+  }
+
+  #viewOfPage(pageLoad: string): RegisterView {
+    const known = this.#pages.get(pageLoad);
+    if (known !== undefined) return known;
+    const { clock } = this.#options;
+    const view = new RegisterView(this.readRegister, clock, viewLimits.pageMs);
+    this.#pages.set(pageLoad, view);
+    clock.after(viewLimits.pageMs, () => this.#pages.delete(pageLoad));
+    return view;
+  }
+
+  #context(view: RegisterView, reportProgress: OnProgress = () => undefined, isReadOnly = false): AdminContext {
     const { config, dataFolder, register, conditions, links, clock } = this.#options;
+    const untilFacts: AdminContext['untilFacts'] = (isSo) =>
+      pollUntil(clock, FACTS_WAIT, async () => isSo(await gatherFacts(this.forBackground())));
     const { hosts, clusteredMailboxServer, witness } = config;
     return {
       caller: { name: null },
@@ -74,21 +120,27 @@ export class CommandContexts {
       acceptedDomains: config.acceptedDomains,
       networks: { networks: networksOf(config), hosts: networkHosts(config) },
       configuration: { hosts, storageGroups: clusteredMailboxServer.storageGroups, witness },
-      register: this.readRegister,
-      untilRegister: (isSo) => this.#untilRegister(isSo),
-      untilFacts: (isSo) => pollUntil(clock, FACTS_WAIT, async () => isSo(await gatherFacts(this.forBackground()))),
-      copyReports: async () => this.reports.ofCopies(await this.readRegister()),
+      register: view.document,
+      untilRegister: (isSo) => view.outdatedBy(this.#untilRegister(isSo)),
+      untilFacts: (isSo) => view.outdatedBy(untilFacts(isSo)),
+      copyReports: async () => this.reports.ofCopies(await view.document()),
       hostReports: () => this.reports.ofHosts(),
       probe: (probed, storageGroups) => this.reports.probe(probed, storageGroups),
       hostConditions: () => conditions.all(),
-      changeRegister: this.changeRegister,
+      changeRegister: (change) => this.#changeThrough(view, change),
       acceptorReports: () => reportVotes(register, clock),
-      admitAcceptor: (name) => register.admit(name),
-      changeAcceptors: (places) => register.changePlaces(places),
-      restoreEtcd: (kept) => register.restoreEtcd(kept),
-      askActiveCopy: async (storageGroup, method, request) =>
-        this.askActiveCopy(await this.readRegister(), storageGroup, method, request, COPY_TIMEOUT_MS),
-      askHost: (host, method, body, onProgress) => this.#askHost(host, method, body, onProgress ?? (() => undefined)),
+      admitAcceptor: (name) => view.outdatedBy(register.admit(name)),
+      changeAcceptors: (places) => view.outdatedBy(register.changePlaces(places)),
+      restoreEtcd: (kept) => view.outdatedBy(register.restoreEtcd(kept)),
+      askActiveCopy: (storageGroup, method, request) => {
+        const timeoutMs = Math.max(method.timeoutMs, COPY_TIMEOUT_MS);
+        return this.#copies.ask(view, { storageGroup, method, request, timeoutMs });
+      },
+      askHost: (host, method, body, onProgress = () => undefined) => {
+        const response = this.#askHost(host, method, body, onProgress);
+        // The host may change the register on the command's behalf.
+        return isReadOnly ? response : view.outdatedBy(response);
+      },
       untilHostAnswers: async (host) => host === config.host || (await links.untilAnswers(host, HOST_START_LIMIT_MS)),
       keyShownBy: (host) => links.untilShowsKey(host, HOST_START_LIMIT_MS),
       authority: () => clusterAuthority(dataFolder),
@@ -96,23 +148,17 @@ export class CommandContexts {
       reportProgress,
       internet: this.#probes,
       loginCredential: async (password) =>
-        loginCredential(password, (await this.peekRegister()).imap?.offersScram === true, machineRandom),
+        loginCredential(password, (await view.document()).imap?.offersScram === true, machineRandom),
       sealSetting: (text) => sealSetting(dataFolder, text),
       hashPassword: (password) => hashPassword(password, machineRandom),
       isPassword: (password, of) => this.#passwords.isRight(password, of),
     };
-  };
-
-  /** For monitoring and background tasks. It only peeks, because a ballot would compete with lease renewals. */
-  readonly forBackground = (reportProgress?: OnProgress): AdminContext => ({
-    ...this.forCommand(reportProgress),
-    register: this.peekRegister,
-    copyReports: async () => this.reports.ofCopies(await this.peekRegister()),
-  });
+  }
 
   /** Reads the decided register, with a ballot. Problem('NoQuorum' | 'HostEvicted') */
   readonly readRegister = async (): Promise<RegisterDocument> => {
     const { register, cluster, config } = this.#options;
+    quorumReads.publish(config.host);
     const outcome = await askRegister(register, () => undefined);
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
     if (cluster.status().isEvicted)
@@ -132,35 +178,23 @@ export class CommandContexts {
     (await this.#options.register.peek({ timeoutMs: REPORT_TIMEOUT_MS }))?.document ?? this.readRegister();
 
   /** Also waits until this host has written the changed settings to its files, unless its disk hangs. */
-  readonly changeRegister: AdminContext['changeRegister'] = async (change) => {
+  readonly changeRegister = async (change: Change, onDecided?: (document: RegisterDocument) => void) => {
     const { register, onChanged, settings, clock } = this.#options;
-    const isChanged = await changeRegister(register, change, onChanged);
+    const isChanged = await changeRegister(register, change, (document) => {
+      onDecided?.(document);
+      onChanged(document);
+    });
     await withTimeout(clock, SETTINGS_WRITE_MS, settings.written);
     return isChanged;
   };
 
-  /** Uses a connection of its own. Problem('NotActive' | 'Unreachable' | 'TimedOut'), and those of the copy. */
-  async askActiveCopy<Q, A>(
-    document: RegisterDocument,
-    storageGroup: string,
-    method: Method<Q, A>,
-    request: Q,
-    minTimeoutMs = 0,
-  ): Promise<A> {
-    const { network, clock } = this.#options;
-    const { active = null, mounted = true } = member(document.storageGroups, storageGroup) ?? {};
-    const cannot = `Cannot ask ${storageGroup}`;
-    if (!mounted) throw new Problem('NotActive', `${cannot}: it is dismounted. See Mount-Database.`);
-    if (active === null)
-      throw temporaryProblem('NotActive', `${cannot}: no copy of it is active. Try again in a moment.`);
-    const channel = await network.connect(copyEndpoint(active, storageGroup), REPORT_TIMEOUT_MS);
-    const rpc = new Rpc(channel, { clock, peer: `the copy of ${storageGroup} on ${active}` });
-    channel.send(encodeHello({ service: MAIL_SERVICE }));
-    try {
-      return await call(rpc, method, request, Math.max(method.timeoutMs, minTimeoutMs));
-    } finally {
-      channel.close('done');
-    }
+  /** The change is decided on the register itself, never on the view. The view gets the result. */
+  #changeThrough(view: RegisterView, change: Change): Promise<boolean> {
+    let changed: RegisterDocument | undefined;
+    const changing = this.changeRegister(change, (document) => {
+      changed = document;
+    });
+    return view.outdatedBy(changing, () => changed);
   }
 
   #untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean> {

@@ -99,10 +99,11 @@ export class JoinListener {
     const answering =
       (answer: (guest: Guest, context: AdminContext) => Promise<object>): RpcHandler =>
       async (body) => {
-        const context = this.#options.context(reportProgress);
-        const guest = await this.#questions.run(() => this.#identify(body, context));
+        // Each step gets its own context, to see the register as the guest before it has left it.
+        const context = (): AdminContext => this.#options.context(reportProgress);
+        const guest = await this.#questions.run(() => this.#identify(body, context()));
         onKnown();
-        return Buffer.from(JSON.stringify(await this.#changes.run(() => answer(guest, context))));
+        return Buffer.from(JSON.stringify(await this.#changes.run(() => answer(guest, context()))));
       };
     return {
       welcome: () => Buffer.from(JSON.stringify(this.#welcome())),

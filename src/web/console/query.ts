@@ -1,5 +1,5 @@
 /** A read-only command as the state of a page. It runs again after every change made in the console. */
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Given } from './command-line.ts';
 import { useIsVisible } from './page-visibility.ts';
 import { type CommandResult, errorMessageOf } from './server.ts';
@@ -18,7 +18,7 @@ export interface Query {
 }
 
 export interface QueryOptions {
-  /** Runs again after this pause while the tab is visible. */
+  /** Runs again at this interval while the tab is visible. */
   readonly everyMs?: number;
   /** Does not run. */
   readonly isOff?: boolean;
@@ -29,17 +29,20 @@ export function useQuery(
   parameters: Given = {},
   { everyMs, isOff = false }: QueryOptions = {},
 ): Query {
-  const { server, revision } = useSession();
+  const { server, pageLoad } = useSession();
   const [round, setRound] = useState(0);
+  const last = useRef<Load>();
   const [result, setResult] = useState<{ run?: string; answer?: CommandResult; fault?: string }>({});
-  const run = JSON.stringify([command, parameters, revision, round]);
+  const run = JSON.stringify([command, parameters, pageLoad, round]);
   const isLoading = !isOff && result.run !== run;
   const isSeen = useIsVisible();
   useEffect(() => {
     if (isOff) return undefined;
     const ending = new AbortController();
     const { signal } = ending;
-    server.run(command, parameters, { signal }).then(
+    const shared = sharedLoad(last.current, { pageLoad, round });
+    last.current = { pageLoad, round };
+    server.run(command, parameters, { signal, pageLoad: shared }).then(
       (answer) => signal.aborted || setResult({ run, answer }),
       (error: unknown) => signal.aborted || setResult({ run, fault: errorMessageOf(error) }),
     );
@@ -48,10 +51,26 @@ export function useQuery(
   }, [server, run, isOff]);
   useEffect(() => {
     if (everyMs === undefined || isLoading || !isSeen) return undefined;
-    const timer = setTimeout(() => setRound(round + 1), everyMs);
+    // Rounds begin at multiples of the interval, so that the queries of a page repeat together.
+    const dueMs = (Math.floor(Date.now() / everyMs) + 1) * everyMs;
+    // A timer may fire early by the wall clock, and the round must change all the same.
+    const next = dueMs === round ? dueMs + everyMs : dueMs;
+    const timer = setTimeout(() => setRound(next), next - Date.now());
     return () => clearTimeout(timer);
   }, [everyMs, isLoading, isSeen, round]);
   return { command, parameters, answer: result.answer, fault: result.fault ?? '', isLoading };
+}
+
+interface Load {
+  readonly pageLoad: string;
+  /** When the latest repetition was due; 0 before the first. */
+  readonly round: number;
+}
+
+/** The id under which a request shares a read of the register. A new search on the same page shares none. */
+function sharedLoad(last: Load | undefined, { pageLoad, round }: Load): string | undefined {
+  if (last?.pageLoad !== pageLoad) return pageLoad;
+  return last.round === round ? undefined : `${pageLoad}.${round}`;
 }
 
 /** `text`, once the administrator has paused typing. */

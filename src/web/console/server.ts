@@ -39,6 +39,14 @@ export interface CommandResult {
   readonly warnings?: readonly string[];
 }
 
+interface RunOptions {
+  /** Receives the command's progress lines. */
+  readonly onProgress?: (line: string) => void;
+  readonly signal?: AbortSignal;
+  /** Queries with the same id share one read of the cluster's register. */
+  readonly pageLoad?: string | undefined;
+}
+
 /** The logged-in administrator. `name` is null for the cluster token. */
 export interface Account {
   readonly name: string | null;
@@ -85,15 +93,15 @@ export class Server {
     return (await (await this.#ask('/api/v1/takeovers')).json()) as FailoverSummary[];
   }
 
-  /** `onProgress` receives the command's progress lines. */
   async run(
     command: string,
     parameters: Readonly<Record<string, unknown>>,
-    { onProgress, signal }: { onProgress?: (line: string) => void; signal?: AbortSignal } = {},
+    { onProgress, signal, pageLoad }: RunOptions = {},
   ): Promise<CommandResult> {
     const idle = new IdleTimeout(SILENCE_MS.command);
     const ending = signal ? AbortSignal.any([signal, idle.signal]) : idle.signal;
-    const request = { method: 'POST', body: parameters, accept: 'text/event-stream', signal: ending };
+    const headers = pageLoad === undefined ? {} : { 'holdfast-page-load': pageLoad };
+    const request = { method: 'POST', body: parameters, headers, accept: 'text/event-stream', signal: ending };
     const { body } = await this.#ask(`/api/v1/commands/${command}`, request);
     try {
       for await (const { kind, data } of eventsIn(body, idle)) {

@@ -16,8 +16,8 @@ export interface Session {
   readonly server: Server;
   readonly commands: readonly Command[];
   readonly role: Permission;
-  /** Raised by every change and by Refresh; queries then run again. */
-  readonly revision: number;
+  /** A new random id for each visit to a page, each change and each Refresh; queries then run again. */
+  readonly pageLoad: string;
   readonly refresh: () => void;
   readonly start: (task: Task) => void;
 }

@@ -1,5 +1,5 @@
 /** The frame around every page: navigation, connection state, the task dialog and the result of the last task. */
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import { useLostFocus } from '../parts/focus.tsx';
 import { Icon, Logo } from '../parts/icon.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
@@ -39,7 +39,8 @@ export function Shell({ server, name, isLoggedIn, onLeave }: ShellProps) {
   const watched = useOverviews(server, isLoggedIn && isSeen && role !== undefined && !isBound);
   const { picture, happenings, fault } = isBound ? { picture: undefined, happenings: [], fault: '' } : watched;
   const refresh = (): void => setRevision((now) => now + 1);
-  const session: Session | undefined = commands && role && { server, commands, role, revision, refresh, start };
+  const pageLoad = useMemo(() => crypto.getRandomValues(new Uint32Array(3)).join('-'), [server, count, revision]);
+  const session: Session | undefined = commands && role && { server, commands, role, pageLoad, refresh, start };
   const level = fault === '' ? picture?.headline.level : 'bad';
   useEffect(() => {
     // A hidden tab gets no updates, so a warning in its title could be out of date.

@@ -15,12 +15,15 @@ export interface Request {
   readonly secret?: string;
   readonly accept?: string;
   readonly signal?: AbortSignal;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
-export async function ask(method: string, path: string, { body, secret, accept, signal }: Request): Promise<Response> {
+export async function ask(method: string, path: string, request: Request): Promise<Response> {
+  const { body, secret, accept, signal, headers } = request;
   const response = await fetch(path, {
     method,
     headers: {
+      ...headers,
       ...(secret !== undefined && { authorization: `Bearer ${secret}` }),
       ...(body !== undefined && { 'content-type': 'application/json' }),
       ...(accept !== undefined && { accept }),

@@ -26,6 +26,12 @@ export function wantsPage(accept: string | undefined): boolean {
   return /\btext\/html\b/i.test(accept ?? '');
 }
 
+/** The console marks the queries of one page load with a random id. A malformed one is ignored. */
+export function pageLoadOf({ headers }: FastifyRequest): { readonly pageLoad?: string } {
+  const pageLoad = headers['holdfast-page-load'];
+  return typeof pageLoad === 'string' && /^[\w.-]{1,64}$/.test(pageLoad) ? { pageLoad } : {};
+}
+
 export type LiveSource = Pick<LiveOverviews, 'latest' | 'rest' | 'noticed'>;
 
 export interface ConsoleRoutes {

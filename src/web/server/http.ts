@@ -29,7 +29,14 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { sendWithProgress, wantsProgress } from './command-responses.ts';
 import { ConnectionBounds } from './connection-bounds.ts';
-import { addConsoleRoutes, consolePage, consolePaths, type LiveSource, wantsPage } from './console-routes.ts';
+import {
+  addConsoleRoutes,
+  consolePage,
+  consolePaths,
+  type LiveSource,
+  pageLoadOf,
+  wantsPage,
+} from './console-routes.ts';
 import { openApiDocument } from './open-api.ts';
 import { foreignRequest, type OwnHost } from './own-host.ts';
 import { type PageFiles, sendPage } from './pages.ts';
@@ -233,7 +240,8 @@ function addRoutes(
   app.post('/api/v1/commands/:name', { ...forDomains, bodyLimit: adminLimits.commandBytes }, async (request, reply) => {
     const { name, change } = registry.find((request.params as { name: string }).name);
     const parameters = bodyOf(request.body);
-    const caller = { ...callerOf(request), address: request.ip, isBrowser: request.headers.origin !== undefined };
+    const isBrowser = request.headers.origin !== undefined;
+    const caller = { ...callerOf(request), address: request.ip, isBrowser, ...pageLoadOf(request) };
     const run = async (onProgress?: (line: string) => void): Promise<AdminResponse> => {
       const response = await options.execute(name, parameters, caller, onProgress);
       // Refresh open consoles: some changes, such as a backup, cause no update of the register.

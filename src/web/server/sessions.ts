@@ -29,6 +29,8 @@ export interface ApiCaller extends CommandCaller {
   /** For the audit log. */
   readonly address?: string;
   readonly isBrowser?: boolean;
+  /** Read-only commands with the same id share one read of the register (service/commands/register-view.ts). */
+  readonly pageLoad?: string;
 }
 
 export interface NewSession {
