@@ -14,7 +14,7 @@ import type { Rpc } from './rpc.ts';
 export const poolLimits = {
   /** Short, because an open connection costs both ends a heartbeat every second. */
   idleMs: 6_000,
-  idlePerEndpoint: 8,
+  idlePerEndpoint: 16,
   idleConnections: 128,
   /** If a ping takes longer, a new connection is opened in parallel. */
   pingPatienceMs: 100,
