@@ -35,7 +35,7 @@ const report = { callers: commandHosts, timeoutMs: 1_500 };
 export const quickCall = { callers: commandHosts, timeoutMs: 10_000 };
 /** A move drains the log to the target, which may have to catch up. */
 export const slowCall = { callers: commandHosts, timeoutMs: 60_000 };
-/** A long call uses its own connection, on which the host reports progress. */
+/** A long call has a connection to itself, on which the host reports progress. */
 export const LONG_CALL_MS = DAY_MS;
 export const longCall = { callers: commandHosts, timeoutMs: LONG_CALL_MS };
 

@@ -37,7 +37,7 @@ export const adminLimits = {
   backupGraceMs: DAY_MS,
   /** The limit of the suspend comment in Exchange 2010 and later. It also applies to the move comment. */
   commentCharacters: 512,
-  /** Storage groups that are queried at once. Each request reads the register, whose queue is bounded. */
+  /** Storage groups that are queried at once. Each request needs a connection. */
   groupsAtOnce: 64,
   /** Floating addresses per clustered mailbox server. */
   movingAddresses: 8,

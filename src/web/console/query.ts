@@ -31,7 +31,7 @@ export function useQuery(
 ): Query {
   const { server, pageLoad } = useSession();
   const [round, setRound] = useState(0);
-  const last = useRef<Load>();
+  const last = useRef<Load | undefined>(undefined);
   const [result, setResult] = useState<{ run?: string; answer?: CommandResult; fault?: string }>({});
   const run = JSON.stringify([command, parameters, pageLoad, round]);
   const isLoading = !isOff && result.run !== run;
