@@ -65,6 +65,24 @@ const lazyHttp = {
   },
 };
 
+/**
+ * V8 keeps the text of every loaded file, even of modules that never run.
+ * @type {import('esbuild').Plugin}
+ */
+const leanPackages = {
+  name: 'lean-packages',
+  setup: (build) => {
+    // The tables of East Asian character sets become parts, which iconv-lite requires when a message names one.
+    build.onLoad({ filter: /\/iconv-lite\/encodings\/tables\/[^/]+\.json$/ }, ({ path }) => ({
+      contents: readFileSync(path),
+      loader: 'copy',
+    }));
+    // Fastify needs these for routes with JSON schemas and for `inject`. The program has neither.
+    const unused = /\/(@fastify\/(ajv|fast-json-stringify)-compiler|light-my-request)\/index\.js$/;
+    build.onLoad({ filter: unused }, () => ({ contents: 'module.exports = {};' }));
+  },
+};
+
 // A CommonJS package inside asks for Node's own modules in its own way.
 const require = `import { createRequire as __createRequire } from 'node:module';
 const require = __createRequire(import.meta.url);`;
@@ -83,6 +101,7 @@ const { outputFiles } = await build({
   outdir: target,
   entryNames: '[name]',
   chunkNames: 'part-[hash]',
+  assetNames: 'part-[hash]',
   bundle: true,
   minifyWhitespace: true,
   splitting: true,
@@ -91,7 +110,9 @@ const { outputFiles } = await build({
   target: 'node24',
   banner: { js: require },
   define: { 'process.env.HOLDFAST_BUILD': JSON.stringify(buildName) },
-  plugins: [neighbours, lazyHttp],
+  plugins: [neighbours, lazyHttp, leanPackages],
+  // One letter beyond ASCII in a licence comment would double the memory for the text of its file.
+  legalComments: 'linked',
   write: false,
   sourcemap: 'linked',
   sourcesContent: false,
@@ -117,7 +138,7 @@ const forBrowsers = await build({
   logLevel: 'warning',
 });
 
-/** A service that runs may still load parts of the program that it was started from. */
+/** A command or a thread that runs may still load parts of the program that it was started from. */
 const KEPT_MS = 24 * 60 * 60_000;
 
 mkdirSync(target, { recursive: true });
@@ -127,7 +148,13 @@ for (const name of readdirSync(target)) {
 }
 const isPart = (/** @type {{ path: string }} */ { path }) => basename(path).startsWith('part-');
 const files = outputFiles.sort((a, b) => Number(isPart(b)) - Number(isPart(a)));
-for (const { path, contents } of [...forBrowsers.outputFiles, ...files]) {
+/** All parts once more, in one file that long-running processes hold open (platform/process/program-parts.ts). */
+const parts = files.filter((file) => isPart(file) && /\.js(on)?$/.test(file.path));
+const allParts = {
+  path: join(target, 'parts.json'),
+  contents: JSON.stringify(Object.fromEntries(parts.map(({ path, text }) => [basename(path), text]))),
+};
+for (const { path, contents } of [...forBrowsers.outputFiles, allParts, ...files]) {
   const unfinished = `${path}.${process.pid}`;
   writeFileSync(unfinished, contents);
   renameSync(unfinished, path);

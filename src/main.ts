@@ -20,6 +20,8 @@ async function run(words: readonly string[]): Promise<void> {
   checkRuntime(process.versions);
   const [first = '--help', ...rest] = words;
   if (serviceCommands.includes(first)) sendPulses();
+  if (ownBuild !== undefined && serviceCommands.includes(first))
+    (await import('./platform/process/program-parts.ts')).holdProgramParts();
   switch (first) {
     case '--help':
     case '-h':

@@ -4,7 +4,8 @@ import type { Method, ResponseOf } from '../base/wire/method.ts';
 import { compose } from '../cluster/register/changes.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { type AcceptorPlace, placesOf, type Witness } from '../cluster/votes/acceptor-places.ts';
-import { describePlaces, nodesOf, type WitnessParameters, witnessFrom } from './cluster/quorum.ts';
+import { describePlaces, nodesOf, witnessFrom } from './cluster/quorum.ts';
+import type { WitnessParameters } from './cluster/quorum-parameters.ts';
 import type { AcceptorReport, AdminContext, HostReport } from './context.ts';
 import { descriptionMethods } from './host-methods.ts';
 

@@ -4,10 +4,7 @@
  */
 import { z } from 'zod';
 import type { AdminContext } from './context.ts';
-
-/** The administrator roles, after Exchange's. Every role may run the commands of the view-only role. */
-export const permissions = ['View-Only Administrator', 'Recipient Administrator', 'Server Administrator'] as const;
-export type Permission = (typeof permissions)[number];
+import type { Permission } from './permissions.ts';
 
 export type ColumnType = 'text' | 'number' | 'boolean' | 'time' | 'list';
 

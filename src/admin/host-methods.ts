@@ -39,12 +39,23 @@ export const slowCall = { callers: commandHosts, timeoutMs: 60_000 };
 export const LONG_CALL_MS = DAY_MS;
 export const longCall = { callers: commandHosts, timeoutMs: LONG_CALL_MS };
 
+const catalogForms = ['summary', 'list', 'openapi'] as const;
+export type CatalogForm = (typeof catalogForms)[number];
+
 export const hostMethods = {
   /** Runs a command (registry.ts), which determines the duration. The HTTP interface has checked the token. */
   command: defineMethod('admin', {
     ...longCall,
     callers: ['administrator', 'access'],
     request: BYTES,
+    response: BYTES,
+  }),
+  /** Describes the commands in JSON. Only a host's own access process asks. */
+  catalog: defineMethod('catalog', {
+    callers: ['access'],
+    timeoutMs: 15_000,
+    level: 8,
+    request: v.object({ form: v.picklist(catalogForms), domains: v.optional(texts) }),
     response: BYTES,
   }),
   picture: defineMethod('picture', {

@@ -2,7 +2,6 @@
  * The one registry of commands. `execute` is the only way in, for the shell as for HTTP: it finds the command, checks
  * the caller's role and domains, validates the parameters by its schema, honours -WhatIf and runs the handler.
  */
-
 import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
@@ -10,7 +9,7 @@ import * as alertCommands from './alerts/commands.ts';
 import * as archiveCommands from './archive/commands.ts';
 import * as balancingCommands from './balancing/commands.ts';
 import * as clusterCommands from './cluster/commands.ts';
-import type { Catalog, Command, Permission, Row } from './command.ts';
+import type { Catalog, Command, Row } from './command.ts';
 import { getCommand } from './commands/get-command.ts';
 import { getHelp } from './commands/get-help.ts';
 import { commandsFor, contextFor } from './confinement/confinement.ts';
@@ -21,6 +20,8 @@ import * as mailflowCommands from './mailflow/commands.ts';
 import { testReplicationHealth } from './monitoring/commands/test-replication-health.ts';
 import { nearestNames } from './nearest-names.ts';
 import { parametersOf, trimValues } from './parameters.ts';
+import type { Permission } from './permissions.ts';
+import { isAllowed } from './permissions.ts';
 import * as peopleCommands from './recipients/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
 import { noteNamedRecipients } from './security/audited-recipients.ts';
@@ -90,11 +91,6 @@ export const registry: Catalog = new Registry([
 /** The commands that are visible to the caller. */
 export function catalogFor(caller: CommandCaller): Catalog {
   return caller.domains === undefined ? registry : new Registry(commandsFor(caller, registry.commands));
-}
-
-/** Whether the role `held` includes `needed`. Every role includes viewing. */
-export function isAllowed(needed: Permission, held: Permission): boolean {
-  return held === 'Server Administrator' || needed === 'View-Only Administrator' || needed === held;
 }
 
 /**

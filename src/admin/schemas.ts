@@ -1,12 +1,8 @@
 /** Parameter schemas that several commands share, so that they accept the same values everywhere. */
 import { isIP } from 'node:net';
-import { domainToASCII } from 'node:url';
 import { z } from 'zod';
-import { parseAddress } from '../mail/address.ts';
-import { isFullName } from '../mail/transit/send-connector.ts';
 import { adminLimits } from './limits.ts';
-
-const CONTROL_CHARACTER = /\p{Cc}|\p{Zl}|\p{Zp}/u;
+import { CONTROL_CHARACTER, MAIL_ADDRESS, plainAddress } from './text-forms.ts';
 
 /** One line of text: no control characters, so that it can go into a log, a header and a terminal. */
 export function lineOfText(maxCharacters: number): z.ZodString {
@@ -117,23 +113,7 @@ export const memberList = z
   .array(lineOfText(adminLimits.nameCharacters).min(1, 'a name is empty'))
   .max(adminLimits.groupMembers, `at most ${adminLimits.groupMembers} at once`);
 
-/** Removes the prefixes that spreadsheets, mail clients and Exchange add to an address. */
-export function plainAddress(text: string): string {
-  return text.replace(/^\s*(mailto|smtp):/i, '').trim();
-}
-
 /** Checks only the basic form. The store validates the rest. */
 export const mailAddress = lineOfText(adminLimits.addressCharacters)
   .overwrite(plainAddress)
-  .regex(/^[^\s@"<>(),:;[\]\\]+@[^\s@"<>(),:;[\]\\]+$/u, 'a mail address is expected, such as user1@example.test');
-
-/** A trailing dot is ignored. */
-export function isDomain(text: string): boolean {
-  return !text.startsWith('[') && parseAddress(`x@${text.replace(/\.$/, '')}`) !== undefined;
-}
-
-/** Normalises a host name to lower-case ASCII without a trailing dot. Undefined if it is invalid. */
-export function hostNameOf(text: string): string | undefined {
-  const name = /[/?#\\]/.test(text) ? '' : domainToASCII(text).replace(/\.$/, '');
-  return isFullName(name) && isIP(name) === 0 ? name : undefined;
-}
+  .regex(MAIL_ADDRESS, 'a mail address is expected, such as user1@example.test');

@@ -22,7 +22,8 @@ import {
 } from '../settings/setting.ts';
 import type { Column, Row } from './command.ts';
 import { parseDuration, parseSize, printDuration, printSize } from './quantities.ts';
-import { hostNameOf, lineOfText } from './schemas.ts';
+import { lineOfText } from './schemas.ts';
+import { hostNameOf } from './text-forms.ts';
 
 /** Converts between a parameter of type `G` and a stored value of type `V`. */
 interface Form<G, V> {

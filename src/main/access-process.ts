@@ -124,7 +124,7 @@ interface HttpParts extends ReturnType<typeof serviceClient> {
 function startHttp(
   parts: RoleParts,
   dataFolder: string,
-  { keepKey, execute, isServing, openPorts, onChange, links }: HttpParts,
+  { keepKey, execute, catalog, isServing, openPorts, onChange, links }: HttpParts,
   { history, picture, live }: ReturnType<typeof openOverviews>,
 ): Promise<AdminApi> {
   const { config, clients, certificate, internet, proxied, logger } = parts;
@@ -139,6 +139,7 @@ function startHttp(
   const ofDomain = domainCertificates(dataFolder, logger);
   return startAdminApi({
     execute,
+    catalog,
     picture,
     live,
     history: () => history.history,
@@ -186,7 +187,7 @@ function openOverviews({ groups, logger }: RoleParts, path: string, look: AdminA
 function serviceClient(
   { config }: RoleParts,
   links: HostLinks,
-): Pick<AdminApiOptions, 'execute' | 'picture'> &
+): Pick<AdminApiOptions, 'execute' | 'catalog' | 'picture'> &
   Pick<AdministratorLoginsOptions, 'keepKey'> &
   Pick<PublicSite, 'isServing'> {
   return {
@@ -199,6 +200,8 @@ function serviceClient(
           : links.askLong(config.host, hostMethods.command, order, onProgress, limitMs);
       return JSON.parse(String(await response)) as AdminResponse;
     },
+    catalog: (form, { domains }) =>
+      links.ask(config.host, hostMethods.catalog, { form, domains: domains && [...domains] }),
     keepKey: (given) => links.ask(config.host, hostMethods.keepSecurityKey, given),
     picture: () => links.ask(config.host, hostMethods.picture, undefined),
     isServing: async () => {

@@ -8,7 +8,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { csvRows } from '../../src/admin/recipients/csv-rows.ts';
+import { csvRows } from '../../src/admin/recipients/csv/csv-rows.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { DnsServer } from '../../src/integrations/mailauth/testing/dns-server.ts';
 import { ClusterCosts } from '../support/cluster-costs.ts';

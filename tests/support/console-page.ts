@@ -18,6 +18,7 @@ import { withWarnings } from '../../src/admin/warnings.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { machineClock } from '../../src/platform/process/machine.ts';
+import { describeCatalog } from '../../src/web/server/command-catalog.ts';
 import { type AdminApiOptions, createAdminApi } from '../../src/web/server/http.ts';
 import { readPage } from '../../src/web/server/page-files.ts';
 import { freePort } from './free-ports.ts';
@@ -77,6 +78,7 @@ export async function serveConsole(
   const live = new LiveOverviews({ picture, clock: machineClock });
   const port = await freePort();
   const app = createAdminApi({
+    catalog: describeCatalog,
     execute: (command, parameters, caller, onProgress = () => undefined) => {
       cluster.caller = caller;
       return withWarnings(onProgress, (report) => {

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { isAllowed, registry } from '../../src/admin/registry.ts';
+import { isAllowed } from '../../src/admin/permissions.ts';
+import { registry } from '../../src/admin/registry.ts';
 import { exchangeRoles, permissionOf, roleNamed } from '../../src/admin/security/administrators.ts';
 
 const read = (page: string): string => readFileSync(new URL(`../../docs/operations/${page}`, import.meta.url), 'utf8');

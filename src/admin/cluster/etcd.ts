@@ -1,35 +1,14 @@
 /** What the quorum commands do for etcd: its settings from parameters, the check before a move, and the restore. */
-import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { newestKept } from '../../cluster/etcd/register-memory.ts';
-import { MAX_ETCD_ENDPOINTS, MAX_ETCD_SETTING_LENGTH } from '../../cluster/limits.ts';
 import { DEFAULT_PREFIX } from '../../cluster/register/etcd-settings.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { etcdMethods } from './etcd-methods.ts';
-
-const setting = (description: string) =>
-  z.string().min(1).max(MAX_ETCD_SETTING_LENGTH).describe(description).optional();
-
-export const etcdParameters = {
-  Etcd: z
-    .string()
-    .min(1)
-    .max(MAX_ETCD_ENDPOINTS * MAX_ETCD_SETTING_LENGTH)
-    .describe("The client URLs of etcd's members, separated by commas.")
-    .optional(),
-  EtcdPrefix: setting(`The prefix of this cluster's keys in etcd; default: ${DEFAULT_PREFIX}.`),
-  EtcdAuthorityFile: setting("A PEM file with the CA of etcd's certificates; default: the CAs of the system."),
-  EtcdCertificateFile: setting('A PEM file with a client certificate for etcd.'),
-  EtcdKeyFile: setting('A PEM file with the key of that certificate.'),
-  EtcdUser: setting('The user to log in to etcd as.'),
-  EtcdPasswordFile: setting("A file with that user's password."),
-};
-
-export type EtcdParameters = { readonly [Name in keyof typeof etcdParameters]?: string | undefined };
+import type { EtcdParameters } from './quorum-parameters.ts';
 
 const optionalFields = {
   authorityFile: 'EtcdAuthorityFile',

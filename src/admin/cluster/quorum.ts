@@ -1,20 +1,9 @@
 /** Shared by the commands that change votes: the witness parameters, and descriptions of the current votes. */
-import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { type AcceptorPlace, pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';
 import type { AcceptorReport, AdminContext } from '../context.ts';
 import { quoted, sameName } from '../objects.ts';
-
-export const witnessParameters = {
-  WitnessShare: z
-    .string()
-    .regex(/^\/.{0,4000}$/, 'an absolute path, such as /mnt/witness')
-    .describe('A directory to use as the witness, at the same path on every host.')
-    .optional(),
-  WitnessHost: z.string().min(1).max(63).describe('A host that runs the witness process.').optional(),
-};
-
-export type WitnessParameters = z.infer<z.ZodObject<typeof witnessParameters>>;
+import type { WitnessParameters } from './quorum-parameters.ts';
 
 export const WITNESS_MISSING =
   'the cluster has an even number of nodes and no voting witness. Join one with New-ClusterToken -Witness, or run Set-ClusterQuorum -WitnessShare';

@@ -2,7 +2,6 @@
  * The domains whose recipients are local. They are stored in the register, and every host's holdfast.yaml follows it.
  * Below format level 5 only the files have them, so a change goes to all hosts or to none.
  */
-
 import { randomBytes } from 'node:crypto';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
@@ -17,7 +16,6 @@ import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { descriptionMethods } from '../host-methods.ts';
 import { relayDomains } from '../mailflow/relay-domains.ts';
-import { isDomain, lineOfText } from '../schemas.ts';
 
 export type DomainChange = RequestOf<typeof descriptionMethods.changeDomains>;
 
@@ -91,10 +89,6 @@ function faultOf(domains: readonly string[]): string | undefined {
   if (domainsFit(domains)) return undefined;
   return `the names of all domains would be more than ${MAX_ACCEPTED_DOMAINS_BYTES} bytes. Remove one first`;
 }
-
-export const acceptedDomain = lineOfText(253)
-  .refine(isDomain, 'a domain is expected, such as example.org')
-  .describe('The domain, in Unicode or in its DNS form.');
 
 /** As the list has it, whichever form is given. */
 export function knownDomain(

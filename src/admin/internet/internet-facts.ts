@@ -11,8 +11,8 @@ import { withOpenPorts } from '../../settings/switched-protocols.ts';
 import type { AdminContext, ConfiguredHost } from '../context.ts';
 import { domainRefused, knownDomain } from '../domains/accepted-domains.ts';
 import { orUndefinedOnProblem } from '../each-storage-group.ts';
+import { listConnectors } from '../mailflow/connector-list.ts';
 import { listKeys } from '../mailflow/dkim-keys.ts';
-import { listConnectors } from '../mailflow/send-connectors.ts';
 import { internetMethods } from './internet-methods.ts';
 import { type PublicPorts, publicPorts } from './public-services.ts';
 

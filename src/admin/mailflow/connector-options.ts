@@ -8,7 +8,8 @@ import { DEFAULT_MAX_CONNECTIONS, type OAuthClient } from '../../mail/transit/se
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { lineOfText, password, SECRET_FORMAT } from '../schemas.ts';
-import type { GivenConnector, ShownConnector } from './send-connectors.ts';
+import type { ShownConnector } from './connector-list.ts';
+import type { GivenConnector } from './send-connectors.ts';
 
 const NONE = 'none';
 const MICROSOFT_HOST = 'login.microsoftonline.com';

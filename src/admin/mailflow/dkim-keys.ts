@@ -10,7 +10,6 @@ import {
   dkimName,
   dkimText,
   isPublished,
-  isSelector,
   keysFor,
   type SigningKey,
   signersOf,
@@ -19,20 +18,10 @@ import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { isoTime, quoted } from '../objects.ts';
 import { askOrganisation, changeOrganisation, hasHome } from '../organisation.ts';
-import { lineOfText, name } from '../schemas.ts';
 
 const RSA_BITS = 2_048;
 /** The length of the raw Ed25519 key, which is the part of its encoding that DNS gets (RFC 8463 4, RFC 8410). */
 const ED25519_BYTES = 32;
-const DOMAIN_CHARACTERS = 255;
-
-export const keyDomain = lineOfText(DOMAIN_CHARACTERS)
-  .regex(/^[^\s@*,;/"]+\.[^\s@*,;/"]+$/u, 'a domain is expected, such as example.org')
-  .describe('The domain whose mail it signs.');
-export const keySelector = name('The name of the key in DNS: letters, digits and hyphens.').refine(
-  isSelector,
-  'letters, digits and hyphens are expected, such as s2026',
-);
 
 /** The newest first. */
 export async function listKeys(context: AdminContext): Promise<readonly DkimKey[]> {

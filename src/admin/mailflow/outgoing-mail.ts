@@ -1,5 +1,4 @@
 /** Lists and changes the queued mail for other domains, by requests to the active copies. */
-
 import { Problem } from '../../base/problem.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -11,15 +10,9 @@ import { askEach, listEach } from '../each-storage-group.ts';
 import { isoTime, quoted, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { changeOrganisation } from '../organisation.ts';
 import { printSize } from '../quantities.ts';
-import { isDomain, name } from '../schemas.ts';
 
 type Queue = ResponseOf<typeof outgoingMethods.queues>[number];
 type Message = ResponseOf<typeof outgoingMethods.messages>[number];
-
-export const queueIdentity = name('The destination domain.');
-/** Names a queue that may still be empty. Only a domain is valid: the queues for local mail cannot be suspended. */
-export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is expected, such as example.org');
-export const messageIdentity = name('The id of the message, as in Get-Message and the logs.');
 
 function asking<Q, A>(context: AdminContext, method: Method<Q, A>, request: NoInfer<Q>) {
   return ({ name: storageGroup }: StorageGroup): Promise<A> => context.askActiveCopy(storageGroup, method, request);

@@ -1,18 +1,13 @@
 /**
  * Accepted domains that are internal relays (transport/reception/internal-relay.ts). They are a setting of all hubs.
  */
-import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { setTransport } from '../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
-
-export const domainType = z
-  .enum(['Authoritative', 'InternalRelay'])
-  .describe('Whether mail to an unknown address is rejected, or relayed through a send connector.');
-type DomainType = z.infer<typeof domainType>;
+import type { DomainType } from './mailflow-parameters.ts';
 
 /** Each in its canonical form. */
 export async function relayDomains(context: AdminContext): Promise<readonly string[]> {

@@ -1,7 +1,6 @@
 /** Send connectors as administrators write and see them. They are among the organisation's settings. */
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
-import type { ResponseOf } from '../../base/wire/method.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import {
   isAddressSpace,
@@ -13,8 +12,9 @@ import {
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { quoted } from '../objects.ts';
-import { askOrganisation, changeOrganisation } from '../organisation.ts';
+import { changeOrganisation } from '../organisation.ts';
 import { lineOfText, name, password } from '../schemas.ts';
+import type { ShownConnector } from './connector-list.ts';
 import {
   checkOptions,
   type GivenOptions,
@@ -23,8 +23,6 @@ import {
   usesOAuth,
   withOptions,
 } from './connector-options.ts';
-
-export type ShownConnector = ResponseOf<typeof settingsMethods.sendConnectors>[number];
 
 /** Without a password or client secret, the one that is there stays. */
 export type GivenConnector = ShownConnector & { readonly password?: string | null; readonly clientSecret?: string };
@@ -59,22 +57,6 @@ export const connectorParameters = z.object({
   RequireTLS: z.boolean().describe('Whether TLS is required: a server without TLS is treated as unreachable.'),
   Enabled: z.boolean().describe('Whether the connector is enabled.'),
 });
-
-/** Sorted by name. */
-export async function listConnectors(context: AdminContext): Promise<readonly ShownConnector[]> {
-  const lists = await askOrganisation(context, settingsMethods.sendConnectors);
-  const byName = new Map(lists.flat().map((each) => [each.name.toLowerCase(), each]));
-  return [...byName.values()].sort((left, right) => (left.name.toLowerCase() < right.name.toLowerCase() ? -1 : 1));
-}
-
-/** Problem('ConnectorNotFound') */
-export async function findConnector(context: AdminContext, identity: string): Promise<ShownConnector> {
-  const all = await listConnectors(context);
-  const found = all.find((each) => each.name.toLowerCase() === identity.toLowerCase());
-  if (found !== undefined) return found;
-  const names = all.length === 0 ? 'There is none.' : `There are: ${all.map((each) => each.name).join(', ')}.`;
-  throw new Problem('ConnectorNotFound', `Cannot find send connector ${quoted(identity)}. ${names}`);
-}
 
 /** Null removes it. */
 export async function setConnector(

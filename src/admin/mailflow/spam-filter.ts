@@ -4,17 +4,7 @@ import { Problem } from '../../base/problem.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { HubSettings } from '../../cluster/register/register-document.ts';
 import type { AdminContext, FrontEndReport } from '../context.ts';
-import { adminLimits } from '../limits.ts';
 import type { CheckResult } from '../monitoring/replication-checks.ts';
-import { password } from '../schemas.ts';
-
-export const spamPassword = password
-  .refine(
-    (text) => Buffer.byteLength(text) <= adminLimits.sealedPasswordBytes && !/\p{Cc}/u.test(text),
-    `one line of at most ${adminLimits.sealedPasswordBytes} bytes`,
-  )
-  .describe('The password of -SpamFilterController. It is never shown.')
-  .optional();
 
 /** It goes with its controller. Problem('FormatLevelTooLow' | 'ParameterInvalid' | 'KeyMissing') */
 export async function sealedSpamPassword(

@@ -1,5 +1,4 @@
 /** The number of copies in commands: choosing nodes for a new storage group, and copies that are still to be added. */
-import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { isOn } from '../../cluster/copy-name.ts';
@@ -12,12 +11,7 @@ import type { AdminContext } from '../context.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { measureCluster } from './measure.ts';
 
-const MOST_COPIES = 16;
-
-export function copyCount(description: string) {
-  const count = z.int('a whole number is expected').min(1, 'at least 1').max(MOST_COPIES, `at most ${MOST_COPIES}`);
-  return count.describe(description).optional();
-}
+export const MOST_COPIES = 16;
 
 /** The first one is to serve. Problem('TooFewNodes') */
 export async function nodesForNewGroup(

@@ -21,6 +21,7 @@ import { applyChange } from './change-mailbox.ts';
 import { withAddresses } from './claimed-addresses.ts';
 import { groupsIn } from './groups.ts';
 import { mailboxesAmong } from './mailbox-lists.ts';
+import { setLimits } from './mailbox-rows.ts';
 import {
   addressesOf,
   createMailbox,
@@ -28,7 +29,6 @@ import {
   type ListedMailbox,
   mailboxesIn,
   mayLogIn,
-  setLimits,
 } from './mailboxes.ts';
 import { updatePasswords, warnOfOpenAccounts, withoutHashes } from './passwords/import-passwords.ts';
 import { type ListedUser, refuseUserList, type UserList } from './user-list.ts';

@@ -7,7 +7,7 @@ import { isProblem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';
-import { readTable, refuseList } from './csv-table.ts';
+import { readTable, refuseList } from './csv/csv-table.ts';
 import { hasUserVariables, sharedPaths } from './imports/user-variables.ts';
 import { addressesOf, mailboxNamesIn, selectNamed } from './mailboxes.ts';
 import { ADDRESS_NAMES, addressAmong, addressFault } from './user-list.ts';

@@ -4,17 +4,13 @@
 import { X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import type { ResponseOf } from '../../base/wire/method.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { type DirectorySettings, settingsMethods } from '../../copy-api/settings-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { hostMethods } from '../host-methods.ts';
 import { quoted } from '../objects.ts';
-import { askOrganisation, changeOrganisation } from '../organisation.ts';
+import { changeOrganisation } from '../organisation.ts';
 import { fileText, lineOfText, password } from '../schemas.ts';
-
-export type DirectoryResponse = ResponseOf<typeof hostMethods.askDirectory>;
 
 const NONE = 'none';
 const MAX_SERVERS = 5;
@@ -56,30 +52,9 @@ export interface DirectoryArguments {
   readonly CertificateAuthority?: string | undefined;
 }
 
-/** Null: there is none. A storage group whose copy is of an earlier version has none. */
-export async function directorySettings(context: AdminContext): Promise<DirectorySettings | null> {
-  try {
-    const responses = await askOrganisation(context, settingsMethods.userDirectorySettings);
-    return responses.find(({ settings }) => settings !== null)?.settings ?? null;
-  } catch (error) {
-    if (!isProblem(error, 'UnknownMethod')) throw error;
-    return null;
-  }
-}
-
 /** Null takes it away. */
 export async function setDirectory(context: AdminContext, settings: DirectorySettings | null): Promise<void> {
   await changeOrganisation(context, settingsMethods.setUserDirectorySettings, { settings });
-}
-
-/** Queries the directory from `host`. Without an address, it only tests the connection. Problem('Unreachable' | …) */
-export async function askDirectoryFrom(
-  context: AdminContext,
-  host: string,
-  settings: DirectorySettings,
-  address: string | null,
-): Promise<DirectoryResponse> {
-  return await context.askHost(host, hostMethods.askDirectory, { settings, address });
 }
 
 /** `before` with what was given. Problem('ParameterInvalid') */

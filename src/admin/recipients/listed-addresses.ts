@@ -3,8 +3,8 @@
  * address, `smtp:` an alias, and `X500:`, `X400:` or `sip:` are not mail addresses. The separators are semicolons,
  * commas, spaces or, from Microsoft 365, plus signs. They also occur within X.500 and X.400 names.
  */
-import { plainAddress } from '../schemas.ts';
-import { columnName, type TitledCell } from './csv-table.ts';
+import { plainAddress } from '../text-forms.ts';
+import { columnName, type TitledCell } from './csv/csv-table.ts';
 
 const BETWEEN = /[;,|\s]+|\+(?=[a-z][a-z0-9]{1,9}:)/i;
 const OTHER_KIND = /^(?!smtp:|mailto:)[a-z][a-z0-9]{1,9}:/i;

@@ -5,7 +5,7 @@
 import { UNLIMITED } from '../../settings/setting.ts';
 import { quoted } from '../objects.ts';
 import { parseSize } from '../quantities.ts';
-import { columnName, type TitledCell } from './csv-table.ts';
+import { columnName, type TitledCell } from './csv/csv-table.ts';
 
 export interface ListedLimits {
   readonly storageBytes?: number;

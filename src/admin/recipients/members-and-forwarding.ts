@@ -21,10 +21,10 @@ import {
 import { connectorFor } from '../../mail/transit/send-connector.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach, orUndefinedOnProblem } from '../each-storage-group.ts';
+import { listConnectors } from '../mailflow/connector-list.ts';
 import { relayDomains } from '../mailflow/relay-domains.ts';
-import { listConnectors } from '../mailflow/send-connectors.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { mailAddress } from '../schemas.ts';
+import { mailAddressIn } from '../text-forms.ts';
 import { type FoundGroup, groupsIn } from './groups.ts';
 import { type Forwarding, forwardMail } from './mailbox-requests.ts';
 import { addressesOf, type FoundMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
@@ -61,7 +61,7 @@ export async function recipientsNamed(
   const shared = await relayDomains(context);
   const relayed: string[] = [];
   for (const identity of identities) {
-    const isShared = mailAddress.safeParse(identity).success && shared.includes(domainOf(identity));
+    const isShared = mailAddressIn(identity) !== undefined && shared.includes(domainOf(identity));
     // Its copy looks itself.
     const isForCopy = groups.length === 1 && isAddress(identity) && !isShared;
     const found = outside.includes(identity) || isForCopy ? undefined : await people.named(identity);
@@ -87,7 +87,7 @@ async function ownFirst(context: AdminContext, own: StorageGroup): Promise<reado
 
 /** Whether it is an address in another domain. */
 export function isOutside(context: AdminContext, identity: string): boolean {
-  if (!mailAddress.safeParse(identity).success) return false;
+  if (mailAddressIn(identity) === undefined) return false;
   return !context.acceptedDomains.some((domain) => canonicalDomain(domain) === domainOf(identity));
 }
 

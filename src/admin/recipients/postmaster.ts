@@ -15,7 +15,7 @@ import { askEach } from '../each-storage-group.ts';
 import { customersOf } from '../hosting/domain-owners.ts';
 import type { CheckResult } from '../monitoring/replication-checks.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { askDirectoryFrom, directorySettings } from './ldap-directory.ts';
+import { askDirectoryFrom, directorySettings } from './directory-requests.ts';
 import { type FoundMailbox, mailboxesCalled, mayLogIn, selectNamed } from './mailboxes.ts';
 
 /**

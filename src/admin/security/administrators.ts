@@ -1,9 +1,7 @@
 /** Shows and finds administrators, and maps Exchange's role names to those of the register. */
-
-import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
-import { MAX_ADMINISTRATORS, MAX_BOUND_DOMAINS, MAX_DOMAIN_ADMINISTRATORS } from '../../cluster/limits.ts';
+import { MAX_ADMINISTRATORS, MAX_DOMAIN_ADMINISTRATORS } from '../../cluster/limits.ts';
 import {
   type AdministratorRecord,
   type AdministratorRole,
@@ -13,14 +11,12 @@ import {
 } from '../../cluster/register/administrators.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { isValidRegisterName } from '../../cluster/register/valid-name.ts';
 import { canonicalDomain } from '../../mail/address.ts';
-import type { Column, Permission, Row } from '../command.ts';
+import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { domainRefused, knownDomain } from '../domains/accepted-domains.ts';
-import { adminLimits } from '../limits.ts';
 import { isoTime, quoted } from '../objects.ts';
-import { name, password } from '../schemas.ts';
+import type { Permission } from '../permissions.ts';
 
 /** As Exchange's -Role has them. */
 export const exchangeRoles = ['ServerAdmin', 'RecipientAdmin', 'ViewOnlyAdmin'] as const;
@@ -37,22 +33,6 @@ export const permissionOf: Readonly<Record<AdministratorRole, Permission>> = {
   people: 'Recipient Administrator',
   view: 'View-Only Administrator',
 };
-
-export const administratorIdentity = name('The login name.').refine(isValidRegisterName, 'it is not a valid name');
-
-export const administratorRole = z
-  .enum(exchangeRoles)
-  .describe(
-    'ServerAdmin: all commands. RecipientAdmin: mailbox, group and read-only commands. ViewOnlyAdmin: read-only commands.',
-  );
-
-export const administratorDomains = z
-  .array(name('An accepted domain.'))
-  .min(1, 'it is empty. Give all to unbind')
-  .max(MAX_BOUND_DOMAINS, `at most ${MAX_BOUND_DOMAINS}`)
-  .describe(
-    'Binds the role to these accepted domains, comma-separated: their users, groups, tracking and queues, and nothing else. all: the whole cluster.',
-  );
 
 /** Canonical; undefined for `all`. Problem('DomainRefused' | 'FormatLevelTooLow') */
 export async function boundDomains(
@@ -74,13 +54,6 @@ export function tooMany({ domains }: Pick<AdministratorRecord, 'domains'>): stri
   const state = domains === undefined ? `${MAX_ADMINISTRATORS}` : `${MAX_DOMAIN_ADMINISTRATORS} with domains`;
   return `there are ${state} already. Remove one with Remove-ExchangeAdministrator.`;
 }
-
-export const administratorPassword = password
-  .min(
-    adminLimits.administratorPasswordCharacters,
-    `at least ${adminLimits.administratorPasswordCharacters} characters`,
-  )
-  .describe(`At least ${adminLimits.administratorPasswordCharacters} characters.`);
 
 export const administratorColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The login name.' },

@@ -1,32 +1,11 @@
 /** The parameters and the request that the commands which seed a copy share. */
-import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';
 import type { AdminContext } from '../context.ts';
-import { adminLimits } from '../limits.ts';
-import { flag, name } from '../schemas.ts';
 import { storageMethods } from '../storage-methods.ts';
 import type { PassiveCopy } from './passive-copy.ts';
 import { seedNetwork } from './seed-network.ts';
-
-export const maxBytesPerSecond = z
-  .int()
-  .min(adminLimits.leastBytesPerSecond, `at least ${adminLimits.leastBytesPerSecond}`)
-  .optional()
-  .describe('Limits the network bandwidth, so that mail is not slowed down. Default: unlimited.');
-
-export const dataHostNames = z
-  .array(name('A replication host name.'))
-  .max(2, 'at most two names')
-  .optional()
-  .describe(
-    'The network to seed over: replication host names from Get-ClusteredMailboxServerStatus, such as mbx01-node2/Private, or addresses; one, or one for each end. Default: the best network that is up.',
-  );
-
-export const fromArchive = flag(
-  'Seeds from the newest base in the archive, and copies only the rest from the active copy. For a slow link between the nodes.',
-);
 
 export interface SeedParameters {
   readonly MaxBytesPerSecond?: number | undefined;

@@ -21,7 +21,6 @@ import type { AdminContext } from '../context.ts';
 import { descriptionMethods } from '../host-methods.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
 import { hasHome, spreadOrganisation } from '../organisation.ts';
-import { name as nameParameter } from '../schemas.ts';
 import { storageMethods } from '../storage-methods.ts';
 import { transferMethods } from '../transfer-methods.ts';
 import { untilServed } from '../until-applied.ts';
@@ -261,14 +260,7 @@ function present({ configuration }: AdminContext): StorageGroupList {
 }
 
 /** It is also the name of a folder on every host. */
-const STORAGE_GROUP_NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} _-]{0,62}[\p{L}\p{M}\p{N}]$|^[\p{L}\p{N}]$/u;
-
-export function newStorageGroupName(description: string) {
-  return nameParameter(description).refine(
-    (name) => STORAGE_GROUP_NAME.test(name),
-    'letters, digits, spaces, hyphens and underscores, at most 64',
-  );
-}
+export const STORAGE_GROUP_NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} _-]{0,62}[\p{L}\p{M}\p{N}]$|^[\p{L}\p{N}]$/u;
 
 export function refused(name: string, verb: string, state: string): Problem {
   return new Problem('StorageGroupRefused', `Cannot ${verb} storage group ${name}: ${state}.`);

@@ -4,7 +4,7 @@ import { encodeBody } from '../../base/wire/method.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
-import type { Permission } from '../command.ts';
+import type { Permission } from '../permissions.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster, GROUP } from './fake-cluster.ts';
 

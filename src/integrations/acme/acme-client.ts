@@ -6,7 +6,7 @@
  */
 
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
-import { z } from 'zod';
+import * as v from 'valibot';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { MINUTE_MS } from '../../base/units.ts';
 import { requestKey } from '../../platform/certificates/certificates.ts';
@@ -36,28 +36,28 @@ const limits = {
   duringOrder: { tries: 20, withinMs: 2 * MINUTE_MS },
 };
 
-const directorySchema = z.object({
-  newNonce: z.string(),
-  newAccount: z.string(),
-  newOrder: z.string(),
-  meta: z.object({ termsOfService: z.string().optional() }).optional(),
+const directorySchema = v.object({
+  newNonce: v.string(),
+  newAccount: v.string(),
+  newOrder: v.string(),
+  meta: v.optional(v.object({ termsOfService: v.optional(v.string()) })),
 });
-const orderSchema = z.object({
-  status: z.string(),
-  authorizations: z.array(z.string()).max(100),
-  finalize: z.string(),
-  certificate: z.string().optional(),
-  error: problemSchema.optional(),
+const orderSchema = v.object({
+  status: v.string(),
+  authorizations: v.pipe(v.array(v.string()), v.maxLength(100)),
+  finalize: v.string(),
+  certificate: v.optional(v.string()),
+  error: v.optional(problemSchema),
 });
-const authorizationSchema = z.object({
-  status: z.string(),
-  identifier: z.object({ value: z.string() }),
-  challenges: z.array(
-    z.object({ type: z.string(), url: z.string(), status: z.string(), error: problemSchema.optional() }),
+const authorizationSchema = v.object({
+  status: v.string(),
+  identifier: v.object({ value: v.string() }),
+  challenges: v.array(
+    v.object({ type: v.string(), url: v.string(), status: v.string(), error: v.optional(problemSchema) }),
   ),
 });
 
-type OrderState = z.infer<typeof orderSchema>;
+type OrderState = v.InferOutput<typeof orderSchema>;
 
 /** All that is needed to continue it. */
 export interface AcmeOrder {
@@ -89,7 +89,7 @@ export class AcmeClient {
   readonly #key: KeyObject;
   readonly #clock: Clock;
   readonly #request: typeof acmeRequest;
-  #directory: z.infer<typeof directorySchema> | undefined;
+  #directory: v.InferOutput<typeof directorySchema> | undefined;
   #account: string | undefined;
   #nonce: string | undefined;
 
@@ -218,7 +218,7 @@ export class AcmeClient {
     return new AcmeFailure([...names.values()][0] ?? state, { kind: 'refused', names });
   }
 
-  async #urls(): Promise<z.infer<typeof directorySchema>> {
+  async #urls(): Promise<v.InferOutput<typeof directorySchema>> {
     this.#directory ??= read(
       directorySchema,
       await this.#repeated({ names: [] }, () => this.#request(this.#directoryUrl)),
@@ -299,9 +299,9 @@ function refusal(state: string): AcmeFailure {
   return new AcmeFailure(state, { kind: 'refused' });
 }
 
-function read<T>(schema: z.ZodType<T>, response: AcmeResponse): T {
-  const { data } = schema.safeParse(jsonOf(response));
-  if (data !== undefined) return data;
+function read<T>(schema: v.GenericSchema<unknown, T>, response: AcmeResponse): T {
+  const result = v.safeParse(schema, jsonOf(response));
+  if (result.success) return result.output;
   const state = `the server's response (HTTP ${response.status}) is not ACME. Check the URL of the directory`;
   throw new AcmeFailure(state, { kind: 'transient', isGeneral: true });
 }

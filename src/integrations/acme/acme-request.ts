@@ -1,6 +1,6 @@
 /** One request to an ACME server, and what its error responses mean (RFC 8555 6.6 and 6.7). */
 
-import { z } from 'zod';
+import * as v from 'valibot';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { KIB } from '../../base/units.ts';
 import { webRequest } from '../../platform/http-client/web-request.ts';
@@ -56,13 +56,13 @@ export async function acmeRequest(url: string, body?: string): Promise<AcmeRespo
   }
 }
 
-const text = z.string().default('');
-export const problemSchema = z.object({
+const text = v.optional(v.string(), '');
+export const problemSchema = v.object({
   type: text,
   detail: text,
-  subproblems: z.array(z.object({ detail: text, identifier: z.object({ value: text }).optional() })).default([]),
+  subproblems: v.optional(v.array(v.object({ detail: text, identifier: v.optional(v.object({ value: text })) })), []),
 });
-export type AcmeProblem = z.infer<typeof problemSchema>;
+export type AcmeProblem = v.InferOutput<typeof problemSchema>;
 
 export function jsonOf(response: AcmeResponse): unknown {
   try {
@@ -74,8 +74,8 @@ export function jsonOf(response: AcmeResponse): unknown {
 
 /** Undefined: the response is not from an ACME server, but perhaps from a load balancer before it. */
 export function problemOf(response: AcmeResponse): AcmeProblem | undefined {
-  const { data } = problemSchema.safeParse(jsonOf(response));
-  return data?.type || data?.detail ? data : undefined;
+  const { success, output } = v.safeParse(problemSchema, jsonOf(response));
+  return success && (output.type || output.detail) ? output : undefined;
 }
 
 export function retryAfterMsOf({ retryAfter = '0' }: AcmeResponse, nowMs: number): number {

@@ -1,16 +1,16 @@
 /** Runs one uncached LDAP query from this host on behalf of an administrator. */
 import type { hostMethods } from '../../admin/host-methods.ts';
-import type { DirectoryResponse } from '../../admin/recipients/ldap-directory.ts';
+import type { DirectoryResponse } from '../../admin/recipients/directory-requests.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import type { DirectoryMatch } from '../../directory/user-directory.ts';
-import { faultOf } from './group-members.ts';
-import { LdapDirectory } from './ldap-directory.ts';
+import { faultOf } from './entry-errors.ts';
 
 export type DirectoryQuery = RequestOf<typeof hostMethods.askDirectory>;
 
 export async function queryDirectory({ settings, address }: DirectoryQuery, clock: Clock): Promise<DirectoryResponse> {
+  const { LdapDirectory } = await import('./ldap-directory.ts');
   const people = new LdapDirectory(settings, clock);
   try {
     await people.check();

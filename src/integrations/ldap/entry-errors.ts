@@ -1,7 +1,9 @@
 /** Recent errors of individual LDAP entries. The directory itself is healthy, so no other check would report them. */
+
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { FoundGroup } from '../../directory/user-directory.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { ldapLimits } from './limits.ts';
 
@@ -36,4 +38,12 @@ export class EntryErrors {
     if (fault !== before?.fault) this.#logger.warn({ name, problem: fault }, 'LDAP directory: an entry cannot be used');
     this.#faults.set(key, { fault, atMs: this.#clock.monotonicMs() });
   }
+}
+
+/** In one line; undefined: nobody is left out by an error. */
+export function faultOf({ leftOut = [] }: FoundGroup): string | undefined {
+  const [first, ...more] = leftOut.filter(({ isError }) => isError);
+  return (
+    first && `${first.entry}${more.length > 0 ? ` and ${more.length} more get` : ' gets'} no mail: ${first.reason}`
+  );
 }

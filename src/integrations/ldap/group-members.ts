@@ -37,14 +37,6 @@ export function readGroup(reader: EntryReader, dn: string): Promise<FoundGroup> 
   return new GroupWalk(reader, dn).run();
 }
 
-/** In one line; undefined: nobody is left out by an error. */
-export function faultOf({ leftOut = [] }: FoundGroup): string | undefined {
-  const [first, ...more] = leftOut.filter(({ isError }) => isError);
-  return (
-    first && `${first.entry}${more.length > 0 ? ` and ${more.length} more get` : ' gets'} no mail: ${first.reason}`
-  );
-}
-
 class GroupWalk {
   readonly #reader: EntryReader;
   readonly #dn: string;

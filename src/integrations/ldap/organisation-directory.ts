@@ -18,9 +18,8 @@ import type {
   LoginNames,
   UserDirectory,
 } from '../../directory/user-directory.ts';
-import { EntryErrors } from './entry-errors.ts';
-import { faultOf } from './group-members.ts';
-import { LdapDirectory } from './ldap-directory.ts';
+import { EntryErrors, faultOf } from './entry-errors.ts';
+import type { LdapDirectory } from './ldap-directory.ts';
 import { ldapLimits } from './limits.ts';
 
 export interface OrganisationDirectoryOptions {
@@ -168,18 +167,20 @@ export class OrganisationDirectory implements UserDirectory {
     const heard = await fetchDirectorySettings(this.#options.finders, this.#version);
     if (heard === undefined) return;
     const { settings, version = 0 } = heard;
+    // Loaded before anything changes, so that no login meanwhile concludes that there is no directory.
+    const client = settings && (await import('./ldap-directory.ts'));
     this.#version = version;
     this.#askedMs = this.#options.clock.monotonicMs();
     if (JSON.stringify(settings) === JSON.stringify(this.#current?.settings ?? null)) return;
     this.#current?.ldap.close();
     this.#fault = null;
     if (Number.isFinite(this.#bindAtMs)) this.#bindAtMs = 0;
-    this.#current = settings === null ? undefined : this.#follow(settings);
+    this.#current =
+      settings && client ? this.#follow(settings, new client.LdapDirectory(settings, this.#options.clock)) : undefined;
   }
 
-  #follow(settings: DirectorySettings): Current {
+  #follow(settings: DirectorySettings, ldap: LdapDirectory): Current {
     const { clock, logger } = this.#options;
-    const ldap = new LdapDirectory(settings, clock);
     const faults = new EntryErrors(clock, logger);
     const asked: UserDirectory = {
       resolve: async (address) => {

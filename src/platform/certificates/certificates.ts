@@ -4,10 +4,9 @@
  * unit what it may be (a host, an administrator, a server that clients connect to), and its extended key usage keeps
  * the kinds apart: what clients are shown proves nothing between hosts.
  */
-import 'reflect-metadata';
 import type { webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
-import * as x509 from '@peculiar/x509';
+import type * as X509 from '@peculiar/x509';
 import { sha256 } from '../../base/checksum.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { Identity } from './identity.ts';
@@ -27,6 +26,11 @@ const CLIENTS_YEARS = 10;
  */
 const VALID_FROM = new Date(0);
 const SERIAL_NUMBER_BYTES = 16;
+
+/** The library is large, and a service needs it only for a join or an ACME order. */
+async function loadX509() {
+  return (await import('./x509-library.ts')).x509;
+}
 
 export type CertificateRole = 'host' | 'administrator' | 'clients';
 
@@ -50,6 +54,7 @@ export async function createAuthority(
   clusterId: string,
   nowMs: number,
 ): Promise<CertificateAuthority> {
+  const x509 = await loadX509();
   const keys = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: newSerialNumber(),
@@ -85,6 +90,7 @@ export interface RequestedKey {
 
 /** `names`: for a public authority, which wants to be told them. */
 export async function requestKey(names: readonly string[] = []): Promise<RequestedKey> {
+  const x509 = await loadX509();
   const keys = await generateKeys();
   const named = names.map((value) => ({ type: 'dns', value }) as const);
   const extensions = names.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(named)];
@@ -94,7 +100,8 @@ export async function requestKey(names: readonly string[] = []): Promise<Request
 }
 
 /** Problem('ProofInvalid'). `key`: SHA-256 of it, in hex, as hosts know each other (base/wire/callers.ts) */
-export async function provenKey(proof: string): Promise<{ readonly publicKey: x509.PublicKey; readonly key: string }> {
+export async function provenKey(proof: string): Promise<{ readonly publicKey: X509.PublicKey; readonly key: string }> {
+  const x509 = await loadX509();
   try {
     const request = new x509.Pkcs10CertificateRequest(proof);
     const { publicKey } = request;
@@ -111,9 +118,10 @@ export async function provenKey(proof: string): Promise<{ readonly publicKey: x5
 export async function signCertificate(
   authority: CertificateAuthority,
   request: CertificateRequest,
-  publicKey: x509.PublicKeyType,
+  publicKey: X509.PublicKeyType,
   nowMs: number,
 ): Promise<string> {
+  const x509 = await loadX509();
   const issuer = new x509.X509Certificate(authority.certificate);
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: newSerialNumber(),
@@ -130,14 +138,15 @@ export async function signCertificate(
 
 async function extensionsOf(
   request: CertificateRequest,
-  issuer: x509.X509Certificate,
-  publicKey: x509.PublicKeyType,
-): Promise<x509.Extension[]> {
+  issuer: X509.X509Certificate,
+  publicKey: X509.PublicKeyType,
+): Promise<X509.Extension[]> {
+  const x509 = await loadX509();
   const names = [...new Set([request.name, ...request.alternativeNames])];
   return [
     new x509.BasicConstraintsExtension(false, undefined, true),
     new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-    new x509.ExtendedKeyUsageExtension(usagesOf(request.role)),
+    new x509.ExtendedKeyUsageExtension(usagesOf(request.role, x509.ExtendedKeyUsage)),
     new x509.SubjectAlternativeNameExtension(
       names.map((name) => ({ type: isIP(name) === 0 ? 'dns' : 'ip', value: name })),
     ),
@@ -146,19 +155,19 @@ async function extensionsOf(
   ];
 }
 
-function usagesOf(role: CertificateRole): string[] {
-  if (role === 'administrator') return [x509.ExtendedKeyUsage.clientAuth];
-  if (role === 'clients') return [x509.ExtendedKeyUsage.serverAuth];
-  return [x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth];
+function usagesOf(role: CertificateRole, { clientAuth, serverAuth }: typeof X509.ExtendedKeyUsage): string[] {
+  if (role === 'administrator') return [clientAuth];
+  if (role === 'clients') return [serverAuth];
+  return [serverAuth, clientAuth];
 }
 
 /** As structured data, so that no name can be mistaken for the syntax of a distinguished name. */
-function subject(name: string, unit: string, organisation: string): x509.JsonName {
+function subject(name: string, unit: string, organisation: string): X509.JsonName {
   return [{ O: [organisation] }, { OU: [unit] }, { CN: [name] }];
 }
 
 /** The cluster's id, which the authority carries as its organisation and hands down. */
-function organisationOf(issuer: x509.X509Certificate): string {
+function organisationOf(issuer: X509.X509Certificate): string {
   return issuer.subjectName.getField('O')[0] ?? '';
 }
 
@@ -179,16 +188,18 @@ async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
   return await crypto.subtle.generateKey(KEY_ALGORITHM, true, ['sign', 'verify']);
 }
 
-function pem(certificate: x509.X509Certificate): string {
+function pem(certificate: X509.X509Certificate): string {
   return `${certificate.toString('pem')}\n`;
 }
 
 async function privateKeyPem(keys: webcrypto.CryptoKeyPair): Promise<string> {
+  const x509 = await loadX509();
   const bytes = await crypto.subtle.exportKey('pkcs8', keys.privateKey);
   return `${x509.PemConverter.encode(bytes, 'PRIVATE KEY')}\n`;
 }
 
 async function importPrivateKey(text: string): Promise<webcrypto.CryptoKey> {
+  const x509 = await loadX509();
   const bytes = x509.PemConverter.decodeFirst(text);
   return await crypto.subtle.importKey('pkcs8', bytes, KEY_ALGORITHM, false, ['sign']);
 }

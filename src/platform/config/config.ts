@@ -25,6 +25,7 @@ import { type AcceptorPlace, placesOf, votesOfNodes } from '../../cluster/votes/
 import { CONFIG_FILE_NAME } from './config-file-name.ts';
 import { networkHosts } from './config-lookups.ts';
 import { fieldError, readFields } from './field-error.ts';
+import { textOf } from './file-text.ts';
 import {
   byName,
   fields,
@@ -34,7 +35,7 @@ import {
   writtenWord,
   writtenWords,
 } from './written-values.ts';
-import { parseYaml, textOf } from './yaml-text.ts';
+import { parseYaml } from './yaml-text.ts';
 
 export { hostEntry, networkHosts, networksOf } from './config-lookups.ts';
 

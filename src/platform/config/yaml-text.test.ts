@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseYaml, textOf } from './yaml-text.ts';
+import { textOf } from './file-text.ts';
+import { parseYaml } from './yaml-text.ts';
 
 const text = 'network: Büro 内部\r\nport: 25\r\n';
 const value = { network: 'Büro 内部', port: 25 };

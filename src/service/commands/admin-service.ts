@@ -2,13 +2,15 @@
  * The entry point for all requests to a host's service. It checks the caller of each RPC request and dispatches it to
  * its handler. Administrators' commands are also logged and audited here, and then run by the command registry.
  */
+
 import { USER_NOTICE } from '../../admin/admin-protocol.ts';
 import type { Command } from '../../admin/command.ts';
 import type { AdminContext } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import { domainsWithIds } from '../../admin/hosting/domain-owners.ts';
+import { isAllowed } from '../../admin/permissions.ts';
 import { pinningRecipients } from '../../admin/recipients/pinned-recipients.ts';
-import { type AdminResponse, execute, isAllowed } from '../../admin/registry.ts';
+import type { AdminResponse } from '../../admin/registry.ts';
 import { withWarnings } from '../../admin/warnings.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -22,16 +24,10 @@ import { addSecurityKey } from '../../cluster/register/administrators.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { progressNoticeOf } from '../../processes/common/host-links.ts';
 import type { ApiCaller } from '../../web/server/sessions.ts';
-import {
-  type Auditing,
-  audited,
-  auditedCommand,
-  type CommandOrigin,
-  isReadOnly,
-  loggedParts,
-} from '../audit/audited-command.ts';
+import type { Auditing, CommandOrigin } from '../audit/audited-command.ts';
 import { takesCommands } from '../security/host-callers.ts';
 import { type CommandSource, identifyCaller } from './command-caller.ts';
+import { loadCommands } from './load-commands.ts';
 
 export type OnProgress = (line: string) => void;
 
@@ -71,6 +67,10 @@ export class AdminService {
       handler(hostMethods.command, (body, { caller: from, shell, onProgress }: Call) =>
         this.command(body, { from, source: 'Shell', ...shell }, onProgress),
       ),
+      handler(hostMethods.catalog, async ({ form, domains }) => {
+        await loadCommands();
+        return await (await import('../../web/server/command-catalog.ts')).describeCatalog(form, { domains });
+      }),
       handler(hostMethods.keepSecurityKey, (request) => this.#addSecurityKey(request)),
       ...options.handlers,
     ];
@@ -99,28 +99,33 @@ export class AdminService {
     if (!takesCommands(config)) throw onlyVotes(config.host);
     const { request, caller, origin } = identifyCaller(JSON.parse(body.toString('utf8')), sender);
     const by = caller.name === null ? {} : { administrator: caller.name };
+    const { loggedParts } = await loadCommands();
     logger.info({ from: sender.from, ...by, ...loggedParts(request) }, 'command');
     const response = await withWarnings(onProgress, (report) => this.run(request, caller, origin, report));
     return Buffer.from(JSON.stringify(response));
   }
 
   /** Every command passes through here, whatever its source, so every change is audited. `execute` checks the role. */
-  run(request: unknown, caller: ApiCaller, origin: CommandOrigin, report: OnProgress): Promise<AdminResponse> {
+  async run(request: unknown, caller: ApiCaller, origin: CommandOrigin, report: OnProgress): Promise<AdminResponse> {
+    const { auditedCommand, execute, isReadOnly } = await loadCommands();
     const isDenied = ({ permission }: Command): boolean => !isAllowed(permission, caller.permission);
     const pageLoad = caller.pageLoad && JSON.stringify([caller.session, caller.pageLoad]);
     const whole = this.#options.context(report, { isReadOnly: isReadOnly(request), pageLoad });
     const context = { ...whole, askActiveCopy: pinningRecipients(whole.askActiveCopy.bind(whole)) };
     const withIds = async (domains: readonly string[]) => domainsWithIds(await context.register(), domains);
-    return auditedCommand({ ...this.#auditing(origin), isDenied, withIds, warn: report }, request, (noteRecipient) =>
-      execute({ ...context, caller, noteRecipient }, request, caller.permission),
+    return await auditedCommand(
+      { ...this.#auditing(origin), isDenied, withIds, warn: report },
+      request,
+      (noteRecipient) => execute({ ...context, caller, noteRecipient }, request, caller.permission),
     );
   }
 
   /** The HTTP interface has verified the key's signature. Problem('KeyRefused' | 'NoQuorum' | 'OutcomeUnknown') */
-  #addSecurityKey({ address, ...given }: RequestOf<typeof hostMethods.keepSecurityKey>): Promise<void> {
+  async #addSecurityKey({ address, ...given }: RequestOf<typeof hostMethods.keepSecurityKey>): Promise<void> {
+    const { audited } = await loadCommands();
     const change = { command: 'Add security key', parameters: { Identity: given.name, Title: given.key.title } };
     const origin = { caller: given.name, source: 'Console', address: address ?? null };
-    return audited(this.#auditing(origin), change, async () => {
+    await audited(this.#auditing(origin), change, async () => {
       const context = this.#options.context(() => undefined);
       if (await context.changeRegister((document) => addSecurityKey(document, given))) return;
       const state = `there are ${MAX_SECURITY_KEYS} of them already, or the login has changed meanwhile`;

@@ -1,5 +1,5 @@
 /** Determines a command's caller, role and origin, for authorisation and the audit log. */
-import { type Permission, permissions } from '../../admin/command.ts';
+import { type Permission, permissions } from '../../admin/permissions.ts';
 import type { ApiCaller } from '../../web/server/sessions.ts';
 import type { CommandOrigin } from '../audit/audited-command.ts';
 

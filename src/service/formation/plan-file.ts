@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import * as v from 'valibot';
 import type { z } from 'zod';
-import { acceptedDomain } from '../../admin/domains/accepted-domains.ts';
+import { acceptedDomain } from '../../admin/domains/domain-parameters.ts';
 import { addressOfMachine, mailAddress } from '../../admin/schemas.ts';
 import { lagOf, lagText } from '../../admin/storage/standby-lag.ts';
 import { present } from '../../base/assert.ts';
@@ -21,6 +21,7 @@ import {
   rolesSchema,
 } from '../../platform/config/config.ts';
 import { fieldError, readFields } from '../../platform/config/field-error.ts';
+import { textOf } from '../../platform/config/file-text.ts';
 import {
   fields,
   prepared,
@@ -29,7 +30,7 @@ import {
   writtenText,
   writtenWord,
 } from '../../platform/config/written-values.ts';
-import { parseYaml, textOf } from '../../platform/config/yaml-text.ts';
+import { parseYaml } from '../../platform/config/yaml-text.ts';
 import type { ClusterSpecification, HostSpecification } from './cluster-specification.ts';
 import { plannedFault } from './plan-addresses.ts';
 

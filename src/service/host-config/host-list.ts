@@ -26,7 +26,7 @@ import {
   textWithoutHost,
   textWithStorageGroups,
 } from '../../platform/config/config-edit.ts';
-import { textOf } from '../../platform/config/yaml-text.ts';
+import { textOf } from '../../platform/config/file-text.ts';
 import { replaceFile, replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 import { requireLocalAddress } from '../../platform/network/own-address.ts';
 import { type Agreed, changeAgreed, readAgreed } from './agreed-config.ts';

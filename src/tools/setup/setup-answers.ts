@@ -3,8 +3,9 @@
 import { hostname } from 'node:os';
 import * as v from 'valibot';
 import { z } from 'zod';
-import { hostNameOf, mailAddress } from '../../admin/schemas.ts';
-import { administratorIdentity } from '../../admin/security/administrators.ts';
+import { mailAddress } from '../../admin/schemas.ts';
+import { administratorIdentity } from '../../admin/security/administrator-parameters.ts';
+import { hostNameOf } from '../../admin/text-forms.ts';
 import { Problem } from '../../base/problem.ts';
 import { isLoopback } from '../../cluster/addresses/floating-address.ts';
 import { isLinkLocal, parseIpAddress } from '../../cluster/networks/ip-address.ts';

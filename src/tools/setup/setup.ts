@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
-import { administratorPassword } from '../../admin/security/administrators.ts';
+import { administratorPassword } from '../../admin/security/administrator-parameters.ts';
 import { Problem } from '../../base/problem.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';

@@ -12,10 +12,10 @@ import { unreachable } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { removeFile } from '../../platform/disk/folders.ts';
+import { loadCommands } from '../../service/commands/load-commands.ts';
 import { responseTimeoutMs } from './admin-client.ts';
 import { type FastPathOutput, type FastPathRequest, fastPathLimits, splitLines } from './fast-path-protocol.ts';
 import { escapeControl } from './format.ts';
-import { printQuietly, readWords, runShell, wantsTerminal } from './shell.ts';
 
 export interface FastPathListenerOptions {
   readonly path: string;
@@ -103,6 +103,8 @@ export class FastPathListener {
     sayLine: (line: string) => void,
   ): Promise<FastPathOutput> {
     const error = (text: string): void => say({ type: 'error', text });
+    await loadCommands();
+    const { printQuietly, readWords, runShell, wantsTerminal } = await import('./shell.ts');
     const { command, given } = readWords(words);
     if (given.help || !command.needsCluster) {
       const out = (text: string): void => say({ type: 'out', text });

@@ -11,7 +11,7 @@ import { call } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { quotedString } from '../../mail/sieve/folder-references.ts';
 import { checkCapacity, findScript } from '../../mail/sieve/script-set.ts';
-import { textOf } from '../../platform/config/yaml-text.ts';
+import { textOf } from '../../platform/config/file-text.ts';
 import { nameInRequests, withRetries } from '../merge/merge-mailbox.ts';
 import { type OldScript, type RewrittenScript, rewriteScripts, runningScripts } from './imported-rules.ts';
 import { importLimits } from './limits.ts';

@@ -7,7 +7,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { MIB } from '../../base/units.ts';
-import { textOf } from '../../platform/config/yaml-text.ts';
+import { textOf } from '../../platform/config/file-text.ts';
 import { folderNameOf, levelOfFile, serverLevel } from './folder-names.ts';
 import { importLimits } from './limits.ts';
 import { entriesIn } from './mail-home.ts';

@@ -1,8 +1,9 @@
 /** The console's API client. It sends the token or the session to the host that served the page. */
 import type { FailoverSummary } from '../../admin/cluster/failover-summaries.ts';
-import type { Permission, Row } from '../../admin/command.ts';
+import type { Row } from '../../admin/command.ts';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { HistoryPoint, Period } from '../../admin/monitoring/history.ts';
+import type { Permission } from '../../admin/permissions.ts';
 import { ask, Refusal, type Request } from '../parts/request.ts';
 import { EventReader, EventTooLong, type ServerEvent } from './event-reader.ts';
 

@@ -1,7 +1,7 @@
 /** What every page needs: the server, the commands, what the administrator's role allows, and the task dialog. */
 import { createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
-import type { Permission } from '../../admin/command.ts';
+import type { Permission } from '../../admin/permissions.ts';
 import type { Command, Server } from './server.ts';
 import type { Task } from './task.ts';
 

@@ -16,6 +16,7 @@ import { type ClientPorts, loadConfig } from '../../platform/config/config.ts';
 import { formClusterIn } from '../../service/formation/form-cluster.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
 import { apiEndpoints, startAdminApi } from './admin-api.ts';
+import { describeCatalog } from './command-catalog.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-admin-api-'));
 after(() => rmSync(root, { recursive: true }));
@@ -48,6 +49,7 @@ test('HTTP interface: as a new cluster has it: plain and by TLS, with the certif
   await new Promise<void>((done) => taken.listen(clients.api, '127.0.0.1', done));
   const clock = new ManualClock();
   const api = await startAdminApi({
+    catalog: describeCatalog,
     clock,
     execute: () => assert.fail(),
     picture: () => assert.fail(),

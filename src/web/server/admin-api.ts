@@ -3,6 +3,7 @@
  * is served on loopback, and elsewhere only if the configuration allows it. If the cluster has a public name, the plain
  * port is also open at the client address, for the public routes only. The self-service page has its own TLS port.
  */
+
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
@@ -10,9 +11,10 @@ import type { Identity } from '../../platform/certificates/identity.ts';
 import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
 import type { ListeningPort } from '../../platform/network/extra-listeners.ts';
 import { protocolLabels, switchedPortsOf } from '../../settings/switched-protocols.ts';
-import { type AdminApiOptions, createAdminApi, createPublicApi } from './http.ts';
+import type { AdminApiOptions } from './http.ts';
 import { HttpPort, type HttpPortOptions } from './http-port.ts';
-import { createSelfService, type SelfServiceOptions } from './self-service/self-service-app.ts';
+import type { BoundedServer } from './http-server.ts';
+import type { SelfServiceOptions } from './self-service/self-service-app.ts';
 
 const LOOPBACK = '127.0.0.1';
 
@@ -52,6 +54,7 @@ export interface AdminApi {
 type StartOptions = Pick<
   AdminApiOptions,
   | 'execute'
+  | 'catalog'
   | 'administrators'
   | 'picture'
   | 'live'
@@ -79,6 +82,7 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
   const { logger, site, certificateFor } = common;
   let certificate = first;
   let isCertified = namesIn(first.certificate);
+  const tls = () => ({ certificate, ...(certificateFor && { certificateFor }) });
   let further: readonly string[] = [];
   const isOursAt = (address: string) => (name: string) =>
     ['localhost', address, config.host.toLowerCase(), ...further].includes(name) || isCertified(name);
@@ -91,28 +95,27 @@ export async function startAdminApi(options: StartOptions): Promise<AdminApi> {
       );
     }
     const isOurs = isOursAt(address);
-    const open = () => createAdminApi({ ...common, port, isOurs, ...(isTls ? { certificate } : {}) });
-    return new HttpPort({ place, open, prepare, clock, logger });
+    const loadApp = async (shared: BoundedServer) =>
+      (await import('./http.ts')).createAdminApi({ ...common, port, isOurs, shared, ...(isTls && tls()) });
+    return new HttpPort({ place, tls: isTls ? tls : undefined, loadApp, prepare, clock, logger });
   });
   if (site !== undefined && ports[0]?.place.address !== clients.address) {
     const place = { address: clients.address, port: clients.api, isTls: false };
     const isWanted = (): boolean => site.settings().fqdn !== '';
-    ports.push(
-      new HttpPort({ place, open: () => createPublicApi({ site, logger }), isWanted, prepare, clock, logger }),
-    );
+    const loadApp = async (shared: BoundedServer) =>
+      (await import('./http.ts')).createPublicApi({ site, logger, shared });
+    ports.push(new HttpPort({ place, loadApp, isWanted, prepare, clock, logger }));
   }
   const pagePlace = { address: clients.address, port: switchedPortsOf(clients).selfService };
   const page =
     selfService &&
     new HttpPort({
       place: pagePlace,
-      open: () =>
-        createSelfService(selfService, {
-          ...pagePlace,
-          certificate,
-          ...(certificateFor && { certificateFor }),
-          isOurs: isOursAt(clients.address),
-        }),
+      tls,
+      loadApp: async (shared) => {
+        const { createSelfService } = await import('./self-service/self-service-app.ts');
+        return createSelfService(selfService, { ...pagePlace, shared, isOurs: isOursAt(clients.address) });
+      },
       isWanted: () => selfService.settings().isEnabled,
       prepare,
       onChange,

@@ -11,6 +11,7 @@ import { SeededRandom } from '../../base/random.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
 import { AdministratorLogins } from './administrator-logins.ts';
+import { describeCatalog } from './command-catalog.ts';
 import { createAdminApi } from './http.ts';
 import { SecurityKeys, siteOf } from './security-keys.ts';
 import type { Administrators } from './sessions.ts';
@@ -91,6 +92,7 @@ test('administrator logins: over HTTP: a session is shown like the token, and ge
   const { logins } = open({ eve: { role: 'view', credential } });
   const cluster = new FakeCluster();
   const app = createAdminApi({
+    catalog: describeCatalog,
     execute: (command, parameters, caller) => execute(cluster, { command, parameters }, caller.permission),
     administrators: logins,
     picture: () => overviewOf(cluster),

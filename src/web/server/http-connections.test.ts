@@ -1,4 +1,5 @@
 /** The HTTP interface on real sockets: TLS, and people who connect and say nothing. */
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { request as plainRequest } from 'node:http';
@@ -7,7 +8,9 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { after, test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { createAuthority, issueCertificate } from '../../platform/certificates/certificates.ts';
-import { createAdminApi, type ServerCertificate } from './http.ts';
+import { describeCatalog } from './command-catalog.ts';
+import { createAdminApi } from './http.ts';
+import type { ServerCertificate } from './http-server.ts';
 
 const TOKEN = 'a-token';
 const authority = await createAuthority('test', '0'.repeat(32), Date.now());
@@ -20,6 +23,7 @@ after(() => Promise.all(undo.map((each) => each())));
 /** Returns its port. */
 async function listening(tls?: ServerCertificate): Promise<number> {
   const app = createAdminApi({
+    catalog: describeCatalog,
     execute: async () => ({ rows: [{ Name: 'a' }] }),
     picture: () => assert.fail(),
     live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },

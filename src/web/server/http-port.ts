@@ -1,4 +1,9 @@
-/** One HTTP listener. If another program has the port, it keeps retrying, and nothing else waits for it. */
+/**
+ * One HTTP listener. If another program has the port, it keeps retrying, and nothing else waits for it. Its app
+ * is loaded for the first request, since the ports of many hosts never get one.
+ */
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Server as TlsServer } from 'node:https';
 import type { Server } from 'node:net';
 import type { FastifyInstance } from 'fastify';
@@ -6,13 +11,21 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
 import type { ListeningPort } from '../../platform/network/extra-listeners.ts';
-import { type ServerCertificate, secureOptions } from './http.ts';
+import {
+  type BoundedServer,
+  openServer,
+  type ServerCertificate,
+  secureOptions,
+  type TlsOptions,
+} from './http-server.ts';
 
 const RETRY_MS = 5_000;
 
 export interface HttpPortOptions {
   readonly place: { readonly address: string; readonly port: number };
-  readonly open: () => FastifyInstance;
+  /** Absent: plain HTTP. */
+  readonly tls?: (() => TlsOptions) | undefined;
+  readonly loadApp: (shared: BoundedServer) => Promise<FastifyInstance>;
   /** Absent: always. */
   readonly isWanted?: () => boolean;
   /** Is given each server before it listens. */
@@ -23,9 +36,13 @@ export interface HttpPortOptions {
   readonly logger: Logger;
 }
 
+interface Listener extends BoundedServer {
+  app?: Promise<FastifyInstance> | undefined;
+}
+
 export class HttpPort {
   readonly #options: HttpPortOptions;
-  #app: FastifyInstance | undefined;
+  #listener: Listener | undefined;
   #fault: string | undefined;
   #cancel: Cancel | undefined;
   #isClosed = false;
@@ -39,7 +56,7 @@ export class HttpPort {
   }
 
   get port(): ListeningPort {
-    return { port: this.place.port, server: () => this.#app?.server };
+    return { port: this.place.port, server: () => this.#listener?.server };
   }
 
   /** Why it is wanted and not open. */
@@ -52,35 +69,51 @@ export class HttpPort {
     const { isWanted, clock } = this.#options;
     if (this.#isClosed) return;
     if (isWanted?.() === false) await this.#shut();
-    else if (this.#app === undefined) await this.#listen();
+    else if (this.#listener === undefined) await this.#listen();
     this.#cancel?.();
-    if (!this.#isClosed && (isWanted !== undefined || this.#app === undefined))
+    if (!this.#isClosed && (isWanted !== undefined || this.#listener === undefined))
       this.#cancel = clock.after(RETRY_MS, () => void this.follow());
   }
 
   async #listen(): Promise<void> {
-    const { place, open, prepare, onChange, logger } = this.#options;
+    const { place, tls, prepare, onChange, logger } = this.#options;
     const { address, port } = place;
-    const app = open();
-    this.#app = app;
-    prepare?.(app.server);
+    const listener: Listener = openServer(tls?.() ?? {});
+    const { server } = listener;
+    this.#listener = listener;
+    server.on('request', (request, response) => void this.#respond(listener, request, response));
+    prepare?.(server);
     try {
-      await app.listen({ host: address, port });
+      await once(server.listen({ host: address, port }), 'listening');
       this.#fault = undefined;
       onChange?.();
     } catch (error) {
-      await app.close();
+      server.close();
       this.#fault = errorCode(error) === 'EADDRINUSE' ? 'another program has the port' : messageOf(error);
       logger.error(
         { address, port, reason: messageOf(error) },
         'cannot listen for the HTTP interface: free the port, or change it. Retrying',
       );
-      if (this.#app === app) this.#app = undefined;
+      if (this.#listener === listener) this.#listener = undefined;
+    }
+  }
+
+  async #respond(listener: Listener, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    listener.app ??= this.#options.loadApp(listener).then(async (app) => {
+      await app.ready();
+      return app;
+    });
+    try {
+      (await listener.app).routing(request, response);
+    } catch (error) {
+      listener.app = undefined;
+      this.#options.logger.error({ reason: messageOf(error) }, 'cannot load the HTTP interface');
+      response.writeHead(503).end();
     }
   }
 
   showCertificate(certificate: ServerCertificate): void {
-    const server: unknown = this.#app?.server;
+    const server: unknown = this.#listener?.server;
     if (server instanceof TlsServer) server.setSecureContext(secureOptions(certificate));
   }
 
@@ -91,10 +124,14 @@ export class HttpPort {
   }
 
   async #shut(): Promise<void> {
-    const app = this.#app;
-    this.#app = undefined;
+    const listener = this.#listener;
+    this.#listener = undefined;
     this.#fault = undefined;
-    if (app !== undefined) this.#options.onChange?.();
-    await app?.close();
+    if (listener === undefined) return;
+    this.#options.onChange?.();
+    const closed = new Promise((resolve) => listener.server.close(resolve));
+    listener.server.closeAllConnections();
+    // A failure to load was logged with its request.
+    await Promise.allSettled([closed, listener.app?.then((app) => app.close())]);
   }
 }

@@ -3,11 +3,12 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
 import { LiveOverviews } from '../../admin/monitoring/live-overviews.ts';
-import { execute } from '../../admin/registry.ts';
+import { execute, registry } from '../../admin/registry.ts';
 import { FakeCluster, IDENTITY } from '../../admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { describeCatalog } from './command-catalog.ts';
 import { type AdminApiOptions, createAdminApi } from './http.ts';
 
 const TOKEN = 'a-token';
@@ -19,6 +20,7 @@ function open(execution?: AdminApiOptions['execute']) {
   const watch = new ClusterWatch({ context: () => cluster, clock, logger: silentLogger });
   const picture = () => watch.picture();
   const app = createAdminApi({
+    catalog: describeCatalog,
     execute: execution ?? ((command, parameters) => execute(cluster, { command, parameters }, 'Server Administrator')),
     picture,
     live: new LiveOverviews({ picture, clock }),
@@ -49,6 +51,7 @@ test('HTTP: a command: run with its parameters, its objects come back', async ()
 
 test('HTTP: a command that takes long: tells how far it is, then its answer or its refusal', async () => {
   const { post } = open(async (command, _parameters, _caller, onProgress) => {
+    registry.find(command);
     onProgress?.('1 of 2 messages');
     if (command === 'Get-Mailbox') throw new Problem('MailboxNotFound', 'Cannot find it');
     return { rows: [{ Name: 'x' }] };

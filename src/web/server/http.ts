@@ -8,27 +8,22 @@
  * foreign Origin is refused, and only application/json is parsed.
  */
 
-import { createServer, type RequestListener, type Server } from 'node:http';
-import { createServer as createTlsServer } from 'node:https';
-import type { Socket } from 'node:net';
-import type { SecureContext, SecureContextOptions } from 'node:tls';
-import { callbackify } from 'node:util';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
-import type { Command } from '../../admin/command.ts';
+import type { CatalogForm } from '../../admin/host-methods.ts';
 import { notForDomains } from '../../admin/hosting/domain-view.ts';
 import { publicPorts } from '../../admin/internet/public-services.ts';
 import { adminLimits } from '../../admin/limits.ts';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { History } from '../../admin/monitoring/history.ts';
 import { METRICS_TYPE, metricsPage } from '../../admin/monitoring/metrics.ts';
-import { parametersSchema } from '../../admin/parameters.ts';
-import { type AdminResponse, catalogFor, registry } from '../../admin/registry.ts';
+import type { AdminResponse } from '../../admin/registry.ts';
 import { isApiToken } from '../../admin/security/api-token.ts';
 import { AssertionError, present } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { CommandSummary } from './command-catalog.ts';
 import { sendWithProgress, wantsProgress } from './command-responses.ts';
-import { ConnectionBounds } from './connection-bounds.ts';
+import type { ConnectionBounds } from './connection-bounds.ts';
 import {
   addConsoleRoutes,
   consolePage,
@@ -37,14 +32,14 @@ import {
   pageLoadOf,
   wantsPage,
 } from './console-routes.ts';
-import { openApiDocument } from './open-api.ts';
+import { type BoundedServer, connectionKey, openServer, type TlsOptions } from './http-server.ts';
 import { foreignRequest, type OwnHost } from './own-host.ts';
 import { type PageFiles, sendPage } from './pages.ts';
 import { addPublicRoutes, isPublic, type PublicSite } from './public/public-routes.ts';
 import { addSessionRoutes, forDomains, type LoginService, loginPaths } from './session-routes.ts';
 import type { ApiCaller } from './sessions.ts';
 
-export interface AdminApiOptions {
+export interface AdminApiOptions extends TlsOptions {
   /** Runs a command with the permission of its caller. */
   readonly execute: (
     command: string,
@@ -52,6 +47,8 @@ export interface AdminApiOptions {
     caller: ApiCaller,
     onProgress?: (line: string) => void,
   ) => Promise<AdminResponse>;
+  /** Describes the commands that the caller may see, in JSON. */
+  readonly catalog: (form: CatalogForm, caller: Pick<ApiCaller, 'domains'>) => Promise<Uint8Array>;
   /** Logs administrators in by name. Without it, only the cluster token is accepted. */
   readonly administrators?: LoginService;
   readonly picture: () => Promise<ClusterOverview>;
@@ -66,22 +63,10 @@ export interface AdminApiOptions {
   readonly port: number;
   /** Whether a name or address, in lower case and without brackets, is one of this server's. */
   readonly isOurs: OwnHost['isOurs'];
-  /** In PEM format. Without it, the port serves plain HTTP. */
-  readonly certificate?: ServerCertificate;
-  /** Selects a certificate by the SNI name. If it returns undefined, `certificate` is used. */
-  readonly certificateFor?: (name: string) => Promise<SecureContext | undefined>;
+  /** The server of an HttpPort, which passes requests to the app itself. Without it, the app opens its own. */
+  readonly shared?: BoundedServer;
   readonly site?: PublicSite;
   readonly logger: Logger;
-}
-
-export interface ServerCertificate {
-  readonly certificate: string;
-  readonly key: string;
-}
-
-/** The TLS options, used at startup and after each renewal of the certificate. */
-export function secureOptions({ certificate: cert, key }: ServerCertificate): SecureContextOptions {
-  return { cert, key, minVersion: 'TLSv1.2' };
 }
 
 const statusOfProblem: Readonly<Record<string, number>> = {
@@ -131,7 +116,9 @@ export function createAdminApi(options: AdminApiOptions): FastifyInstance {
 }
 
 /** The app for port 80 outside loopback. It serves the public routes and redirects everything else to HTTPS. */
-export function createPublicApi(options: Pick<AdminApiOptions, 'logger'> & { site: PublicSite }): FastifyInstance {
+export function createPublicApi(
+  options: Pick<AdminApiOptions, 'logger' | 'shared'> & { site: PublicSite },
+): FastifyInstance {
   const { app } = openApp(options);
   app.setNotFoundHandler((_request, reply) => {
     const settings = options.site.settings();
@@ -142,21 +129,18 @@ export function createPublicApi(options: Pick<AdminApiOptions, 'logger'> & { sit
   return app;
 }
 
-export type ServerOptions = Pick<AdminApiOptions, 'certificate' | 'certificateFor' | 'site' | 'logger'>;
+export type ServerOptions = Pick<AdminApiOptions, 'certificate' | 'certificateFor' | 'shared' | 'site' | 'logger'>;
 
 /** Creates a Fastify app with the connection limits, the error handler and the public routes. */
 export function openApp(options: ServerOptions): { app: FastifyInstance; bounds: ConnectionBounds } {
-  const bounds = new ConnectionBounds({
-    strangers: adminLimits.httpStrangers,
-    strangersPerAddress: adminLimits.httpStrangersPerAddress,
-  });
+  const { server, bounds } = options.shared ?? openServer(options);
   const app = fastify({
     bodyLimit: adminLimits.requestBytes,
     forceCloseConnections: true,
     logger: false,
     // By default, Fastify loads two JSON schema compilers.
     schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
-    serverFactory: (response) => openServer(response, options, bounds),
+    serverFactory: (respond) => (options.shared === undefined ? server.on('request', respond) : server),
   });
   app.removeContentTypeParser('text/plain');
   app.addHook('onSend', async (_request, reply) => {
@@ -169,46 +153,6 @@ export function openApp(options: ServerOptions): { app: FastifyInstance; bounds:
 
 function noSchemas(): never {
   throw new AssertionError('No route has a JSON schema: requests are checked by their commands');
-}
-
-/** Replaces Fastify's own server, which would wait a minute for a silent client. */
-function openServer(
-  response: RequestListener,
-  { certificate, certificateFor }: ServerOptions,
-  bounds: ConnectionBounds,
-): Server {
-  const { httpSilenceMs, httpRequestTimeoutMs, httpConnections } = adminLimits;
-  const timeouts = {
-    headersTimeout: httpSilenceMs,
-    requestTimeout: httpRequestTimeoutMs,
-    keepAliveTimeout: httpSilenceMs,
-    connectionsCheckingInterval: httpSilenceMs / 10,
-  };
-  const server: Server =
-    certificate === undefined
-      ? createServer(timeouts, response)
-      : createTlsServer(
-          {
-            ...timeouts,
-            handshakeTimeout: httpSilenceMs,
-            ...secureOptions(certificate),
-            ...(certificateFor && { SNICallback: callbackify(certificateFor) }),
-          },
-          response,
-        );
-  server.maxConnections = httpConnections;
-  // This event has the TCP socket, so connections count even before their TLS handshake.
-  server.on('connection', (socket: Socket) => {
-    const key = connectionKey(socket);
-    bounds.opened({ key, address: socket.remoteAddress ?? '', end: () => socket.destroy() });
-    socket.once('close', () => bounds.closed(key));
-  });
-  return server;
-}
-
-/** The key is the same for a TCP socket and for the TLS socket on top of it. */
-export function connectionKey({ remoteAddress, remotePort }: Socket): string {
-  return `${remoteAddress} ${remotePort}`;
 }
 
 function addRoutes(
@@ -233,22 +177,36 @@ function addRoutes(
   app.get('/account', async (request, reply) => reply.redirect(selfServiceUrl(options.site, request)));
   app.get('/health', async () => ({ status: 'ok' }));
   app.get('/metrics', async (_request, reply) => reply.type(METRICS_TYPE).send(metricsPage(await options.picture())));
-  app.get('/openapi.json', forDomains, async (request) => openApiDocument(catalogFor(callerOf(request)).commands));
-  app.get('/api/v1/commands', forDomains, async (request) =>
-    catalogFor(callerOf(request)).commands.map(describeCommand),
-  );
+  addCommandRoutes(app, options, callerOf);
+}
+
+function addCommandRoutes(
+  app: FastifyInstance,
+  options: AdminApiOptions,
+  callerOf: (request: FastifyRequest) => ApiCaller,
+): void {
+  const describe = (form: CatalogForm) => async (request: FastifyRequest, reply: FastifyReply) =>
+    reply.type('application/json; charset=utf-8').send(await options.catalog(form, callerOf(request)));
+  app.get('/openapi.json', forDomains, describe('openapi'));
+  app.get('/api/v1/commands', forDomains, describe('list'));
+  // The service has the same commands for as long as this process runs.
+  let summaries: readonly CommandSummary[] | undefined;
   app.post('/api/v1/commands/:name', { ...forDomains, bodyLimit: adminLimits.commandBytes }, async (request, reply) => {
-    const { name, change } = registry.find((request.params as { name: string }).name);
+    summaries ??= JSON.parse(String(await options.catalog('summary', {}))) as readonly CommandSummary[];
+    const typed = (request.params as { name: string }).name;
+    const known = summaries.find((each) => each.name.toLowerCase() === typed.toLowerCase());
+    const name = known?.name ?? typed;
     const parameters = bodyOf(request.body);
     const isBrowser = request.headers.origin !== undefined;
     const caller = { ...callerOf(request), address: request.ip, isBrowser, ...pageLoadOf(request) };
     const run = async (onProgress?: (line: string) => void): Promise<AdminResponse> => {
       const response = await options.execute(name, parameters, caller, onProgress);
       // Refresh open consoles: some changes, such as a backup, cause no update of the register.
-      if (change !== undefined) options.live.noticed();
+      if (known?.changes) options.live.noticed();
       return response;
     };
-    if (!wantsProgress(request)) return await run();
+    // The service rejects an unknown command with suggestions, and the status of that response is 404.
+    if (known === undefined || !wantsProgress(request)) return await run();
     return await sendWithProgress(reply, run, (error) => {
       const { status, ...failure } = loggedError(error, request.url, options.logger);
       return { status, error: failure };
@@ -321,13 +279,6 @@ function bodyOf(body: unknown): Readonly<Record<string, unknown>> {
   if (body === undefined || body === null) return {};
   if (typeof body === 'object' && !Array.isArray(body)) return body as Record<string, unknown>;
   throw new Problem('RequestInvalid', 'Cannot run a command: the body is not a JSON object of its parameters');
-}
-
-function describeCommand(command: Command): object {
-  const { name, synopsis, description, permission, columns, table, examples } = command;
-  const changes = command.change !== undefined;
-  const parameters = parametersSchema(command);
-  return { name, synopsis, description, permission, changes, parameters, columns, table, examples };
 }
 
 function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply, logger: Logger): FastifyReply {

@@ -22,7 +22,7 @@ const errorSchema = {
   },
 };
 
-export function openApiDocument(commands: readonly Command[]): object {
+export function openApiDocument(commands: readonly Command[]): Record<string, unknown> & { paths: object } {
   return {
     openapi: '3.1.0',
     info: { title: 'Holdfast administration', version: '1', description: 'The commands of the shell, over HTTP.' },

@@ -61,3 +61,9 @@ export function addPageFiles(app: FastifyInstance, { name }: Page, { script, sty
   app.get(`/${name}.js`, async (_request, reply) => reply.type('text/javascript; charset=utf-8').send(script));
   app.get(`/${name}.css`, async (_request, reply) => reply.type('text/css; charset=utf-8').send(style));
 }
+
+export const selfServicePage: Page = {
+  name: 'self-service',
+  title: 'My mailbox',
+  withoutScript: 'This page needs JavaScript.',
+};

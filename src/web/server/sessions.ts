@@ -5,8 +5,8 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Permission } from '../../admin/command.ts';
 import type { CommandCaller } from '../../admin/context.ts';
+import type { Permission } from '../../admin/permissions.ts';
 import { permissionOf } from '../../admin/security/administrators.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseRegisterDocument } from '../../../cluster/register/register-document.ts';
 import { withoutSecrets } from '../../../settings/alert-settings.ts';
-import type { Permission } from '../../command.ts';
+import type { Permission } from '../../permissions.ts';
 import { execute, registry } from '../../registry.ts';
 import { FakeCluster } from '../../testing/fake-cluster.ts';
 

@@ -17,7 +17,7 @@ import { networkCalled } from '../../network-facts.ts';
 import { sameName } from '../../objects.ts';
 import { addressOfMachine, name, nameOfHost } from '../../schemas.ts';
 import { registerHostKey } from '../host-key.ts';
-import { witnessParameters } from '../quorum.ts';
+import { witnessParameters } from '../quorum-parameters.ts';
 
 const port = z.int().min(1).max(65_535).optional();
 const hostRoles = z

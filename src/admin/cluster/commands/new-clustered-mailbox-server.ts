@@ -6,7 +6,8 @@ import { declareCommand } from '../../command.ts';
 import { findServer, refuseServerName, serverRefused } from '../../objects.ts';
 import { machineList, nameOfHost } from '../../schemas.ts';
 import { sharedStorageOf, sharedStorageParameters } from '../../storage/shared-storage.ts';
-import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../../storage/storage-group-list.ts';
+import { machinesNamed, makeStorageGroup, refuseTaken } from '../../storage/storage-group-list.ts';
+import { newStorageGroupName } from '../../storage/storage-parameters.ts';
 import { serverColumns, serverRow, serverTable } from '../server-row.ts';
 import { gatherServiceFacts } from '../service-state.ts';
 

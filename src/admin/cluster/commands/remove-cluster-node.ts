@@ -29,7 +29,8 @@ import { waitingMail } from '../../mailflow/waiting-mail.ts';
 import { hostNotFound, sameName, storageGroupsOf } from '../../objects.ts';
 import { replacementLines } from '../../placement/place-copies.ts';
 import { flag, force, name } from '../../schemas.ts';
-import { nodesOf, WITNESS_MISSING, witnessParameters } from '../quorum.ts';
+import { nodesOf, WITNESS_MISSING } from '../quorum.ts';
+import { witnessParameters } from '../quorum-parameters.ts';
 
 export const removeClusterNode = declareCommand({
   name: 'Remove-ClusterNode',

@@ -8,8 +8,14 @@ import { type AcceptorPlace, etcdAmong, placesOf } from '../../../cluster/votes/
 import { declareCommand } from '../../command.ts';
 import type { AcceptorReport, AdminContext } from '../../context.ts';
 import { flag, force } from '../../schemas.ts';
-import { type EtcdParameters, etcdFrom, etcdParameters, mustReachEtcd } from '../etcd.ts';
-import { describePlaces, nodesOf, type WitnessParameters, witnessFrom, witnessParameters } from '../quorum.ts';
+import { etcdFrom, mustReachEtcd } from '../etcd.ts';
+import { describePlaces, nodesOf, witnessFrom } from '../quorum.ts';
+import {
+  type EtcdParameters,
+  etcdParameters,
+  type WitnessParameters,
+  witnessParameters,
+} from '../quorum-parameters.ts';
 
 export const setClusterQuorum = declareCommand({
   name: 'Set-ClusterQuorum',

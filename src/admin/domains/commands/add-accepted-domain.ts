@@ -2,8 +2,10 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
-import { domainType, mustAllowType, setDomainType } from '../../mailflow/relay-domains.ts';
-import { acceptedDomain, changeDomains, describedDomains, domainRefused } from '../accepted-domains.ts';
+import { domainType } from '../../mailflow/mailflow-parameters.ts';
+import { mustAllowType, setDomainType } from '../../mailflow/relay-domains.ts';
+import { changeDomains, describedDomains, domainRefused } from '../accepted-domains.ts';
+import { acceptedDomain } from '../domain-parameters.ts';
 
 export const addAcceptedDomain = declareCommand({
   name: 'Add-AcceptedDomain',

@@ -2,8 +2,9 @@
 
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { acceptedDomain, domainColumns, domainRefused, domainRows, knownDomain } from '../accepted-domains.ts';
+import { domainColumns, domainRefused, domainRows, knownDomain } from '../accepted-domains.ts';
 import { limitCells, limitColumns } from '../domain-limits.ts';
+import { acceptedDomain } from '../domain-parameters.ts';
 
 export const getAcceptedDomain = declareCommand({
   name: 'Get-AcceptedDomain',

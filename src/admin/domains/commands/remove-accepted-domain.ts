@@ -11,7 +11,6 @@ import { storageGroupsOf } from '../../objects.ts';
 import { groupsIn } from '../../recipients/groups.ts';
 import { addressesOf, mailboxNamesIn } from '../../recipients/mailboxes.ts';
 import {
-  acceptedDomain,
   boundAdministrator,
   changeDomains,
   describedDomains,
@@ -19,6 +18,7 @@ import {
   isIn,
   knownDomain,
 } from '../accepted-domains.ts';
+import { acceptedDomain } from '../domain-parameters.ts';
 
 const NAMED_ADDRESSES = 3;
 

@@ -3,10 +3,12 @@
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
-import { domainType, mustAllowType, setDomainType } from '../../mailflow/relay-domains.ts';
+import { domainType } from '../../mailflow/mailflow-parameters.ts';
+import { mustAllowType, setDomainType } from '../../mailflow/relay-domains.ts';
 import { givenSettings, settingParameters } from '../../setting-parameters.ts';
-import { acceptedDomain, domainRefused, knownDomain } from '../accepted-domains.ts';
+import { domainRefused, knownDomain } from '../accepted-domains.ts';
 import { changeLimits, domainLimitSettings } from '../domain-limits.ts';
+import { acceptedDomain } from '../domain-parameters.ts';
 
 export const setAcceptedDomain = declareCommand({
   name: 'Set-AcceptedDomain',

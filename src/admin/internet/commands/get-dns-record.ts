@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { keysFor } from '../../../mail/transit/dkim-key.ts';
 import { declareCommand } from '../../command.ts';
-import { acceptedDomain } from '../../domains/accepted-domains.ts';
+import { acceptedDomain } from '../../domains/domain-parameters.ts';
 import { flag } from '../../schemas.ts';
 import { firstAnswering, serversToAsk } from '../dns-queries.ts';
 import { recordColumns, recordRow, zoneFile, zoneLine } from '../dns-records.ts';

@@ -1,7 +1,7 @@
 /** Test-Domain: whether DNS and the ports are as a domain needs them. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { acceptedDomain } from '../../domains/accepted-domains.ts';
+import { acceptedDomain } from '../../domains/domain-parameters.ts';
 import { orUndefinedOnProblem } from '../../each-storage-group.ts';
 import { flag } from '../../schemas.ts';
 import { recordColumns, recordRow } from '../dns-records.ts';

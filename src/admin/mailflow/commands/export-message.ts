@@ -5,7 +5,8 @@ import { declareCommand } from '../../command.ts';
 import { hostNamed } from '../../objects.ts';
 import { lineOfText, name } from '../../schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
-import { messageIdentity, placeOfMessage } from '../outgoing-mail.ts';
+import { messageIdentity } from '../mailflow-parameters.ts';
+import { placeOfMessage } from '../outgoing-mail.ts';
 
 const PATH_CHARACTERS = 1_000;
 

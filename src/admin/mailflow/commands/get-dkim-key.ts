@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';
-import { keyColumns, keyDomain, keyRows, listKeys, publishedKeys } from '../dkim-keys.ts';
+import { keyColumns, keyRows, listKeys, publishedKeys } from '../dkim-keys.ts';
+import { keyDomain } from '../mailflow-parameters.ts';
 
 export const getDkimKey = declareCommand({
   name: 'Get-DkimKey',

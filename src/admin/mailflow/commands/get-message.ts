@@ -5,14 +5,8 @@ import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { resultSize } from '../../schemas.ts';
 import { askFirst } from '../../truncated-list.ts';
-import {
-  listMessages,
-  messageColumns,
-  messageIdentity,
-  messageNotFound,
-  messageRow,
-  queueIdentity,
-} from '../outgoing-mail.ts';
+import { messageIdentity, queueIdentity } from '../mailflow-parameters.ts';
+import { listMessages, messageColumns, messageNotFound, messageRow } from '../outgoing-mail.ts';
 
 export const getMessage = declareCommand({
   name: 'Get-Message',

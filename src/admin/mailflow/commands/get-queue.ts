@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand, type Row } from '../../command.ts';
-import { listQueues, queueColumns, queueIdentity, queueRow } from '../outgoing-mail.ts';
+import { queueIdentity } from '../mailflow-parameters.ts';
+import { listQueues, queueColumns, queueRow } from '../outgoing-mail.ts';
 import { unlessNoneServes, waitingMail } from '../waiting-mail.ts';
 
 export const getQueue = declareCommand({

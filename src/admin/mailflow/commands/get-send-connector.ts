@@ -1,7 +1,8 @@
 /** Get-SendConnector: the routes of outgoing mail. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { connectorColumns, connectorName, connectorRow, findConnector, listConnectors } from '../send-connectors.ts';
+import { findConnector, listConnectors } from '../connector-list.ts';
+import { connectorColumns, connectorName, connectorRow } from '../send-connectors.ts';
 
 export const getSendConnector = declareCommand({
   name: 'Get-SendConnector',

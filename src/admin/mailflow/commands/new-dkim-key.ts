@@ -5,7 +5,8 @@ import { canonicalDomain } from '../../../mail/address.ts';
 import { dkimAlgorithms } from '../../../mail/transit/dkim-key.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { addKey, keyColumns, keyDomain, keyRows, keySelector, listKeys, makeKeyPair } from '../dkim-keys.ts';
+import { addKey, keyColumns, keyRows, listKeys, makeKeyPair } from '../dkim-keys.ts';
+import { keyDomain, keySelector } from '../mailflow-parameters.ts';
 
 export const newDkimKey = declareCommand({
   name: 'New-DkimKey',

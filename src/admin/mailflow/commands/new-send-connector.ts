@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { quoted } from '../../objects.ts';
+import { listConnectors } from '../connector-list.ts';
 import { optionParameters } from '../connector-options.ts';
 import { mustCarryMail } from '../relay-domains.ts';
 import {
@@ -11,7 +12,6 @@ import {
   connectorName,
   connectorParameters,
   connectorRow,
-  listConnectors,
   setConnector,
 } from '../send-connectors.ts';
 

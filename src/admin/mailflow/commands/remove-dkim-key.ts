@@ -1,7 +1,8 @@
 /** Remove-DkimKey: removes a signing key. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { changeKey, findKey, keyDomain, keySelector } from '../dkim-keys.ts';
+import { changeKey, findKey } from '../dkim-keys.ts';
+import { keyDomain, keySelector } from '../mailflow-parameters.ts';
 
 export const removeDkimKey = declareCommand({
   name: 'Remove-DkimKey',

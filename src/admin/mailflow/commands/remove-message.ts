@@ -1,7 +1,8 @@
 /** Remove-Message: deletes a queued outgoing message. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { changeMessages, messageIdentity } from '../outgoing-mail.ts';
+import { messageIdentity } from '../mailflow-parameters.ts';
+import { changeMessages } from '../outgoing-mail.ts';
 
 export const removeMessage = declareCommand({
   name: 'Remove-Message',

@@ -1,7 +1,8 @@
 /** Remove-SendConnector: removes a route for outgoing mail. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { connectorName, findConnector, setConnector } from '../send-connectors.ts';
+import { findConnector } from '../connector-list.ts';
+import { connectorName, setConnector } from '../send-connectors.ts';
 
 export const removeSendConnector = declareCommand({
   name: 'Remove-SendConnector',

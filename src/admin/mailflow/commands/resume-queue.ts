@@ -1,7 +1,8 @@
 /** Resume-Queue: releases the held mail of a domain. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { holdQueue, queueIdentity } from '../outgoing-mail.ts';
+import { queueIdentity } from '../mailflow-parameters.ts';
+import { holdQueue } from '../outgoing-mail.ts';
 
 export const resumeQueue = declareCommand({
   name: 'Resume-Queue',

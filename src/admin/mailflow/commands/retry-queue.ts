@@ -1,7 +1,8 @@
 /** Retry-Queue: retries queued mail now. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { changeMessages, queueIdentity } from '../outgoing-mail.ts';
+import { queueIdentity } from '../mailflow-parameters.ts';
+import { changeMessages } from '../outgoing-mail.ts';
 
 export const retryQueue = declareCommand({
   name: 'Retry-Queue',

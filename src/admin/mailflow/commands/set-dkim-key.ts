@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { dkimSignings } from '../../../mail/transit/dkim-key.ts';
 import { declareCommand } from '../../command.ts';
-import { changeKey, findKey, keyDomain, keySelector } from '../dkim-keys.ts';
+import { changeKey, findKey } from '../dkim-keys.ts';
+import { keyDomain, keySelector } from '../mailflow-parameters.ts';
 
 export const setDkimKey = declareCommand({
   name: 'Set-DkimKey',

@@ -1,15 +1,10 @@
 /** Set-SendConnector: changes a route for outgoing mail. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
+import { findConnector } from '../connector-list.ts';
 import { optionParameters } from '../connector-options.ts';
 import { mustCarryMail } from '../relay-domains.ts';
-import {
-  changedConnector,
-  connectorName,
-  connectorParameters,
-  findConnector,
-  setConnector,
-} from '../send-connectors.ts';
+import { changedConnector, connectorName, connectorParameters, setConnector } from '../send-connectors.ts';
 
 export const setSendConnector = declareCommand({
   name: 'Set-SendConnector',

@@ -1,4 +1,5 @@
 /** Set-TransportConfig: changes the settings of all hubs. */
+
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { setTransport } from '../../../cluster/register/configuration-changes.ts';
@@ -12,14 +13,24 @@ import {
   smtpConnectionSettings,
 } from '../../../settings/transport-settings.ts';
 import { declareCommand } from '../../command.ts';
+import { adminLimits } from '../../limits.ts';
 import { printSize } from '../../quantities.ts';
+import { password } from '../../schemas.ts';
 import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
 import { untilSettingsApplied } from '../../until-applied.ts';
 import { setSendingTimes, timeParameters } from '../sending-times.ts';
-import { sealedSpamPassword, spamPassword } from '../spam-filter.ts';
+import { sealedSpamPassword } from '../spam-filter.ts';
 
 /** The seeds' advice, so that one large message does not push everything else out. */
 const ADVISED_BYTES = 1.5 * LARGEST_MESSAGE_BYTES;
+
+const spamPassword = password
+  .refine(
+    (text) => Buffer.byteLength(text) <= adminLimits.sealedPasswordBytes && !/\p{Cc}/u.test(text),
+    `one line of at most ${adminLimits.sealedPasswordBytes} bytes`,
+  )
+  .describe('The password of -SpamFilterController. It is never shown.')
+  .optional();
 
 export const setTransportConfig = declareCommand({
   name: 'Set-TransportConfig',

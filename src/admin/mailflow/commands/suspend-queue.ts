@@ -1,7 +1,8 @@
 /** Suspend-Queue: holds the mail for a domain. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
-import { heldQueueIdentity, holdQueue } from '../outgoing-mail.ts';
+import { heldQueueIdentity } from '../mailflow-parameters.ts';
+import { holdQueue } from '../outgoing-mail.ts';
 
 export const suspendQueue = declareCommand({
   name: 'Suspend-Queue',

@@ -9,7 +9,8 @@ import { domainCapacityFor } from '../../hosting/domain-use.ts';
 import { mailAddress, name } from '../../schemas.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { type FoundRemoved, removedMailboxesIn } from '../mailbox-requests.ts';
-import { findMailbox, mailboxColumns, mailboxRow, selectNamed } from '../mailboxes.ts';
+import { mailboxColumns, mailboxRow } from '../mailbox-rows.ts';
+import { findMailbox, selectNamed } from '../mailboxes.ts';
 import { connectRemoved, moveSourcesIn, refuseLiveTwin, refuseUnlessLost } from '../removed-mailboxes.ts';
 
 export const connectMailbox = declareCommand({

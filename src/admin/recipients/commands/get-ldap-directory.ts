@@ -1,6 +1,7 @@
 /** Get-LdapDirectory: the connection settings of the LDAP directory. */
 import { declareCommand } from '../../command.ts';
-import { directoryColumns, directoryRow, directorySettings } from '../ldap-directory.ts';
+import { directorySettings } from '../directory-requests.ts';
+import { directoryColumns, directoryRow } from '../ldap-directory.ts';
 
 export const getLdapDirectory = declareCommand({
   name: 'Get-LdapDirectory',

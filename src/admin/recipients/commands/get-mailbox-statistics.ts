@@ -12,15 +12,14 @@ import { isoTime } from '../../objects.ts';
 import { name, resultSize } from '../../schemas.ts';
 import { firstOf } from '../../truncated-list.ts';
 import { type LastLogin, lastLoginsMethod, latestLogin } from '../login-methods.ts';
+import { mailboxColumns, mailboxRow } from '../mailbox-rows.ts';
 import {
   addressesOf,
   type FoundMailbox,
   findMailbox,
-  mailboxColumns,
   mailboxesCalled,
   mailboxesIn,
   mailboxNamesIn,
-  mailboxRow,
 } from '../mailboxes.ts';
 
 const shared = mailboxColumns.filter((column) =>

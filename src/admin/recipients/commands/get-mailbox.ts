@@ -10,15 +10,8 @@ import { firstOf } from '../../truncated-list.ts';
 import { redirectTargets } from '../access/external-forwardings.ts';
 import { firstMailboxes } from '../mailbox-lists.ts';
 import { removedMailboxesIn } from '../mailbox-requests.ts';
-import {
-  type FoundMailbox,
-  mailboxColumns,
-  mailboxesCalled,
-  mailboxesIn,
-  mailboxRow,
-  noMailbox,
-  selectNamed,
-} from '../mailboxes.ts';
+import { mailboxColumns, mailboxRow } from '../mailbox-rows.ts';
+import { type FoundMailbox, mailboxesCalled, mailboxesIn, noMailbox, selectNamed } from '../mailboxes.ts';
 import { withCurrentForwarding } from '../references.ts';
 
 const userForwarding: Column = {

@@ -6,7 +6,7 @@ import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { mailboxIdentity, name } from '../../schemas.ts';
 import { appPasswordColumns, appPasswordRow } from '../app-passwords.ts';
-import { directorySettings } from '../ldap-directory.ts';
+import { directorySettings } from '../directory-requests.ts';
 import { findMailbox, mayLogIn } from '../mailboxes.ts';
 
 export const newAppPassword = declareCommand({

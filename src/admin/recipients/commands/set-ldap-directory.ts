@@ -4,13 +4,8 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
-import {
-  askDirectoryFrom,
-  changedDirectory,
-  directoryParameters,
-  directorySettings,
-  setDirectory,
-} from '../ldap-directory.ts';
+import { askDirectoryFrom, directorySettings } from '../directory-requests.ts';
+import { changedDirectory, directoryParameters, setDirectory } from '../ldap-directory.ts';
 
 export const setLdapDirectory = declareCommand({
   name: 'Set-LdapDirectory',

@@ -6,7 +6,7 @@ import type { DirectorySettings } from '../../../copy-api/settings-methods.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { mailAddress } from '../../schemas.ts';
-import { askDirectoryFrom, directorySettings } from '../ldap-directory.ts';
+import { askDirectoryFrom, directorySettings } from '../directory-requests.ts';
 
 export const testLdapDirectory = declareCommand({
   name: 'Test-LdapDirectory',

@@ -3,7 +3,7 @@ import { canonicalAddress } from '../../../mail/address.ts';
 import type { AdminContext } from '../../context.ts';
 import { listAll } from '../../each-storage-group.ts';
 import type { OldAccount } from '../bulk-import.ts';
-import { refuseList } from '../csv-table.ts';
+import { refuseList } from '../csv/csv-table.ts';
 import { mailboxNamesIn } from '../mailboxes.ts';
 import { passwdEntries } from '../passwords/passwd-file.ts';
 import { type ListedUser, sharedPaths } from './user-variables.ts';

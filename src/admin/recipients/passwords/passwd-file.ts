@@ -7,7 +7,7 @@
 import { canonicalAddress } from '../../../mail/address.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { parseSize } from '../../quantities.ts';
-import { groupByReason } from '../csv-table.ts';
+import { groupByReason } from '../csv/csv-table.ts';
 import type { ListedLimits } from '../listed-quota.ts';
 import { addressFault, faultOf, type ListedUser, refuseUserList, type UserList } from '../user-list.ts';
 import { listedPassword } from './listed-password.ts';

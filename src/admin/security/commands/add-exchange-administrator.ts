@@ -5,11 +5,13 @@ import { addAdministrator, administratorCalled } from '../../../cluster/register
 import { declareCommand } from '../../command.ts';
 import { quoted } from '../../objects.ts';
 import {
-  administratorColumns,
   administratorDomains,
   administratorIdentity,
   administratorPassword,
   administratorRole,
+} from '../administrator-parameters.ts';
+import {
+  administratorColumns,
   administratorRow,
   boundDomains,
   findAdministrator,

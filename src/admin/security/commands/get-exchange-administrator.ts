@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import { administratorsOf } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
-import { administratorColumns, administratorIdentity, administratorRow, findAdministrator } from '../administrators.ts';
+import { administratorIdentity } from '../administrator-parameters.ts';
+import { administratorColumns, administratorRow, findAdministrator } from '../administrators.ts';
 
 export const getExchangeAdministrator = declareCommand({
   name: 'Get-ExchangeAdministrator',

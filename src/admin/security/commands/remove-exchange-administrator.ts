@@ -3,7 +3,8 @@ import { z } from 'zod';
 import { removeAdministrator } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
 import { force } from '../../schemas.ts';
-import { administratorIdentity, changeAdministrators, findAdministrator, refuseLast } from '../administrators.ts';
+import { administratorIdentity } from '../administrator-parameters.ts';
+import { changeAdministrators, findAdministrator, refuseLast } from '../administrators.ts';
 
 export const removeExchangeAdministrator = declareCommand({
   name: 'Remove-ExchangeAdministrator',

@@ -5,12 +5,8 @@ import { changeAdministrator } from '../../../cluster/register/administrators.ts
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { password } from '../../schemas.ts';
-import {
-  administratorIdentity,
-  administratorPassword,
-  changeAdministrators,
-  findAdministrator,
-} from '../administrators.ts';
+import { administratorIdentity, administratorPassword } from '../administrator-parameters.ts';
+import { changeAdministrators, findAdministrator } from '../administrators.ts';
 
 export const setExchangeAdministratorPassword = declareCommand({
   name: 'Set-ExchangeAdministratorPassword',

@@ -9,6 +9,8 @@ import {
   administratorIdentity,
   administratorPassword,
   administratorRole,
+} from '../administrator-parameters.ts';
+import {
   boundDomains,
   changeAdministrators,
   findAdministrator,

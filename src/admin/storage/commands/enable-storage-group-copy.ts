@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag, name, storageGroupIdentity } from '../../schemas.ts';
 import { makeCopy } from '../make-copy.ts';
-import { dataHostNames, maxBytesPerSecond } from '../seed-request.ts';
 import { lagTime } from '../standby-lag.ts';
+import { dataHostNames, maxBytesPerSecond } from '../storage-parameters.ts';
 
 export const enableStorageGroupCopy = declareCommand({
   name: 'Enable-StorageGroupCopy',

@@ -9,10 +9,11 @@ import { maintenanceLast } from '../../../cluster/register/node-maintenance.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import { type ClusteredMailboxServer, findServer } from '../../objects.ts';
-import { copyCount, nodesForNewGroup } from '../../placement/place-copies.ts';
+import { nodesForNewGroup } from '../../placement/place-copies.ts';
 import { machineList, name } from '../../schemas.ts';
 import { sharedStorageOf, sharedStorageParameters } from '../shared-storage.ts';
-import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../storage-group-list.ts';
+import { machinesNamed, makeStorageGroup, refuseTaken } from '../storage-group-list.ts';
+import { copyCount, newStorageGroupName } from '../storage-parameters.ts';
 
 export const newStorageGroup = declareCommand({
   name: 'New-StorageGroup',

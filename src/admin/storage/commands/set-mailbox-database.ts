@@ -6,7 +6,7 @@ import { limitSettings } from '../../../settings/mailbox-settings.ts';
 import { provisioningSettings } from '../../../settings/provisioning-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { findStorageGroup } from '../../objects.ts';
-import { setLimits } from '../../recipients/mailboxes.ts';
+import { setLimits } from '../../recipients/mailbox-rows.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
 import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
 

@@ -16,12 +16,13 @@ import { member, traitsOf } from '../../../cluster/register/register-document.ts
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '../../objects.ts';
-import { copyCount, mustAllowCopies } from '../../placement/place-copies.ts';
+import { mustAllowCopies } from '../../placement/place-copies.ts';
 import { attachCommand, detachCommand, fenceCommand, fenceOf, force, storageGroupIdentity } from '../../schemas.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
 import { untilServed } from '../../until-applied.ts';
-import { newStorageGroupName, refused } from '../storage-group-list.ts';
+import { refused } from '../storage-group-list.ts';
 import { mustKeepLocks } from '../storage-locks.ts';
+import { copyCount, newStorageGroupName } from '../storage-parameters.ts';
 
 export const setStorageGroup = declareCommand({
   name: 'Set-StorageGroup',

@@ -3,7 +3,8 @@ import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag, force, name, storageGroupIdentity } from '../../schemas.ts';
 import { choosePassiveCopy } from '../passive-copy.ts';
-import { dataHostNames, fromArchive, maxBytesPerSecond, requestSeed } from '../seed-request.ts';
+import { requestSeed } from '../seed-request.ts';
+import { dataHostNames, fromArchive, maxBytesPerSecond } from '../storage-parameters.ts';
 
 export const updateStorageGroupCopy = declareCommand({
   name: 'Update-StorageGroupCopy',

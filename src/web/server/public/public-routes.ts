@@ -11,7 +11,7 @@ import {
   type PublicPorts,
   publicPorts,
 } from '../../../admin/internet/public-services.ts';
-import { mailAddress } from '../../../admin/schemas.ts';
+import { mailAddressIn } from '../../../admin/text-forms.ts';
 import { KIB } from '../../../base/units.ts';
 import type { InternetSettings } from '../../../settings/internet-settings.ts';
 import { appleProfile, autoconfig, autodiscover, autodiscoverError, type ClientSettings } from './client-settings.ts';
@@ -85,7 +85,7 @@ function accepted(site: PublicSite, domain: string): string | undefined {
 function clientSettingsFor(site: PublicSite, given: unknown, hostname: string): ClientSettings | undefined {
   const settings = site.settings();
   // A plus in a query is a blank, and few clients escape it.
-  const address = mailAddress.safeParse(typeof given === 'string' ? given.replaceAll(' ', '+') : given).data;
+  const address = mailAddressIn(typeof given === 'string' ? given.replaceAll(' ', '+') : given);
   if (settings.fqdn === '' || (given !== undefined && address === undefined)) return undefined;
   const asked = acceptedDomainOf(site, hostname) ?? accepted(site, hostname) ?? site.acceptedDomains()[0] ?? '';
   const domain = accepted(site, address?.split('@')[1] ?? asked);

@@ -12,6 +12,7 @@ import { NO_RULES } from '../../../mail/sieve/simple-rules.ts';
 import type { Mailbox } from '../../../store/mail-store.ts';
 import type { StorageGroup } from '../../../store/storage-group.ts';
 import { newMessage } from '../../../store/testing/store-world.ts';
+import { describeCatalog } from '../command-catalog.ts';
 import { createAdminApi } from '../http.ts';
 import { actions, type InputOf } from './actions.ts';
 import { ANNA, BO, HOST, pageWorld } from './testing/page-world.ts';
@@ -86,7 +87,15 @@ test('self-service: the port of administration: takes no session of a person, an
     history: never,
     live: { latest: never, rest: never, noticed: never },
   };
-  const admin = createAdminApi({ ...parts, tokenSha256, site, port: 443, isOurs: () => false, logger: silentLogger });
+  const admin = createAdminApi({
+    ...parts,
+    catalog: describeCatalog,
+    tokenSha256,
+    site,
+    port: 443,
+    isOurs: () => false,
+    logger: silentLogger,
+  });
   const headers = { host: 'mail.example.test', authorization: `Bearer ${await enter(ANNA)}` };
   for (const url of ['/api/v1/commands', '/api/v1/picture', '/metrics', '/my/mailbox'])
     assert.equal((await admin.inject({ url, headers })).statusCode, 401, url);

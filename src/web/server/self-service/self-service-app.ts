@@ -11,21 +11,16 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
-import { bearerTokenOf, connectionKey, openApp, type ServerOptions } from '../http.ts';
+import { bearerTokenOf, openApp, type ServerOptions } from '../http.ts';
+import { connectionKey } from '../http-server.ts';
 import { foreignRequest, type OwnHost } from '../own-host.ts';
-import { addPageFiles, type Page, type PageFiles, sendPage } from '../pages.ts';
+import { addPageFiles, type PageFiles, selfServicePage, sendPage } from '../pages.ts';
 import { isPublic } from '../public/public-routes.ts';
 import { placeOf } from '../session-routes.ts';
 import { type Action, type ActionParts, actions, entrances, type Visit } from './actions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { UserLogins, type UserLoginsOptions } from './user-logins.ts';
 import { type SessionUser, UserSessions } from './user-sessions.ts';
-
-export const selfServicePage: Page = {
-  name: 'self-service',
-  title: 'My mailbox',
-  withoutScript: 'This page needs JavaScript.',
-};
 
 export interface SelfServiceOptions extends UserLoginsOptions, Omit<ActionParts, 'logins'> {
   readonly files: PageFiles | undefined;
@@ -34,7 +29,7 @@ export interface SelfServiceOptions extends UserLoginsOptions, Omit<ActionParts,
   readonly logger: Logger;
 }
 
-type Place = Pick<ServerOptions, 'certificate' | 'certificateFor'> & Pick<OwnHost, 'port' | 'isOurs'>;
+type Place = Pick<ServerOptions, 'certificate' | 'certificateFor' | 'shared'> & Pick<OwnHost, 'port' | 'isOurs'>;
 
 /** The app, not yet listening. Its sessions end when it is closed. */
 export function createSelfService(options: SelfServiceOptions, place: Place): FastifyInstance {

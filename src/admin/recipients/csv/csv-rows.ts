@@ -2,7 +2,7 @@
  * Parses CSV (RFC 4180, with any delimiter). Each row has its first line number, for error messages. A quote is special
  * only at the start of a cell, so that an inch sign in a name does no harm.
  */
-import { Problem } from '../../base/problem.ts';
+import { Problem } from '../../../base/problem.ts';
 
 export interface CsvRow {
   /** From 1 on. */

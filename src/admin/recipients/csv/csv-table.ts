@@ -2,7 +2,7 @@
  * Reads a table as spreadsheets save it: with commas, semicolons or tabs, a title above the header row, and extra
  * columns in any order. All faulty rows are reported at once, by line number.
  */
-import { Problem } from '../../base/problem.ts';
+import { Problem } from '../../../base/problem.ts';
 import { type CsvRow, csvRows } from './csv-rows.ts';
 
 /**

@@ -1,0 +1,67 @@
+/** The HTTP or HTTPS server of one port, with its timeouts and connection limits. It needs no Fastify. */
+import { createServer, type Server } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
+import type { Socket } from 'node:net';
+import type { SecureContext, SecureContextOptions } from 'node:tls';
+import { callbackify } from 'node:util';
+import { adminLimits } from '../../admin/limits.ts';
+import { ConnectionBounds } from './connection-bounds.ts';
+
+export interface ServerCertificate {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+/** The TLS options, used at startup and after each renewal of the certificate. */
+export function secureOptions({ certificate: cert, key }: ServerCertificate): SecureContextOptions {
+  return { cert, key, minVersion: 'TLSv1.2' };
+}
+
+export interface TlsOptions {
+  /** In PEM format. Without it, the port serves plain HTTP. */
+  readonly certificate?: ServerCertificate;
+  /** Selects a certificate by the SNI name. If it returns undefined, `certificate` is used. */
+  readonly certificateFor?: (name: string) => Promise<SecureContext | undefined>;
+}
+
+export interface BoundedServer {
+  readonly server: Server;
+  readonly bounds: ConnectionBounds;
+}
+
+/** Replaces Fastify's own server, which would wait a minute for a silent client. The caller handles `request`. */
+export function openServer({ certificate, certificateFor }: TlsOptions): BoundedServer {
+  const bounds = new ConnectionBounds({
+    strangers: adminLimits.httpStrangers,
+    strangersPerAddress: adminLimits.httpStrangersPerAddress,
+  });
+  const { httpSilenceMs, httpRequestTimeoutMs, httpConnections } = adminLimits;
+  const timeouts = {
+    headersTimeout: httpSilenceMs,
+    requestTimeout: httpRequestTimeoutMs,
+    keepAliveTimeout: httpSilenceMs,
+    connectionsCheckingInterval: httpSilenceMs / 10,
+  };
+  const server: Server =
+    certificate === undefined
+      ? createServer(timeouts)
+      : createTlsServer({
+          ...timeouts,
+          handshakeTimeout: httpSilenceMs,
+          ...secureOptions(certificate),
+          ...(certificateFor && { SNICallback: callbackify(certificateFor) }),
+        });
+  server.maxConnections = httpConnections;
+  // This event has the TCP socket, so connections count even before their TLS handshake.
+  server.on('connection', (socket: Socket) => {
+    const key = connectionKey(socket);
+    bounds.opened({ key, address: socket.remoteAddress ?? '', end: () => socket.destroy() });
+    socket.once('close', () => bounds.closed(key));
+  });
+  return { server, bounds };
+}
+
+/** The key is the same for a TCP socket and for the TLS socket on top of it. */
+export function connectionKey({ remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress} ${remotePort}`;
+}
