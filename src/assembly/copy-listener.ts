@@ -63,7 +63,7 @@ export class CopyListener {
     if (refusal !== undefined) throw refusal;
     switch (hello.service) {
       case MAIL_SERVICE:
-        return this.#parts.mail.serve(channel, hello['isService'] === true);
+        return this.#parts.mail.serve(channel, hello);
       case IMAP_SERVICE:
       case POP3_SERVICE:
       case MANAGESIEVE_SERVICE:

@@ -80,7 +80,7 @@ export class CopyPeer {
         onClose: (reason) => this.#lost(rpc, reason),
       });
       this.#rpc = rpc;
-      channel.send(encodeHello({ service: MAIL_SERVICE }));
+      channel.send(encodeHello({ service: MAIL_SERVICE, wantsLogins: true }));
       this.#pingLater(rpc);
     } catch (error) {
       if (!isProblem(error)) logger.error({ endpoint, error: messageOf(error) }, 'copy: cannot connect');

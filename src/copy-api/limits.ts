@@ -145,5 +145,14 @@ export const directoryLimits = {
   reportRetryMs: 15 * MINUTE_MS,
 };
 
+/** For verified passwords (directory/login/known-logins.ts), at a front end and at the active copy. */
+export const knownLoginLimits = {
+  /** After the last login, or the last notice of one. */
+  lifeMs: 12 * HOUR_MS,
+  /** How often a password that stays in use is announced again, so that other front ends keep it too. */
+  announceEveryMs: HOUR_MS,
+  maxEntries: 10_000,
+};
+
 /** How often a channel to a copy is asked for a sign of life, and tried again when it is lost. */
 export type ChannelPace = Pick<typeof directoryLimits, 'reconnectMaxMs' | 'pingIntervalMs' | 'pingTimeoutMs'>;

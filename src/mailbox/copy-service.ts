@@ -8,10 +8,10 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
-import { decodeBody, encodeBody, handler, handlersOf } from '../base/wire/method.ts';
+import { encodeBody, handler, handlersOf } from '../base/wire/method.ts';
 import type { Channel } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
-import { type CopyState, copyNotices, loginSeenSchema } from '../copy-api/copy-protocol.ts';
+import { type CopyHello, type CopyState, copyNotices } from '../copy-api/copy-protocol.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { piecesFrom } from '../copy-api/message-pieces.ts';
 import { PlacementClaims } from '../copy-api/placement-claims.ts';
@@ -39,6 +39,7 @@ import { pinnedHandler, recipientHandlers } from './handlers/recipient-handlers.
 import { referenceHandlers } from './handlers/reference-handlers.ts';
 import { ruleHandlers } from './handlers/rule-handlers.ts';
 import { settingsHandlers } from './handlers/settings-handlers.ts';
+import { LoginRelay } from './login-relay.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
 import { renewalHandler, returnHandler } from './returned-mail.ts';
 import { trackDelivery } from './tracked-mail.ts';
@@ -94,6 +95,7 @@ export class CopyService {
   /** Connections of commands and background tasks. They stay open when idle, but bring no mail clients. */
   readonly #services = new WeakSet<Rpc>();
   readonly #claims: PlacementClaims;
+  readonly #logins: LoginRelay;
   #store: CopyStore | undefined;
   #outgoing: OutgoingWork | undefined;
   #state: CopyState;
@@ -101,6 +103,7 @@ export class CopyService {
   constructor(options: CopyServiceOptions) {
     this.#options = options;
     this.#claims = new PlacementClaims(options.clock);
+    this.#logins = new LoginRelay(options);
     const { storageGroup, host } = options;
     this.#state = { storageGroup, host, active: false, epoch: 0, lossy: false, mode: 'sync' };
   }
@@ -116,7 +119,7 @@ export class CopyService {
   }
 
   /** Serves a channel whose hello named the mail service. The client gets the state at once. */
-  serve(channel: Channel, isService = false): void {
+  serve(channel: Channel, hello?: CopyHello): void {
     const { clock, gate } = this.#options;
     const announce = handler(mailMethods.announce, (body, served: Served) =>
       handleDelivery(
@@ -139,22 +142,15 @@ export class CopyService {
         ...handlersOf([handler(mailMethods.ping, () => undefined)], gate, () => undefined),
       },
       keepNothing: [mailMethods.deliver.name],
-      notices: { [copyNotices.loginSeen]: (body) => this.#passOn(rpc, body) },
+      notices: { [copyNotices.loginSeen]: (body) => this.#logins.passOn(rpc, body, this.#clients) },
       onClose: () => this.#clients.delete(rpc),
       onInternalError: (method, error) =>
         this.#options.logger.error({ method, error: messageOf(error) }, 'mail service: internal error'),
     });
     this.#clients.add(rpc);
-    if (isService) this.#services.add(rpc);
+    if (hello?.['isService'] === true) this.#services.add(rpc);
     rpc.notify(copyNotices.state, encodeBody(this.#state));
-  }
-
-  #passOn(from: Rpc, body: Buffer): void {
-    const method = copyNotices.loginSeen;
-    const call = { caller: from.channel.remoteHost, service: method, roles: ['access'] as const };
-    if (this.#options.gate(call) !== undefined) return;
-    decodeBody(loginSeenSchema, body);
-    for (const client of this.#clients) if (client !== from) client.notify(method, body);
+    if (hello?.['wantsLogins'] === true) this.#logins.replayTo(rpc);
   }
 
   /** Starts serving. Call it once the store is open for changes under `epoch`. */
@@ -172,6 +168,7 @@ export class CopyService {
   /** Stops serving. `epoch` is the highest that this copy has seen. */
   deactivate(epoch: number): void {
     this.#store = undefined;
+    this.#logins.clear();
     this.#change({ ...this.#state, active: false, epoch, lossy: false });
   }
 

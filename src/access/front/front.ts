@@ -7,7 +7,7 @@ import tls from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { ConnectionLimiter, type ConnectionLimits } from '../../base/wire/connection-limiter.ts';
+import { ConnectionLimiter, type ConnectionLimits, LISTEN_BACKLOG } from '../../base/wire/connection-limiter.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { ReadScheduler } from '../../base/wire/read-scheduler.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -107,7 +107,7 @@ function listen(
 ): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen(port, address, () => {
+    server.listen(port, address, LISTEN_BACKLOG, () => {
       server.off('error', reject);
       server.on('error', (error) => logger.error({ error: messageOf(error) }, `${protocol.name}: listener error`));
       const bound = server.address();

@@ -1,6 +1,12 @@
 /** Limits a front end's connections: in total, and for each address that is not trusted. */
 import { AddressSet } from './address-set.ts';
 
+/**
+ * For a port to which all clients reconnect after a failover. The kernel lowers it to `net.core.somaxconn`. With Node's
+ * default of 511 the kernel drops the others' handshakes, and they wait for ever longer retransmission timeouts.
+ */
+export const LISTEN_BACKLOG = 65_535;
+
 export interface ConnectionLimits {
   readonly maxConnections: number;
   readonly maxConnectionsPerAddress: number;

@@ -7,16 +7,10 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
-import { HOUR_MS } from '../../base/units.ts';
 import { decodeBody, encodeBody } from '../../base/wire/method.ts';
-import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { copyNotices, loginSeenSchema } from '../../copy-api/copy-protocol.ts';
-
-export const knownLoginLimits = {
-  /** After the last login. */
-  lifeMs: 12 * HOUR_MS,
-  maxEntries: 10_000,
-};
+import { knownLoginLimits } from '../../copy-api/limits.ts';
 
 export interface StoredPassword {
   readonly mailboxId: number;
@@ -27,6 +21,13 @@ export interface StoredPassword {
 interface KnownLogin {
   readonly proof: Buffer;
   readonly untilMs: number;
+  /** The last notice of it that this front end sent or received. Absent if no copy was active. */
+  readonly announced: Announcement | undefined;
+}
+
+interface Announcement {
+  readonly epoch: number;
+  readonly atMs: number;
 }
 
 export class KnownLogins {
@@ -47,7 +48,8 @@ export class KnownLogins {
   listenTo(finder: CopyFinder): void {
     finder.onLoginSeen((body) => {
       const { mailboxId, proof } = decodeBody(loginSeenSchema, body);
-      this.#keep(nameOf({ mailboxId, storageGroup: finder.storageGroup }), Buffer.from(proof, 'hex'));
+      const name = nameOf({ mailboxId, storageGroup: finder.storageGroup });
+      this.#keep(name, Buffer.from(proof, 'hex'), this.#announcementAt(finder.active()));
     });
   }
 
@@ -62,20 +64,34 @@ export class KnownLogins {
     const known = this.#known.get(name);
     if (known === undefined || known.untilMs < this.#clock.monotonicMs()) return false;
     if (!timingSafeEqual(known.proof, proof)) return false;
-    this.#keep(name, proof);
+    if (this.#isRecent(known.announced, stored)) this.#keep(name, proof, known.announced);
+    else this.seen(proof, stored);
     return true;
   }
 
-  /** It was right, as its hash has shown. */
+  /** Remembers a correct password, and announces it to the other front ends. */
   seen(proof: Buffer, stored: StoredPassword): void {
-    this.#keep(nameOf(stored), proof);
-    const finder = this.#finders.find(({ storageGroup }) => storageGroup === stored.storageGroup);
-    const notice = encodeBody({ mailboxId: stored.mailboxId, proof: proof.toString('hex') });
-    finder?.active()?.rpc.notify(copyNotices.loginSeen, notice);
+    const copy = this.#activeCopyOf(stored);
+    this.#keep(nameOf(stored), proof, this.#announcementAt(copy));
+    copy?.rpc.notify(copyNotices.loginSeen, encodeBody({ mailboxId: stored.mailboxId, proof: proof.toString('hex') }));
   }
 
-  #keep(name: string, proof: Buffer): void {
-    this.#known.set(name, { proof, untilMs: this.#clock.monotonicMs() + knownLoginLimits.lifeMs });
+  /** A copy that has become active since then does not have the login, and the other front ends let it expire. */
+  #isRecent(announced: Announcement | undefined, stored: StoredPassword): boolean {
+    if (announced === undefined || announced.epoch !== this.#activeCopyOf(stored)?.epoch) return false;
+    return this.#clock.monotonicMs() - announced.atMs < knownLoginLimits.announceEveryMs;
+  }
+
+  #activeCopyOf(stored: StoredPassword): ActiveCopy | undefined {
+    return this.#finders.find(({ storageGroup }) => storageGroup === stored.storageGroup)?.active();
+  }
+
+  #announcementAt(copy: ActiveCopy | undefined): Announcement | undefined {
+    return copy && { epoch: copy.epoch, atMs: this.#clock.monotonicMs() };
+  }
+
+  #keep(name: string, proof: Buffer, announced: Announcement | undefined): void {
+    this.#known.set(name, { proof, untilMs: this.#clock.monotonicMs() + knownLoginLimits.lifeMs, announced });
   }
 }
 

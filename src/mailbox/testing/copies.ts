@@ -6,6 +6,7 @@ import type { Channel } from '../../base/wire/network.ts';
 import { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { acceptLanes } from '../../copy-api/copy-lanes.ts';
 import { type CopyHello, copyEndpoint, decodeHello, LANES_SERVICE } from '../../copy-api/copy-protocol.ts';
+import { type ChannelPace, directoryLimits } from '../../copy-api/limits.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { CopyStore } from '../committed.ts';
 import { CopyService } from '../copy-service.ts';
@@ -37,13 +38,14 @@ export class Copies {
     return this.#epoch;
   }
 
-  finder(from = 'hub'): CopyFinder {
+  finder(from = 'hub', pace: ChannelPace = directoryLimits): CopyFinder {
     return new CopyFinder({
       network: this.network.host(from),
       clock: this.#clock,
       logger: silentLogger,
       storageGroup: this.storageGroup,
       hosts: HOSTS,
+      pace,
     });
   }
 
@@ -72,7 +74,7 @@ export class Copies {
     const accept = (channel: Channel): void =>
       channel.onFrame((frame) => {
         const hello = decodeHello(frame);
-        if (hello.service === 'mail') service.serve(channel);
+        if (hello.service === 'mail') service.serve(channel, hello);
         else if (hello.service === LANES_SERVICE && this.knowsLanes) acceptLanes(channel, accept);
         else if (hello.service === LANES_SERVICE) channel.close('there is no such service');
         else this.onOther?.(hello, channel, host);

@@ -5,6 +5,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import { LISTEN_BACKLOG } from '../../base/wire/connection-limiter.ts';
 
 export interface ListeningPort {
   readonly port: number;
@@ -71,7 +72,7 @@ export class FurtherListeners {
         this.#logger.warn({ address, port: port.port, reason: messageOf(error) }, 'cannot listen');
       this.#silent.add(place);
     });
-    listener.listen(port.port, address, () => this.#silent.delete(place));
+    listener.listen(port.port, address, LISTEN_BACKLOG, () => this.#silent.delete(place));
   }
 
   close(): void {

@@ -25,7 +25,7 @@ function openWorld() {
     const service = new CopyService({ storageGroup, host, clock, logger: silentLogger, gate: () => undefined });
     network.host(host).listen(copyEndpoint(host, storageGroup), (channel) => {
       counts.connections += 1;
-      channel.onFrame((hello) => service.serve(channel, decodeHello(hello)['isService'] === true));
+      channel.onFrame((hello) => service.serve(channel, decodeHello(hello)));
     });
     return service;
   };
