@@ -3,7 +3,7 @@
  * memory, with stand-ins for the copies. Times are simulated, so these figures are the same on every machine.
  */
 import { measureManyNodes } from '../src/sim/many-nodes/measure-many-nodes.ts';
-import type { PartOptions } from './part.ts';
+import { isSelected, type PartOptions } from './part.ts';
 import { oneDecimal, printTable, whole } from './table.ts';
 
 const QUICK_SHAPES = [2, 4, 8, 64].map((nodes) => ({ nodes, storageGroups: 2 * nodes }));
@@ -13,7 +13,7 @@ export async function benchSimulatedClusters({ isQuick, only }: PartOptions): Pr
   const rows: string[][] = [];
   for (const shape of isQuick ? QUICK_SHAPES : SHAPES) {
     const name = `simulated: ${shape.nodes} nodes, ${shape.storageGroups} groups`;
-    if (!name.includes(only.toLowerCase())) continue;
+    if (!isSelected(name, only)) continue;
     const figures = await measureManyNodes(shape);
     const wholes = [figures.coldStartMs, figures.takeoverMs, figures.afterOutageMs, figures.activationsAfterOutage];
     rows.push([name, ...wholes.map(whole), oneDecimal(figures.requestsPerSecond), whole(figures.bytesPerSecond)]);

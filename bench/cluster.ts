@@ -13,7 +13,7 @@ import { clusterWork, type Work } from './cluster-work.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { ImapProbe } from './imap-probe.ts';
 import { indexed } from './indexed.ts';
-import type { PartOptions } from './part.ts';
+import { isSelected, type PartOptions } from './part.ts';
 import { processorSeconds } from './processes.ts';
 import { oneDecimal, printTable, twoDecimals, whole } from './table.ts';
 import { atMost, printTargets, type Target } from './targets.ts';
@@ -64,12 +64,7 @@ type Times = typeof TIMES;
 export async function benchCluster(options: PartOptions): Promise<void> {
   const { folder, isQuick, only } = options;
   const all: Measured[] = [];
-  for (const shape of SHAPES.filter(({ name }) =>
-    only
-      .toLowerCase()
-      .split('|')
-      .some((part) => name.includes(part)),
-  )) {
+  for (const shape of SHAPES.filter(({ name }) => isSelected(name, only))) {
     const groups = GROUPS_PER_NODE * shape.nodes;
     const words = Object.entries({ witness: shape.witness, nodes: shape.nodes, groups, copies: 2 }).map(
       ([name, value]) => `--${name}=${value}`,

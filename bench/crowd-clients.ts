@@ -1,6 +1,6 @@
 /**
- * Many mail programs that wait for mail, in a process of its own: each has logged in, selected its inbox and said IDLE.
- * When told so, each wants an answer, and whoever is cut off comes again at once, as mail programs do.
+ * A process with many IMAP clients, each of which has logged in, selected its inbox and sent IDLE. On its parent's
+ * message each sends a command. A client that is disconnected reconnects at once, as mail clients do.
  *
  * Started by crowd.ts, with its task as JSON in the only argument.
  */
@@ -14,12 +14,12 @@ export interface CrowdTask {
   readonly users: readonly { readonly address: string; readonly password: string }[];
 }
 
-export type CrowdWord =
+export type CrowdReport =
   | { readonly type: 'idle' }
   /** `atMs`: on CLOCK_MONOTONIC. */
   | { readonly type: 'served'; readonly atMs: number; readonly cutOff: number };
 
-/** So many log in at once before the measurement; after it, all do. */
+/** Concurrent logins before the measurement. After the failover, all clients log in at once. */
 const ENTERING = 100;
 const RETRY_MS = 250;
 const ANSWER_LIMIT_MS = 5_000;
@@ -30,13 +30,13 @@ let served = 0;
 let cutOff = 0;
 let isAsking = false;
 
-/** What is said after each tagged OK. */
+/** The command that follows each tagged OK. */
 const STEPS = ['b SELECT INBOX', 'c IDLE'];
 
 class Client {
   readonly #login: string;
   #socket: Socket | undefined;
-  #said = 0;
+  #step = 0;
   #wasIdle = false;
   #isServed = false;
   #limit: NodeJS.Timeout | undefined;
@@ -49,10 +49,10 @@ class Client {
   }
 
   start(): void {
-    this.#said = 0;
+    this.#step = 0;
     const socket = connect({ host: task.address, port: task.port, noDelay: true });
     this.#socket = socket;
-    // While an address moves nobody may answer.
+    // While the address moves, a connection may get no response.
     if (isAsking) this.#limit = setTimeout(() => socket.destroy(), ANSWER_LIMIT_MS);
     socket.on('error', () => undefined);
     socket.on('data', (bytes: Buffer) => this.#onLines(bytes.toString('latin1')));
@@ -64,9 +64,9 @@ class Client {
   }
 
   #onLines(text: string): void {
-    if (text.startsWith('* OK ') && this.#said === 0) this.#socket?.write(this.#login);
+    if (text.startsWith('* OK ') && this.#step === 0) this.#socket?.write(this.#login);
     if (/^[ab] (NO|BAD) /m.test(text)) return void this.#socket?.destroy();
-    if (/^[ab] OK/m.test(text)) this.#socket?.write(`${STEPS[this.#said++]}\r\n`);
+    if (/^[ab] OK/m.test(text)) this.#socket?.write(`${STEPS[this.#step++]}\r\n`);
     if (/^\+ /m.test(text)) this.#nowIdle();
     if (/^d OK/m.test(text)) this.#nowServed();
   }
@@ -82,19 +82,19 @@ class Client {
     if (!isAsking || this.#isServed) return;
     this.#isServed = true;
     served += 1;
-    if (served === task.clients) say({ type: 'served', atMs: machineClock.monotonicMs(), cutOff });
+    if (served === task.clients) report({ type: 'served', atMs: machineClock.monotonicMs(), cutOff });
   }
 
   #lost(): void {
     clearTimeout(this.#limit);
     if (this.#isServed) return;
-    if (this.#wasIdle && this.#said === STEPS.length) cutOff += 1;
+    if (this.#wasIdle && this.#step === STEPS.length) cutOff += 1;
     setTimeout(() => this.start(), RETRY_MS * (0.5 + Math.random()));
   }
 }
 
-function say(word: CrowdWord): void {
-  process.send?.(word);
+function report(message: CrowdReport): void {
+  process.send?.(message);
 }
 
 const clients = Array.from({ length: task.clients }, (_, number) => new Client(number, enterNext));
@@ -102,7 +102,7 @@ let next = 0;
 
 function enterNext(): void {
   waiting += 1;
-  if (waiting === task.clients) say({ type: 'idle' });
+  if (waiting === task.clients) report({ type: 'idle' });
   clients[next++]?.start();
 }
 

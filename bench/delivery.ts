@@ -1,10 +1,10 @@
 /**
- * Messages per second that are acknowledged over LMTP by the cluster that `holdfast demo` starts: every 250 stands on
- * two synced copies. Hub, both mailbox nodes and the load generator share the cores of this machine and its one disk,
- * so a second machine would only make these figures better.
+ * Messages per second that the demo cluster acknowledges over LMTP, each after both copies have synced it. The hub,
+ * both mailbox nodes and the load generator share this machine's cores and its one disk.
  *
- * With --peer Dovecot is given the same, with its one copy on the same disk. The two take several short turns: a
- * shared machine changes its speed by a half within a minute.
+ * With --peer, Dovecot gets the same load, with its one copy on the same disk. The two alternate in short turns,
+ * because a shared machine's speed changes by half within a minute. With --baseline alone, the part measures the CPU
+ * time per message of a cluster that has just started.
  */
 import { MIB } from '../src/base/units.ts';
 import { startDovecot } from '../tests/support/dovecot.ts';
@@ -12,7 +12,7 @@ import { DemoCluster, pause } from './demo-cluster.ts';
 import { Load } from './load.ts';
 import type { LoadResult, LoadTask } from './load-generator.ts';
 import { type DiskFigures, diskLine, measureDisk } from './machine.ts';
-import type { PartOptions } from './part.ts';
+import { checkSelection, type Figures, isSelected, type PartOptions } from './part.ts';
 import {
   busySeconds,
   type ProcessFacts,
@@ -35,7 +35,7 @@ interface Measured {
   readonly setting: Setting;
   readonly load: LoadResult;
   readonly shares: readonly ProcessShare[];
-  /** Cores that others than cluster and generator used meanwhile: where it is not near 0, the figures are too low. */
+  /** The cores that other programs used meanwhile. Unless it is near 0, the rates are too low. */
   readonly othersCores: number;
 }
 
@@ -49,7 +49,7 @@ interface ProcessShare {
 const USERS = 64;
 const SIZES = [5_000, 50_000, 1_000_000];
 const CONNECTIONS = [1, 16, 64, 256];
-/** The setting that targets are stated for, and whose processes are looked at. */
+/** The setting that targets are stated for, and whose CPU time is shown by process. */
 const TARGET: Setting = { messageBytes: 5_000, connections: 64 };
 const QUICK: readonly Setting[] = [
   { messageBytes: 5_000, connections: 1 },
@@ -58,12 +58,17 @@ const QUICK: readonly Setting[] = [
   { messageBytes: 1_000_000, connections: 16 },
 ];
 const WARM_UP_MS = 1_500;
-/** A server that runs for months has long been compiled for what it does. */
+/** Gives V8 time to optimise, as it has on a server that has run for months. */
 const PEER_WARM_UP_MS = 6_000;
 const PEER_TURNS = 5;
 const PEER_TURN_MS = 2_500;
 
-/** Our rate for one of Dovecot's. */
+/** The CPU time per message is measured after each of these times under load. */
+const WARM_UPS_MS = [10_000, 30_000];
+const QUICK_WARM_UPS_MS = [2_000, 6_000];
+const WARM_UP_SETTING: Setting = { messageBytes: 5_000, connections: 16 };
+
+/** `target` is our rate divided by Dovecot's. */
 const PEER_SETTINGS: readonly (Setting & { readonly target: number })[] = [
   { messageBytes: 5_000, connections: 1, target: 1.5 },
   { messageBytes: 5_000, connections: 16, target: 3 },
@@ -72,18 +77,54 @@ const PEER_SETTINGS: readonly (Setting & { readonly target: number })[] = [
   { messageBytes: 1_000_000, connections: 16, target: 1 },
 ];
 
-export async function benchDelivery(options: PartOptions): Promise<void> {
-  return options.withPeer ? besideDovecot(options) : ours(options);
+export async function benchDelivery(options: PartOptions): Promise<Figures> {
+  if (options.withPeer) return await besideDovecot(options);
+  if (options.isCompared) return await whileWarmingUp(options);
+  await ours(options);
+  return {};
 }
 
-async function besideDovecot({ folder, isQuick, only }: PartOptions): Promise<void> {
-  const cluster = await DemoCluster.start(folder, USERS, 'all');
+function nameOf({ messageBytes, connections }: Setting): string {
+  return `${sizeName(messageBytes)}, ${connections} connection${connections === 1 ? '' : 's'}`;
+}
+
+/** The layout and the CPU time are those of `besideDovecot`. Each measurement is also warm-up for the next. */
+async function whileWarmingUp(options: PartOptions): Promise<Figures> {
+  const [warmUpsMs, measureMs] = options.isQuick ? [QUICK_WARM_UPS_MS, 2_000] : [WARM_UPS_MS, 10_000];
+  const cluster = await DemoCluster.start(options, USERS, 'all');
+  try {
+    const place = { address: cluster.addressOf((await cluster.settled()).activeHost), port: cluster.port('lmtp') };
+    const recipients = cluster.description.users.map((user) => user.address);
+    const figures: Record<string, number> = {};
+    const rows: Cell[][] = [];
+    let loadedMs = 0;
+    for (const totalMs of warmUpsMs) {
+      const task = { ...place, ...WARM_UP_SETTING, recipients, warmUpMs: totalMs - loadedMs, measureMs, rate: 0 };
+      const load = await new Load(task).result();
+      loadedMs = totalMs + measureMs;
+      const name = `${nameOf(WARM_UP_SETTING)}, after ${totalMs / 1_000} s`;
+      figures[`${name}: CPU ms a message`] = processorMsOf([load]);
+      figures[`${name}: messages/s`] = rateOf([load]);
+      rows.push([totalMs / 1_000, whole(rateOf([load])), twoDecimals(processorMsOf([load])), load.failed]);
+    }
+    const head = ['warm-up s', 'messages/s', 'CPU ms a message', 'failed'];
+    printTable(`delivery: LMTP to a new cluster (${nameOf(WARM_UP_SETTING)})`, head, rows);
+    return figures;
+  } finally {
+    await cluster.stop();
+  }
+}
+
+async function besideDovecot(options: PartOptions): Promise<Figures> {
+  const { folder, isQuick, only } = options;
+  checkSelection([...PEER_SETTINGS.map(nameOf), 'rules'], only);
+  const cluster = await DemoCluster.start(options, USERS, 'all');
   const dovecot = await startDovecot(folder, [], 'sdbox', PIGEONHOLE);
   try {
     if (dovecot === undefined) throw new Error('Dovecot needs root, and "npm run peers" to fetch it');
     const rows: Cell[][] = [];
-    const isChosen = (bytes: number): boolean => sizeName(bytes).toLowerCase().includes(only.toLowerCase());
-    for (const setting of PEER_SETTINGS.filter(({ messageBytes }) => isChosen(messageBytes))) {
+    const figures: Record<string, number> = {};
+    for (const setting of PEER_SETTINGS.filter((each) => isSelected(nameOf(each), only))) {
       const stolen = watchStolen();
       const turns = await takeTurns(cluster, dovecot.lmtpPort, setting, isQuick ? 1 : PEER_TURNS);
       const [own, theirs] = [turns.map((turn) => turn.own), turns.map((turn) => turn.theirs)];
@@ -93,6 +134,9 @@ async function besideDovecot({ folder, isQuick, only }: PartOptions): Promise<vo
       const rates = [whole(rateOf(own)), whole(rateOf(theirs)), twoDecimals(rateOf(own) / rateOf(theirs))];
       const costs = [own, theirs].map((loads) => twoDecimals(processorMsOf(loads)));
       rows.push([sizeName(messageBytes), connections, ...rates, target, spread, ...costs, whole(stolen())]);
+      figures[`${nameOf(setting)}: messages/s`] = rateOf(own);
+      figures[`${nameOf(setting)}: rate / Dovecot's`] = rateOf(own) / rateOf(theirs);
+      figures[`${nameOf(setting)}: CPU ms a message`] = processorMsOf(own);
     }
     const head = [
       'message',
@@ -107,7 +151,8 @@ async function besideDovecot({ folder, isQuick, only }: PartOptions): Promise<vo
       'stolen %',
     ];
     if (rows.length > 0) printTable('delivery: LMTP, ours on two synced copies, Dovecot on one', head, rows);
-    if ('rules'.includes(only.toLowerCase())) await benchRules(cluster, dovecot.lmtpPort, folder, isQuick);
+    if (isSelected('rules', only)) await benchRules(cluster, dovecot.lmtpPort, folder, isQuick);
+    return figures;
   } finally {
     await dovecot?.stop();
     await cluster.stop();
@@ -122,7 +167,7 @@ function rateOf(loads: readonly LoadResult[]): number {
   return sumOf(loads, 'acknowledged') / sumOf(loads, 'seconds');
 }
 
-/** For a message. */
+/** CPU time per message. */
 function processorMsOf(loads: readonly LoadResult[]): number {
   return (1_000 * sumOf(loads, 'serverSeconds')) / sumOf(loads, 'acknowledged');
 }
@@ -145,7 +190,7 @@ async function takeTurns(
   while (turns.length < count) {
     const warmUpMs = turns.length === 0 ? PEER_WARM_UP_MS : WARM_UP_MS;
     const { activeHost } = await cluster.settled();
-    // Where the server's address leads.
+    // The floating address leads to the active node's front end.
     const own = await loadAt({ address: cluster.addressOf(activeHost), port: cluster.port('lmtp') }, warmUpMs);
     await cluster.settled();
     const bystanders = cluster.processes().map(({ pid }) => pid);
@@ -169,7 +214,7 @@ async function ours({ folder, isQuick }: PartOptions): Promise<void> {
   }
 }
 
-/** Small messages first: the target's memory is that of a cluster that has seen nothing larger. */
+/** Small messages first: the memory at `TARGET` is that of a cluster that has received nothing larger. */
 function allSettings(): Setting[] {
   return SIZES.flatMap((messageBytes) => CONNECTIONS.map((connections) => ({ messageBytes, connections })));
 }
@@ -249,9 +294,7 @@ function printRates(measured: readonly Measured[], disk: DiskFigures): void {
   printTable('delivery: LMTP, acknowledged when both copies have synced', head, rows);
   for (const { setting, load } of measured) {
     if (load.firstFailure === undefined) continue;
-    process.stdout.write(
-      `${sizeName(setting.messageBytes)}, ${setting.connections} connections: first failure: ${load.firstFailure}\n`,
-    );
+    process.stdout.write(`${nameOf(setting)}: first failure: ${load.firstFailure}\n`);
   }
 }
 
@@ -275,6 +318,5 @@ function printShares({ setting, load, shares }: Measured): void {
   const own = perMessage(load.processorSeconds);
   rows.push(['load generator', twoDecimals(load.processorSeconds / load.seconds), own, '', '', '', '', '', '']);
   const head = ['process', 'cores', 'us/message', ...THREAD_KINDS.map((kind) => `${kind} us`), 'MiB', 'peak MiB'];
-  const what = `${sizeName(setting.messageBytes)}, ${setting.connections} connections`;
-  printTable(`delivery: where the processor's time goes (${what})`, head, rows);
+  printTable(`delivery: CPU time by process (${nameOf(setting)})`, head, rows);
 }

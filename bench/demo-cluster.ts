@@ -1,8 +1,4 @@
-/**
- * The cluster that is measured: the same demo that a user starts, with its own folder and ports, and what the system
- * knows of its processes.
- */
-
+/** The cluster that is measured: the demo that a user starts, in its own folder and on its own ports. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
@@ -15,6 +11,7 @@ import { clusterFiles, hostFiles } from '../src/platform/config/cluster-files.ts
 import { loadConfig } from '../src/platform/config/config.ts';
 import type { DemoDescription } from '../src/tools/demo/demo-file.ts';
 import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
+import type { PartOptions } from './part.ts';
 import { type ProcessFacts, processesOf } from './processes.ts';
 
 const COMMAND = fileURLToPath(new URL('../bin/holdfast', import.meta.url));
@@ -37,26 +34,32 @@ export class DemoCluster {
   readonly folder: string;
   #demo: ChildProcess;
   readonly #mode: string;
+  readonly #program: string;
 
-  private constructor(folder: string, demo: ChildProcess, mode: string) {
+  private constructor(folder: string, demo: ChildProcess, mode: string, program: string) {
     this.folder = folder;
     this.#mode = mode;
     this.#demo = demo;
+    this.#program = program;
   }
 
-  /** In a new folder below `parent`. Tries other ports while some are in use. */
+  /**
+   * Starts in a new subfolder, and tries other ports while some are in use. `where` is a folder, for the working
+   * tree's build, or the options of a part that can also measure a baseline.
+   */
   static async start(
-    parent: string,
+    where: string | Pick<PartOptions, 'folder' | 'program'>,
     users: number,
     frontEnds: 'hub' | 'all' = 'hub',
     mode = 'sync',
     further: readonly string[] = [],
   ): Promise<DemoCluster> {
+    const { folder: parent, program } = typeof where === 'string' ? { folder: where, program: COMMAND } : where;
     const folder = mkdtempSync(join(parent, 'cluster-'));
     const first = Math.floor(Math.random() * BASE_PORTS);
     for (let attempt = 0; ; attempt++) {
       const basePort = FIRST_BASE_PORT + ((first + attempt) % BASE_PORTS) * BASE_PORT_STEP;
-      const { demo, output } = await launch(folder, [
+      const { demo, output } = await launch(program, folder, [
         '--fresh',
         '--port',
         String(basePort),
@@ -68,12 +71,12 @@ export class DemoCluster {
         mode,
         ...further,
       ]);
-      if (demo !== undefined) return new DemoCluster(folder, demo, mode);
+      if (demo !== undefined) return new DemoCluster(folder, demo, mode, program);
       if (!/port \d+ is in use/.test(output) || attempt === BASE_PORTS) throw new Error(output.trim());
     }
   }
 
-  /** As the demo describes itself now: a host that was started again has another process group. */
+  /** Read each time, because a restarted host has a new process group. */
   get description(): DemoDescription {
     return JSON.parse(readFileSync(join(this.folder, 'demo.json'), 'utf8')) as DemoDescription;
   }
@@ -82,7 +85,7 @@ export class DemoCluster {
     return this.description.ports[name] ?? 0;
   }
 
-  /** Where people come in at a host; with front ends at all of them. */
+  /** The address of a host's front end, if every host has one. */
   addressOf(host: string): string {
     const { data = '' } = this.description.hosts.find(({ name }) => name === host) ?? {};
     return loadConfig(data).clients?.address ?? this.description.address;
@@ -92,12 +95,12 @@ export class DemoCluster {
     return (await new AdminClient(findCluster(this.folder)).run({ command, parameters })).rows;
   }
 
-  /** The `holdfast` command for this cluster, in a process of its own. What it prints is dropped. */
+  /** Runs the `holdfast` command for this cluster, and discards its output. */
   async run(words: readonly string[]): Promise<void> {
-    await runHoldfast([...words, '--data', this.folder]);
+    await runHoldfast([...words, '--data', this.folder], this.#program);
   }
 
-  /** Of the first storage group. */
+  /** The folder of the host's copy of the first storage group. */
   copyFolder(host: string): string {
     const copies = hostFiles.copies(clusterFiles.host(this.folder, host));
     return join(copies, readdirSync(copies).find((name) => statSync(join(copies, name)).isDirectory()) ?? '');
@@ -108,12 +111,12 @@ export class DemoCluster {
     return stateOf(row);
   }
 
-  /** Until both copies hold everything again. In async mode none is said to: there, until one serves. */
+  /** Waits until all copies are in sync. In async mode none ever is, so it waits until one is active. */
   async settled(): Promise<GroupState> {
     return present((await this.allSettled())[0], 'A cluster has a storage group');
   }
 
-  /** The same of every storage group. */
+  /** The same for every storage group. */
   async allSettled(): Promise<readonly GroupState[]> {
     const deadline = performance.now() + SETTLE_LIMIT_MS;
     for (;;) {
@@ -121,7 +124,7 @@ export class DemoCluster {
       const isWhole = ({ inSync, copies }: GroupState) => this.#mode === 'async' || inSync.length === copies.length;
       const state = states.find((each) => each.activeHost === '' || !isWhole(each));
       if (state === undefined) return states;
-      if (performance.now() > deadline) throw new Error(`In sync is still only ${state.inSync.join(', ')}`);
+      if (performance.now() > deadline) throw new Error(`Only ${state.inSync.join(', ')} is in sync`);
       await pause(POLL_MS);
     }
   }
@@ -135,7 +138,7 @@ export class DemoCluster {
   }
 
   async startHost(host: string): Promise<void> {
-    const child = spawn(COMMAND, ['demo', 'start-host', host, '--data', this.folder], {
+    const child = spawn(this.#program, ['demo', 'start-host', host, '--data', this.folder], {
       stdio: 'ignore',
     });
     await new Promise((resolve) => child.once('exit', resolve));
@@ -145,18 +148,18 @@ export class DemoCluster {
     await this.run(['demo', 'kill-host', host]);
   }
 
-  /** All hosts stop, and their files stay. */
+  /** Stops all hosts, and keeps their files. */
   async halt(): Promise<void> {
     await end(this.#demo);
   }
 
   async resume(): Promise<void> {
-    const { demo, output } = await launch(this.folder, ['--users', '1']);
+    const { demo, output } = await launch(this.#program, this.folder, ['--users', '1']);
     if (demo === undefined) throw new Error(output.trim());
     this.#demo = demo;
   }
 
-  /** It may be called again. */
+  /** Stops all hosts, and removes their files. Idempotent. */
   async stop(): Promise<void> {
     await end(this.#demo);
     rmSync(this.folder, { recursive: true, force: true });
@@ -172,18 +175,19 @@ function stateOf(row: Row): GroupState {
   };
 }
 
-export async function runHoldfast(words: readonly string[]): Promise<void> {
-  const child = spawn(COMMAND, words, { stdio: ['ignore', 'ignore', 'pipe'] });
-  const [said, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);
-  if (code !== 0) throw new Error(`holdfast ${words.join(' ')} failed: ${said.trim()}`);
+export async function runHoldfast(words: readonly string[], program = COMMAND): Promise<void> {
+  const child = spawn(program, words, { stdio: ['ignore', 'ignore', 'pipe'] });
+  const [errors, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);
+  if (code !== 0) throw new Error(`holdfast ${words.join(' ')} failed: ${errors.trim()}`);
 }
 
 async function launch(
+  program: string,
   folder: string,
   options: readonly string[],
 ): Promise<{ demo: ChildProcess | undefined; output: string }> {
   const args = ['demo', '--data', folder, ...options];
-  const demo = spawn(COMMAND, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const demo = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   const ready = await new Promise<boolean>((resolve) => {
     const limit = setTimeout(() => resolve(false), START_LIMIT_MS);

@@ -1,17 +1,16 @@
 /**
- * How long clients wait when the active host dies: kill -9 of its whole process group under load. Two clocks run from
- * the kill. The first stops when a client that did not exist before has logged in over IMAP, selected its inbox and got
- * an answer (the new active copy serves). The second stops at the first LMTP success for a message that was begun after
- * the kill: the hub's own queue may be what it stands on, for no longer than the failover lasts.
+ * How long clients wait when the active host dies: kill -9 of its whole process group under load. Two times are taken
+ * from the kill. The first ends when a new IMAP client has logged in and selected its inbox. The second ends at the
+ * first LMTP success for a message that was begun after the kill, which the hub may have queued until the failover.
  *
- * The killed host is started again, and both copies are in sync, before the next round.
+ * The killed host is restarted, and both copies are in sync, before the next round.
  */
 import { machineClock } from '../src/platform/process/machine.ts';
-import { benchCrowds } from './crowd.ts';
+import { benchCrowds, crowdNames } from './crowd.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { ImapProbe } from './imap-probe.ts';
 import { Load } from './load.ts';
-import type { PartOptions } from './part.ts';
+import { checkSelection, type Figures, isSelected, type PartOptions } from './part.ts';
 import { median } from './percentiles.ts';
 import { type Cell, printTable, whole } from './table.ts';
 
@@ -24,20 +23,28 @@ interface Round {
 const USERS = 8;
 const ROUNDS = 10;
 const QUICK_ROUNDS = 3;
-/** As much as leaves the cores some air: a client's wait is measured here, not a machine that is overrun. */
+/** Low enough to leave CPU time free, so that overload does not add to the wait. */
 const RATE = 200;
 const CONNECTIONS = 16;
-/** Mail programs that wait for mail. */
+const FIRST_CLIENT = 'first client';
+/** Numbers of idle IMAP clients. */
 const CROWDS = [1_000, 5_000];
 const QUICK_CROWDS = [200];
 const ROUND_LIMIT_MS = 60_000;
-/** Longer than any round: it is told to stop. */
+/** Longer than all rounds, after which the load is stopped. */
 const LOAD_LIMIT_MS = 1_800_000;
-/** The lease's renewals have no fixed phase to the kill. */
+/** A random delay keeps the kill from having a fixed phase to the lease's renewals. */
 const MAX_PHASE_MS = 1_000;
 
-export async function benchFailover({ folder, isQuick }: PartOptions): Promise<void> {
-  const cluster = await DemoCluster.start(folder, USERS);
+export async function benchFailover(options: PartOptions): Promise<Figures> {
+  const { isQuick, only } = options;
+  checkSelection([FIRST_CLIENT, ...crowdNames], only);
+  const first = isSelected(FIRST_CLIENT, only) ? await benchFirstClient(options) : {};
+  return { ...first, ...(await benchCrowds(options, isQuick ? QUICK_CROWDS : CROWDS)) };
+}
+
+async function benchFirstClient(options: PartOptions): Promise<Figures> {
+  const cluster = await DemoCluster.start(options, USERS);
   const { address, ports, users } = cluster.description;
   const load = new Load({
     address,
@@ -51,16 +58,19 @@ export async function benchFailover({ folder, isQuick }: PartOptions): Promise<v
   });
   try {
     const rounds: Round[] = [];
-    for (let round = 0; round < (isQuick ? QUICK_ROUNDS : ROUNDS); round++) rounds.push(await failOver(cluster, load));
+    while (rounds.length < (options.isQuick ? QUICK_ROUNDS : ROUNDS)) rounds.push(await failOver(cluster, load));
     const { acknowledged, failed, firstFailure } = await load.stop();
     print(rounds);
     process.stdout.write(
       `\nload: ${whole(acknowledged)} messages acknowledged, ${failed} transactions failed (first: ${firstFailure ?? 'none'})\n`,
     );
+    return {
+      [`${FIRST_CLIENT}: IMAP served, p50 ms`]: median(rounds.map((round) => round.imapMs)),
+      [`${FIRST_CLIENT}: LMTP success, p50 ms`]: median(rounds.map((round) => round.deliveryMs)),
+    };
   } finally {
     await cluster.stop();
   }
-  await benchCrowds(folder, isQuick ? QUICK_CROWDS : CROWDS);
 }
 
 async function failOver(cluster: DemoCluster, load: Load): Promise<Round> {

@@ -9,7 +9,7 @@ import { Worker } from 'node:worker_threads';
 import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { DISTURBANCES, deliver, logIn, type Place, placesOf } from './disturbances.ts';
-import type { PartOptions } from './part.ts';
+import { isSelected, type PartOptions } from './part.ts';
 import { forgetPeak, type ProcessFacts, peakBytes, watchStolen } from './processes.ts';
 import { Sleeper } from './sleeper.ts';
 import { type Cell, milliseconds, printTable, whole } from './table.ts';
@@ -42,7 +42,7 @@ export async function benchFairness({ folder, only, isBusy, mode }: PartOptions)
     sleeper = new Sleeper();
     const before = await epochOf(cluster);
     const rows: Cell[][] = [];
-    for (const name of Object.keys(DISTURBANCES).filter((each) => each.toLowerCase().includes(only.toLowerCase())))
+    for (const name of Object.keys(DISTURBANCES).filter((each) => isSelected(each, only)))
       rows.push(await rowOf(cluster, name));
     printTable(
       `fairness: the longest that others wait while one user does this, in mode ${mode}${isBusy ? ', with every core busy' : ''}`,

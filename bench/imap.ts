@@ -1,18 +1,18 @@
 /**
  * How long an IMAP client waits for what costs a server most: large folders, whole messages, many small commands. With
- * --peer the same client asks Dovecot for the same, turn by turn.
+ * --peer the same client sends Dovecot the same commands, in alternation.
  */
 import { type FilledFolder, type PrivateDovecot, startDovecot } from '../tests/support/dovecot.ts';
 import { DemoCluster } from './demo-cluster.ts';
 import { allMails, fillFolder, mailsOf, type SizeOf } from './imap-mail.ts';
 import { indexed } from './indexed.ts';
-import type { PartOptions } from './part.ts';
+import { checkSelection, type Figures, isSelected, type PartOptions } from './part.ts';
 import { median } from './percentiles.ts';
 import { wordOf } from './prose.ts';
 import { type ImapServer, QuickImap } from './quick-imap.ts';
 import { type Cell, milliseconds, printTable, twoDecimals, whole } from './table.ts';
 
-/** With the user of the large folders. */
+/** A server, with the user who owns the large folders. */
 interface Server extends ImapServer {
   /** The same server, with the user of each small mailbox. */
   readonly people: readonly ImapServer[];
@@ -20,10 +20,10 @@ interface Server extends ImapServer {
 
 interface Measure {
   readonly what: string;
-  /** Our time for one of Dovecot's. */
+  /** Our time divided by Dovecot's. */
   readonly target: number;
   readonly turns?: number;
-  /** In ms. */
+  /** Returns the time in ms. */
   readonly run: (server: Server, turn: number) => Promise<number>;
 }
 
@@ -33,11 +33,11 @@ interface Sizes {
 }
 
 const TURNS = 5;
-/** For what is soon done: a server that runs for months has long been compiled for it. */
+/** Short measurements need more turns before V8 has optimised them, as it has on a long-running server. */
 const SHORT_TURNS = 21;
 const USUAL_MESSAGES = 5_000;
 const SMALL_COMMANDS = 1_000;
-/** Each has a mailbox of its own, with so many messages of 5 KB. */
+/** Each session has its own mailbox, with OWN_MESSAGES messages of 5 KB. */
 const SESSIONS = 16;
 const OWN_MESSAGES = 500;
 const RARE_WORD = wordOf(2_000);
@@ -81,21 +81,24 @@ const MEASURES: readonly Measure[] = [
   },
 ];
 
-export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions): Promise<void> {
-  const measures = MEASURES.filter(({ what }) => what.toLowerCase().includes(only.toLowerCase()));
-  if (measures.length === 0)
-    throw new Error(`no row is called "${only}": there are ${MEASURES.map(({ what }) => what).join('; ')}`);
-  const sizes = isQuick ? { messages: 10_000, bodies: 1_000 } : { messages: 100_000, bodies: 10_000 };
-  const cluster = await DemoCluster.start(folder, 1 + SESSIONS, 'all');
+export async function benchImap(options: PartOptions): Promise<Figures> {
+  const { folder, isQuick, isCompared, withPeer, only } = options;
+  const names = MEASURES.map(({ what }) => what);
+  checkSelection(names, only);
+  const measures = MEASURES.filter(({ what }) => isSelected(what, only));
+  const all = isQuick ? { messages: 10_000, bodies: 1_000 } : { messages: 100_000, bodies: 10_000 };
+  // A comparison fills a new cluster for every turn, so it omits the large inbox if no row opens it.
+  const sizes = isCompared && measures.every(({ what }) => what.includes('bodies')) ? { ...all, messages: 0 } : all;
+  const cluster = await DemoCluster.start(options, 1 + SESSIONS, 'all');
   let dovecot: PrivateDovecot | undefined;
   try {
     const { users } = cluster.description;
-    // An address of the server that moves is held by the node that serves.
+    // The floating address leads to the active node's front end.
     const address = cluster.addressOf((await cluster.settled()).activeHost);
     const place = { address, port: cluster.port('imap') };
     const ours = serverOf(users.map(({ address: user, password }) => ({ ...place, user, password })));
     await fill(ours, sizes);
-    // That takes minutes. Rows that need no index are measured beside its work, which can only slow them.
+    // Indexing takes minutes. Rows that need no index are measured while it runs, which can only slow them.
     if (measures.some(({ what }) => what.startsWith('SEARCH'))) await indexed(cluster);
     if (withPeer) {
       dovecot = await startDovecot(folder, foldersOf(ours, sizes), 'sdbox');
@@ -103,10 +106,18 @@ export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions
     }
     const servers = [ours, ...(dovecot === undefined ? [] : [sameUsersAt(dovecot, ours)])];
     const rows: Cell[][] = [];
-    for (const measure of measures) rows.push(await compare(measure, servers));
+    const figures: Record<string, number> = {};
+    for (const measure of measures) {
+      const [oursMs = Number.NaN, theirsMs] = await mediansOf(measure, servers);
+      const beside =
+        theirsMs === undefined ? [] : [milliseconds(theirsMs), twoDecimals(oursMs / theirsMs), measure.target];
+      rows.push([measure.what, milliseconds(oursMs), ...beside]);
+      figures[`${measure.what}: ms`] = oursMs;
+    }
     const head = ['what', 'ms', ...(dovecot === undefined ? [] : ['Dovecot ms', 'ours / theirs', 'to reach'])];
     const { messages, bodies } = sizes;
     printTable(`imap: ${whole(messages)} messages in a folder, ${whole(bodies)} in another one`, head, rows);
+    return figures;
   } finally {
     await dovecot?.stop();
     await cluster.stop();
@@ -134,14 +145,12 @@ function foldersOf({ user, people }: Server, sizes: Sizes): readonly FilledFolde
   ];
 }
 
-/** The middle one of each server's turns. */
-async function compare({ what, target, run, turns = TURNS }: Measure, servers: readonly Server[]): Promise<Cell[]> {
+/** The median of each server's turns, in ms. */
+async function mediansOf({ run, turns = TURNS }: Measure, servers: readonly Server[]): Promise<number[]> {
   const taken: number[][] = servers.map(() => []);
   for (let turn = 0; turn < turns; turn++)
     for (const [index, server] of servers.entries()) taken[index]?.push(await run(server, turn));
-  const [ours = Number.NaN, theirs] = taken.map(median);
-  if (theirs === undefined) return [what, milliseconds(ours)];
-  return [what, milliseconds(ours), milliseconds(theirs), twoDecimals(ours / theirs), target];
+  return taken.map(median);
 }
 
 async function fill(server: Server, sizes: Sizes): Promise<void> {
@@ -157,8 +166,8 @@ function largeFolders({ messages, bodies }: Sizes): readonly { name: string; cou
   return [
     { name: 'INBOX', count: messages, sizeOf: () => 1_000 },
     { name: 'Usual', count: USUAL_MESSAGES, sizeOf: () => 1_000 },
-    { name: 'Bodies', count: bodies, sizeOf: (number) => 5_000 + ((number * 7_919) % 45_000) },
-  ];
+    { name: 'Bodies', count: bodies, sizeOf: (number: number) => 5_000 + ((number * 7_919) % 45_000) },
+  ].filter(({ count }) => count > 0);
 }
 
 const ownMails = (person: number): Iterable<Buffer> => mailsOf(person, OWN_MESSAGES, () => 5_000);
@@ -203,7 +212,7 @@ function intoNewFolder(verb: 'COPY' | 'MOVE'): Measure['run'] {
     const client = await QuickImap.open(server);
     await client.run('SELECT Bodies');
     if (verb === 'MOVE') {
-      // What is moved is gone, and the next row wants it.
+      // Move copies, because the next turn needs the originals.
       await client.run(`CREATE Copies${turn}`);
       await client.run(`COPY 1:* Copies${turn}`);
       await client.run(`SELECT Copies${turn}`);
@@ -215,7 +224,7 @@ function intoNewFolder(verb: 'COPY' | 'MOVE'): Measure['run'] {
   };
 }
 
-/** What mail programs do all day, each in a mailbox of its own. */
+/** The commands that mail clients send all day. Each session has its own mailbox. */
 function smallCommands(sessions: number): Measure['run'] {
   const commandOf = (number: number): string | undefined => {
     const message = 1 + ((number * 7) % OWN_MESSAGES);

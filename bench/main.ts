@@ -1,16 +1,17 @@
 /**
  * The one command that prints the tables of docs/reference/performance.md.
  *
- *   npm run bench                                 says what there is
+ *   npm run bench                                 lists the parts
  *   npm run bench -- delivery failover            these parts, one after the other
  *   npm run bench -- log --quick                  shorter
  *   npm run bench -- imap --peer                  beside Dovecot
- *   npm run bench -- imap --peer --only search    these rows alone
- *   npm run bench -- fairness --busy              while other programs want all cores
- *   npm run bench -- fairness --mode async        with every mail in the hub's log
- *   npm run bench -- store --data /mnt/disk       on another disk than the one of the temporary folder
+ *   npm run bench -- imap --peer --only search    only these rows
+ *   npm run bench -- fairness --busy              while other programs compete for all cores
+ *   npm run bench -- fairness --mode async        with every message in the hub's log
+ *   npm run bench -- store --data /mnt/disk       on a disk other than the temporary folder's
+ *   npm run bench -- rest --baseline HEAD~9       in alternation with that commit
  *
- * Each of several parts runs in a process of its own: memory that one has used must not be counted as another's.
+ * If several parts are named, each runs in its own process, so that one part's memory is not counted as another's.
  */
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -18,41 +19,50 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { present } from '../src/base/assert.ts';
 import { messageOf } from '../src/base/problem.ts';
+import { type Build, baselineBuild, compareBuilds, WORKING_TREE } from './baseline.ts';
 import { machineLine } from './machine.ts';
-import type { PartOptions } from './part.ts';
+import type { Figures, PartOptions } from './part.ts';
 
-interface Part {
-  readonly what: string;
-  run(options: PartOptions): Promise<void>;
-}
+type Part = { readonly what: string } & (
+  | { readonly rounds?: never; readonly run: (options: PartOptions) => Promise<void> }
+  /** A part that can be compared with a baseline. `rounds` is the default of --rounds. */
+  | { readonly rounds: number; readonly run: (options: PartOptions) => Promise<Figures> }
+);
 
-/**
- * Each loads its own modules only: everything that is in the heap is marked again and again while buffers come and go.
- */
+/** Each part loads only its own modules, because every garbage collection marks all that is in the heap. */
 const PARTS: Readonly<Record<string, Part>> = {
   cluster: {
     what: 'what a message, a login, a takeover and the register cost with 2, 4 and 8 nodes',
     run: async (options) => (await import('./cluster.ts')).benchCluster(options),
   },
   console: {
-    what: 'processor time that an open page of the console costs a cluster at rest',
+    what: 'CPU time that an open page of the console costs a cluster at rest',
     run: async (options) => (await import('./console.ts')).benchConsole(options),
   },
   delivery: {
     what: 'messages/s acknowledged over LMTP with both copies synced',
+    rounds: 2,
     run: async (options) => (await import('./delivery.ts')).benchDelivery(options),
+  },
+  disk: {
+    what: 'bytes in packs, database, content index and log for each byte of the SpamAssassin corpus',
+    rounds: 1,
+    run: async (options) => (await import('./disk.ts')).benchDisk(options),
   },
   failover: {
     what: 'from a kill -9 of the active host to the first client that is served',
+    rounds: 1,
     run: async (options) => (await import('./failover.ts')).benchFailover(options),
   },
   fairness: {
-    what: 'how long others wait while one user does something that is much work',
+    what: 'how long other users wait while one runs an expensive command',
     run: async (options) => (await import('./fairness.ts')).benchFairness(options),
   },
   imap: {
-    what: 'how long a mail program waits, with large folders and with many small commands',
+    what: 'how long a mail client waits, with large folders and with many small commands',
+    rounds: 2,
     run: async (options) => (await import('./imap.ts')).benchImap(options),
   },
   index: {
@@ -64,7 +74,7 @@ const PARTS: Readonly<Record<string, Part>> = {
     run: async (options) => (await import('./log.ts')).benchLog(options),
   },
   outbox: {
-    what: 'what a queue of 100,000 messages for other domains, half of them dead, costs everybody else',
+    what: 'what a queue of 100,000 messages for other domains, half of them dead, costs other mail',
     run: async (options) => (await import('./outbox.ts')).benchOutbox(options),
   },
   relay: {
@@ -72,7 +82,8 @@ const PARTS: Readonly<Record<string, Part>> = {
     run: async (options) => (await import('./relay.ts')).benchRelay(options),
   },
   rest: {
-    what: 'processor time, memory and syncs of a cluster that does nothing, and of each further storage group',
+    what: 'CPU time, wake-ups, memory and syncs of an idle cluster, and of each further storage group',
+    rounds: 1,
     run: async (options) => (await import('./rest.ts')).benchRest(options),
   },
   size: {
@@ -89,8 +100,11 @@ const PARTS: Readonly<Record<string, Part>> = {
   },
 };
 
+const COMPARABLE = Object.keys(PARTS).filter((name) => PARTS[name]?.rounds !== undefined);
+
 const USAGE = `Usage
   npm run bench -- PART... [--quick] [--peer] [--busy] [--mode MODE] [--only TEXT] [--data DIR]
+                           [--baseline COMMIT [--rounds N]]
 
 Parts
 ${Object.entries(PARTS)
@@ -100,74 +114,79 @@ ${Object.entries(PARTS)
 Options
   --quick       fewer rows, shorter times
   --peer        gives Dovecot the same work (imap, delivery); as root, after "npm run peers"
-  --busy        other programs want all cores meanwhile (fairness)
+  --busy        other programs compete for all cores (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
-  --only TEXT   only the rows whose names contain TEXT (cluster, imap, fairness, delivery with --peer);
-                cluster takes several, as in 'pair|4 nodes'
-  --data DIR    measures the disk on which DIR lies (default: the system's temporary folder)
+  --only TEXT   only the rows whose names contain TEXT (cluster, failover, fairness, imap, rest, delivery with --peer);
+                separate several with |, as in 'pair|4 nodes'
+  --data DIR    measures the disk that holds DIR (default: the system's temporary folder)
+  --baseline COMMIT
+                alternates with that commit, and prints both figures and their ratio (${COMPARABLE.join(', ')})
+  --rounds N    the turns that each build gets with --baseline (default: 2 for delivery and imap, otherwise 1)
 `;
 
-interface Choice {
-  readonly names: readonly string[];
-  readonly isQuick: boolean;
-  readonly withPeer: boolean;
-  readonly isBusy: boolean;
-  readonly mode: string;
-  readonly only: string;
-  readonly parent: string;
-}
+const OPTIONS = {
+  quick: { type: 'boolean', default: false },
+  peer: { type: 'boolean', default: false },
+  busy: { type: 'boolean', default: false },
+  mode: { type: 'string', default: 'sync' },
+  only: { type: 'string', default: '' },
+  data: { type: 'string', default: tmpdir() },
+  baseline: { type: 'string' },
+  rounds: { type: 'string' },
+} as const;
 
-function choose(words: readonly string[]): Choice {
-  const { values, positionals } = parseArgs({
-    args: [...words],
-    options: {
-      quick: { type: 'boolean' },
-      peer: { type: 'boolean' },
-      busy: { type: 'boolean' },
-      mode: { type: 'string', default: 'sync' },
-      only: { type: 'string', default: '' },
-      data: { type: 'string' },
-    },
-    allowPositionals: true,
-  });
-  const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
+function parse(args: string[]) {
+  const { values, positionals: names } = parseArgs({ args, options: OPTIONS, allowPositionals: true });
+  const unknown = names.find((name) => !Object.hasOwn(PARTS, name));
   if (unknown !== undefined) throw new Error(`there is no part "${unknown}"`);
-  const [isQuick, withPeer, isBusy] = [values.quick === true, values.peer === true, values.busy === true];
-  const { mode, only, data = tmpdir() } = values;
-  return { names: positionals, isQuick, withPeer, isBusy, mode, only, parent: resolve(data) };
+  if (values.baseline !== undefined && names.some((name) => !COMPARABLE.includes(name)))
+    throw new Error(`--baseline works only with ${COMPARABLE.join(', ')}`);
+  if (values.rounds !== undefined && (values.baseline === undefined || !/^[1-9]\d*$/.test(values.rounds)))
+    throw new Error('--rounds takes a positive whole number, and needs --baseline');
+  return { names, values };
 }
 
-async function runPart(name: string, { parent, ...how }: Choice): Promise<void> {
-  mkdirSync(parent, { recursive: true });
-  const folder = mkdtempSync(join(parent, 'holdfast-bench-'));
+type Values = ReturnType<typeof parse>['values'];
+
+async function runPart(name: string, values: Values): Promise<void> {
+  const part = present(PARTS[name], 'The name was checked');
+  process.stdout.write(`${machineLine()}\n`);
+  if (values.baseline === undefined || part.rounds === undefined)
+    return void (await runTurn<unknown>(part.run, WORKING_TREE, values));
+  const rounds = Number(values.rounds ?? (values.quick ? 1 : part.rounds));
+  await compareBuilds(name, baselineBuild(values.baseline), rounds, (build) => runTurn(part.run, build, values));
+  process.stdout.write('\n');
+}
+
+/** Runs a part once, in a new folder. */
+async function runTurn<T>(run: (options: PartOptions) => Promise<T>, { program }: Build, values: Values): Promise<T> {
+  const { quick: isQuick, peer: withPeer, busy: isBusy, mode, only, data, baseline } = values;
+  mkdirSync(data, { recursive: true });
+  const folder = mkdtempSync(join(resolve(data), 'holdfast-bench-'));
   try {
-    process.stdout.write(`${machineLine()}\n`);
-    await PARTS[name]?.run({ folder, ...how });
-    process.stdout.write('\n');
+    return await run({ folder, program, isCompared: baseline !== undefined, isQuick, withPeer, isBusy, mode, only });
   } finally {
     rmSync(folder, { recursive: true, force: true });
+    process.stdout.write('\n');
   }
 }
 
-async function runApart(name: string, { isQuick, withPeer, isBusy, mode, only, parent }: Choice): Promise<void> {
-  const how = [
-    ...(isQuick ? ['--quick'] : []),
-    ...(withPeer ? ['--peer'] : []),
-    ...(isBusy ? ['--busy'] : []),
-    ...(only === '' ? [] : ['--only', only]),
-  ];
-  const args = [fileURLToPath(import.meta.url), name, '--data', parent, '--mode', mode, ...how];
-  const child = spawn(process.execPath, args, { stdio: 'inherit' });
+async function runInOwnProcess(name: string, values: Values): Promise<void> {
+  const options = Object.entries(values).flatMap(([option, value]) => {
+    if (typeof value === 'string') return [`--${option}=${value}`];
+    return value ? [`--${option}`] : [];
+  });
+  const child = spawn(process.execPath, [fileURLToPath(import.meta.url), name, ...options], { stdio: 'inherit' });
   const code = await new Promise<number | null>((resolveCode) => child.once('exit', resolveCode));
   if (code !== 0) throw new Error(`the part ${name} failed`);
 }
 
 try {
-  const choice = choose(process.argv.slice(2));
-  const [first] = choice.names;
+  const { names, values } = parse(process.argv.slice(2));
+  const [first] = names;
   if (first === undefined) process.stdout.write(USAGE);
-  else if (choice.names.length === 1) await runPart(first, choice);
-  else for (const name of choice.names) await runApart(name, choice);
+  else if (names.length === 1) await runPart(first, values);
+  else for (const name of names) await runInOwnProcess(name, values);
 } catch (error) {
   process.stderr.write(`Cannot run the benchmark: ${messageOf(error)}. "npm run bench" lists the parts.\n`);
   process.exitCode = 1;

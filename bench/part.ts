@@ -1,15 +1,34 @@
-/** What every part of the benchmark is given. */
+/** What every part of the benchmark receives and returns. */
 export interface PartOptions {
   /** An existing folder on the disk that is measured, for this run alone. */
   readonly folder: string;
-  /** Fewer rows, shorter times: shows that it runs, and the order of magnitude. */
+  /** The `holdfast` command of the build that is measured. */
+  readonly program: string;
+  /** This run is one turn of a comparison with a baseline. */
+  readonly isCompared: boolean;
+  /** Fewer rows and shorter times, which show only the order of magnitude. */
   readonly isQuick: boolean;
-  /** The same work is given to the server that people compare us with. */
+  /** Dovecot is given the same work. */
   readonly withPeer: boolean;
-  /** Other programs want all cores meanwhile. */
+  /** Other programs compete for all cores. */
   readonly isBusy: boolean;
-  /** Of the storage group. */
+  /** The storage group's replication mode. */
   readonly mode: string;
-  /** Only rows whose name contains this, in any case; '' for all. Parts that know no rows pay no heed to it. */
+  /** Selects rows (see `isSelected`). Parts without named rows ignore it. */
   readonly only: string;
+}
+
+/** The results that are compared with a baseline's. Each name includes its unit. */
+export type Figures = Readonly<Record<string, number>>;
+
+/** Whether a row's name contains one of the texts that `|` separates in `only`, in any case. '' selects all rows. */
+export function isSelected(name: string, only: string): boolean {
+  const texts = only.toLowerCase().split('|');
+  return texts.some((text) => name.toLowerCase().includes(text));
+}
+
+/** Throws if `only` selects nothing, so that a misspelt name fails before a cluster is started. */
+export function checkSelection(names: readonly string[], only: string): void {
+  if (!names.some((name) => isSelected(name, only)))
+    throw new Error(`no row is called "${only}": there are ${names.join('; ')}`);
 }

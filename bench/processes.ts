@@ -1,7 +1,4 @@
-/**
- * What Linux tells of processes: who belongs to a group, how much memory is resident, which thread used how much time.
- */
-
+/** Reads from /proc which processes belong to a host, their memory, and the CPU time of their threads. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -9,7 +6,7 @@ import { KIB } from '../src/base/units.ts';
 
 export interface ProcessFacts {
   readonly host: string;
-  /** service, hub, access, copy: the first word behind the program. */
+  /** service, hub, access, copy: the program's first argument. */
   readonly role: string;
   readonly pid: number;
 }
@@ -20,7 +17,7 @@ export interface ProcessFacts {
 export const THREAD_KINDS = ['main', 'V8', 'pool', 'workers'] as const;
 export type ThreadKind = (typeof THREAD_KINDS)[number];
 
-/** Seconds of processor, user and system. */
+/** CPU seconds, user and system. */
 export type ProcessorTimes = Readonly<Record<ThreadKind, number>>;
 
 const TICKS_PER_SECOND = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }));
@@ -42,19 +39,26 @@ export function residentBytes(pid: number): number {
   return Number(line?.[1] ?? 0) * KIB;
 }
 
-/** Resident, with each shared page divided among those who share it. */
+/** Resident, with each shared page divided among the processes that share it. */
 export function proportionalBytes(pid: number): number {
   const line = /^Pss:\s+(\d+) kB/m.exec(read(`/proc/${pid}/smaps_rollup`));
   return Number(line?.[1] ?? 0) * KIB;
 }
 
-/** Of the threads that it has now, to the nanosecond: ticks are too coarse for a process at rest. */
+/** The CPU time of the current threads, to the nanosecond: ticks are too coarse for an idle process. */
 export function scheduledSeconds(pid: number): number {
   const counts = readFolder(`/proc/${pid}/task`).map((thread) => read(`/proc/${pid}/task/${thread}/schedstat`));
   return counts.reduce((sum, line) => sum + Number(line.split(' ', 1)[0]) / 1e9, 0);
 }
 
-/** The most that was ever resident. */
+/** The context switches of the current threads, voluntary or not. In an idle process nearly all follow a wake-up. */
+export function contextSwitches(pid: number): number {
+  const texts = readFolder(`/proc/${pid}/task`).map((thread) => read(`/proc/${pid}/task/${thread}/status`));
+  const counts = texts.flatMap((text) => [...text.matchAll(/voluntary_ctxt_switches:\s+(\d+)/g)]);
+  return counts.reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
+/** The peak resident size. */
 export function peakBytes(pid: number): number {
   const line = /VmHWM:\s+(\d+) kB/.exec(read(`/proc/${pid}/status`));
   return Number(line?.[1] ?? 0) * KIB;
@@ -75,29 +79,29 @@ export function processorTimes(pid: number): ProcessorTimes {
   return times;
 }
 
-/** Of all its threads, also those that have ended. */
+/** The CPU time of all threads, including those that have ended. */
 export function processorSeconds(pid: number): number {
   const fields = fieldsOf(read(`/proc/${pid}/stat`));
   return (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) / TICKS_PER_SECOND;
 }
 
-/** What all processors of the machine have worked since its start, for whomever; also what a hypervisor took away. */
+/** The busy time of all CPUs since boot, including steal time. */
 export function busySeconds(): number {
   return workedSeconds() + stolenSeconds();
 }
 
-/** The same without what was taken away. */
+/** The same without steal time. */
 export function workedSeconds(): number {
   const [user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0] = machineTicks();
   return (user + nice + system + irq + softIrq) / TICKS_PER_SECOND;
 }
 
-/** For so long the hypervisor has given a processor to another machine, although this one had work for it. */
+/** Steal time: this machine had work for a CPU, but the hypervisor gave it to another machine. */
 function stolenSeconds(): number {
   return (machineTicks()[7] ?? 0) / TICKS_PER_SECOND;
 }
 
-/** From now on: which share of all processors was stolen, in percent. */
+/** Returns a function that gives the steal time since this call, in percent of all CPUs. */
 export function watchStolen(): () => number {
   const [startMs, before] = [performance.now(), stolenSeconds()];
   return () => (100 * 1_000 * (stolenSeconds() - before)) / (performance.now() - startMs) / availableParallelism();
@@ -118,7 +122,7 @@ function groupOf(pid: string): number {
   return Number(fieldsOf(read(`/proc/${pid}/stat`))[2]);
 }
 
-/** Behind the name, which may hold anything: state, parent, group, … (proc_pid_stat(5)). */
+/** The fields after the name, which may contain any character: state, parent, group, … (proc_pid_stat(5)). */
 function fieldsOf(stat: string): string[] {
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }

@@ -1,4 +1,4 @@
-/** Figures as aligned text. The unit stands in the head of a column, so that a cell is a number alone. */
+/** Prints figures as aligned text. Units go in the column headings, so that a cell holds only a number. */
 import { columns } from '../scripts/columns.ts';
 
 export type Cell = string | number;
@@ -21,9 +21,12 @@ export function twoDecimals(value: number): string {
   return Number.isFinite(value) ? value.toFixed(2) : '-';
 }
 
-/** Of milliseconds, as many digits as mean something. */
-export function milliseconds(value: number): string {
+export function threeDigits(value: number): string {
   return value < 10 ? twoDecimals(value) : value < 100 ? oneDecimal(value) : whole(value);
+}
+
+export function milliseconds(value: number): string {
+  return threeDigits(value);
 }
 
 export function sizeName(bytes: number): string {

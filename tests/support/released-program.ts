@@ -18,14 +18,21 @@ export function skipWithout(commit: string): { readonly skip: string | false } {
 export function releasedProgram(t: TestContext, commit: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-release-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const [archive, program] = [join(folder, 'code.tar'), join(folder, 'holdfast')];
-  execFileSync('git', ['archive', '-o', archive, commit, 'src', 'scripts', 'package.json'], { cwd: ROOT });
-  execFileSync('tar', ['xf', archive, '-C', folder]);
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  // A bundle starts with half the work. The first release had none.
-  const build = join(folder, 'scripts/build.mjs');
-  if (existsSync(build)) execFileSync(process.execPath, [build]);
-  const main = existsSync(build) ? 'dist/main.js' : 'src/main.ts';
+  const [main, program] = [unpackRelease(commit, folder), join(folder, 'holdfast')];
   writeFileSync(program, `#!/bin/sh\nexec "${process.execPath}" "${folder}/${main}" "$@"\n`, { mode: 0o755 });
   return program;
+}
+
+/** Unpacks and builds a commit in `folder`, from which our packages must resolve. Returns the entry point's path. */
+export function unpackRelease(commit: string, folder: string): 'dist/main.js' | 'src/main.ts' {
+  const archive = join(folder, 'code.tar');
+  execFileSync('git', ['archive', '-o', archive, commit, 'src', 'scripts', 'package.json'], { cwd: ROOT });
+  execFileSync('tar', ['xf', archive, '-C', folder]);
+  rmSync(archive);
+  // A bundle starts with half the work. The first release had none.
+  const build = join(folder, 'scripts/build.mjs');
+  if (!existsSync(build)) return 'src/main.ts';
+  execFileSync(process.execPath, [build]);
+  return 'dist/main.js';
 }
