@@ -49,6 +49,8 @@ export interface LogDevice {
   append(name: string, position: number, chunks: Uint8Array[]): Promise<void>;
   /** Replaces `to`, durably. A `lazy` rename is durable only after the folder's next normal one, or `syncFolder`. */
   rename(from: string, to: string, options?: { readonly lazy: boolean }): Promise<void>;
+  /** Resolves when the input that has already arrived has been read, so that its records can share the next write. */
+  gather?(): Promise<void>;
   /** Waits for the calls made before, then lets go of all files. */
   close(): Promise<void>;
 }

@@ -197,9 +197,11 @@ export class GroupCommit {
 
   /** A small batch waits for the write in progress, so that more records share the next fdatasync. */
   #mayHandOver(): boolean {
-    if (this.#writesUnderWay === 0) return true;
-    const isLarge = this.#unsentBytes >= this.#options.fileSizeBytes * AHEAD_PART_OF_FILE;
-    return isLarge && this.#writesUnderWay < MAX_WRITES_UNDER_WAY;
+    return this.#writesUnderWay === 0 || (this.#isBatchLarge && this.#writesUnderWay < MAX_WRITES_UNDER_WAY);
+  }
+
+  get #isBatchLarge(): boolean {
+    return this.#unsentBytes >= this.#options.fileSizeBytes * AHEAD_PART_OF_FILE;
   }
 
   #onIdle(): void {
@@ -208,10 +210,12 @@ export class GroupCommit {
   }
 
   async #run(): Promise<void> {
+    const { device } = this.#options;
     do {
       if (this.#supply.failure !== undefined) throw this.#supply.failure;
       this.#prepareAhead();
       for (let turn = 0; turn < GATHERING_TURNS; turn++) await Promise.resolve();
+      if (this.#queue.length > 0 && !this.#isBatchLarge && device.gather !== undefined) await device.gather();
       const next = this.#queue[0];
       if (next === undefined) return;
       if ('frame' in next) this.#writeBatch(present(this.#target, 'Records follow the header of their file'));

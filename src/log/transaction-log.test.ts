@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeLsn } from '../base/lsn.ts';
 import { isProblem, Problem } from '../base/problem.ts';
+import { settle } from '../base/testing/manual-clock.ts';
 import { inspect } from './inspection.ts';
 import { MAX_WRITES_UNDER_WAY } from './limits.ts';
 import { encodeRecord, readFrame, saltOf } from './record.ts';
@@ -401,4 +402,21 @@ test('log: inspection of a closed file: finds it whole, or says which bytes and 
     assert.ok(fromByte <= bit >>> 3 && bit >>> 3 < toByte, `bit ${bit} outside ${fromByte}..${toByte}`);
   }
   assert.ok(!inspect(bytes.subarray(0, bytes.length - 512), 'E0000000002.log').healthy);
+});
+
+test('group commit: records arrive while the device gathers input: they share one write', async (t) => {
+  const { log, device } = await openWorld();
+  log.startEpoch(1, KIND, payloadOf(1));
+  await log.durable(log.endLsn);
+  const gathered = Promise.withResolvers<void>();
+  Object.assign(device, { gather: () => gathered.promise });
+  const writes = t.mock.method(device, 'append');
+  for (const number of [2, 3, 4]) {
+    log.append(KIND, payloadOf(number));
+    await settle();
+  }
+  gathered.resolve();
+  await log.durable(log.endLsn);
+  assert.equal(writes.mock.callCount(), 1);
+  await log.close();
 });

@@ -13,6 +13,7 @@ import { bytesInBlockBefore, FILE_BLOCK_BYTES, wholeBlocks } from '../../base/fi
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { MIB } from '../../base/units.ts';
 import type { LogDevice } from '../../log/disk.ts';
+import { yieldTurn } from '../process/machine.ts';
 import { startThread, threadLimits } from '../process/threads.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { alignedMemory, WRITER_HEAP } from './direct-file.ts';
@@ -97,6 +98,11 @@ export class ThreadLogDevice implements LogDevice {
       written.catch(() => undefined);
       at += length;
     }
+  }
+
+  /** One read from a TLS socket comes as several chunks, and each would otherwise start a write of its own. */
+  gather(): Promise<void> {
+    return yieldTurn();
   }
 
   rename(from: string, to: string, { lazy } = { lazy: false }): Promise<void> {

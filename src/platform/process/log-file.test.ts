@@ -33,6 +33,21 @@ test('log file: a write does not come back: nobody waits, the wait is told, and 
   assert.equal(file.waitedMs, 0);
 });
 
+test('log file: a flood of lines: the first are written one by one, and the rest together after 100 ms', async () => {
+  const path = join(folder, 'busy.log');
+  const clock = new ManualClock();
+  const file = new LogFile(openSync(path, 'a'), 1_000, clock);
+  for (let number = 0; number < 8; number++) {
+    file.write('a');
+    await once(file, 'drain');
+  }
+  for (const line of 'bcd') file.write(line);
+  await clock.advance(99);
+  assert.deepEqual([readFileSync(path, 'utf8'), file.waitedMs], ['aaaaaaaa', 0]);
+  await Promise.all([once(file, 'drain'), clock.advance(1)]);
+  assert.equal(readFileSync(path, 'utf8'), 'aaaaaaaabcd');
+});
+
 test('log file: the process ends: what waits is written', async () => {
   const path = join(folder, 'host.log');
   const logger = JSON.stringify(new URL('./pino-logger.ts', import.meta.url).href);

@@ -1,23 +1,29 @@
 /**
  * Writes a host's log to a file or terminal. Such writes cannot be non-blocking, and a hung disk would block the
- * serving thread, so they run on Node's pool, one at a time. The first line is written at once; a killed process loses
- * the lines queued behind it.
+ * serving thread, so they run on Node's pool, one at a time. A line is written at once, unless the process logs
+ * very many, as a busy hub does. A killed process loses the lines that wait.
  */
 import { EventEmitter } from 'node:events';
 import { write, writeSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
 
+/** Each write wakes a thread of the pool. Beyond this many in a period, lines wait for its end and share one. */
+const WRITES_PER_PERIOD = 8;
+const PERIOD_MS = 100;
+
 export class LogFile extends EventEmitter<Record<'error' | 'drop' | 'drain', []>> {
   readonly #descriptor: number;
   readonly #maxBytes: number;
-  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #clock: Clock;
   #waiting: Buffer[] = [];
   /** With those of the write under way. */
   #unwrittenBytes = 0;
   #writingSinceMs: number | undefined;
+  #period = { endMs: Number.NEGATIVE_INFINITY, writes: 0 };
+  #isPausing = false;
 
   /** Beyond `maxBytes` that wait, lines are dropped. After an `error` they wait for the next line. */
-  constructor(descriptor: number, maxBytes: number, clock: Pick<Clock, 'monotonicMs'>) {
+  constructor(descriptor: number, maxBytes: number, clock: Clock) {
     super();
     this.#descriptor = descriptor;
     this.#maxBytes = maxBytes;
@@ -47,10 +53,22 @@ export class LogFile extends EventEmitter<Record<'error' | 'drop' | 'drain', []>
     }
   }
 
+  #pause(delayMs: number): void {
+    this.#isPausing = true;
+    this.#clock.after(delayMs, () => {
+      this.#isPausing = false;
+      this.#writeWaiting();
+    });
+  }
+
   #writeWaiting(): void {
-    if (this.#writingSinceMs !== undefined || this.#waiting.length === 0) return;
+    if (this.#writingSinceMs !== undefined || this.#isPausing || this.#waiting.length === 0) return;
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs >= this.#period.endMs) this.#period = { endMs: nowMs + PERIOD_MS, writes: 0 };
+    if (this.#period.writes === WRITES_PER_PERIOD) return this.#pause(this.#period.endMs - nowMs);
+    this.#period.writes += 1;
     const bytes = Buffer.concat(this.#waiting.splice(0));
-    this.#writingSinceMs = this.#clock.monotonicMs();
+    this.#writingSinceMs = nowMs;
     write(this.#descriptor, bytes, (error, count) => {
       const writtenBytes = error === null ? count : 0;
       this.#writingSinceMs = undefined;
