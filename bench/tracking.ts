@@ -68,7 +68,7 @@ function fill(folder: string, events: number): void {
         { ...common, kind: 'RECEIVE', ...facts, ...said },
         { ...common, kind: 'DELIVER', folder: 'INBOX' },
       ];
-      lines.push(...both.map(printEvent));
+      lines.push(...both.map((event) => printEvent(event, event.atMs)));
     }
     writeFileSync(join(folder, fileName(firstMs, '1-0')), lines.join(''));
   }

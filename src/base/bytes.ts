@@ -6,6 +6,9 @@
 import { assert, assertUnsigned } from './assert.ts';
 import { Problem } from './problem.ts';
 
+/** Up to this length, copying in JavaScript is cheaper than the two calls into Node that measure and write a text. */
+const SHORT_TEXT_CHARACTERS = 64;
+
 export class ByteWriter {
   #buffer: Buffer;
   #length = 0;
@@ -78,11 +81,27 @@ export class ByteWriter {
   }
 
   string(text: string): this {
+    if (text.length <= SHORT_TEXT_CHARACTERS && this.#ascii(text)) return this;
     const length = Buffer.byteLength(text);
     this.varint(length);
     const at = this.#room(length);
     this.#buffer.write(text, at, 'utf8');
     return this;
+  }
+
+  /** Writes nothing and returns false if `text` is not ASCII. Its length must fit into a varint of one byte. */
+  #ascii(text: string): boolean {
+    const start = this.#room(1 + text.length);
+    const buffer = this.#buffer;
+    let bits = 0;
+    buffer[start] = text.length;
+    for (let index = 0; index < text.length; index++) {
+      const code = text.charCodeAt(index);
+      buffer[start + 1 + index] = code;
+      bits |= code;
+    }
+    if (bits >= 0x80) this.#length = start;
+    return bits < 0x80;
   }
 
   /** What was written, as a view of the writer's own memory: the writer must not be used again. */

@@ -181,7 +181,12 @@ function withoutComments(text: string): string {
   return result;
 }
 
-/** For a header field (RFC 5322 3.3), in UTC. */
+let lastFormatted = { second: Number.NaN, text: '' };
+
+/** For a header field (RFC 5322 3.3), in UTC. A busy hub asks for the same second many times. */
 export function formatMessageDate(timeMs: number): string {
-  return new Date(timeMs).toUTCString().replace('GMT', '+0000');
+  const second = Math.floor(Math.trunc(timeMs) / 1_000);
+  if (second !== lastFormatted.second)
+    lastFormatted = { second, text: new Date(timeMs).toUTCString().replace('GMT', '+0000') };
+  return lastFormatted.text;
 }

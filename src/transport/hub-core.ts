@@ -205,8 +205,9 @@ export class HubCore {
 
   async accept(message: IncomingMessage): Promise<Verdict> {
     const verdict = await this.#acceptance.accept(this.#withGuids(message));
-    const groups = new Set(message.recipients.flatMap((each) => (each.isOutgoing ? each.storageGroup : [])));
-    for (const storageGroup of groups) this.#pipelines.get(storageGroup)?.sender?.wake();
+    const outgoing = message.recipients.filter(({ isOutgoing }) => isOutgoing);
+    for (const name of new Set(outgoing.map(({ storageGroup }) => storageGroup)))
+      this.#pipelines.get(name)?.sender?.wake();
     return verdict;
   }
 

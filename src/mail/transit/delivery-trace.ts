@@ -50,11 +50,8 @@ export function encodeTrace(trace: DeliveryTrace): string {
   // Earlier versions look for the two lines above by position.
   if (submitter !== undefined) text += `\nsubmitter=${submitter}`;
   if (senderGuid !== undefined) text += `\nsender=${senderGuid}`;
-  for (const [key, found] of [
-    [RESULTS, results],
-    [SPAM, spam],
-  ])
-    if (found !== undefined && !CONTROLS.test(found)) text += `\n${key}\t${found}`;
+  if (results !== undefined && !CONTROLS.test(results)) text += `\n${RESULTS}\t${results}`;
+  if (spam !== undefined && !CONTROLS.test(spam)) text += `\n${SPAM}\t${spam}`;
   for (const [mailbox, name] of names) {
     const line = `\n${mailbox}\t${name}`;
     const isLine = name !== mailbox && !CONTROLS.test(mailbox + name);
@@ -74,23 +71,26 @@ export function hasAllNames(text: string): boolean {
 }
 
 export function decodeTrace(text: string): DeliveryTrace {
-  const [received = '', ...lines] = text.split('\n');
-  const names = lines.map((line) => line.split('\t')).filter((parts): parts is [string, string] => parts.length === 2);
-  const all = new Map(names);
-  const [results, spam] = [all.get(RESULTS), all.get(SPAM)];
-  for (const key of [RESULTS, SPAM]) all.delete(key);
-  const origin = origins.find((each) => lines[0] === ORIGIN + each);
-  const redirects = REDIRECTS.exec(lines[origin === undefined ? 0 : 1] ?? '')?.[1];
-  const [submitter] = lines.slice(0, 3).flatMap((line) => SUBMITTER.exec(line)?.[1] ?? []);
-  const [senderGuid] = lines.flatMap((line) => SENDER.exec(line)?.[1] ?? []);
-  return {
-    received,
-    ...(senderGuid !== undefined && { senderGuid }),
-    ...(submitter !== undefined && { submitter }),
-    ...(redirects !== undefined && { redirects: Number(redirects) }),
-    names: all,
-    ...(origin && { origin }),
-    ...(results !== undefined && { results }),
-    ...(spam !== undefined && { spam }),
-  };
+  const lines = text.split('\n');
+  const origin = origins.find((each) => lines[1] === ORIGIN + each);
+  const names = new Map<string, string>();
+  const trace: { -readonly [Name in keyof DeliveryTrace]: DeliveryTrace[Name] } = { received: lines[0] ?? '', names };
+  if (origin !== undefined) trace.origin = origin;
+  const first = origin === undefined ? 1 : 2;
+  for (let index = first; index < lines.length; index++) {
+    const line = lines[index] as string;
+    const [key = '', value, ...more] = line.split('\t');
+    if (value === undefined) {
+      const redirects = index === first ? REDIRECTS.exec(line)?.[1] : undefined;
+      const submitter = index <= 3 ? SUBMITTER.exec(line)?.[1] : undefined;
+      const senderGuid = SENDER.exec(line)?.[1];
+      if (redirects !== undefined) trace.redirects = Number(redirects);
+      if (submitter !== undefined) trace.submitter ??= submitter;
+      if (senderGuid !== undefined) trace.senderGuid ??= senderGuid;
+    } else if (more.length > 0) continue;
+    else if (key === RESULTS) trace.results = value;
+    else if (key === SPAM) trace.spam = value;
+    else names.set(key, value);
+  }
+  return trace;
 }

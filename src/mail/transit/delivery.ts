@@ -106,6 +106,8 @@ const announced = b.struct({
   bytes: b.rest,
 });
 
+const NO_BYTES = Buffer.alloc(0);
+
 export function encodeDelivery(delivery: Delivery): Buffer {
   assert(delivery.coming === undefined, 'All of the message is here');
   return Buffer.concat([encodeBeforeMessage(delivery), delivery.bytes]);
@@ -117,20 +119,28 @@ export function encodeBeforeMessage(delivery: Delivery): Buffer {
   assert(delivery.recipients.length <= deliveryLimits.maxRecipients, 'A delivery has a bounded number of recipients');
   const roomForTexts = 64 + 4 * (delivery.sender.length + delivery.trace.length) + 520 * delivery.recipients.length;
   const format = delivery.isOutgoing === true ? OUTGOING_FORMAT : FORMAT;
-  const before = { ...delivery, format, sizeBytes: sizeOf(delivery), bytes: Buffer.alloc(0) };
+  const { deliveryId, acceptedMs, sender, recipients, trace, structure } = delivery;
+  const sizeBytes = sizeOf(delivery);
+  const before = { format, deliveryId, acceptedMs, sender, recipients, trace, structure, sizeBytes, bytes: NO_BYTES };
   return b.encode(announced, before, roomForTexts + delivery.structure.length);
 }
 
 /** Problem('Malformed'). Message, structure and id are views into `encoded`, not copies. */
 export function decodeDelivery(encoded: Uint8Array): Delivery {
-  const { sizeBytes, ...delivery } = decodeAnnouncedDelivery(encoded);
-  if (delivery.bytes.length === sizeBytes) return delivery;
-  throw b.malformed('the message', `it has ${delivery.bytes.length} bytes in place of ${sizeBytes}`);
+  const fields = b.decode(announced, encoded);
+  if (fields.bytes.length === fields.sizeBytes) return deliveryOf(fields);
+  throw b.malformed('the message', `it has ${fields.bytes.length} bytes in place of ${fields.sizeBytes}`);
 }
 
 /** The same of a message of which only the beginning is here. Problem('Malformed') */
 export function decodeAnnouncedDelivery(encoded: Uint8Array): Delivery & { readonly sizeBytes: number } {
-  const { format, ...delivery } = b.decode(announced, encoded);
+  const fields = b.decode(announced, encoded);
+  return { ...deliveryOf(fields), sizeBytes: fields.sizeBytes };
+}
+
+function deliveryOf(fields: b.ValueOf<typeof announced>): Delivery {
+  const { format, deliveryId, acceptedMs, sender, recipients, trace, structure, bytes } = fields;
+  const delivery = { deliveryId, acceptedMs, sender, recipients, trace, structure, bytes };
   return format === OUTGOING_FORMAT ? { ...delivery, isOutgoing: true } : delivery;
 }
 

@@ -20,7 +20,8 @@ export interface Identified {
 /** Stands for the owner of an address that the migration could not resolve. No mailbox has it. */
 export const UNRESOLVED_GUID = '0'.repeat(32);
 
-const PREFIX = /^(?:([0-9a-f]{32})(!?)|\?) /;
+const GUID_CHARACTERS = 32;
+const GUID_PREFIX = /^[0-9a-f]{32}!? /;
 
 export function referenceTo({ guid, address }: Identified): string {
   return `${guid} ${address}`;
@@ -36,15 +37,17 @@ export function referenceOrAddress(address: string, guid: string | undefined): s
 }
 
 export function addressIn(reference: string): string {
-  return reference.replace(PREFIX, '');
+  return GUID_PREFIX.test(reference) || awaitsMigration(reference)
+    ? reference.slice(reference.indexOf(' ') + 1)
+    : reference;
 }
 
 export function guidIn(reference: string): string | undefined {
-  return PREFIX.exec(reference)?.[1];
+  return GUID_PREFIX.test(reference) ? reference.slice(0, GUID_CHARACTERS) : undefined;
 }
 
 export function isKeeper(reference: string): boolean {
-  return PREFIX.exec(reference)?.[2] === '!';
+  return reference[GUID_CHARACTERS] === '!' && GUID_PREFIX.test(reference);
 }
 
 export function awaitsMigration(reference: string): boolean {

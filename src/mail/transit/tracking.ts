@@ -86,11 +86,13 @@ export function trackOutcomes(
   outcomes: readonly RecipientOutcome[],
   common: CommonFields = {},
 ): void {
-  const id = trackingIdOf(message);
-  for (const same of Map.groupBy(outcomes, ({ kind, detail, folder }) => `${kind} ${folder}\n${detail}`).values()) {
+  const [id, sender] = [trackingIdOf(message), message.sender];
+  const { subject, messageId, client, login, sizeBytes, verdict } = common;
+  const keyOf = ({ kind, detail, folder }: RecipientOutcome): string => `${kind} ${folder}\n${detail}`;
+  for (const same of outcomes.length === 1 ? [outcomes] : Map.groupBy(outcomes, keyOf).values()) {
     const { kind, detail, folder } = same[0] as RecipientOutcome;
     const recipients = same.map(({ recipient }) => addressIn(recipient));
-    track({ id, kind, sender: message.sender, recipients, detail, folder, ...common });
+    track({ id, kind, sender, recipients, detail, folder, subject, messageId, client, login, sizeBytes, verdict });
   }
 }
 

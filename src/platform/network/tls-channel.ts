@@ -20,7 +20,7 @@ import {
 } from '../../base/wire/network.ts';
 import { keyOfCertificate } from '../certificates/identity.ts';
 import { ByteQueue } from '../disk/byte-queue.ts';
-import { FrameDecoder } from './frame-decoder.ts';
+import { FrameDecoder, LENGTH_BYTES } from './frame-decoder.ts';
 import { LentFrames } from './lent-frames.ts';
 
 const HEARTBEAT_INTERVAL_MS = 1_000;
@@ -42,7 +42,7 @@ const blocks = new BufferPool(TURN_BYTES, 4);
 interface PendingFrame {
   /** The frame's end, in bytes since the start of the connection. */
   readonly endBytes: number;
-  readonly letGo: () => void;
+  readonly letGo: (() => void) | undefined;
   readonly taken: (() => void) | undefined;
 }
 
@@ -126,17 +126,27 @@ export class TlsChannel implements Channel {
     if (this.#closed !== undefined) return;
     const length = frameLength(frame);
     assert(length > 0 && length <= networkLimits.maxFrameBytes, `A frame of ${length} bytes cannot be sent`);
-    const head = Buffer.allocUnsafe(4);
-    head.writeUInt32LE(length);
-    this.#outgoing.push(head);
-    const parts = frameParts(frame);
-    for (const part of parts) this.#outgoing.push(part);
-    this.#queuedBytes += head.length + length;
-    this.#toBeTaken.push({ endBytes: this.#queuedBytes, letGo: hold(parts), taken });
+    this.#queuedBytes += LENGTH_BYTES + length;
+    const letGo = this.#enqueue(frameParts(frame), length);
+    if (letGo !== undefined || taken !== undefined) this.#toBeTaken.push({ endBytes: this.#queuedBytes, letGo, taken });
     this.#gatheredFrames += 1;
     const isWorthACall = length >= AT_ONCE_BYTES || this.#gatheredFrames >= AT_ONCE_FRAMES;
     if (isWorthACall && this.#outgoing.length <= TURN_BYTES) this.#flush();
     else this.#planFlush();
+  }
+
+  /** A small frame is copied, which costs less than holding its parts. For a large one, it returns their release. */
+  #enqueue(parts: readonly Uint8Array[], length: number): (() => void) | undefined {
+    const isSmall = LENGTH_BYTES + length < MIN_GATHERED_BYTES;
+    const first = Buffer.allocUnsafe(LENGTH_BYTES + (isSmall ? length : 0));
+    let at = first.writeUInt32LE(length);
+    this.#outgoing.push(first);
+    for (const part of parts) {
+      if (isSmall) first.set(part, at);
+      else this.#outgoing.push(part);
+      at += part.length;
+    }
+    return isSmall ? undefined : hold(parts);
   }
 
   #planFlush(): void {
@@ -188,7 +198,7 @@ export class TlsChannel implements Channel {
     this.#writtenBytes += bytes;
     const next = this.#toBeTaken.findIndex(({ endBytes }) => endBytes > this.#writtenBytes);
     for (const { letGo, taken } of this.#toBeTaken.splice(0, next === -1 ? this.#toBeTaken.length : next)) {
-      letGo();
+      letGo?.();
       taken?.();
     }
     this.#releaseDrained();

@@ -10,6 +10,7 @@ import type { LoggedEvent } from '../../admin/mailflow/tracking-methods.ts';
 import type { AgeLedger } from '../../base/age-ledger.ts';
 import { isMissing } from '../../base/problem.ts';
 import { DAY_MS, MIB } from '../../base/units.ts';
+import type { TrackingEvent } from '../../mail/transit/tracking.ts';
 
 export const trackingLimits = {
   /** A file is searched in one piece, and deleted in one. */
@@ -43,8 +44,25 @@ export function endOfDay(timeMs: number): number {
 }
 
 /** The search relies on this order: the time first, the id second, the recipients last. */
-export function printEvent({ atMs, id, kind, recipients, ...others }: LoggedEvent): string {
-  return `${JSON.stringify({ atMs, id, kind, ...others, recipients })}\n`;
+export function printEvent(event: TrackingEvent, atMs: number): string {
+  const { id, kind, sender, detail, folder, subject, messageId, client, login, sizeBytes, verdict, recipients } = event;
+  // One shape for all events: copying them with a spread cost more than printing them.
+  const line = {
+    atMs,
+    id,
+    kind,
+    sender,
+    detail,
+    folder,
+    subject,
+    messageId,
+    client,
+    login,
+    sizeBytes,
+    verdict,
+    recipients,
+  };
+  return `${JSON.stringify(line satisfies Record<keyof LoggedEvent, unknown>)}\n`;
 }
 
 /** Newest first. */

@@ -53,10 +53,13 @@ export class TrackingWriter {
     const { maxTrackingMs, tracksSubjects } = settings();
     if (maxTrackingMs === 0) return;
     const atMs = Math.floor(clock.wallMs());
-    const subject = tracksSubjects ? event.subject : undefined;
+    const shown = tracksSubjects ? event : { ...event, subject: undefined };
+    const { recipients } = event;
     const { recipientsOfEvent: most } = trackingLimits;
-    for (let first = 0; first < event.recipients.length; first += most)
-      this.#add(atMs, printEvent({ ...event, atMs, subject, recipients: event.recipients.slice(first, first + most) }));
+    for (let first = 0; first < recipients.length; first += most) {
+      const part = recipients.length <= most ? shown : { ...shown, recipients: recipients.slice(first, first + most) };
+      this.#add(atMs, printEvent(part, atMs));
+    }
   }
 
   /** Resolves when all that was tracked so far is written, or lost. */

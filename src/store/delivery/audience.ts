@@ -84,16 +84,34 @@ export class Audience {
   }
 
   facts(state: PlanContext, delivery: Delivery): readonly Fact[] {
-    const onward = [this.#elsewhere, this.#redirected].flatMap((each, hops) => onwardOf(state, delivery, each, hops));
-    const facts = [...planLeaving(state, [...onward, ...this.#replies.values(), ...this.#notifications.values()])];
+    const facts = this.#leavingFacts(state, delivery);
     const bodyId = state.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
-    const marks = [...this.#shares.values()].flatMap(({ fate }) => fate.marks);
+    const marks: Fate['marks'][number][] = [];
+    for (const { fate } of this.#shares.values()) marks.push(...fate.marks);
     if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(state.wallMs), marks });
     const targets = this.#targets(bodyId + 1);
     if (targets.length === 0) return facts;
     const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
-    const message = { deliveryId, acceptedMs, sender, trace, internalDateMs: acceptedMs, bodyId, structure, bytes };
-    return [...facts, { type: 'MessageDelivered', ...message, targets }];
+    facts.push({
+      type: 'MessageDelivered',
+      deliveryId,
+      acceptedMs,
+      sender,
+      trace,
+      targets,
+      internalDateMs: acceptedMs,
+      bodyId,
+      structure,
+      bytes,
+    });
+    return facts;
+  }
+
+  #leavingFacts(state: PlanContext, delivery: Delivery): Fact[] {
+    const [elsewhere, redirected] = [this.#elsewhere, this.#redirected];
+    if (elsewhere.names.size + redirected.names.size + this.#replies.size + this.#notifications.size === 0) return [];
+    const onward = [elsewhere, redirected].flatMap((each, hops) => onwardOf(state, delivery, each, hops));
+    return [...planLeaving(state, [...onward, ...this.#replies.values(), ...this.#notifications.values()])];
   }
 
   #sendOn({ names }: Onward, reference: string, via: string): void {

@@ -78,9 +78,9 @@ export class Deliverer {
   }
 
   #fateOf(present: PlanContext): FateOf {
-    return (landing, arrival) => {
+    return (landing, { name, head, isKeeper }) => {
       const { mailbox, folder } = landing;
-      const verdict = this.#scripts.verdictFor({ mailboxId: mailbox.id, ...arrival });
+      const verdict = this.#scripts.verdictFor({ mailboxId: mailbox.id, name, head, isKeeper });
       if (verdict === undefined) return unruledFate(folder);
       const known = { present, delivery: this.#delivery, scripts: this.#parts.scripts, site: this.#site };
       const fate = planActions(

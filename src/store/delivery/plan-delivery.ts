@@ -51,6 +51,8 @@ const WHY = {
   TooManyAtOnce: 'together with the other recipients, the message would exceed the recipient limit',
 };
 
+const NO_FINDINGS = { results: undefined, spam: undefined };
+
 export interface DeliveryPlan {
   readonly facts: readonly Fact[];
   /** One for each recipient, in their order. */
@@ -87,13 +89,16 @@ export function planDelivery(state: PlanContext, delivery: Delivery, fateOf: Fat
   }
   const served = mailboxesServed(state.queries.delivery(deliveryId), acceptedMs);
   const audience = new Audience();
-  const { received, names, redirects: hops = 0, ...found } = decodeTrace(trace);
+  const found = decodeTrace(trace);
+  const { received, names, redirects: hops = 0 } = found;
   const withHeads = state.formatLevel >= deliveredWithHeads.level;
-  const about = { sender, received, ...(state.formatLevel >= neededLevel.findings && found) };
-  const isJunk = saysSpam(about.spam ?? '');
+  const { results: checks, spam } = state.formatLevel >= neededLevel.findings ? found : NO_FINDINGS;
+  const isJunk = saysSpam(spam ?? '');
   const results = recipients.map((recipient) => {
-    const name = names.get(addressIn(recipient)) ?? addressIn(recipient);
-    const fields = withHeads ? printTraceHeader(traceFields({ ...about, recipient: name }), bytes) : undefined;
+    const address = addressIn(recipient);
+    const name = names.get(address) ?? address;
+    const about = { sender, recipient: name, received, results: checks, spam };
+    const fields = withHeads ? printTraceHeader(traceFields(about), bytes) : undefined;
     const sizeBytes = messageBytes + (fields?.length ?? 0);
     return planRecipient(state, { recipient, name, fields, sizeBytes, isJunk, hops, fateOf }, served, audience);
   });
@@ -301,10 +306,11 @@ function recipientsWithInbox(
 }
 
 function withInboxes({ queries }: PlanContext, mailboxes: readonly Mailbox[]): Found {
-  const recipients = mailboxes.flatMap((mailbox) => {
+  const recipients: Recipient[] = [];
+  for (const mailbox of mailboxes) {
     const inbox = queries.folderByName(mailbox.id, INBOX);
-    return inbox === undefined ? [] : { mailbox, inbox };
-  });
+    if (inbox !== undefined) recipients.push({ mailbox, inbox });
+  }
   return { recipients, away: [], fallbacks: [] };
 }
 

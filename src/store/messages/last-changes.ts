@@ -2,11 +2,16 @@
  * Tracks how far the log must be committed before a session may respond. A session that sees one mailbox need not wait
  * for message changes in others, since a large one takes long to commit. Any other change concerns all sessions.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Fact } from '../facts.ts';
 import { WHOLE_MAILBOX } from '../mailbox-state.ts';
 
+const MAX_CACHED_FOLDERS = 10_000;
+
 export class LastChanges {
-  readonly #mailboxOf: (folderId: number) => number | undefined;
+  readonly #lookUpMailbox: (folderId: number) => number | undefined;
+  /** By folder. It saves a query for each change of messages; any other change empties it. */
+  readonly #mailboxIds = new BoundedMap<number, number>(MAX_CACHED_FOLDERS);
   #lastLsn: number;
   #globalLsn: number;
   /** The mailboxes whose messages changed after `#globalLsn`. */
@@ -16,18 +21,32 @@ export class LastChanges {
   constructor(lsn: number, mailboxOf: (folderId: number) => number | undefined) {
     this.#lastLsn = lsn;
     this.#globalLsn = lsn;
-    this.#mailboxOf = mailboxOf;
+    this.#lookUpMailbox = mailboxOf;
   }
 
   /** `lsn` belongs to the last of the applied facts. */
   note(facts: readonly Fact[], lsn: number): void {
     this.#lastLsn = lsn;
-    const mailboxIds = facts.flatMap((fact) => this.#mailboxesOf(fact));
-    if (mailboxIds.includes(undefined)) {
-      this.#globalLsn = lsn;
-      this.#lsns.clear();
+    for (const fact of facts) {
+      for (const mailboxId of this.#mailboxesOf(fact)) {
+        if (mailboxId === undefined) return this.#noteGlobal(lsn);
+        this.#lsns.set(mailboxId, lsn);
+      }
     }
-    for (const mailboxId of mailboxIds) if (mailboxId !== undefined) this.#lsns.set(mailboxId, lsn);
+  }
+
+  #noteGlobal(lsn: number): void {
+    this.#globalLsn = lsn;
+    this.#lsns.clear();
+    this.#mailboxIds.clear();
+  }
+
+  #mailboxOf(folderId: number): number | undefined {
+    const known = this.#mailboxIds.get(folderId);
+    if (known !== undefined) return known;
+    const mailboxId = this.#lookUpMailbox(folderId);
+    if (mailboxId !== undefined) this.#mailboxIds.set(folderId, mailboxId);
+    return mailboxId;
   }
 
   /** Pass undefined for a session that may see several mailboxes. */
@@ -50,7 +69,7 @@ export class LastChanges {
         return [this.#mailboxOf(fact.folderId)];
       case 'MessagesCopied':
       case 'MessagesMoved':
-        return [fact.sourceFolderId, fact.targetFolderId].map(this.#mailboxOf);
+        return [this.#mailboxOf(fact.sourceFolderId), this.#mailboxOf(fact.targetFolderId)];
       case 'AnnotationsSet':
         return [fact.folderId === WHOLE_MAILBOX ? undefined : fact.mailboxId];
       case 'MessagePiece':

@@ -28,7 +28,7 @@ export interface Arrival {
   readonly name: string;
   readonly head: Buffer;
   /** As of Landing (plan-actions.ts). */
-  readonly isKeeper?: boolean;
+  readonly isKeeper?: boolean | undefined;
 }
 
 /** Each script's actions, or why it has failed. The owner's runs on what the organisation's has kept. */

@@ -111,24 +111,32 @@ export class Acceptance {
   async #take(message: IncomingMessage, whole: Delivery): Promise<RecipientReplies | undefined> {
     const refusal = message.login && (await this.#options.refusalOf?.(message, whole));
     if (refusal !== undefined) return new Map(whole.recipients.map((address) => [address, refusal]));
-    const { outgoing = [], incoming = [] } = Object.groupBy(message.recipients, (recipient) =>
-      recipient.isOutgoing ? 'outgoing' : 'incoming',
-    );
-    const leaving = outgoing.length === 0 ? [] : this.#partsOf(outgoing, outgoingOf(whole));
-    const parts = [...this.#partsOf(incoming, whole), ...leaving];
-    const all = await Promise.all(parts.map((part) => deliverPart(part, parts, this.#options.routes)));
-    if (!all.every((responses) => responses !== undefined)) return undefined;
-    const responses = new Map(all.flatMap((each) => [...each]));
+    const parts = this.#partsOf(message.recipients, whole);
+    const { routes } = this.#options;
+    const [only] = parts;
+    const responses =
+      only !== undefined && parts.length === 1
+        ? await deliverPart(only, parts, routes)
+        : joined(await Promise.all(parts.map((part) => deliverPart(part, parts, routes))));
+    if (responses === undefined || responses.size === 1) return responses;
     const successes = [...responses.values()].filter(isSuccess).length;
     const isMixed = successes > 0 && successes < responses.size;
     return isMixed && message.hasOneReply ? queueForRefused(parts, responses, whole.deliveryId) : responses;
   }
 
+  /** One part for each storage group's mailboxes, and then one for each outbox. */
   #partsOf(all: readonly AcceptedRecipient[], whole: Delivery): readonly Part<Route>[] {
-    return [...Map.groupBy(all, (recipient) => recipient.storageGroup)].map(([storageGroup, recipients]) => {
-      const addresses = new Set(recipients.map((recipient) => recipient.address));
-      return { route: this.#options.routes.get(storageGroup), delivery: { ...whole, recipients: [...addresses] } };
-    });
+    const { routes } = this.#options;
+    const first = all[0]?.storageGroup;
+    if (first !== undefined && all.every(({ storageGroup, isOutgoing }) => storageGroup === first && !isOutgoing))
+      return [{ route: routes.get(first), delivery: whole }];
+    const split = (some: readonly AcceptedRecipient[], delivery: Delivery): Part<Route>[] =>
+      [...Map.groupBy(some, ({ storageGroup }) => storageGroup)].map(([storageGroup, recipients]) => {
+        const addresses = new Set(recipients.map(({ address }) => address));
+        return { route: routes.get(storageGroup), delivery: { ...delivery, recipients: [...addresses] } };
+      });
+    const { outgoing, incoming = [] } = Object.groupBy(all, ({ isOutgoing }) => (isOutgoing ? 'outgoing' : 'incoming'));
+    return [...split(incoming, whole), ...(outgoing === undefined ? [] : split(outgoing, outgoingOf(whole)))];
   }
 
   #log(delivery: Delivery, responses: readonly Reply[]): void {
@@ -139,6 +147,11 @@ export class Acceptance {
       'message',
     );
   }
+}
+
+/** Undefined if the outcome of any part is unknown. */
+function joined(all: readonly (RecipientReplies | undefined)[]): RecipientReplies | undefined {
+  return all.every((each) => each !== undefined) ? new Map(all.flatMap((each) => [...each])) : undefined;
 }
 
 async function sumsOf(pieces: Pieces, addedBytes: number, yieldTurn: YieldTurn): Promise<Omit<Findings, 'structure'>> {

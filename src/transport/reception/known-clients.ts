@@ -2,6 +2,7 @@
  * What a client's address says of it. To be a server of one's own and to write in our name are two things: a Postfix
  * in front is the first, and what it brings is strangers' mail.
  */
+import { BoundedMap } from '../../base/bounded-map.ts';
 import { AddressSet } from '../../base/wire/address-set.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 import { isNear } from './private-address.ts';
@@ -15,6 +16,8 @@ export interface KnownClient {
   readonly isNeighbour: boolean;
 }
 
+const MAX_CACHED_CLIENTS = 256;
+
 type Lists = Pick<TransportSettings, 'internalServers' | 'signedAddresses'>;
 
 /** `settings`: asked for each client. */
@@ -26,9 +29,16 @@ export function knownClients(settings: () => Lists): (address: string) => KnownC
     sets.set(entries, set);
     return set.has(address);
   };
+  // Each message asks three times, and each match of an address is a call into Node.
+  const known = new BoundedMap<string, { readonly lists: Lists; readonly client: KnownClient }>(MAX_CACHED_CLIENTS);
   return (address) => {
     const { internalServers, signedAddresses } = settings();
+    const last = known.get(address);
+    if (last?.lists.internalServers === internalServers && last.lists.signedAddresses === signedAddresses)
+      return last.client;
     const isNeighbour = has(signedAddresses, address);
-    return { isNear: isNear(address), isInternal: isNeighbour || has(internalServers, address), isNeighbour };
+    const client = { isNear: isNear(address), isInternal: isNeighbour || has(internalServers, address), isNeighbour };
+    known.set(address, { lists: { internalServers, signedAddresses }, client });
+    return client;
   };
 }

@@ -63,12 +63,19 @@ export async function checkAndAccept(
   const spam = judged.kind === 'judged' ? judged.status : undefined;
   const content = login === undefined ? { bytes } : await submitted(options.clock, session, bytes, login, needsSender);
   const acceptedMs = options.clock.wallMs();
-  const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
-  const facts = { login: login?.address, origin, hostName: options.hostName, mailboxes, results, spam };
-  const trace = traceOf(session, { ...facts, submitter: login?.guid, wallMs: acceptedMs });
+  const trace = traceOf(session, {
+    login: login?.address,
+    submitter: login?.guid,
+    origin,
+    hostName: options.hostName,
+    wallMs: acceptedMs,
+    mailboxes: recipients.map(({ name, address }) => [name, address] as const),
+    results,
+    spam,
+  });
   // In LMTP too, one reply covers all members of a group.
   const hasOneReply = options.kind !== 'lmtp' || recipients.length > rcpts.length;
-  const incoming = { login, sender, recipients, ...content, rest: message.rest, hasOneReply, trace, acceptedMs };
+  const incoming = { login, sender, recipients, rest: message.rest, hasOneReply, trace, acceptedMs, ...content };
   return { verdict: await options.accept(incoming), bytes: content.bytes, trace, acceptedMs, results, spam };
 }
 

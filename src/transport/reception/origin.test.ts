@@ -144,6 +144,16 @@ test('known clients: loopback and private networks are near, and nobody writes i
   ]);
 });
 
+test('known clients: an administrator removes an address: its next message is from outside', () => {
+  const lists = { signedAddresses: ['192.0.2.7'], internalServers: ['192.0.2.7'] };
+  const clientAt = knownClients(() => lists);
+  assert.equal(clientAt('192.0.2.7').isNeighbour, true);
+  lists.signedAddresses = [];
+  assert.deepEqual(clientAt('192.0.2.7'), { isNear: false, isInternal: true, isNeighbour: false });
+  lists.internalServers = [];
+  assert.equal(clientAt('192.0.2.7').isInternal, false);
+});
+
 test('LMTP: from a far address: checked and filtered as mail from outside, unless an administrator has named it', async (t) => {
   const { story, send, trace } = await talking(t, 'lmtp');
   story.known = { isNear: false, isInternal: false, isNeighbour: false };

@@ -10,6 +10,7 @@ const TRACKED_FIELDS = new FieldNames(['subject', 'message-id']);
 /** A longer header is searched no further. */
 const HEADER_BYTES = 64 * KIB;
 const FIELD_BYTES = 1_000;
+const NO_HEADER = { subject: undefined, messageId: undefined };
 const AUTHENTICATION_RESULT = /(?:^|; ?)((?:spf|dkim|dmarc)=[a-z]+)/g;
 
 export interface Reception extends TrackedMessage {
@@ -34,16 +35,18 @@ export function trackReception(
   replies: readonly Reply[] | undefined,
 ): void {
   const { client, login, bytes, sizeBytes, isDiscarded = false } = reception;
-  const outcomes = recipients.map((recipient, index) => ({ recipient, ...outcomeOf(replies?.[index], isDiscarded) }));
-  const header = bytes === undefined ? {} : headerOf(bytes.subarray(0, HEADER_BYTES));
-  trackOutcomes(track, reception, outcomes, { ...header, client, login, sizeBytes, verdict: verdictOf(reception) });
+  const outcomes = recipients.map((recipient, index) => outcomeOf(recipient, replies?.[index], isDiscarded));
+  const { subject, messageId } = bytes === undefined ? NO_HEADER : headerOf(bytes.subarray(0, HEADER_BYTES));
+  const verdict = verdictOf(reception);
+  trackOutcomes(track, reception, outcomes, { subject, messageId, client, login, sizeBytes, verdict });
 }
 
-function outcomeOf(reply: Reply | undefined, isDiscarded: boolean): Omit<RecipientOutcome, 'recipient'> {
-  if (reply === undefined) return { kind: 'DEFER', detail: 'closed without a reply: the client will retry' };
+function outcomeOf(recipient: string, reply: Reply | undefined, isDiscarded: boolean): RecipientOutcome {
+  if (reply === undefined) return { recipient, kind: 'DEFER', detail: 'closed without a reply: the client will retry' };
   const detail = `${reply.code} ${reply.text}`;
-  if (reply.code !== 250) return { kind: reply.code < 500 ? 'DEFER' : 'REJECT', detail };
-  return isDiscarded ? { kind: 'REJECT', detail: `discarded after ${detail}` } : { kind: 'RECEIVE', detail };
+  if (reply.code !== 250) return { recipient, kind: reply.code < 500 ? 'DEFER' : 'REJECT', detail };
+  if (isDiscarded) return { recipient, kind: 'REJECT', detail: `discarded after ${detail}` };
+  return { recipient, kind: 'RECEIVE', detail };
 }
 
 function headerOf(bytes: Buffer): { subject: string | undefined; messageId: string | undefined } {
@@ -56,6 +59,7 @@ function headerOf(bytes: Buffer): { subject: string | undefined; messageId: stri
 }
 
 function verdictOf({ spam, results = '' }: Reception): string | undefined {
+  if (spam === undefined && results === '') return undefined;
   const found = new Set(Array.from(results.matchAll(AUTHENTICATION_RESULT), ([, result]) => result));
   return [...(spam === undefined ? [] : [`spam: ${spam}`]), ...found].join('; ') || undefined;
 }

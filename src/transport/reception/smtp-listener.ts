@@ -15,7 +15,6 @@ import {
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import type { ConnectionLimiter } from '../../base/wire/connection-limiter.ts';
@@ -254,7 +253,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
 
   onRefused(session: SMTPServerSession, reply: Reply, { sender, recipient }: RefusedCommand = {}): void {
     const recipients = recipient === undefined ? this.#namesOf(session) : [recipient];
-    const reception = { ...this.#receptionOf(session), ...(sender !== undefined && { sender }) };
+    const reception = this.#receptionOf(session, sender === undefined ? {} : { sender });
     const replied = recipients.map(() => reply);
     trackReception(this.#ports.track ?? noTracking, reception, recipients, replied);
   }
@@ -262,19 +261,30 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   async accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict> {
     const state = this.#stateOf(session);
     const { rcpts } = state;
-    const { verdict, ...found } = await checkAndAccept(this.#ports, session, state, message);
-    const { bytes, rest } = message;
-    const reception = { ...this.#receptionOf(session), bytes, sizeBytes: piecesOf(bytes, rest).sizeBytes, ...found };
+    const found = await checkAndAccept(this.#ports, session, state, message);
+    const { verdict } = found;
+    const sizeBytes = message.bytes.length + (message.rest?.sizeBytes ?? 0);
+    const reception = this.#receptionOf(session, found, message.bytes, sizeBytes);
     const all = verdict.kind === 'answer' ? verdict.replies : undefined;
     const replied = all && rcpts.map((first, index) => combine(all.slice(first, rcpts[index + 1])));
     trackReception(this.#ports.track ?? noTracking, reception, this.#namesOf(session), replied);
     return replied === undefined || !this.isLmtp ? verdict : { kind: 'answer', replies: replied };
   }
 
-  /** The tracking data of a message that has no Received field yet. */
-  #receptionOf(session: SMTPServerSession): Reception {
-    const who = { client: session.remoteAddress, login: loginOf(session)?.address, sender: senderOf(session) };
-    return { ...who, acceptedMs: this.clock.wallMs(), trace: `${session.id} ${session.transaction}` };
+  /** The tracking data of a message. Until it has a Received field, the session's id stands for its trace. */
+  #receptionOf(session: SMTPServerSession, found: Partial<Reception>, bytes?: Buffer, sizeBytes?: number): Reception {
+    return {
+      client: session.remoteAddress,
+      login: loginOf(session)?.address,
+      sender: found.sender ?? senderOf(session),
+      acceptedMs: found.acceptedMs ?? this.clock.wallMs(),
+      trace: found.trace ?? `${session.id} ${session.transaction}`,
+      bytes: found.bytes ?? bytes,
+      sizeBytes,
+      results: found.results,
+      spam: found.spam,
+      isDiscarded: found.isDiscarded ?? false,
+    };
   }
 
   /** The address of each accepted RCPT, as the client wrote it. */

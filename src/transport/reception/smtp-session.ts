@@ -342,10 +342,12 @@ export function combine(all: readonly Reply[]): Reply {
 const PATH_COMMAND = /^(MAIL\s+FROM|RCPT\s+TO)\s*:(.*)$/is;
 /** Also matches after a display name, in double brackets, and with spaces inside them. */
 const IN_BRACKETS = /^[^<>]*<{1,2} ?([^<>\s]*) ?>{1,2}([^<>]*)$/;
+const STANDARD_PATH = /^(?:MAIL FROM|RCPT TO):<[^<>\s]*>(?: [^<>\s]+)*$/;
 const BARE = /^([^<>\s]+)(\s[^<>]*)?$/;
 
 /** Normalises MAIL and RCPT to the form `MAIL FROM:<address> parameters`. Other lines are unchanged. */
 function standardPath(line: string): string {
+  if (STANDARD_PATH.test(line)) return line;
   const [, command, rest = ''] = PATH_COMMAND.exec(line) ?? [];
   const [, address, parameters = ''] = IN_BRACKETS.exec(rest.trim()) ?? BARE.exec(rest.trim()) ?? [];
   if (command === undefined || address === undefined) return line;
