@@ -33,6 +33,10 @@ type Part = { readonly what: string } & (
 
 /** Each part loads only its own modules, because every garbage collection marks all that is in the heap. */
 const PARTS: Readonly<Record<string, Part>> = {
+  budget: {
+    what: 'processor time of each feature for one delivery, in a cold and in a warm cluster',
+    run: async (options) => (await import('./budget.ts')).benchBudget(options),
+  },
   cluster: {
     what: 'what a message, a login, a takeover and the register cost with 2, 4 and 8 nodes',
     run: async (options) => (await import('./cluster.ts')).benchCluster(options),
