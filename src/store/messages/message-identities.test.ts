@@ -53,6 +53,18 @@ test('message identities: mail pours in: its turns wait until that is over', asy
   assert.equal(noted(world), 2 * before);
 });
 
+test('message identities: a burst begins while older mail is processed: the batches stop until it is over', async () => {
+  const world = await filled();
+  const { messageIdentities } = world.store;
+  const running = messageIdentities.catchUp();
+  const burst = Array.from({ length: IDENTITY_TURN.calmBodies }, (_, id) => newDelivery(DELIVERIES + 1 + id, [ANNA]));
+  await Promise.all(burst.map((delivery) => world.store.deliver(delivery)));
+  await Promise.all([messageIdentities.catchUp(), running]);
+  assert.equal(noted(world), IDENTITY_TURN.bodies / 2);
+  await messageIdentities.catchUp();
+  assert.equal(noted(world), IDENTITY_TURN.bodies);
+});
+
 test('message identities: few messages of many bytes pour in: their turn waits too', async () => {
   const world = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.messageIdentities }) });
   const { store } = world;

@@ -21,7 +21,7 @@ export class MessageIdentities {
   #isCatchingUp = false;
   /** The counters at the last call of `catchUp`. */
   #seen: Pick<Tally, 'nextBodyId' | 'pack' | 'packEnd'> | undefined;
-  /** The next body id at the last call that found the delivery rate low. */
+  /** The next body id at the last call; 0 if that call found a burst. */
   #dueBodyId = 0;
 
   constructor(port: ChangePort, packs: Pick<Packs, 'readBodyUnchecked'>) {
@@ -40,15 +40,15 @@ export class MessageIdentities {
   }
 
   /**
-   * Call it every second. It records batches while there are enough bodies for one; a concurrent call starts none. Mail
-   * of a burst waits until the burst is over, since it is not in the page cache. Throws the journal's Problems.
+   * Call it every second. It records batches while there are enough bodies for one; a concurrent call starts none. A
+   * burst suspends them, also for older mail, since they would slow it down. Throws the journal's Problems.
    */
   async catchUp(): Promise<void> {
     const { nextBodyId, pack, packEnd } = this.#port.state().tally;
     const seen = this.#seen ?? { nextBodyId, pack, packEnd };
     const newBytes = pack === seen.pack ? packEnd - seen.packEnd : Number.POSITIVE_INFINITY;
     const isCalm = nextBodyId - seen.nextBodyId <= IDENTITY_TURN.calmBodies && newBytes <= IDENTITY_TURN.calmBytes;
-    if (isCalm) this.#dueBodyId = nextBodyId;
+    this.#dueBodyId = isCalm ? nextBodyId : 0;
     this.#seen = { nextBodyId, pack, packEnd };
     if (this.#isCatchingUp || !this.isOffered) return;
     this.#isCatchingUp = true;
