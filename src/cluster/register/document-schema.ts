@@ -37,7 +37,9 @@ import { failoverKinds } from './past-failovers.ts';
 import { isValidRegisterName } from './valid-name.ts';
 import { isFields, isVoteSet } from './vote-set.ts';
 
-const { optional, nullable } = v;
+// Destructuring `v` would keep all of valibot in the built program.
+const optional = v.optional;
+const nullable = v.nullable;
 
 const anObject = v.custom<Record<string, unknown>>(isFields, 'is not an object');
 const fields = <E extends v.ObjectEntries>(entries: E) => v.pipe(anObject, v.object(entries));

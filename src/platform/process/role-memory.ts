@@ -9,6 +9,8 @@ import { MIB } from '../../base/units.ts';
 export interface RoleMemory {
   /** So much of new objects V8 lets gather before it collects them. */
   readonly youngMib: number;
+  /** True: V8 collects and compacts old objects early, at the cost of speed. */
+  readonly prefersSize?: boolean;
   /** A larger block is new memory each time, and goes back to the system when it is freed. */
   readonly blockMib: number;
   /** So much that is free malloc keeps at the end of an arena. */
@@ -20,7 +22,7 @@ const USUAL: RoleMemory = { youngMib: 4, blockMib: 2, keptMib: 8 };
 export const roleMemory = {
   usual: USUAL,
   /** No mail passes through it, nor through the process that asks shares. bin/holdfast has the same figures. */
-  service: { youngMib: 1, blockMib: 1, keptMib: 1 },
+  service: { youngMib: 1, blockMib: 1, keptMib: 1, prefersSize: true },
   /** With less room V8 moves what each waiting message has, twice: a seventh of a busy hub's work. */
   hub: { ...USUAL, youngMib: 16 },
   /** Each check of a password fills 19 MiB, and takes a fifth longer in new memory. */
@@ -28,11 +30,12 @@ export const roleMemory = {
 } as const;
 
 /**
- * V8 does not go through all of the heap before it has 32 MiB, or 64 with its buffers. It would do so three times a
- * second while mail of 50 KB comes in.
+ * Where speed matters, V8 does not go through all of the heap before it has 32 MiB, or 64 with its buffers. It would do
+ * so three times a second while mail of 50 KB comes in. In a service, half of those 32 MiB would be garbage.
  */
-export function nodeOptionsFor({ youngMib }: RoleMemory): string[] {
-  return [`--max-semi-space-size=${youngMib}`, '--initial-old-space-size=32', '--v8-pool-size=1'];
+export function nodeOptionsFor({ youngMib, prefersSize }: RoleMemory): string[] {
+  const oldObjects = prefersSize === true ? '--optimize-for-size' : '--initial-old-space-size=32';
+  return [`--max-semi-space-size=${youngMib}`, oldObjects, '--v8-pool-size=1'];
 }
 
 /** For glibc: two arenas instead of one for each thread, and thresholds that stay what they are. */
