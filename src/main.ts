@@ -46,6 +46,8 @@ async function run(words: readonly string[]): Promise<void> {
       return await (await import('./main/copy-process.ts')).runCopy(copyArguments(rest));
     case 'share':
       return (await import('./main/share-process.ts')).runShareProcess();
+    case 'jobs':
+      return await (await import('./main/job-process.ts')).runJobProcess(dataFolderOption(rest));
     case 'hub':
       return await (await import('./main/hub-process.ts')).runHub(dataFolderOption(rest));
     case 'restore':

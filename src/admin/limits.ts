@@ -14,7 +14,7 @@ export const adminLimits = {
   movePauseMs: 1_000,
   /** After this many consecutive failures, no further mailbox move starts. */
   failedMovesInRow: 3,
-  /** Concurrent moves. A host never runs more than `most` (transfer/mailbox-moves.ts). */
+  /** Concurrent moves. A host never runs more than `most` (service/jobs/limits.ts). */
   mailboxMoves: { usual: 2, most: 4 },
   /** Certificates that expire sooner are reported, which leaves time for a manual renewal. */
   certificateNoticeMs: 30 * DAY_MS,

@@ -1,7 +1,7 @@
 /**
  * Wires up a host's service: the cluster service (register, lease, failover decisions), the supervision of the role
  * processes, and the listener for administrators and other hosts. Client traffic does not pass through this process, so
- * it cannot delay a lease renewal. Only administrators' jobs, such as imports and mailbox moves, handle mail here.
+ * it cannot delay a lease renewal. Nor does the mail of imports, exports and moves, which the job process handles.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { storageMethods } from '../admin/storage-methods.ts';
@@ -40,6 +40,8 @@ import { type HandlerParts, hostHandlers } from '../service/handlers/host-handle
 import { EditedConfig, startConfig } from '../service/host-config/edited-config.ts';
 import { HostList, refuseEvicted } from '../service/host-config/host-list.ts';
 import { watchHostList } from '../service/host-config/host-list-watch.ts';
+import { JobSupervisor } from '../service/jobs/job-supervisor.ts';
+import { MailboxMoves } from '../service/jobs/mailbox-moves.ts';
 import { JoinListener } from '../service/join/join-listener.ts';
 import { HostAddresses } from '../service/network/host-addresses.ts';
 import { openHostNetworks } from '../service/network/host-networks.ts';
@@ -59,7 +61,6 @@ import { pruneTrackingLog } from '../service/tracking/host-tracking.ts';
 import { programVersion } from '../tools/shell/command-line.ts';
 import { FastPathListener } from '../tools/shell/fast-path-listener.ts';
 import { fastPathSocket, ownBuild } from '../tools/shell/fast-path-protocol.ts';
-import { MailboxMoves } from '../transfer/mailbox-moves.ts';
 
 const EVICTED_STOP_DELAY_MS = 500;
 const FORGET_TIMEOUT_MS = 3_000;
@@ -138,15 +139,15 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const hooks = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
   const cluster: ClusterService = openClusterService(parts, register, hooks);
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
-  onLost.push((peer, name) => copies.networkLost(peer, name));
+  const jobs = new JobSupervisor({ config, dataFolder, register, clock: machineClock, logger });
+  for (const part of [copies, jobs]) onLost.push((peer, name) => part.networkLost(peer, name));
   onBack.push((peer, name) => copies.networkBack(peer, name));
   const frontEnds = new HostFrontEnds({ ...parts, areCopiesOpen: () => areOpen(copies), clock: machineClock });
   const addresses = new HostAddresses({ config, frontEnds, networks, cluster, links, clock: machineClock, logger });
   const onChanged = (): void => {
     networks.hostsChanged();
     network.placesChanged();
-    copies.hostsChanged();
-    frontEnds.hostsChanged();
+    for (const part of [copies, frontEnds, jobs]) part.hostsChanged();
   };
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
@@ -162,7 +163,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     forgetOldTokens(document, register);
   };
   const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
-  const administration = openAdministration({ ...served, onChanged: onSeen });
+  const administration = openAdministration({ ...served, jobs, onChanged: onSeen });
   const { tasks, copyMoves } = administration;
   const edited = openEdited(parts, hostList, administration);
   const stopListening = listenForRequests(parts, administration, copies, { network, local });
@@ -189,7 +190,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       // Hand off first. Until then the front ends stay open, and this host still sends heartbeats and votes.
       if (isMailboxHost) await cluster.stop(() => copies.stop());
       await addresses.stop();
-      await frontEnds.stop();
+      await Promise.all([frontEnds.stop(), jobs.stop()]);
       await copies.stop();
       stopListening();
       networks.stop();
@@ -223,7 +224,7 @@ function openAdministration(parts: Omit<HandlerParts, 'contexts' | 'tasks' | 'ma
   const resume = (storageGroup: string, copy: string) =>
     context().askHost(host, storageMethods.resume, { storageGroup, host: copy });
   const copyMoves = new CopyMoves({ ...parts, host, readRegister, changeRegister, resume });
-  const mailboxMoves = new MailboxMoves(parts);
+  const mailboxMoves = new MailboxMoves(parts.jobs);
   const tasks = openBackgroundTasks({ ...parts, contexts, mailboxMoves });
   const handlers = hostHandlers({ ...parts, contexts, tasks, mailboxMoves, copyMoves });
   const admin = new AdminService({ ...parts, context, handlers, audit: tasks.audit });

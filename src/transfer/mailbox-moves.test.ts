@@ -219,6 +219,19 @@ test('interrupted move: the mailbox has left and not arrived: the node that serv
   assert.deepEqual([textsIn(here), textsIn(there), keeper.stuck], [[], before, []]);
 });
 
+test('interrupted move: the job process dies, so the epoch stays: the mailbox arrives at the next check', async () => {
+  const killer = killerAt(moveMethods.arriveMailbox);
+  const { there, run, keeper, look } = await story(killer.onAsked, 130, 1_000);
+  await look(1);
+  await assert.rejects(run(), { code: 'TimedOut' });
+  killer.isOn = false;
+  await look(1);
+  assert.equal(there.mailboxByAddress(ANNA), undefined);
+  keeper.onInterrupted();
+  await look(1);
+  assert.equal(textsIn(there).length, 32);
+});
+
 test('interrupted move: the mailbox has not left yet: it stays where it is', async () => {
   const killer = killerAt(moveMethods.leaveMailbox);
   const { here, there, run, keeper, look } = await story(killer.onAsked, 130, 1_000);

@@ -1,17 +1,14 @@
 /**
- * Runs Move-Mailbox in the service of the host where the target storage group is active. The mailbox is copied while in
- * use, in rounds, until nothing has changed. Then one record releases it from the source, and the next activates it in
- * the target. A mailbox that keeps changing is released once little is left, and the rest is copied while it is
- * offline. After a crash between the two records, move-finisher.ts repeats the request.
+ * Runs Move-Mailbox in the job process of the host where the target storage group is active. The mailbox is copied
+ * while in use, in rounds, until nothing has changed. Then one record releases it from the source, and the next
+ * activates it in the target. A mailbox that keeps changing is released once little is left, and the rest is copied
+ * while it is offline. After a crash between the two records, move-finisher.ts repeats the request.
  */
 import type { transferMethods } from '../admin/transfer-methods.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { isProblem, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Checked, Method, ResponseOf } from '../base/wire/method.ts';
 import { call, type RequestOf } from '../base/wire/method.ts';
-import { changeRegister } from '../cluster/register/change-register.ts';
-import { passEpoch } from '../cluster/register/configuration-changes.ts';
-import { member } from '../cluster/register/register-document.ts';
 import { moveMethods, type placeSchema } from '../copy-api/move-methods.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { MAX_UID } from '../mail/limits.ts';
@@ -25,8 +22,6 @@ export type MoveJob = RequestOf<typeof transferMethods.moveMailbox>;
 
 export type MoveResult = ResponseOf<typeof transferMethods.moveMailbox>;
 
-/** Each has a mailbox's worth of pages under way. */
-const MAX_MOVES = 4;
 /** A failover takes seconds. */
 const MAX_ATTEMPTS = 30;
 const RETRY_PAUSE_MS = 1_000;
@@ -51,44 +46,30 @@ export interface MovePort {
   readonly clock: Clock;
 }
 
-export class MailboxMoves {
-  readonly #parts: ActiveCopyParts;
-  readonly #guids = new Set<string>();
-
-  constructor(parts: ActiveCopyParts) {
-    this.#parts = parts;
-  }
-
-  /** Problem('MoveBusy' | 'MailboxTied' | 'MailboxInUse' | 'AddressTaken' | 'MailboxNotFound' | …) */
-  async run(order: MoveJob, onProgress: (line: string) => void): Promise<MoveResult> {
-    const { guid, from, to } = order;
-    if (this.#guids.has(guid) || this.#guids.size >= MAX_MOVES) throw busy();
-    this.#guids.add(guid);
-    const copies = [new ActiveCopy(this.#parts, from), new ActiveCopy(this.#parts, to)] as const;
-    const { clock } = this.#parts;
-    // Every question may be asked again: it makes things be as it says.
-    const asking =
-      (copy: ActiveCopy): Ask =>
-      (method, request) =>
-        withRetries(
-          () => sleep(clock, RETRY_PAUSE_MS),
-          () => call(copy, method, request),
-        );
-    try {
-      const passSource = () => this.#pass(order);
-      const port = { askSource: asking(copies[0]), askTarget: asking(copies[1]), passSource, clock };
-      return await new MailboxMove(order, port).run(onProgress);
-    } finally {
-      for (const copy of copies) copy.close();
-      this.#guids.delete(guid);
-    }
-  }
-
+interface MoveParts extends ActiveCopyParts {
   /** The target begins a new epoch, so its clients reconnect. */
-  async #pass({ from, to }: MoveJob): Promise<void> {
-    await changeRegister(this.#parts.register, (document) =>
-      passEpoch(document, to, member(document.storageGroups, from)?.epoch ?? 0),
-    );
+  readonly passEpoch: (from: string, to: string) => Promise<void>;
+}
+
+/** Problem('MailboxTied' | 'MailboxInUse' | 'AddressTaken' | 'MailboxNotFound' | …) */
+export async function runMove(parts: MoveParts, job: MoveJob, onProgress: (line: string) => void): Promise<MoveResult> {
+  const { clock } = parts;
+  const [source, target] = [new ActiveCopy(parts, job.from), new ActiveCopy(parts, job.to)];
+  // Every request is idempotent.
+  const asking =
+    (copy: ActiveCopy): Ask =>
+    (method, request) =>
+      withRetries(
+        () => sleep(clock, RETRY_PAUSE_MS),
+        () => call(copy, method, request),
+      );
+  try {
+    const passSource = () => parts.passEpoch(job.from, job.to);
+    const port = { askSource: asking(source), askTarget: asking(target), passSource, clock };
+    return await new MailboxMove(job, port).run(onProgress);
+  } finally {
+    source.close();
+    target.close();
   }
 }
 
@@ -291,12 +272,5 @@ function undone(address: string): Problem {
   return temporaryProblem(
     'MailboxInUse',
     `Cannot move ${address}: it is in use at its source again. Run the command again.`,
-  );
-}
-
-function busy(): Problem {
-  return temporaryProblem(
-    'MoveBusy',
-    `Cannot move the mailbox: this host is already moving it, or ${MAX_MOVES} others. Wait for a move to finish.`,
   );
 }

@@ -1,7 +1,8 @@
 /**
  * Finishes mailbox moves that were interrupted after the mailbox left its source and before it arrived, so that no
  * storage group serves it. A move runs on the host where the target is active, so a crash there leads to a new epoch of
- * the target. Each node therefore checks its active storage groups at each new epoch, and rarely otherwise.
+ * the target. Each node therefore checks its active storage groups at each new epoch, after its job process has died
+ * during a move, and rarely otherwise.
  *
  * A move is finished only if both sides agree: the target expects the mailbox from the source, and the source has
  * released it to the target. A mailbox that had not left yet stays where it was.
@@ -15,7 +16,7 @@ import { isOn } from '../cluster/copy-name.ts';
 import { formatLevelOf } from '../cluster/register/format-level.ts';
 import { isWanted, member, type RegisterDocument } from '../cluster/register/register-document.ts';
 import { moveMethods } from '../copy-api/move-methods.ts';
-import type { MailboxMoves } from './mailbox-moves.ts';
+import type { MoveJob, MoveResult } from './mailbox-moves.ts';
 
 const FIRST_RETRY_MS = 500;
 /** While a mailbox is on its way. One whose move was given up looks so for weeks. */
@@ -27,7 +28,7 @@ export interface MoveFinisherOptions {
   readonly host: string;
   /** Sends a request to the active copy. */
   readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
-  readonly mailboxMoves: Pick<MailboxMoves, 'run'>;
+  readonly mailboxMoves: { run(job: MoveJob, onProgress: (line: string) => void): Promise<MoveResult> };
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly logger: Logger;
 }
@@ -38,8 +39,8 @@ export class MoveFinisher {
   readonly #options: MoveFinisherOptions;
   /** By GUID: why a mailbox that has left has not arrived. */
   readonly #stuck = new Map<string, string>();
-  /** The epochs at the start of the last check. */
-  #lookedAt = '';
+  /** The epochs at the start of the last check. Undefined if the next one is due at once. */
+  #lookedAt: string | undefined;
   #dueMs = 0;
   #retryMs = FIRST_RETRY_MS;
   #isLooking = false;
@@ -51,6 +52,11 @@ export class MoveFinisher {
   /** For the health check, in words. */
   get stuck(): readonly string[] {
     return [...this.#stuck.values()];
+  }
+
+  /** A move on this host has been interrupted without a new epoch, so the next `seen` checks at once. */
+  onInterrupted(): void {
+    this.#lookedAt = undefined;
   }
 
   /** For each look at the register. Never rejects. */

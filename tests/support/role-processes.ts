@@ -1,16 +1,21 @@
 /** The processes of one host, by their roles. Linux. */
 import { readdirSync, readFileSync } from 'node:fs';
 
-export type Role = 'host' | 'copy' | 'hub' | 'access' | 'share';
+export type Role = 'host' | 'copy' | 'hub' | 'access' | 'share' | 'jobs';
 
-/** `group`: the process group of the host, which is the id of its service. Undefined: none runs now. */
-export function processOf(group: number, role: Role): number | undefined {
+/**
+ * `group`: the process group of the host, which is the id of its service. `storageGroup` selects among its copies.
+ * Undefined: none runs now.
+ */
+export function processOf(group: number, role: Role, storageGroup?: string): number | undefined {
   const isIt = (id: string): boolean => {
     try {
       const stat = readFileSync(`/proc/${id}/stat`, 'latin1');
       const [, , memberOf] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
       const words = readFileSync(`/proc/${id}/cmdline`, 'utf8').split('\0');
-      return Number(memberOf) === group && words[words.findIndex((word) => /main\.[jt]s$/.test(word)) + 1] === role;
+      const [ownRole, args = ''] = words.slice(words.findIndex((word) => /main\.[jt]s$/.test(word)) + 1);
+      const isWanted = storageGroup === undefined || args.includes(`"storageGroup":${JSON.stringify(storageGroup)}`);
+      return Number(memberOf) === group && ownRole === role && isWanted;
     } catch {
       return false; // it has ended
     }

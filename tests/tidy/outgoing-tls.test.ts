@@ -22,7 +22,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   'src/tools/setup/join-client.ts': 'it trusts the authority that the token names',
   'src/platform/network/probe-port.ts': 'its caller passes the store, if the certificate matters',
   'src/integrations/etcd/member-connections.ts': 'its context comes from credential-files.ts',
-  'src/service/failover-test/failover-drill.ts': "it connects to the cluster's own ports",
+  'src/processes/jobs/failover-drill.ts': "it connects to the cluster's own ports",
   'src/tools/demo/send-mail.ts': "it connects to the demo's own ports",
 };
 

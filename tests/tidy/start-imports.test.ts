@@ -18,10 +18,14 @@ const HEAVY = [
   '@simplewebauthn/server',
 ];
 
+/** Only the job process loads these. */
+const JOBS = ['src/processes/jobs', 'src/transfer/mailbox-moves.ts', 'src/transfer/merge', 'src/transfer/export'];
+
 /** Each entry point, and what it may not import besides. */
 const STARTS: Readonly<Record<string, readonly string[]>> = {
   'src/main.ts': ['valibot', 'yaml', 'pino'],
-  'src/main/host-service.ts': ['smtp-server', 'nodemailer'],
+  'src/main/host-service.ts': ['smtp-server', 'nodemailer', ...JOBS],
+  'src/main/job-process.ts': ['yaml', 'smtp-server', 'nodemailer'],
   'src/main/share-process.ts': ['valibot', 'yaml', 'pino'],
   'src/main/copy-process.ts': ['yaml', 'smtp-server', 'nodemailer'],
   'src/main/hub-process.ts': [],

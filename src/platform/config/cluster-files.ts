@@ -51,6 +51,8 @@ export const hostFiles = {
   evicted: (dataFolder: string) => join(dataFolder, 'evicted'),
   /** Through which its processes reach each other. */
   sockets: (dataFolder: string) => join(dataFolder, 'sockets'),
+  /** Holds only the lock of the job process. */
+  jobs: (dataFolder: string) => join(dataFolder, 'jobs'),
   copies: (dataFolder: string) => join(dataFolder, 'copies'),
   /** The secret by which hosts of this cluster know each other's heartbeats. */
   heartbeatKey: (dataFolder: string) => join(dataFolder, 'heartbeat.key'),

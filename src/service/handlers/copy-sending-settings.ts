@@ -2,12 +2,13 @@
  * Gives a new storage group the send connectors and DKIM keys of the others, without which its users could send no
  * outgoing mail. The settings contain secrets, so a node does this: its copies hold them anyway.
  */
+import type { AdminContext } from '../../admin/context.ts';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { retry } from '../../base/async/retry.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
-import { call, type RequestOf } from '../../base/wire/method.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
-import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
 type SendingSettingsRequest = RequestOf<typeof transferMethods.copySendingSettings>;
 
@@ -16,28 +17,21 @@ const RETRY_LIMIT_MS = 30_000;
 const PAUSE_MS = 250;
 
 /** Copies only the missing settings, so the request can be repeated. Problem('NotActive' | …) */
-export async function copySendingSettings(parts: ActiveCopyParts, { from, to }: SendingSettingsRequest): Promise<void> {
-  const [source, target] = [new ActiveCopy(parts, from), new ActiveCopy(parts, to)];
-  const deadlineMs = parts.clock.monotonicMs() + RETRY_LIMIT_MS;
-  try {
-    const settings = await settingsOf(source);
-    if (settings.length === 0) return;
-    const addMissing = async (): Promise<void> => {
-      const known = new Set((await settingsOf(target)).map(({ name }) => name));
-      const missing = settings.filter(({ name }) => !known.has(name));
-      if (missing.length > 0) await call(target, settingsMethods.adoptSendingSettings, { settings: missing });
-    };
-    await retry(parts.clock, addMissing, (error) => {
-      if (!isProblem(error) || parts.clock.monotonicMs() > deadlineMs) return undefined;
-      target.close();
-      return PAUSE_MS;
-    });
-  } finally {
-    source.close();
-    target.close();
-  }
-}
-
-async function settingsOf(copy: ActiveCopy) {
-  return (await call(copy, settingsMethods.sendingSettings, undefined)).settings;
+export async function copySendingSettings(
+  ask: AdminContext['askActiveCopy'],
+  clock: Clock,
+  { from, to }: SendingSettingsRequest,
+): Promise<void> {
+  const settingsOf = async (group: string) => (await ask(group, settingsMethods.sendingSettings, undefined)).settings;
+  const deadlineMs = clock.monotonicMs() + RETRY_LIMIT_MS;
+  const settings = await settingsOf(from);
+  if (settings.length === 0) return;
+  const addMissing = async (): Promise<void> => {
+    const known = new Set((await settingsOf(to)).map(({ name }) => name));
+    const missing = settings.filter(({ name }) => !known.has(name));
+    if (missing.length > 0) await ask(to, settingsMethods.adoptSendingSettings, { settings: missing });
+  };
+  await retry(clock, addMissing, (error) =>
+    isProblem(error) && clock.monotonicMs() <= deadlineMs ? PAUSE_MS : undefined,
+  );
 }

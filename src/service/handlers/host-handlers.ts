@@ -17,14 +17,15 @@ import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
 import { queryDirectory } from '../../integrations/ldap/directory-query.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { FileDirectoryCache } from '../../platform/disk/directory-cache.ts';
-import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
 import type { BackgroundTasks } from '../background-tasks.ts';
-import type { Call, RequestHandler } from '../commands/admin-service.ts';
+import type { RequestHandler } from '../commands/admin-service.ts';
 import type { CommandContextOptions, CommandContexts } from '../commands/command-context.ts';
 import { describeHostHandler } from '../description/host-descriptions.ts';
-import { runDrill } from '../failover-test/run-drill.ts';
 import type { AddHostRequest, HostList } from '../host-config/host-list.ts';
 import { learnDescription, learnHosts, learnMailScope } from '../host-config/host-list-watch.ts';
+import { jobHandlers } from '../jobs/job-handlers.ts';
+import type { JobSupervisor } from '../jobs/job-supervisor.ts';
+import type { MailboxMoves } from '../jobs/mailbox-moves.ts';
 import type { HostAddresses } from '../network/host-addresses.ts';
 import { etcdWarnings } from '../register/etcd-warnings.ts';
 import { forcedQuorumHandlers } from '../register/forced-quorum.ts';
@@ -33,10 +34,7 @@ import type { CopyMoves } from '../supervision/copy-moves.ts';
 import { trackingHandlers } from '../tracking/host-tracking.ts';
 import { archiveHandlers } from './archive-handlers.ts';
 import { copySendingSettings } from './copy-sending-settings.ts';
-import { exportMessage } from './export-message.ts';
 import { handOffServer, handOffStorageGroup } from './hand-offs.ts';
-import { MailboxImports } from './mailbox-imports.ts';
-import { MailboxRestores } from './mailbox-restores.ts';
 import { storageHandlers } from './storage-handlers.ts';
 
 const PEEK_TIMEOUT_MS = 2_000;
@@ -46,6 +44,7 @@ export interface HandlerParts
     Pick<HostRegister, 'keptRegister' | 'local'> {
   readonly contexts: CommandContexts;
   readonly tasks: BackgroundTasks;
+  readonly jobs: JobSupervisor;
   readonly mailboxMoves: MailboxMoves;
   readonly copyMoves: CopyMoves;
   readonly hostList: HostList;
@@ -55,6 +54,7 @@ export interface HandlerParts
 export function hostHandlers(parts: HandlerParts): readonly RequestHandler[] {
   return [
     ...[statusHandlers, clusterHandlers, configHandlers, mailboxHandlers].flatMap((table) => table(parts)),
+    ...jobHandlers({ ...parts, ask: parts.contexts.askInBackground, arrivals: parts.tasks.arrivals }),
     ...storageHandlers(parts),
     ...archiveHandlers(parts),
     ...forcedQuorumHandlers(parts),
@@ -88,12 +88,11 @@ function statusHandlers(parts: HandlerParts): readonly RequestHandler[] {
 }
 
 function clusterHandlers(parts: HandlerParts): readonly RequestHandler[] {
-  const { config, cluster, register, keptRegister } = parts;
+  const { cluster, register, keptRegister } = parts;
   return [
     handler(hostMethods.nudge, () => cluster.nudge()),
     handler(hostMethods.handOff, (request) => handOffServer(parts, request)),
     handler(hostMethods.handOffGroup, (request) => handOffStorageGroup(parts, request)),
-    handler(hostMethods.runDrill, (request, { onProgress }: Call) => runDrill(config, request, onProgress)),
     handler(etcdMethods.check, (settings) => checkEtcd(settings)),
     handler(etcdMethods.warnings, (settings) => etcdWarnings(settings)),
     handler(etcdMethods.keptRegister, async () => {
@@ -125,20 +124,16 @@ function configHandlers(parts: HandlerParts): readonly RequestHandler[] {
 }
 
 function mailboxHandlers(parts: HandlerParts): readonly RequestHandler[] {
-  const { dataFolder, contexts, mailboxMoves, clock } = parts;
+  const { dataFolder, contexts, clock } = parts;
   const places = new DirectoryPlaces({ ...parts, context: contexts.forBackground });
-  const [restores, imports] = [new MailboxRestores(parts), new MailboxImports(parts)];
   return [
     handler(hostMethods.placeMailbox, ({ address }) => places.place(address)),
     handler(hostMethods.cachedAddresses, async ({ storageGroup, addresses }) =>
       cachedAmong(await new FileDirectoryCache(hostFiles.recipients(dataFolder)).load(), storageGroup, addresses),
     ),
     handler(hostMethods.askDirectory, (request) => queryDirectory(request, clock)),
-    handler(transferMethods.restoreMailbox, (request, { onProgress }: Call) => restores.run(request, onProgress)),
-    handler(transferMethods.importMailbox, (request, { onProgress }: Call) => imports.run(request, onProgress)),
-    handler(transferMethods.exportMailbox, (request, { onProgress }: Call) => imports.export(request, onProgress)),
-    handler(transferMethods.moveMailbox, (request, { onProgress }: Call) => mailboxMoves.run(request, onProgress)),
-    handler(transferMethods.exportMessage, (request) => exportMessage(parts, request)),
-    handler(transferMethods.copySendingSettings, (request) => copySendingSettings(parts, request)),
+    handler(transferMethods.copySendingSettings, (request) =>
+      copySendingSettings(contexts.askInBackground, clock, request),
+    ),
   ];
 }

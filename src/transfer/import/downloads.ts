@@ -5,29 +5,13 @@
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import * as v from 'valibot';
 import { crc32, sha256 } from '../../base/checksum.ts';
-import { replaceFile } from '../../platform/disk/synced-files.ts';
-import { type KnownContent, readNotes } from './content-cache.ts';
+import type { KnownContent } from './content-cache.ts';
 import { importLimits } from './limits.ts';
 
 /** The hash of the message's place on the server, then its size, checksum and date. */
 const NAME = /^([0-9a-f]{32})_(\d+)_(\d+)_(-?\d+)$/;
 const PARTIAL = 'partial';
-const OWNER_FILE = 'owner.json';
-const ownerSchema = v.object({ storageGroup: v.string(), mailbox: v.string() });
-
-/** `mailbox` is its GUID, or its address below format level 8. */
-export type DownloadsOwner = v.InferOutput<typeof ownerSchema>;
-
-export function writeOwner(folder: string, owner: DownloadsOwner): void {
-  replaceFile(join(folder, OWNER_FILE), JSON.stringify(owner));
-}
-
-/** Undefined if the file is missing or damaged. */
-export function readOwner(folder: string): DownloadsOwner | undefined {
-  return readNotes(join(folder, OWNER_FILE), ownerSchema);
-}
 
 export class Downloads {
   readonly #folder: string;

@@ -1,6 +1,6 @@
 /**
- * The messages between a merge thread and the service that started it. The service renews leases and must not wait for
- * files. The thread has no cluster connection, so the service relays its requests to the active copy.
+ * The messages between a merge thread and the main thread of its process, which must not wait for files. The thread has
+ * no cluster connection, so the main thread relays its requests to the active copy.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';

@@ -4,34 +4,37 @@ import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/prob
 import type { Peer } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
-import type { Register } from '../../cluster/register/register.ts';
-import { member } from '../../cluster/register/register-document.ts';
 import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { ThreadRequest, ToThread } from './merge-thread.ts';
 import { resultOf } from './thread-result.ts';
 
 const CONNECT_TIMEOUT_MS = 1_500;
-const REGISTER_TIMEOUT_MS = 3_000;
 
 export interface ActiveCopyParts {
-  readonly register: Register;
+  /** The name of the storage group's active copy, if one is known. */
+  readonly activeCopyOf: (storageGroup: string) => Promise<string | undefined>;
   readonly network: Network;
   readonly clock: Clock;
 }
 
 /** Resolves to the thread's result. Problem: the thread's, or 'MergeFailed' */
-export async function runMergeThread(
+export async function runMergeThread<Result>(
   thread: URL,
-  workerData: object,
-  copy: ActiveCopy,
+  workerData: { readonly storageGroup: string },
+  parts: ActiveCopyParts,
   onProgress: (line: string) => void,
-): Promise<unknown> {
-  return await resultOf(startThread(thread, { name: 'merge', limitMs: threadLimits.patientMs, workerData }), {
-    onProgress,
-    answer: (request) => answerOf(copy, request),
-    failed: (reason) => new Problem('MergeFailed', `Cannot transfer the mail: ${reason}. Run it again.`),
-  });
+): Promise<Result> {
+  const copy = new ActiveCopy(parts, workerData.storageGroup);
+  try {
+    return (await resultOf(startThread(thread, { name: 'merge', limitMs: threadLimits.patientMs, workerData }), {
+      onProgress,
+      answer: (request) => answerOf(copy, request),
+      failed: (reason) => new Problem('MergeFailed', `Cannot transfer the mail: ${reason}. Run it again.`),
+    })) as Result;
+  } finally {
+    copy.close();
+  }
 }
 
 async function answerOf(copy: ActiveCopy, { method, body, timeoutMs }: ThreadRequest): Promise<ToThread> {
@@ -71,15 +74,14 @@ export class ActiveCopy implements Peer {
   }
 
   async #connect(): Promise<Rpc> {
-    const { register, network, clock } = this.#parts;
-    const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
-    const active = member(document?.storageGroups ?? {}, this.#storageGroup)?.active ?? null;
-    if (active === null) {
+    const { activeCopyOf, network, clock } = this.#parts;
+    const active = await activeCopyOf(this.#storageGroup);
+    if (active === undefined) {
       throw temporaryProblem('NotActive', `Cannot reach ${this.#storageGroup}: no copy of it is known to be active.`);
     }
     const channel = await network.connect(copyEndpoint(active, this.#storageGroup), CONNECT_TIMEOUT_MS);
     this.#rpc = new Rpc(channel, { clock });
-    channel.send(encodeHello({ service: MAIL_SERVICE }));
+    channel.send(encodeHello({ service: MAIL_SERVICE, isService: true }));
     return this.#rpc;
   }
 }

@@ -1,4 +1,4 @@
-/** The worker thread of Test-Failover. It keeps the test's clients off the thread that renews the leases. */
+/** The worker thread of Test-Failover. Other jobs must not delay its clients, which measure the outage. */
 import { workerData } from 'node:worker_threads';
 import { sleep } from '../../base/clock.ts';
 import { machineClock } from '../../platform/process/machine.ts';

@@ -1,25 +1,25 @@
-/**
- * Runs Restore-Mailbox in a host's service. A worker thread reads the backup or the archive, and the service relays its
- * requests to the active copy. A host runs one restore at a time, since each may need the space of a whole copy.
- */
-import { mkdirSync, rmSync } from 'node:fs';
+/** Admits Restore-Mailbox to the job process: one at a time, since each may need the space of a whole copy. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { temporaryProblem } from '../../base/problem.ts';
-import type { RequestOf } from '../../base/wire/method.ts';
+import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';
+import type { Register } from '../../cluster/register/register.ts';
 import { renewedAccessOf } from '../../platform/archive/archive-access.ts';
-import type { MergeResult } from '../../transfer/merge/merge-mailbox.ts';
-import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
+import { ignoreProblem } from '../../processes/common/host-links.ts';
 import type { RecoveryJob } from '../../transfer/restore/recovery-thread.ts';
+import type { JobSupervisor } from './job-supervisor.ts';
+import { jobLimits } from './limits.ts';
 
 const FOLDER = 'recovery';
-const REGISTER_TIMEOUT_MS = 3_000;
 
 type MailboxRestoreRequest = RequestOf<typeof transferMethods.restoreMailbox>;
 
-interface Parts extends ActiveCopyParts {
+interface Parts {
   readonly dataFolder: string;
+  readonly register: Register;
+  readonly jobs: JobSupervisor;
 }
 
 export class MailboxRestores {
@@ -34,7 +34,7 @@ export class MailboxRestores {
   async run(
     request: MailboxRestoreRequest,
     onProgress: (line: string) => void,
-  ): Promise<MergeResult & { lsn: number }> {
+  ): Promise<ResponseOf<typeof transferMethods.restoreMailbox>> {
     if (this.#isBusy) {
       throw temporaryProblem(
         'RestoreBusy',
@@ -42,18 +42,15 @@ export class MailboxRestores {
       );
     }
     this.#isBusy = true;
-    const folder = join(this.#parts.dataFolder, FOLDER);
-    const copy = new ActiveCopy(this.#parts, request.storageGroup);
+    const { dataFolder, jobs } = this.#parts;
+    const folder = join(dataFolder, FOLDER);
     try {
-      // Remove the files of a restore that was interrupted by a stop of the host.
-      rmSync(folder, { recursive: true, force: true });
-      mkdirSync(folder, { mode: 0o700 });
-      const workerData: RecoveryJob = { ...request, from: await this.#sourceOf(request), to: join(folder, 'copy') };
-      const thread = new URL('../../transfer/restore/recovery-thread.ts', import.meta.url);
-      return (await runMergeThread(thread, workerData, copy, onProgress)) as MergeResult & { lsn: number };
+      const job = { ...request, from: await this.#sourceOf(request), to: join(folder, 'copy') };
+      const advice = 'The messages that were restored are kept. Run the command again: it restores the rest';
+      return await jobs.run('restoreMailbox', job, { action: `restore ${request.address}`, advice, onProgress });
     } finally {
-      copy.close();
-      rmSync(folder, { recursive: true, force: true });
+      // A job of its own, so that the space is also freed after a crash. If it fails, the next restore does it.
+      if (existsSync(folder)) await jobs.removeFolder(folder).catch(ignoreProblem);
       this.#isBusy = false;
     }
   }
@@ -61,7 +58,7 @@ export class MailboxRestores {
   async #sourceOf({ path }: MailboxRestoreRequest): Promise<RecoveryJob['from']> {
     const { register, dataFolder } = this.#parts;
     if (path !== null) return path;
-    const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
+    const document = (await register.peek({ timeoutMs: jobLimits.registerTimeoutMs }))?.document;
     if (document === undefined)
       throw temporaryProblem('NoQuorum', 'Cannot restore a mailbox: the cluster register cannot be read. Try again.');
     const record = requireArchive(document, 'restore a mailbox without -Path');

@@ -1,4 +1,4 @@
-/** Writes a queued message to a file on this host, in pieces: a large message must not delay a lease renewal. */
+/** Writes a queued message to a file on this host, in pieces. */
 import { open, rm } from 'node:fs/promises';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { messageOf, Problem } from '../../base/problem.ts';

@@ -3,20 +3,29 @@
  * run has used them for two weeks, or the disk is needed. They are a user's mail, and can be many gigabytes.
  */
 import { mkdirSync, renameSync } from 'node:fs';
-import { readdir, rm, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type DownloadsOwner, readOwner, writeOwner } from '../../transfer/import/downloads.ts';
+import * as v from 'valibot';
+import { replaceFile } from '../../platform/disk/synced-files.ts';
+import { readNotes } from '../../transfer/import/content-cache.ts';
 import { importLimits } from '../../transfer/import/limits.ts';
 
 export const DOWNLOADS_PREFIX = 'downloads-';
 /** Nothing reads these: `fetched-` was written by earlier versions, and `discarded-` is being deleted. */
 const UNUSED = /^(fetched|discarded)-/;
+const OWNER_FILE = 'owner.json';
+const ownerSchema = v.object({ storageGroup: v.string(), mailbox: v.string() });
+
+/** `mailbox` is its GUID, or its address below format level 8. */
+export type DownloadsOwner = v.InferOutput<typeof ownerSchema>;
 
 export interface LeftoverParts {
   readonly wallMs: () => number;
   readonly freeBytes: () => Promise<number>;
   /** True only if that is certain. */
   readonly isRemoved: (owner: DownloadsOwner) => Promise<boolean>;
+  /** Removes a folder with its contents. */
+  readonly remove: (path: string) => Promise<void>;
 }
 
 export class ImportLeftovers {
@@ -35,9 +44,9 @@ export class ImportLeftovers {
     try {
       mkdirSync(path, { recursive: true, mode: 0o700 });
       // This also renews the directory's time, by which its age is judged.
-      writeOwner(path, owner);
+      replaceFile(join(path, OWNER_FILE), JSON.stringify(owner));
       const result = await run();
-      await rm(path, { recursive: true, force: true });
+      await this.#parts.remove(path);
       return result;
     } finally {
       this.#inUse.delete(path);
@@ -49,14 +58,14 @@ export class ImportLeftovers {
     let remains = false;
     for (const name of await readdir(this.#folder).catch(unlessMissing([]))) {
       const path = join(this.#folder, name);
-      if (UNUSED.test(name)) await rm(path, { recursive: true, force: true });
+      if (UNUSED.test(name)) await this.#parts.remove(path);
       if (!name.startsWith(DOWNLOADS_PREFIX)) continue;
       if (this.#inUse.has(path) || !(await this.#isAbandoned(path)) || this.#inUse.has(path)) remains = true;
       else {
         // Deleting takes long, and an import may start meanwhile.
         const discarded = join(this.#folder, `discarded-${name}`);
         renameSync(path, discarded);
-        await rm(discarded, { recursive: true, force: true });
+        await this.#parts.remove(discarded);
       }
     }
     return remains;
@@ -68,7 +77,7 @@ export class ImportLeftovers {
     if (facts === undefined) return false;
     if (wallMs() - facts.mtimeMs > importLimits.downloadsKeptMs) return true;
     if ((await freeBytes()) < importLimits.reservedBytes / 2) return true;
-    const owner = readOwner(path);
+    const owner = readNotes(join(path, OWNER_FILE), ownerSchema);
     return owner === undefined || (await isRemoved(owner));
   }
 }

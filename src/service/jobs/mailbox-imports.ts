@@ -1,44 +1,48 @@
-/** Runs Import-Mailbox and Export-Mailbox in a host's service. A worker thread reads the mail. */
+/** Admits Import-Mailbox to the job process, chooses the import's files on this host, and removes abandoned ones. */
 import { join } from 'node:path';
+import type { AdminContext } from '../../admin/context.ts';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { sha256 } from '../../base/checksum.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import { call, type ResponseOf } from '../../base/wire/method.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
+import type { Register } from '../../cluster/register/register.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { freeBytesIn } from '../../platform/disk/folders.ts';
-import type { ExportJob } from '../../transfer/export/export-thread.ts';
-import type { DownloadsOwner } from '../../transfer/import/downloads.ts';
-import type { ImportResult } from '../../transfer/import/import-mail.ts';
 import type { ImportJob, ImportPlaces } from '../../transfer/import/import-thread.ts';
 import { importLimits } from '../../transfer/import/limits.ts';
-import { ImportQueue } from '../../transfer/import-queue.ts';
-import { nameInRequests } from '../../transfer/merge/merge-mailbox.ts';
-import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
-import { DOWNLOADS_PREFIX, ImportLeftovers } from './import-leftovers.ts';
+import { DOWNLOADS_PREFIX, type DownloadsOwner, ImportLeftovers } from './import-leftovers.ts';
+import { ImportQueue } from './import-queue.ts';
+import type { JobSupervisor } from './job-supervisor.ts';
+import { jobLimits } from './limits.ts';
 
 const FOLDER = 'import';
-const REGISTER_TIMEOUT_MS = 3_000;
 
-interface Parts extends ActiveCopyParts {
+export interface ImportParts {
   readonly dataFolder: string;
+  readonly register: Register;
+  readonly ask: AdminContext['askActiveCopy'];
+  readonly jobs: JobSupervisor;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
-type ExportResult = ResponseOf<typeof transferMethods.exportMailbox>;
+type ImportResult = ResponseOf<typeof transferMethods.importMailbox>;
 
 export class MailboxImports {
-  readonly #parts: Parts;
+  readonly #parts: ImportParts;
   readonly #turns = new ImportQueue();
   readonly #leftovers: ImportLeftovers;
   #isSweepPlanned = false;
 
-  constructor(parts: Parts) {
+  constructor(parts: ImportParts) {
     this.#parts = parts;
     this.#leftovers = new ImportLeftovers(join(parts.dataFolder, FOLDER), {
       wallMs: () => parts.clock.wallMs(),
       freeBytes: () => freeBytesIn(parts.dataFolder),
       isRemoved: (owner) => this.#isRemoved(owner),
+      remove: parts.jobs.removeFolder,
     });
     this.#planSweep();
   }
@@ -49,15 +53,14 @@ export class MailboxImports {
   }
 
   async #import(request: ImportJob, onProgress: (line: string) => void): Promise<ImportResult> {
-    const copy = new ActiveCopy(this.#parts, request.storageGroup);
     const places = this.#placesOf(request);
-    const thread = new URL('../../transfer/import/import-thread.ts', import.meta.url);
-    const run = async () => (await runMergeThread(thread, { ...request, places }, copy, onProgress)) as ImportResult;
-    const owner = { storageGroup: request.storageGroup, mailbox: nameInRequests(request.target) };
+    const action = `import mail into ${request.target.address}`;
+    const advice = 'The messages that were imported are kept. Run the command again: it imports the rest';
+    const run = () => this.#parts.jobs.run('importMailbox', { ...request, places }, { action, advice, onProgress });
+    const owner = { storageGroup: request.storageGroup, mailbox: request.target.guid ?? request.target.address };
     try {
       return await ('path' in request.from ? run() : this.#leftovers.use(places.fetched, owner, run));
     } finally {
-      copy.close();
       this.#planSweep();
     }
   }
@@ -81,41 +84,27 @@ export class MailboxImports {
 
   /** The mailbox may have moved, so every storage group must deny having it. */
   async #isRemoved({ storageGroup, mailbox }: DownloadsOwner): Promise<boolean> {
-    const document = (await this.#parts.register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
+    const document = (await this.#parts.register.peek({ timeoutMs: jobLimits.registerTimeoutMs }))?.document;
     if (document === undefined) return false;
     const ownFirst = (one: string, other: string) => Number(other === storageGroup) - Number(one === storageGroup);
     const emptyQuery = { address: mailbox, afterFolderId: Number.MAX_SAFE_INTEGER, afterUid: 0 };
     for (const group of Object.keys(document.storageGroups).toSorted(ownFirst)) {
-      const copy = new ActiveCopy(this.#parts, group);
       try {
-        await call(copy, messageMethods.contents, emptyQuery);
+        await this.#parts.ask(group, messageMethods.contents, emptyQuery);
         return false;
       } catch (error) {
         if (!isProblem(error)) throw error;
         if (error.code !== 'MailboxNotFound') return false;
-      } finally {
-        copy.close();
       }
     }
     return true;
-  }
-
-  /** Problem('FolderNotEmpty' | 'MailboxNotFound' | …) */
-  async export(request: ExportJob, onProgress: (line: string) => void): Promise<ExportResult> {
-    const copy = new ActiveCopy(this.#parts, request.storageGroup);
-    try {
-      const thread = new URL('../../transfer/export/export-thread.ts', import.meta.url);
-      return (await runMergeThread(thread, request, copy, onProgress)) as ExportResult;
-    } finally {
-      copy.close();
-    }
   }
 
   #placesOf({ from, target }: ImportJob): ImportPlaces {
     const folder = join(this.#parts.dataFolder, FOLDER);
     const account = 'account' in from ? `${from.account.host}:${from.account.port} ${from.account.user}` : '';
     return {
-      fetched: join(folder, DOWNLOADS_PREFIX + nameOf(`${nameInRequests(target)} ${account}`)),
+      fetched: join(folder, DOWNLOADS_PREFIX + nameOf(`${target.guid ?? target.address} ${account}`)),
       importedBefore: target.guid === undefined ? undefined : join(folder, `imported-${nameOf(target.guid)}.json`),
       readBefore: join(folder, `${nameOf(account)}.json`),
       report: join(folder, `report-${nameOf(target.address)}.txt`),

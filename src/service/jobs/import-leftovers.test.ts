@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, statSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { importLimits } from '../../transfer/import/limits.ts';
@@ -16,6 +17,7 @@ async function interruptedImport() {
     wallMs: () => statSync(path).mtimeMs + host.ageMs,
     freeBytes: () => Promise.resolve(host.freeBytes),
     isRemoved: ({ mailbox }) => Promise.resolve(mailbox === host.removed),
+    remove: (unused) => rm(unused, { recursive: true }),
   });
   await assert.rejects(leftovers.use(path, OWNER, () => Promise.reject(new Error('the mailbox is full'))));
   return { folder, path, host, leftovers };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settle } from '../base/testing/manual-clock.ts';
+import { settle } from '../../base/testing/manual-clock.ts';
 import { ImportQueue } from './import-queue.ts';
 
 test('import: the same command given again, and more than a host does at once: all wait for their turn', async () => {

@@ -1,0 +1,98 @@
+/**
+ * The process that runs a host's long jobs: imports, exports, restores and mailbox moves. The service starts it on
+ * demand and stops it when it is idle (service/jobs/job-supervisor.ts). It has its own connections to the copies. Every
+ * job survives a crash, so the process needs no orderly shutdown: it exits at once on SIGTERM or without its service.
+ */
+import { join } from 'node:path';
+import type { Logger } from '../base/logger.ts';
+import { isProblem, Problem } from '../base/problem.ts';
+import { callsOver, handlersFor, noticesFor } from '../base/wire/calls.ts';
+import { silenceReasons } from '../base/wire/network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
+import { identityFolders, readIdentity } from '../platform/certificates/identity.ts';
+import { adoptHosts } from '../platform/config/adopt-hosts.ts';
+import { hostFiles } from '../platform/config/cluster-files.ts';
+import type { HostConfig } from '../platform/config/config.ts';
+import { lockHolder } from '../platform/disk/folder-lock.ts';
+import { locateEndpoint } from '../platform/network/endpoints.ts';
+import { IpcChannel } from '../platform/network/ipc-channel.ts';
+import { LocalSockets } from '../platform/network/local-sockets.ts';
+import { TlsNetwork } from '../platform/network/tls-network.ts';
+import { endProcess } from '../platform/process/end-process.ts';
+import { machineClock as clock } from '../platform/process/machine.ts';
+import { pinoLogger } from '../platform/process/pino-logger.ts';
+import { takeFolder } from '../processes/common/exclusive-folder.ts';
+import { endOnInternalError } from '../processes/common/lifeline.ts';
+import type { JobNotices, ServiceNotices, ServiceRequests } from '../processes/jobs/job-calls.ts';
+import { type JobParts, jobsWith } from '../processes/jobs/jobs.ts';
+import { belongsTo } from '../service/security/host-callers.ts';
+
+/** Longer than the service waits for the register. */
+const SERVICE_TIMEOUT_MS = 30_000;
+
+export async function runJobProcess(dataFolder: string): Promise<void> {
+  if (!process.connected) {
+    const message =
+      'Cannot start a job process: only the service of its host starts it. Use "holdfast host --data DIR".';
+    throw new Problem('ArgumentInvalid', message);
+  }
+  const ready = Promise.withResolvers<JobParts & { readonly tls: TlsNetwork; readonly logger: Logger }>();
+  const whenReady = (act: (parts: Awaited<typeof ready.promise>) => void): void => void ready.promise.then(act);
+  const rpc = new Rpc(new IpcChannel(process, 'service'), {
+    clock,
+    handlers: handlersFor(jobsWith(ready.promise)),
+    notices: noticesFor<JobNotices>({
+      onHostsChanged: (latest) => whenReady(({ config, tls }) => adoptHosts(config, latest, tls)),
+      onNetworkLost: (peer, name) =>
+        whenReady(({ tls }) => tls.closeOver(peer, name, silenceReasons.networkLost(name))),
+    }),
+    onInternalError: (job, error) =>
+      whenReady(({ logger }) =>
+        logger.error({ job, reason: error instanceof Error ? error.stack : String(error) }, 'a job failed'),
+      ),
+    onClose: () => endProcess(1),
+  });
+  const service = callsOver<ServiceRequests & ServiceNotices>(() => rpc);
+  const config = await service.question('config', SERVICE_TIMEOUT_MS)();
+  const logger = pinoLogger({ host: config.host, role: 'jobs' });
+  endOnInternalError(logger);
+  await excludePredecessor(dataFolder, logger);
+  const tls = openNetwork(config, dataFolder, logger);
+  logger.info({}, 'the job process has started');
+  ready.resolve({
+    config,
+    tls,
+    network: new LocalSockets({ network: tls, host: config.host, folder: hostFiles.sockets(dataFolder), logger }),
+    activeCopyOf: service.question('activeCopyOf', SERVICE_TIMEOUT_MS),
+    passEpoch: service.question('passEpoch', SERVICE_TIMEOUT_MS),
+    onProgress: service.notice('onProgress'),
+    clock,
+    logger,
+  });
+}
+
+/** Waits for the previous job process to exit, or kills it: two imports into one mailbox would add messages twice. */
+async function excludePredecessor(dataFolder: string, logger: Logger): Promise<void> {
+  const folder = hostFiles.jobs(dataFolder);
+  try {
+    await takeFolder({ folder, dataFolder, clock, logger });
+  } catch (error) {
+    if (isProblem(error, 'DataFolderInUse')) {
+      const state = `the previous one (process ${lockHolder(folder)}) does not exit, probably because a disk or share hangs`;
+      throw new Problem(error.code, `Cannot start a job process: ${state}. Check the path of its last job.`);
+    }
+    // Jobs must still run on a full disk, because they are a way to free it.
+    if (!isProblem(error, 'DiskFull')) throw error;
+    logger.warn({ reason: error.message }, 'the job process runs without its lock');
+  }
+}
+
+function openNetwork(config: HostConfig, dataFolder: string, logger: Logger): TlsNetwork {
+  return new TlsNetwork({
+    identity: readIdentity(join(dataFolder, identityFolders.host)),
+    locate: (endpoint) => locateEndpoint(config, endpoint),
+    belongs: belongsTo(config),
+    logger,
+    onListenError: () => undefined, // This process does not listen.
+  });
+}

@@ -1,0 +1,44 @@
+/** The calls between a host's service and its job process. They carry requests and results, and never mail. */
+import type { hostMethods } from '../../admin/host-methods.ts';
+import type { transferMethods } from '../../admin/transfer-methods.ts';
+import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
+import type { HostConfig } from '../../platform/config/config.ts';
+import type { ImportJob, ImportPlaces } from '../../transfer/import/import-thread.ts';
+import type { RecoveryJob } from '../../transfer/restore/recovery-thread.ts';
+
+/** `id` identifies the job in its progress notices. */
+type Job<Request, Result> = (request: Request, id: number) => Promise<Result>;
+type JobFor<Method, Request = RequestOf<Method>> = Job<Request, ResponseOf<Method>>;
+type Transfers = typeof transferMethods;
+
+/** The service has already admitted each job: the job process has no queue and no limit of its own. */
+export interface Jobs {
+  readonly importMailbox: JobFor<Transfers['importMailbox'], ImportJob & { readonly places: ImportPlaces }>;
+  readonly exportMailbox: JobFor<Transfers['exportMailbox']>;
+  readonly restoreMailbox: JobFor<Transfers['restoreMailbox'], RecoveryJob>;
+  readonly moveMailbox: JobFor<Transfers['moveMailbox']>;
+  readonly exportMessage: JobFor<Transfers['exportMessage']>;
+  readonly runDrill: JobFor<typeof hostMethods.runDrill>;
+  /** Deleting many files would fill the service's thread pool, on which its vote is synced. */
+  readonly removeFolder: Job<string, void>;
+}
+
+/** Notices from the service. */
+export interface JobNotices {
+  readonly onHostsChanged: (latest: Pick<HostConfig, 'hosts' | 'networks'>) => void;
+  readonly onNetworkLost: (peer: string, network: string) => void;
+}
+
+/** Requests to the service, which alone accesses the register. */
+export interface ServiceRequests {
+  readonly config: () => HostConfig;
+  /** The name of the storage group's active copy, if one is known. */
+  readonly activeCopyOf: (storageGroup: string) => Promise<string | undefined>;
+  /** Raises the epoch of the storage group `to` above that of `from`. Problem('NoQuorum' | 'OutcomeUnknown') */
+  readonly passEpoch: (from: string, to: string) => Promise<void>;
+}
+
+/** Notices to the service. */
+export interface ServiceNotices {
+  readonly onProgress: (id: number, line: string) => void;
+}

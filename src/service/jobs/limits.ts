@@ -1,0 +1,15 @@
+/** The bounds of a host's jobs. */
+import { DAY_MS } from '../../base/units.ts';
+
+export const jobLimits = {
+  /** The job process is stopped after this time without a job. A series of commands shares one process. */
+  idleMs: 30_000,
+  /** A job continues after its client has given up, so this is about the longest delay that a timer allows. */
+  longestMs: 24 * DAY_MS,
+  /** Each has a thread, and the list of its messages in memory. */
+  importsAtOnce: 4,
+  waitingImports: 1_000,
+  /** Each has pages of a mailbox in flight. */
+  movesAtOnce: 4,
+  registerTimeoutMs: 3_000,
+};
