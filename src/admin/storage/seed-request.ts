@@ -1,4 +1,4 @@
-/** The parameters and the request that the commands which seed a copy share. */
+/** The request that the commands which seed a copy share. */
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';
