@@ -35,7 +35,12 @@ export interface CopyMaintenanceReport {
   readonly lastScrubMs: number | null;
   readonly comparisons: readonly CopyComparison[];
   /** `progress` is null while none runs. `lastMs` is when the last one finished. */
-  readonly defragmentation: { readonly progress: string | null; readonly lastMs: number | null };
+  readonly defragmentation: {
+    readonly progress: string | null;
+    readonly lastMs: number | null;
+    /** All message bodies as of `lastMs`. */
+    readonly sizes?: { readonly logicalBytes: number; readonly storedBytes: number };
+  };
 }
 
 export interface CopyComparison {

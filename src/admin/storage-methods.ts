@@ -12,6 +12,15 @@ const copy = { storageGroup: text, copy: v.optional(text) };
 const ofCopy = v.object(copy);
 const backupType = v.picklist(['Full', 'Incremental']);
 
+const DEFRAGMENTED = [
+  'emptiedPacks',
+  'movedBodies',
+  'movedBytes',
+  'damagedBodies',
+  'freedPages',
+  'longestStepMs',
+] as const;
+
 export const storageMethods = {
   release: defineMethod('release-copy', { ...quickCall, level: 7, request: ofCopy }),
   kill: defineMethod('kill-copy', { ...quickCall, level: 6, request: ofCopy }),
@@ -128,12 +137,13 @@ export const storageMethods = {
   optimize: defineMethod('optimize-copy', {
     ...longCall,
     request: ofCopy,
-    response: v.object(
-      v.entriesFromList(
-        ['emptiedPacks', 'movedBodies', 'movedBytes', 'damagedBodies', 'freedPages', 'longestStepMs'],
-        number,
-      ),
-    ),
+    response: v.object(v.entriesFromList(DEFRAGMENTED, number)),
+  }),
+  /** From format level 8 on. */
+  compress: defineMethod('compress-copy', {
+    ...longCall,
+    request: ofCopy,
+    response: v.object(v.entriesFromList([...DEFRAGMENTED, 'compressedBodies', 'savedBytes'], number)),
   }),
   rebuildIndex: defineMethod('rebuild-content-index', { ...quickCall, request: ofCopy }),
   logFiles: defineMethod('log-files', {

@@ -20,7 +20,8 @@ export function discard(bytes: Uint8Array): void {
 
 /** Frees a zlib result, which is a view of a larger private buffer. A short one may be in Node's shared pool. */
 export function discardOutput(bytes: Uint8Array): void {
-  if (bytes.length >= Buffer.poolSize) discard(new Uint8Array(bytes.buffer));
+  const isPrivate = bytes.length >= Buffer.poolSize || bytes.buffer.byteLength > 2 * Buffer.poolSize;
+  if (isPrivate) discard(new Uint8Array(bytes.buffer));
 }
 
 /** Protects `parts` from `discard` until the returned function is called. Call it at most once. */

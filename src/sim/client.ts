@@ -6,7 +6,7 @@
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
-import type { Random } from '../base/random.ts';
+import { type Random, SeededRandom } from '../base/random.ts';
 import { call } from '../base/wire/method.ts';
 import type { Network } from '../base/wire/network.ts';
 import { CopyFinder } from '../copy-api/copy-finder.ts';
@@ -217,8 +217,10 @@ export class SimulatedClient {
 
   #message(kind: string, fillerBytes?: number): Buffer {
     const { history, random } = this.#options;
-    const filler = 'x'.repeat(fillerBytes ?? (random.below(8) === 0 ? random.below(6_000) : random.below(300)));
+    const length = fillerBytes ?? (random.below(8) === 0 ? random.below(6_000) : random.below(300));
     const number = history.operations.length + 1;
+    // A caller that names a size wants to fill the log, so none of that filler may shrink.
+    const filler = fillerOf(number, length, fillerBytes === undefined ? length >>> 1 : 0);
     // Now and then two messages have one Message-ID, as those of careless programs have.
     const messageId = `<${number - (number % 4 === 0 ? 1 : 0)}@example.org>`;
     return Buffer.from(`Message-ID: ${messageId}\r\nSubject: ${kind} ${number}\r\n\r\n${filler}\r\n`);
@@ -227,4 +229,10 @@ export class SimulatedClient {
   #tell(what: string): void {
     this.#options.story.tell('client', what);
   }
+}
+
+/** Its first `repeatedBytes` are compressed and the rest is not. It has no "y", for which a script would discard it. */
+function fillerOf(seed: number, length: number, repeatedBytes: number): string {
+  const noise = new SeededRandom(seed).bytes(length).toString('base64').replaceAll('y', '-');
+  return 'x'.repeat(repeatedBytes) + noise.slice(repeatedBytes, length);
 }

@@ -5,16 +5,20 @@
  * If anything fails between applying and appending, the database is ahead of the log. The recorder then stops for
  * good, and the copy opens a Replayer on the same database, which rolls back to the last commit.
  */
+
 import { assert } from '../base/assert.ts';
-import { discard } from '../base/discard.ts';
+import { runToEnd } from '../base/async/turns.ts';
+import { discard, discardOutput } from '../base/discard.ts';
+import { neededLevel } from '../base/format-levels.ts';
 import { messageOf, type Problem, temporaryProblem } from '../base/problem.ts';
 import { Applier } from './apply.ts';
-import { carriedMessages } from './bodies/carried-messages.ts';
+import { type CarriedMessage, carriedMessages, withBytes } from './bodies/carried-messages.ts';
+import { frameMessage, needsFrames, type PreparedFrames } from './bodies/framed-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import { type Checkpoint, commitStore } from './commit.ts';
 import type { Database } from './database/database.ts';
 import type { Journal } from './database/journal.ts';
-import { planMigrations } from './database/migrations.ts';
+import { planMigrations, SCHEMA_VERSION_WITH_FRAMES } from './database/migrations.ts';
 import type { DeliveryTarget } from './delivery/delivery-facts.ts';
 import { type EncodedFact, encodeFact, type Fact, formatLevelOfFact } from './facts.ts';
 import type { FolderEvent } from './mail-store.ts';
@@ -28,6 +32,8 @@ interface RecorderOptions {
   readonly packs: Packs;
   readonly journal: Journal;
   readonly queries: Queries;
+  /** Shorter messages are recorded without frames. */
+  readonly leastFramedBytes: number;
   /** Called after each fact is applied and appended. */
   readonly onEvents: (events: readonly FolderEvent[]) => void;
   /** Called after all facts of a change are appended, with the LSN of the last one. */
@@ -51,6 +57,12 @@ export class ChangeRecorder {
     return this.#options.journal.formatLevel ?? 1;
   }
 
+  /** The schema alone is not enough: a backup can be restored into a cluster of a lower format level. */
+  get writesFrames(): boolean {
+    const { schemaVersion } = this.#options.database;
+    return this.formatLevel >= neededLevel.compression && schemaVersion >= SCHEMA_VERSION_WITH_FRAMES;
+  }
+
   /** Like `Journal.committed`, but rejects after `stop`. */
   committed(lsn: number): Promise<void> {
     return this.#stopped === undefined ? this.#options.journal.committed(lsn) : Promise.reject(this.#stopped);
@@ -69,11 +81,11 @@ export class ChangeRecorder {
   }
 
   /** Records all facts, or none if the journal does not admit them now. Returns the LSN of the last one. */
-  record(wanted: readonly Fact[]): number {
+  record(wanted: readonly Fact[], prepared?: PreparedFrames): number {
     assert(this.#gate === undefined, 'No change while the database commits');
     const { database, journal, queries, onEvents, onRecorded } = this.#options;
     const facts = this.#withMigrations(wanted);
-    const encoded = facts.map((fact) => encodeFact(fact, capacityFor(fact)));
+    const encoded = facts.map((fact) => this.#encode(fact, prepared));
     const payloadBytes = encoded.reduce((total, { payload }) => total + payload.length, 0);
     const kinds = encoded.map(({ kind }) => kind);
     journal.admit(payloadBytes, kinds);
@@ -129,6 +141,21 @@ export class ChangeRecorder {
     const level = facts.reduce((max, fact) => Math.max(max, levelOf(fact)), 1);
     const steps = planMigrations(this.#options.database.schemaVersion, level);
     return steps.length === 0 ? facts : [...steps, ...facts.filter(({ type }) => type !== 'SchemaMigrated')];
+  }
+
+  /** Compresses the fact's messages. This is the only time: log, replication and packs carry the result. */
+  #encode(fact: Fact, prepared: PreparedFrames | undefined): EncodedFact {
+    const made: Buffer[] = [];
+    const toStored = ({ bytes }: CarriedMessage): Buffer => {
+      if (!needsFrames(bytes, this.#options.leastFramedBytes)) return bytes;
+      const framed = prepared?.get(bytes) ?? runToEnd(frameMessage(bytes));
+      if (!prepared?.has(bytes)) made.push(framed);
+      return framed;
+    };
+    const stored = this.writesFrames ? withBytes(fact, toStored) : fact;
+    const encoded = encodeFact(stored, capacityFor(stored));
+    for (const framed of made) discardOutput(framed);
+    return encoded;
   }
 
   #applyAndAppend({ kind, payload, memory }: EncodedFact): readonly FolderEvent[] {

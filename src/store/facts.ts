@@ -11,7 +11,7 @@ import * as b from '../base/binary.ts';
 import { ByteWriter } from '../base/bytes.ts';
 import { FIRST_LEVEL, neededLevel } from '../base/format-levels.ts';
 import { isProblem, Problem } from '../base/problem.ts';
-import { pieceKinds } from './bodies/piece-facts.ts';
+import { framedPiece, pieceKinds } from './bodies/piece-facts.ts';
 import { type FactsOf, guid, id, type Kind, optionalString, uidOrZero } from './database/fact-fields.ts';
 import { deliveredWithFlags, deliveredWithHeads, deliveredWithoutHeads } from './delivery/delivery-facts.ts';
 import { importedKinds } from './imported/imported-facts.ts';
@@ -89,19 +89,23 @@ type Appended = Extract<Declared, { type: 'MessagesAppended' }>;
 
 type Started = Extract<Declared, { type: 'EpochStarted' }>;
 
+type Piece = Extract<Declared, { type: 'MessagePiece' }>;
+
 export type Fact =
-  | Exclude<Declared, Appended | Started>
+  | Exclude<Declared, Appended | Started | Piece>
+  | (Piece & { readonly storedOffset?: number })
   | (Appended & { readonly command?: AppendCommand })
   | (Started & { readonly validityJump?: number });
 export type FactType = Fact['type'];
 export type FactOf<T extends FactType> = Extract<Fact, { type: T }>;
 
-/** Three facts have additional kinds, which higher format levels write. */
+/** Four facts have additional kinds, which higher format levels write. */
 const furtherKinds: readonly (readonly [string, Kind])[] = [
   ['MessageDelivered', deliveredWithHeads],
   ['MessageDelivered', deliveredWithFlags],
   ['MessagesAppended', appendedByCommand],
   ['EpochStarted', epochWithValidityGap],
+  ['MessagePiece', framedPiece],
 ];
 
 const kindsByNumber = new Map(
@@ -135,6 +139,7 @@ export function encodeFact(fact: Fact, capacityBytes = 256): EncodedFact {
 }
 
 function kindOf(fact: Fact): Kind {
+  if (fact.type === 'MessagePiece' && fact.storedOffset !== undefined) return framedPiece;
   if (fact.type === 'EpochStarted' && fact.validityJump !== undefined) return epochWithValidityGap;
   if (fact.type === 'MessageDelivered' && fact.targets[0]?.head !== undefined)
     return fact.targets.some(({ marked }) => marked !== undefined) ? deliveredWithFlags : deliveredWithHeads;

@@ -119,6 +119,22 @@ export const KEPT_COLUMN_BYTES = 64 * MIB;
 /** Bodies too long for the cache are checked, and then read, in pieces of this size. A part costs all that it meets. */
 export const BODY_PIECE_BYTES = 128 * KIB;
 
+/** The logical bytes in a frame (bodies/frames.ts). It is part of the format: readers accept no longer frame. */
+export const FRAME_BYTES = 128 * KIB;
+/** Decompressed frames of long bodies that are cached. */
+export const FRAMES_CACHED = 16;
+/** docs/internals/design.md has the reasons for these values. */
+export const COMPRESSION = {
+  /** A shorter message is stored without frames. */
+  leastBytes: KIB,
+  level: 1,
+  /** A frame that keeps a larger share of its size is stored as it is. */
+  maxShare: 0.72,
+  /** A frame that looks like base64 in windows of `searchedBytes` is judged by a sample of `sampleBytes`. */
+  searchedBytes: 256,
+  sampleBytes: 4 * KIB,
+};
+
 /**
  * Longer messages come into the log in pieces: what is behind one of them waits for it. Seven fit into a log file with
  * what else there is.

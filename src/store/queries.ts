@@ -10,6 +10,7 @@ import { FLAG_DELETED } from '../mail/flags.ts';
 import { isAscii } from '../mail/mailbox-name.ts';
 import { BodyBlock } from './bodies/body-block.ts';
 import { Contents, nextBodyId, type StoredBody } from './bodies/contents.ts';
+import { placeOf } from './bodies/pack-entry.ts';
 import type { Database, Prepared, Tally } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
@@ -398,13 +399,7 @@ const BODY_STRUCTURE = 6;
 
 function bodyOf(row: Row): StoredBody {
   return {
-    place: {
-      bodyId: Number(row[0]),
-      pack: Number(row[1]),
-      position: Number(row[2]),
-      sizeBytes: Number(row[3]),
-      crc32: Number(row[4]),
-    },
+    place: placeOf(row),
     structure: row[BODY_STRUCTURE] as Uint8Array,
     source: { sender: row[7] === null ? null : String(row[7]), trace: row[8] === null ? null : String(row[8]) },
   };

@@ -27,7 +27,7 @@ import { planReturn } from './delivery/plan-return.ts';
 import type { Fact } from './facts.ts';
 import { ImportedMail } from './imported/imported-mail.ts';
 import type { ContentIndex, FolderMatches, TextQuery } from './index/content-index.ts';
-import { MAX_TEXT_QUERIES, PIECE_SIZES } from './limits.ts';
+import { COMPRESSION, MAX_TEXT_QUERIES, PIECE_SIZES } from './limits.ts';
 import type {
   AppendResult,
   CopyOptions,
@@ -131,6 +131,7 @@ export class StorageGroup implements MailStore {
     this.#recorder = new ChangeRecorder({
       ...options,
       queries: this.#queries,
+      leastFramedBytes: options.pieceSizes?.leastFramedBytes ?? COMPRESSION.leastBytes,
       onEvents: (events) => this.#listeners.notify(events),
       onRecorded: (facts, lsn) => this.#onRecorded(facts, lsn),
     });
@@ -151,7 +152,7 @@ export class StorageGroup implements MailStore {
       yieldTurn: () => sleep(clock, 0),
     };
     this.#port = port;
-    this.#large = new LargeMessages(port, options.pieceSizes ?? PIECE_SIZES);
+    this.#large = new LargeMessages(port, this.#recorder, options.pieceSizes ?? PIECE_SIZES);
     this.deletedItems = new StoredDeletedItems(port, this.#mailboxState);
     this.settings = new StoredSettings(port);
     this.recipients = new StoredRecipients(port, random);

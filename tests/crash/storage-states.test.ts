@@ -36,6 +36,23 @@ test('crash: commits, checkpoints and released log files: every acknowledged mes
   });
 });
 
+test('crash: old mail is converted while new mail is compressed: every message is there in some form, at every stop', async () => {
+  await stops.run({
+    begin: () => new MemoryDisk(),
+    run: async (disk, promised) => {
+      const { storage, work } = await beginWork(disk, promised);
+      await work.deliver(4);
+      await storage.upgrade();
+      await work.deliver(2);
+      await storage.commit(false);
+      assert.equal((await storage.empty(1)).converted, 1);
+      await work.deliver(2);
+      await storage.commit(true);
+    },
+    check: assertServes,
+  });
+});
+
 test('crash: packs are emptied and go: no body goes with them, at every stop', async () => {
   await stops.run({
     begin: () => new MemoryDisk(),

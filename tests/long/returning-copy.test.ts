@@ -2,14 +2,16 @@
  * The passive host is killed and comes back, after a few log files and after more than are kept for nobody's sake,
  * while people and programs go on. It catches up from the log each time; in the end it serves alone with everything.
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { denseText, inLines } from '../../src/store/testing/filler-text.ts';
 import { Demo, otherNode } from '../support/demo.ts';
 import { Load } from '../support/load.ts';
 import { signIn } from '../support/numbered-mail.ts';
 
 /** Each fills a log file. */
-const LARGE_MESSAGE = Buffer.from(`Subject: large\r\n\r\n${`${'x'.repeat(76)}\r\n`.repeat(12_500)}`);
+const LARGE_MESSAGE = Buffer.from(`Subject: large\r\n\r\n${inLines(denseText(1, 76 * 12_500))}`);
 const MISSED_FILES = [3, 75, 20];
 
 test('a host comes back three times after up to 75 log files, under load: it catches up by itself and is never reseeded', async (t) => {

@@ -16,8 +16,11 @@ import { StorageOnMemoryDisk } from './storage-on-memory-disk.ts';
 const AGAIN_EVERY = 4;
 const ADDRESS = 'jo@example.test';
 
+/** Every second one is long enough to be compressed after an upgrade. */
 const bodyOf = (number: number): Buffer =>
-  Buffer.from(`From: a@example.test\r\nSubject: ${number}\r\n\r\n${`number ${number} `.repeat(50)}\r\n`);
+  Buffer.from(
+    `From: a@example.test\r\nSubject: ${number}\r\n\r\n${`number ${number} `.repeat(number % 2 === 0 ? 120 : 50)}\r\n`,
+  );
 
 export class Work {
   readonly #storage: StorageOnMemoryDisk;

@@ -13,7 +13,9 @@ export function makeMessage(id: string, recipient: string, random: Random, sizeB
   const size = sizeBytes ?? pickSize(random);
   const header = `From: sender@example.org\r\nTo: ${recipient}\r\nSubject: ${id}\r\n${idHeader(id)}MIME-Version: 1.0\r\n`;
   const kind = 'Content-Type: text/plain; charset=iso-8859-1\r\nContent-Transfer-Encoding: 8bit\r\n\r\n';
-  const noise = random.bytes(Math.ceil(size / 8)).toString('base64');
+  // Repeated noise is compressed. The rest fills logs and disks, as a caller that names a size expects.
+  const isRepeated = sizeBytes === undefined && random.below(3) === 0;
+  const noise = random.bytes(Math.ceil(isRepeated ? size / 8 : size * 0.75) + LINE_BYTES).toString('base64');
   const lines: string[] = [`.${id}`, '..', 'na\u00efve \u00ff', 'From the start of a line'];
   for (let at = 0, bytes = 0; bytes < size; at = (at + LINE_BYTES) % noise.length, bytes += LINE_BYTES) {
     lines.push(noise.slice(at, at + LINE_BYTES));

@@ -1,6 +1,8 @@
 /** Messages that carry their number, put into a folder by APPEND and read back whole. */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { denseText, halvingText } from '../../src/store/testing/filler-text.ts';
 import { type Demo, STORAGE_GROUP } from './demo.ts';
 import { ImapClient } from './imap-client.ts';
 import { waitFor } from './wait.ts';
@@ -29,9 +31,13 @@ export async function signIn(demo: Demo): Promise<ImapClient> {
   });
 }
 
+/** Odd numbers are compressed. Even ones are not, and take the space in logs and packs that their size suggests. */
 function messageNumber(number: number, bodyBytes: number): Buffer {
   const text = `message ${number} ${'x'.repeat(60)}\r\n`;
-  return Buffer.from(`Subject: number ${number}\r\n\r\n${text.repeat(Math.ceil(bodyBytes / text.length))}`);
+  const length = text.length * Math.ceil(bodyBytes / text.length);
+  const filler = (number % 2 === 0 ? denseText : halvingText)(number, length);
+  const body = text + filler.slice(text.length).replace(new RegExp(`(.{${text.length - 2}})..`, 'g'), '$1\r\n');
+  return Buffer.from(`Subject: number ${number}\r\n\r\n${body.slice(0, length)}`);
 }
 
 export async function appendNumbers(client: ImapClient, numbers: readonly number[], bodyBytes: number): Promise<void> {

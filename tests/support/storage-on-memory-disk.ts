@@ -3,8 +3,10 @@
  * its image: a commit is one name that points to other bytes, and a loss of power may bring an older one back until a
  * checkpoint made it durable, which is what SQLite promises with synchronous=NORMAL.
  */
+
 import assert from 'node:assert/strict';
 import { present } from '../../src/base/assert.ts';
+import { neededLevel } from '../../src/base/format-levels.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { readFrame } from '../../src/log/record.ts';
 import { openWorld } from '../../src/log/testing/log-story.ts';
@@ -13,8 +15,9 @@ import type { TransactionLog } from '../../src/log/transaction-log.ts';
 import type { SeedSnapshot } from '../../src/replication/seeding/seed-manifest.ts';
 import { type PackDevice, Packs } from '../../src/store/bodies/packs.ts';
 import { Database } from '../../src/store/database/database.ts';
+import { SCHEMA_VERSION_WITH_FRAMES } from '../../src/store/database/migrations.ts';
 import { encodeFact } from '../../src/store/facts.ts';
-import { BodyMover } from '../../src/store/maintenance/body-mover.ts';
+import { BodyMover, type MoveCount } from '../../src/store/maintenance/body-mover.ts';
 import { checkRows } from '../../src/store/maintenance/check-database.ts';
 import { packName, packNumber } from '../../src/store/maintenance/pack-name.ts';
 import { Replayer } from '../../src/store/replay.ts';
@@ -74,6 +77,7 @@ export class StorageOnMemoryDisk {
   readonly store: StorageGroup;
   readonly #device: MemoryDiskPacks;
   #checkpointedLsn = 0;
+  #isUpgraded = false;
   /** The log goes no further than this, whatever a checkpoint says. */
   keptLsn = Number.POSITIVE_INFINITY;
 
@@ -98,15 +102,24 @@ export class StorageOnMemoryDisk {
     this.#device = new MemoryDiskPacks(disk);
     this.packs = new Packs(this.#device, PACK_BYTES);
     const { packs } = this;
+    const isUpgraded = (): boolean => this.#isUpgraded || database.schemaVersion >= SCHEMA_VERSION_WITH_FRAMES;
     const journal = {
       admit: (bytes: number) => log.admit(bytes),
-      formatLevel: 2,
+      get formatLevel() {
+        return isUpgraded() ? neededLevel.compression : 2;
+      },
       nextLsn: () => log.endLsn + 1,
       append: (kind: number, payload: Uint8Array) => log.append(kind, payload).lsn,
       committed: (lsn: number) => log.durable(lsn),
       mayEnterDatabase: () => Promise.resolve(true),
     };
     this.store = new StorageGroup({ database, packs, journal, clock: new TestClock(), random: new SeededRandom(1) });
+  }
+
+  /** New mail is compressed from now on, also after a restart. */
+  async upgrade(): Promise<void> {
+    this.#isUpgraded = true;
+    await this.store.migrate();
   }
 
   /** What the log has behind the database. */
@@ -159,12 +172,12 @@ export class StorageOnMemoryDisk {
     return Buffer.from(present(this.log.signature, 'The log has begun')).toString('hex');
   }
 
-  /** Bodies of `pack` go into a pack of their own. */
-  async empty(pack: number): Promise<void> {
-    const count = { bodies: 0, bytes: 0, damaged: 0 };
+  /** Bodies of `pack` go into a pack of their own. After `upgrade` they are compressed on the way. */
+  async empty(pack: number): Promise<MoveCount> {
+    const count = { bodies: 0, bytes: 0, damaged: 0, converted: 0, savedBytes: 0 };
     await this.store.runExclusive(() => {
       const ids = this.database.connection.prepare('SELECT id FROM body WHERE pack = ? ORDER BY id').all(pack);
-      const mover = new BodyMover(this, count);
+      const mover = new BodyMover(this, count, this.#isUpgraded);
       if (ids.length > 0)
         mover.step(
           pack,
@@ -174,6 +187,7 @@ export class StorageOnMemoryDisk {
         );
       mover.finish();
     });
+    return count;
   }
 
   /** Nothing that the rows say is contradicted by other rows. */

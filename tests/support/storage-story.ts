@@ -45,10 +45,12 @@ export async function storageStory(storage: StorageUnderTest, tell: PromiseListe
   await storage.open();
   await deliver(6);
   await storage.commit();
+  await storage.upgrade();
   await deliver(9);
   await storage.expunge();
   await storage.commitAndCheckpoint();
   tell({ backup: await storage.backUp() });
+  await storage.convert();
   await deliver(9);
   await storage.commitAndCheckpoint();
   await storage.release();

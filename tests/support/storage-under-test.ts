@@ -2,6 +2,7 @@
  * One copy's storage on the real disk, driven like a copy drives it and by nothing else: for the tests that kill it, or
  * take its disk away, in the middle. Messages are numbered, so that anybody can say which of them are there.
  */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { neededLevel } from '../../src/base/format-levels.ts';
@@ -14,11 +15,16 @@ import { CopyFiles } from '../../src/replication/copy-files.ts';
 import { CopyHousekeeping } from '../../src/replication/maintenance/copy-housekeeping.ts';
 import { sumsOf } from '../../src/replication/seeding/seed-manifest.ts';
 import { SeedStaging } from '../../src/replication/seeding/seed-staging.ts';
+import { endPack } from '../../src/store/bodies/packs.ts';
 import { WAL_RESTART } from '../../src/store/commit.ts';
 import type { Journal } from '../../src/store/database/journal.ts';
+import { SCHEMA_VERSION_WITH_FRAMES } from '../../src/store/database/migrations.ts';
 import { encodeFact } from '../../src/store/facts.ts';
+import { BodyMover } from '../../src/store/maintenance/body-mover.ts';
+import { bodiesOfPack } from '../../src/store/maintenance/describe-copy.ts';
 import { takeSnapshot } from '../../src/store/snapshot.ts';
 import { StorageGroup } from '../../src/store/storage-group.ts';
+import { denseText, halvingText } from '../../src/store/testing/filler-text.ts';
 import { newDelivery, newMessage, shownTo } from '../../src/store/testing/store-world.ts';
 import { defragmentCopy } from '../../src/tools/eseutil/offline.ts';
 import { Progress } from '../../src/tools/eseutil/progress.ts';
@@ -35,6 +41,7 @@ export class StorageUnderTest {
   readonly files: CopyFiles;
   #store: StorageGroup | undefined;
   #delivered = 0;
+  #isUpgraded = false;
   #checkpointedLsn = 0;
 
   /** `root`: holds `copy`, `second` (where a seed goes) and `backups`. */
@@ -62,16 +69,20 @@ export class StorageUnderTest {
     this.#startEpoch();
     await this.files.applyAll();
     const { log } = this.files;
+    const mounted = this.files.mount();
+    const isUpgraded = (): boolean => this.#isUpgraded || mounted.database.schemaVersion >= SCHEMA_VERSION_WITH_FRAMES;
     const journal: Journal = {
       admit: (bytes) => log.admit(bytes),
-      formatLevel: neededLevel.pieces,
+      get formatLevel() {
+        return isUpgraded() ? neededLevel.compression : neededLevel.pieces;
+      },
       nextLsn: () => log.endLsn + 1,
       append: (kind, bytes) => log.append(kind, bytes).lsn,
       committed: (lsn) => log.durable(lsn),
       mayEnterDatabase: async () => true,
     };
     this.#store = new StorageGroup({
-      ...this.files.mount(),
+      ...mounted,
       journal,
       clock: machineClock,
       random: machineRandom,
@@ -105,6 +116,24 @@ export class StorageUnderTest {
     this.files.startEpoch(log.epoch + 1, kind, payload);
   }
 
+  /** New mail is compressed from now on, also after a restart. */
+  async upgrade(): Promise<void> {
+    this.#isUpgraded = true;
+    await this.#serving().migrate();
+  }
+
+  /** Compresses the mail of the first pack, which came before the upgrade. */
+  async convert(): Promise<void> {
+    const { database, packs } = this.files.openStore;
+    const count = { bodies: 0, bytes: 0, damaged: 0, converted: 0, savedBytes: 0 };
+    await this.#serving().runExclusive(() => {
+      if (database.tally.pack === 1) endPack(database.tally);
+      const mover = new BodyMover({ database, packs }, count, true);
+      mover.step(1, bodiesOfPack(database.connection, 1).ids, 0, () => false);
+      mover.finish();
+    });
+  }
+
   /** The next message; its number once it is kept. */
   async deliver(): Promise<number> {
     const store = this.#serving();
@@ -120,7 +149,7 @@ export class StorageUnderTest {
     const store = this.#serving();
     const waste = store.folderByName(1, 'Waste');
     assert.ok(waste !== undefined);
-    const { uids } = await store.append(waste.id, [newMessage('x'.repeat(9_000)), newMessage('y')]);
+    const { uids } = await store.append(waste.id, [newMessage(denseText(1, 9_000)), newMessage('y')]);
     await store.changeFlags(waste.id, UidSet.of(uids), { operation: 'add', flags: 8, keywords: [] });
     await store.expunge(waste.id);
     await store.settled();
@@ -241,9 +270,10 @@ export class StorageUnderTest {
   }
 }
 
-/** Of different lengths, a few of them longer than a log file. */
+/** Of different lengths, a few of them longer than a log file. Two of three shrink when they are compressed. */
 function bodyOf(number: number): Buffer {
   const words = `number ${number} of many `;
+  const filler = number % 3 === 0 ? denseText : halvingText;
   const sizeBytes = number % 11 === 0 ? 30_000 : 400 + ((number * 733) % 4_000);
-  return Buffer.from(`From: a@example.test\r\nSubject: ${number}\r\n\r\n${words.repeat(sizeBytes / words.length)}\r\n`);
+  return Buffer.from(`From: a@example.test\r\nSubject: ${number}\r\n\r\n${words}${filler(number, sizeBytes)}\r\n`);
 }

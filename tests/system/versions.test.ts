@@ -1,6 +1,8 @@
 /**
  * A cluster that writes what this version does not read, on real processes: a later version has raised it, by our hand.
  */
+import { waitFor } from '../support/wait.ts';
+import { signIn } from '../support/numbered-mail.ts';
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -12,7 +14,7 @@ import { loadConfig, placesIn } from '../../src/platform/config/config.ts';
 import { FileAcceptor } from '../../src/platform/disk/file-acceptor.ts';
 import { ShareAcceptor } from '../../src/platform/disk/share-acceptor.ts';
 import { machineClock, machineRandom } from '../../src/platform/process/machine.ts';
-import { type Demo, NODES } from '../support/demo.ts';
+import { type Demo, NODES, STORAGE_GROUP } from '../support/demo.ts';
 import { runHoldfast } from '../support/program.ts';
 import { sharedDemo } from '../support/shared-demo.ts';
 
@@ -53,6 +55,28 @@ test('versions: as it is: every host announces itself, and there is nothing to r
     NODES.map((node) => [node, stdout.toString(), formatRange.highest, null]),
   );
   await assert.rejects(demo.cmdlet('Set-ClusterVersion'), { code: 'FormatLevelNotRaised' });
+});
+
+test('versions: at the highest level: mail is stored compressed on both copies, and is read back whole', async (t) => {
+  const demo = await sharedDemo(t);
+  await demo.waitUntilHealthy();
+  const client = await signIn(demo);
+  t.after(() => client.close());
+  const message = Buffer.from(`Subject: compressed\r\n\r\n${'A line of text.\r\n'.repeat(200_000)}`);
+  await client.ok('CREATE Compressed');
+  await client.ok('APPEND Compressed', message);
+  await client.ok('EXAMINE Compressed');
+  const { untagged } = await client.ok('FETCH 1 (BODY.PEEK[] BODY.PEEK[]<131000.200>)');
+  const [whole, part] = untagged.flatMap(({ literals }) => literals);
+  assert.ok(whole?.equals(message) && part?.equals(message.subarray(131_000, 131_200)));
+  for (const Server of NODES)
+    await waitFor(`${Server} reports the saving`, async () => {
+      const order = { Identity: STORAGE_GROUP, Server };
+      const [converted] = await demo.cmdlet('Optimize-StorageGroupCopy', { ...order, Compress: true });
+      assert.equal(converted?.['CompressedMessages'], 0);
+      const [status] = await demo.cmdlet('Get-StorageGroupCopyStatus', order);
+      return Number(status?.['MessageBytes']) - Number(status?.['StoredMessageBytes']) > message.length / 2 || undefined;
+    });
 });
 
 test('versions: the cluster writes at a level that the host does not read: it ends with one line, and serves when it does', async (t) => {

@@ -12,7 +12,7 @@ import { present } from '../../base/assert.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import { MINUTE_MS } from '../../base/units.ts';
-import type { BodyPlace } from '../../store/bodies/packs.ts';
+import type { BodyPlace } from '../../store/bodies/pack-entry.ts';
 import { openReader } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
 import { IndexRate } from '../../store/index/index-rate.ts';

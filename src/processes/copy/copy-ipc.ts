@@ -68,7 +68,7 @@ export interface ControlledCopy extends CopyControl {
 export interface ControlledMaintenance {
   report(): CopyMaintenanceReport;
   compare(): Promise<readonly CopyComparison[]>;
-  defragment(onProgress: Progress): Promise<OnlineDefragmentation>;
+  defragment(onProgress: Progress, compress: boolean): Promise<OnlineDefragmentation>;
 }
 
 export interface CopyStatusUpdate {
@@ -200,8 +200,8 @@ export class RemoteCopy implements CopyControl {
     return this.#longJob('backUp', onProgress)(path, type);
   }
 
-  defragment(onProgress: Progress): Promise<OnlineDefragmentation> {
-    return this.#longJob('defragment', onProgress)();
+  defragment(onProgress: Progress, compress: boolean): Promise<OnlineDefragmentation> {
+    return this.#longJob('defragment', onProgress)(compress);
   }
 
   testArchive(onProgress: Progress) {
@@ -247,7 +247,7 @@ function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions,
     /** Resolves with the number of tails whose mail will now be returned. */
     returnQuarantined: () => open().copy.quarantine.returnAll(),
     compare: () => open().maintenance.compare(),
-    defragment: () => open().maintenance.defragment((line) => tell('defragment', line)),
+    defragment: (compress: boolean) => open().maintenance.defragment((line) => tell('defragment', line), compress),
     testArchive: () => open().copy.upkeep.archiving.drill((line) => tell('testArchive', line)),
     noteBackup: (taken: BackupTaken) => open().copy.upkeep.noteBackup(taken),
     rebuildContentIndex: () => open().copy.upkeep.rebuildContentIndex(),

@@ -7,7 +7,7 @@ import { BYTES_PER_TURN } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { headerOf } from '../../mail/message/message-bytes.ts';
 import { decodedText } from '../../mail/search/decoded-text.ts';
-import { PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
+import { PACK_HEAD_BYTES } from '../../store/bodies/pack-entry.ts';
 import { PackReader } from './pack-reader.ts';
 
 const HEADER = `X-Long: ${'x'.repeat(70_000)}\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n`;

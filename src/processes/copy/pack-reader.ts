@@ -5,11 +5,15 @@
 
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { BYTES_PER_TURN } from '../../base/async/turns.ts';
+import { BYTES_PER_TURN, runToEnd } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
+import { isProblem } from '../../base/problem.ts';
 import { KIB } from '../../base/units.ts';
 import type { MessageBytes } from '../../mail/message/message-bytes.ts';
-import { type BodyPlace, PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
+import type { ByteRange } from '../../mail/message/section.ts';
+import { decodeEntry, FrameReader } from '../../store/bodies/frame-reader.ts';
+import { type BodyPlace, entryBytes, isFramed, PACK_HEAD_BYTES } from '../../store/bodies/pack-entry.ts';
+import { FRAME_BYTES } from '../../store/limits.ts';
 
 /** What is longer is freed as soon as it is done with. A thread that has nothing to do collects no garbage. */
 const LARGE_BYTES = 256 * KIB;
@@ -29,6 +33,7 @@ export class PackReader {
     const descriptor = this.#open(place.pack);
     if (descriptor === undefined) return undefined;
     this.letGo();
+    if (isFramed(place)) return this.#framedBody(descriptor, place);
     const { sizeBytes } = place;
     const subarray: MessageBytes['subarray'] = (start, end, memory) => {
       const length = Math.max(0, Math.min(end, sizeBytes) - start);
@@ -44,6 +49,22 @@ export class PackReader {
     }
     if (seenBytes !== sizeBytes || checksum !== place.crc32) return undefined;
     return sizeBytes === first.length ? first : { length: sizeBytes, subarray };
+  }
+
+  /** A long body is verified without decompressing it, and only the frames of requested ranges are decompressed. */
+  #framedBody(descriptor: number, place: BodyPlace): MessageBytes | undefined {
+    const read = ({ start, end }: ByteRange): Buffer =>
+      filled(descriptor, place.position + start, Buffer.allocUnsafe(end - start));
+    if (place.sizeBytes <= FRAME_BYTES) return runToEnd(decodeEntry(place, read({ start: 0, end: entryBytes(place) })));
+    const frames = new FrameReader((_place, range) => read(range));
+    const subarray: MessageBytes['subarray'] = (start, end) => {
+      const last = Math.min(end, place.sizeBytes);
+      return (start < last ? unlessDamaged(() => frames.read(place, start, last)) : undefined) ?? Buffer.alloc(0);
+    };
+    return unlessDamaged(() => {
+      for (let at = 0; at < place.sizeBytes; ) at = frames.verifyAt(place, at);
+      return { length: place.sizeBytes, subarray };
+    });
   }
 
   /** Releases the last body. */
@@ -74,6 +95,15 @@ export class PackReader {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }
     return this.#descriptor;
+  }
+}
+
+function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (isProblem(error, 'BodyDamaged')) return undefined;
+    throw error;
   }
 }
 

@@ -1,7 +1,8 @@
 /** Verifies the bodies of a streamed pack (packs.ts), so that damage shows during a backup and not at a restore. */
-import { crc32 } from '../../base/checksum.ts';
+
 import { Problem } from '../../base/problem.ts';
-import { PACK_HEAD_BYTES, PACK_MAGIC } from '../../store/bodies/packs.ts';
+import { EntryCheck } from '../../store/bodies/entry-check.ts';
+import { decodeHead, PACK_HEAD_BYTES } from '../../store/bodies/pack-entry.ts';
 import { PIECE_SIZES } from '../../store/limits.ts';
 
 export class PackCheck {
@@ -9,10 +10,8 @@ export class PackCheck {
   readonly #pieceBytes: number;
   #head = Buffer.alloc(0);
   #position = 0;
-  #sizeBytes = 0;
-  #leftBytes = 0;
-  #expected = 0;
-  #crc = 0;
+  /** The entry whose head has been read. */
+  #entry: { readonly check: EntryCheck; readonly hasFrames: boolean } | undefined;
 
   /** `name`: for the message. */
   constructor(name: string, pieceBytes = PIECE_SIZES.pieceBytes) {
@@ -28,42 +27,39 @@ export class PackCheck {
   /** The next bytes of the pack. Problem('BackupSourceDamaged') */
   add(chunk: Buffer): void {
     for (let at = 0; at < chunk.length; )
-      at += this.#leftBytes > 0 ? this.#addBody(chunk, at) : this.#addHead(chunk, at);
+      at += this.#entry === undefined ? this.#addHead(chunk, at) : this.#addBody(this.#entry.check, chunk.subarray(at));
     this.#position += chunk.length;
   }
 
   /** A pack may end after any piece of an incoming or abandoned large message (store/bodies/incoming-messages.ts). */
   finish(): void {
-    const seenBytes = this.#sizeBytes - this.#leftBytes;
-    const isBehindPiece = seenBytes > 0 && seenBytes % this.#pieceBytes === 0;
-    if ((this.#leftBytes > 0 && !isBehindPiece) || this.#head.length > 0)
-      throw this.#damaged('it ends inside a message');
+    if (this.#head.length > 0 || !this.#isAfterPiece()) throw this.#damaged('it ends inside a message');
+  }
+
+  #isAfterPiece(): boolean {
+    if (this.#entry === undefined) return true;
+    const { check, hasFrames } = this.#entry;
+    return hasFrames ? check.isBetweenFrames : check.seenBytes > 0 && check.seenBytes % this.#pieceBytes === 0;
   }
 
   #addHead(chunk: Buffer, at: number): number {
     const part = chunk.subarray(at, at + PACK_HEAD_BYTES - this.#head.length);
     this.#head = Buffer.concat([this.#head, part]);
     if (this.#head.length < PACK_HEAD_BYTES) return part.length;
-    if (this.#head.readUInt32LE(0) !== PACK_MAGIC) throw this.#damaged('a message does not begin where it should');
-    this.#sizeBytes = this.#head.readUInt32LE(12);
-    this.#leftBytes = this.#sizeBytes;
-    this.#expected = this.#head.readUInt32LE(16);
-    this.#crc = 0;
+    const head = decodeHead(this.#head);
+    if (head === undefined) throw this.#damaged('a message does not begin where it should');
     this.#head = Buffer.alloc(0);
-    if (this.#leftBytes === 0) this.#endBody();
+    this.#entry = { check: new EntryCheck(head, head.hasFrames), hasFrames: head.hasFrames };
+    // An empty message is complete already.
+    this.#addBody(this.#entry.check, this.#head);
     return part.length;
   }
 
-  #addBody(chunk: Buffer, at: number): number {
-    const part = chunk.subarray(at, at + this.#leftBytes);
-    this.#crc = crc32(part, this.#crc);
-    this.#leftBytes -= part.length;
-    if (this.#leftBytes === 0) this.#endBody();
-    return part.length;
-  }
-
-  #endBody(): void {
-    if (this.#crc !== this.#expected) throw this.#damaged('a message has a wrong checksum');
+  #addBody(check: EntryCheck, bytes: Buffer): number {
+    const takenBytes = check.add(bytes);
+    if (check.state === 'damaged') throw this.#damaged('a message has a wrong checksum');
+    if (check.state === 'intact') this.#entry = undefined;
+    return takenBytes;
   }
 
   #damaged(why: string): Problem {

@@ -3,9 +3,11 @@
  * folder that its record names: unless somebody may have removed it. Where a disk was lost, or a log
  * rotten, nobody knows what is still in a tail.
  */
+import { present } from '../../base/assert.ts';
 import { decodeCheckedJson } from '../../base/checked-json.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { formatLsn } from '../../base/lsn.ts';
+import { logicalBytesOf } from '../../store/bodies/framed-messages.ts';
 import { decodeFact, type Fact } from '../../store/facts.ts';
 import { ADDRESS } from '../client.ts';
 import { readMailbox } from '../sessions/seen-mail.ts';
@@ -34,7 +36,7 @@ export class QuarantineReturns implements Checker {
     for (const folder of tailFolders(disk)) {
       for (const { lsn, kind, payload } of readLog(disk, folder).records) {
         for (const bytes of messagesOf(decodeFact(kind, payload), hasTooOld(disk, folder))) {
-          const digest = sha256(bytes).toString('hex');
+          const digest = sha256(present(logicalBytesOf(bytes), 'An intact record has intact frames')).toString('hex');
           const operation = this.#cluster.history.bySha256(digest);
           if (operation === undefined || operation.fate.expunged !== 'no' || operation.fate.wasExpunged) continue;
           if (!found.has(digest))

@@ -1,5 +1,7 @@
 /** Bodies that were read together, held as columns instead of objects: many are cached, and few are read twice. */
+
 import type { StoredBody } from './contents.ts';
+import { placeOf, positionColumn } from './pack-entry.ts';
 
 /** pack position sizeBytes crc32, and from where to where its structure stands */
 const COLUMNS = 6;
@@ -20,8 +22,8 @@ export class BodyBlock {
 
   /** Its structure is a part of the ones that the block was made with. */
   add({ place, source }: Omit<StoredBody, 'structure'>, structureStart: number, structureEnd: number): void {
-    const { pack, position, sizeBytes, crc32 } = place;
-    const columns = [pack, position, sizeBytes, crc32, structureStart, structureEnd];
+    const { pack, sizeBytes, crc32 } = place;
+    const columns = [pack, positionColumn(place), sizeBytes, crc32, structureStart, structureEnd];
     this.#columns.set(columns, (place.bodyId - this.#firstId) * COLUMNS);
     if (source.sender !== null || source.trace !== null) this.#sources.set(place.bodyId, source);
   }
@@ -32,7 +34,7 @@ export class BodyBlock {
     // Packs are counted from 1.
     if (column(0) === 0) return undefined;
     return {
-      place: { bodyId, pack: column(0), position: column(1), sizeBytes: column(2), crc32: column(3) },
+      place: placeOf([bodyId, column(0), column(1), column(2), column(3)]),
       structure: this.#structures.subarray(column(4), column(5)),
       source: this.#sources.get(bodyId) ?? NO_SOURCE,
     };

@@ -17,7 +17,8 @@ import type { MessageStructure } from '../../mail/message/mime.ts';
 import type { ByteRange } from '../../mail/message/section.ts';
 import { decodeStructure } from '../../mail/message/structure-codec.ts';
 import type { KeptStructure, MessageSource } from '../mail-store.ts';
-import type { BodyPlace, LongCheck, Packs } from './packs.ts';
+import type { BodyPlace } from './pack-entry.ts';
+import type { LongCheck, Packs } from './packs.ts';
 
 /** A row of `body`. */
 export interface StoredBody {
@@ -114,6 +115,12 @@ export class Contents {
     const first = beginning(FIRST_READ_BYTES);
     const isEnough = first.length === this.sizeBytes || first.includes('\r\n\r\n');
     return isEnough ? first : beginning(IDENTIFYING_BYTES);
+  }
+
+  /** The initial state for `checkOn`. */
+  beginCheck({ start, end }: ByteRange = { start: 0, end: this.sizeBytes }): LongCheck {
+    const rest = { start: Math.max(0, start - this.headBytes), end: end - this.headBytes };
+    return { checksums: [], whole: 0, rest };
   }
 
   /** As of Packs. */

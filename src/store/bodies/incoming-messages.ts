@@ -7,7 +7,8 @@ import type { Database, Tally } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_PIECES } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
-import { type BodyPlace, PACK_HEAD_BYTES, type Packs, takePackBelow } from './packs.ts';
+import { type BodyPlace, entryBytes, PACK_HEAD_BYTES } from './pack-entry.ts';
+import { type Packs, takePackBelow } from './packs.ts';
 
 export class IncomingMessages {
   readonly #database: Database;
@@ -26,12 +27,13 @@ export class IncomingMessages {
     const { tally } = this.#database;
     if (piece.isFirst) this.#begin(tally);
     else if (tally.longPack === 0) throw impossible(`the data before message ${piece.bodyId} is missing`);
-    const { bodyId, offset, bytes } = piece;
-    const position = tally.comingEnd - (offset === 0 ? 0 : PACK_HEAD_BYTES + offset);
+    const { bodyId, offset, storedOffset = offset, bytes } = piece;
+    const position = tally.comingEnd - (offset === 0 ? 0 : PACK_HEAD_BYTES + storedOffset);
     const place: BodyPlace = { ...piece, pack: tally.longPack, position };
     if (offset > 0 && !this.#isBegun(place)) throw impossible(`message ${bodyId} lacks the bytes before ${offset}`);
-    this.#packs.appendPiece(place, offset, bytes);
-    tally.comingEnd = position + PACK_HEAD_BYTES + offset + bytes.length;
+    if (piece.storedOffset === undefined) this.#packs.appendPiece(place, offset, bytes);
+    else this.#packs.appendFrame(place, storedOffset, bytes);
+    tally.comingEnd = position + PACK_HEAD_BYTES + storedOffset + bytes.length;
     tally.comingBodyId = bodyId;
   }
 
@@ -41,14 +43,14 @@ export class IncomingMessages {
     const before = this.#settled;
     let position = before !== undefined && before.bodyId < bodyId ? before.end : tally.longEnd;
     while (position < tally.comingEnd) {
-      const head = this.#packs.headAt(tally.longPack, position);
-      if (head === undefined) break;
-      const end = position + PACK_HEAD_BYTES + head.sizeBytes;
+      const place = this.#packs.placeAt(tally.longPack, position);
+      if (place === undefined) break;
+      const end = position + entryBytes(place);
       if (end > tally.comingEnd) break;
-      if (head.bodyId === bodyId) {
+      if (place.bodyId === bodyId) {
         if (end === tally.comingEnd) tally.longEnd = end;
         this.#settled = { bodyId, end };
-        return { ...head, pack: tally.longPack, position };
+        return place;
       }
       position = end;
     }

@@ -6,7 +6,9 @@
  * The content index relies on body ids ascending in the order of their final records, but each piece must name its
  * body. A large message therefore gets an id that leaves a gap for the bodies that overtake it.
  */
+
 import { Mutex } from '../../base/async/mutex.ts';
+import { BYTES_PER_TURN, runToEnd } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { piecesOf } from '../../base/pieces.ts';
@@ -14,10 +16,12 @@ import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Delivery, type RemoteBytes, sizeOf } from '../../mail/transit/delivery.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import type { Fact } from '../facts.ts';
-import { BODIES_MEANWHILE } from '../limits.ts';
+import type { Fact, FactOf } from '../facts.ts';
+import { BODIES_MEANWHILE, COMPRESSION, FRAME_BYTES } from '../limits.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { carriedMessages, withBytes } from './carried-messages.ts';
+import { frameMessage, needsFrames, type PreparedFrames } from './framed-messages.ts';
+import { FrameWriter, type LogicalMessage } from './frames.ts';
 import { CAME_IN_PIECES } from './piece-facts.ts';
 
 /** The facts to record, and the result for the caller. */
@@ -33,9 +37,17 @@ export interface PieceSizes {
   readonly pieceBytes: number;
   /** The limit for pieces that are logged but not committed. All other changes wait behind them. */
   readonly underWayBytes: number;
+  /** A shorter message gets no frames. Default: COMPRESSION.leastBytes. */
+  readonly leastFramedBytes?: number;
 }
 
-type Port = Omit<ChangePort, 'bringIn'>;
+type Port = Omit<ChangePort, 'bringIn' | 'record'>;
+
+/** The part of the ChangeRecorder that is used here. */
+interface Recorder {
+  readonly writesFrames: boolean;
+  record(facts: readonly Fact[], prepared?: PreparedFrames): number;
+}
 
 /** A complete message, or its beginning with a source for the rest. */
 export type Incoming = Pick<Delivery, 'bytes' | 'coming'>;
@@ -53,10 +65,12 @@ interface Transfer {
 
 export class LargeMessages {
   readonly #port: Port;
+  readonly #recorder: Recorder;
   readonly #sizes: PieceSizes;
   readonly #mutex = new Mutex();
 
-  constructor(port: Port, sizes: PieceSizes) {
+  constructor(port: Port, recorder: Recorder, sizes: PieceSizes) {
+    this.#recorder = recorder;
     this.#port = port;
     this.#sizes = sizes;
   }
@@ -66,9 +80,29 @@ export class LargeMessages {
     const isToCome = messages.some(({ coming }) => coming !== undefined);
     const isAllowed = this.#port.state().formatLevel >= neededLevel.pieces;
     if (isToCome && !isAllowed) throw levelTooLow();
+    const prepared = this.#isLongBatch(messages) ? await this.#prepare(messages) : undefined;
     if (!isAllowed || !messages.some((message) => this.#isLarge(message)))
-      return this.#port.change((state) => this.#take(plan(state)));
-    return this.#mutex.run(() => this.#inPieces(messages, plan));
+      return this.#port.change((state) => this.#take(plan(state), prepared));
+    return this.#mutex.run(() => this.#inPieces(messages, plan, prepared));
+  }
+
+  /** Whether compressing these messages in the step that records them would block the thread for too long. */
+  #isLongBatch(messages: readonly Incoming[]): boolean {
+    if (messages.length < 2 || !this.#recorder.writesFrames) return false;
+    return messages.reduce((sum, each) => sum + (this.#isLarge(each) ? 0 : each.bytes.length), 0) > BYTES_PER_TURN;
+  }
+
+  async #prepare(messages: readonly Incoming[]): Promise<PreparedFrames> {
+    const prepared = new Map<Buffer, Buffer>();
+    let turnBytes = 0;
+    for (const { bytes } of messages.filter((message) => !this.#isLarge(message))) {
+      if (needsFrames(bytes, COMPRESSION.leastBytes)) prepared.set(bytes, runToEnd(frameMessage(bytes)));
+      turnBytes += bytes.length;
+      if (turnBytes < FRAME_BYTES) continue;
+      turnBytes = 0;
+      await this.#port.yieldTurn();
+    }
+    return prepared;
   }
 
   /** An incomplete message counts as large, whatever its size. */
@@ -76,12 +110,16 @@ export class LargeMessages {
     return message.coming !== undefined || sizeOf(message) > this.#sizes.wholeBytes;
   }
 
-  #take<T>({ facts, result }: Plan<T>): T {
-    if (facts.length > 0) this.#port.record(facts);
+  #take<T>({ facts, result }: Plan<T>, prepared: PreparedFrames | undefined): T {
+    if (facts.length > 0) this.#recorder.record(facts, prepared);
     return result;
   }
 
-  async #inPieces<T>(messages: readonly Incoming[], plan: (state: PlanContext) => Plan<T>): Promise<T> {
+  async #inPieces<T>(
+    messages: readonly Incoming[],
+    plan: (state: PlanContext) => Plan<T>,
+    prepared: PreparedFrames | undefined,
+  ): Promise<T> {
     const { facts, result, firstId } = await this.#port.change((state) => {
       return { ...plan(state), firstId: state.tally.nextBodyId };
     });
@@ -104,7 +142,7 @@ export class LargeMessages {
           return CAME_IN_PIECES;
         }),
       );
-      return this.#take({ facts: marked, result: planned.result });
+      return this.#take({ facts: marked, result: planned.result }, prepared);
     });
   }
 
@@ -122,18 +160,27 @@ export class LargeMessages {
 
   async #sendOne(bodyId: number, { sizeBytes, crc32: checksum, read }: RemoteBytes, way: Transfer): Promise<void> {
     const { pieceBytes } = this.#sizes;
+    const encode = this.#encoderFor({ sizeBytes, crc32: checksum });
     let seen = 0;
     for (let offset = 0; offset < sizeBytes; offset += pieceBytes) {
       const bytes = await read(offset, pieceBytes, way.memory);
       if (bytes.length !== Math.min(pieceBytes, sizeBytes - offset)) throw notAsAnnounced();
       seen = crc32(bytes, seen);
-      const about = { bodyId, sizeBytes, crc32: checksum, offset, isFirst: !way.isBegun };
+      const piece = { bodyId, sizeBytes, crc32: checksum, offset, isFirst: !way.isBegun, ...encode(bytes) };
       way.isBegun = true;
-      const lsn = await this.#port.change(() => this.#port.record([{ type: 'MessagePiece', ...about, bytes }]));
-      way.underWay.push({ lsn, sizeBytes: bytes.length });
+      const lsn = await this.#port.change(() => this.#recorder.record([{ type: 'MessagePiece', ...piece }]));
+      way.underWay.push({ lsn, sizeBytes: piece.bytes.length });
       await Promise.all([this.#port.yieldTurn(), this.#roomOn(way)]);
     }
     if (seen !== checksum) throw notAsAnnounced();
+  }
+
+  /** Turns each piece of one message into a frame, which is valid until the next call, or leaves all as they are. */
+  #encoderFor(message: LogicalMessage): (bytes: Buffer) => Pick<FactOf<'MessagePiece'>, 'bytes' | 'storedOffset'> {
+    if (!this.#recorder.writesFrames) return (bytes) => ({ bytes });
+    const writer = new FrameWriter(message, this.#sizes.pieceBytes);
+    const memory = Buffer.allocUnsafeSlow(writer.roomFor(1));
+    return (bytes) => ({ storedOffset: writer.storedBytes, bytes: writer.write(bytes, memory) });
   }
 
   /** Waits until another piece fits into `underWayBytes`. */

@@ -2,19 +2,33 @@
  * Message bodies, one instance per message however many recipients, in append-only packs. Each copy chooses its
  * own layout: new bodies are appended in log order, and defragmentation moves old ones (body-mover.ts).
  * Bytes beyond the length that the committed database records are garbage and get overwritten.
+ * pack-entry.ts has the layout of an entry.
  *
- *     0  magic   u32     4  body id  u64     12  length  u32     16  crc32 of the body  u32     20  body
- *
- * No bytes are returned before their checksum is verified. A body is verified in full once. A short one then stays in
- * the cache; for a long one, the checksums of its pieces do, so that a range costs only the pieces it touches.
+ * No bytes are returned before their checksum is verified. A body without frames is verified in full once. A short one
+ * then stays in the cache; for a long one, the checksums of its pieces do, so that a range costs only the pieces it
+ * touches. A long body in frames is verified frame by frame (frame-reader.ts).
  */
 
 import { present } from '../../base/assert.ts';
+import { runToEnd } from '../../base/async/turns.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { crc32, joinedCrc32 } from '../../base/checksum.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
+import type { ByteRange } from '../../mail/message/section.ts';
 import type { Tally } from '../database/database.ts';
-import { BODY_CACHE_BYTES, BODY_PIECE_BYTES, LONG_BODIES_REMEMBERED, PACK_BYTES } from '../limits.ts';
+import { BODY_CACHE_BYTES, BODY_PIECE_BYTES, FRAME_BYTES, LONG_BODIES_REMEMBERED, PACK_BYTES } from '../limits.ts';
+import { decodeEntry, FrameReader } from './frame-reader.ts';
+import { FRAME_HEAD_BYTES, frameHeadOf, frameLength, tableLength } from './frames.ts';
+import {
+  type BodyPlace,
+  bodyDamaged,
+  decodeHead,
+  entryBytes,
+  hasHeadOf,
+  headOf,
+  isFramed,
+  PACK_HEAD_BYTES,
+} from './pack-entry.ts';
 
 /** The storage for packs: the host's disk, or a simulated one. Pack numbers begin at 1. */
 export interface PackDevice {
@@ -37,18 +51,6 @@ export interface PackDevice {
   bodyDamaged?(bodyId: number): void;
 }
 
-export interface PackHead {
-  readonly bodyId: number;
-  readonly sizeBytes: number;
-  readonly crc32: number;
-}
-
-export interface BodyPlace extends PackHead {
-  readonly pack: number;
-  /** The offset of the entry's head in the pack. */
-  readonly position: number;
-}
-
 /** With `isLook`, the bytes are valid only until the next such read. */
 interface Wanted {
   readonly start: number;
@@ -60,12 +62,9 @@ interface Wanted {
 export interface LongCheck {
   readonly checksums: number[];
   whole: number;
+  /** For a body in frames: the range that is still to be checked. Absent: all of it. */
+  rest?: ByteRange;
 }
-
-const MAGIC = 0x59_44_4f_42; // "BODY"
-const HEAD_BYTES = 20;
-
-export { HEAD_BYTES as PACK_HEAD_BYTES, MAGIC as PACK_MAGIC };
 
 const LONGEST_KEPT_BYTES = BODY_CACHE_BYTES / 4;
 
@@ -77,6 +76,7 @@ export class Packs {
     onEvict: (bodyId) => this.#pieceChecksums.delete(bodyId),
   });
   readonly #pieceChecksums = new BoundedMap<number, number[]>(LONG_BODIES_REMEMBERED);
+  readonly #frames = new FrameReader((place, wanted) => this.#fromDevice(place, wanted));
   readonly packBytes: number;
   #cuts = 0;
 
@@ -88,15 +88,18 @@ export class Packs {
 
   /** Appends a body at the place that `tally` names and moves the mark on. */
   append(tally: Tally, bodyId: number, bytes: Buffer): BodyPlace {
-    if (tally.packEnd >= this.packBytes) {
-      tally.pack += 1;
-      tally.packEnd = 0;
-    }
     const checksum = bytes.length <= LONGEST_KEPT_BYTES ? crc32(bytes) : this.#checksumOfLong(bodyId, bytes);
-    const place = { bodyId, pack: tally.pack, position: tally.packEnd, sizeBytes: bytes.length, crc32: checksum };
+    return this.appendStored(tally, { bodyId, sizeBytes: bytes.length, crc32: checksum }, bytes);
+  }
+
+  /** Like `append`, for a body in its stored form. */
+  appendStored(tally: Tally, body: Omit<BodyPlace, 'pack' | 'position'>, stored: Buffer): BodyPlace {
+    if (tally.packEnd >= this.packBytes) endPack(tally);
+    const { bodyId, sizeBytes, crc32: checksum, framedBytes = 0 } = body;
+    const place = { bodyId, pack: tally.pack, position: tally.packEnd, sizeBytes, crc32: checksum, framedBytes };
     this.#device.append(place.pack, place.position, headOf(place));
-    this.#device.append(place.pack, place.position + HEAD_BYTES, bytes);
-    tally.packEnd += HEAD_BYTES + bytes.length;
+    this.#device.append(place.pack, place.position + PACK_HEAD_BYTES, stored);
+    tally.packEnd += PACK_HEAD_BYTES + stored.length;
     return place;
   }
 
@@ -117,7 +120,7 @@ export class Packs {
   /** Writes the next piece of a body (incoming-messages.ts). It must not cross a multiple of BODY_PIECE_BYTES. */
   appendPiece(place: BodyPlace, offset: number, bytes: Buffer): void {
     if (offset === 0) this.#device.append(place.pack, place.position, headOf(place));
-    this.#device.append(place.pack, place.position + HEAD_BYTES + offset, bytes);
+    this.#device.append(place.pack, place.position + PACK_HEAD_BYTES + offset, bytes);
     if (place.sizeBytes <= LONGEST_KEPT_BYTES) return;
     if (offset === 0) this.#pieceChecksums.set(place.bodyId, []);
     const checksums = this.#pieceChecksums.get(place.bodyId);
@@ -125,9 +128,30 @@ export class Packs {
     if (checksums !== undefined) checksums[piece] = crc32(bytes, checksums[piece] ?? 0);
   }
 
+  /** Writes the next frame of a body that arrives in pieces, `storedOffset` bytes after the entry's head. */
+  appendFrame(place: BodyPlace, storedOffset: number, frame: Buffer): void {
+    if (storedOffset === 0) this.#device.append(place.pack, place.position, headOf(place, true));
+    this.#device.append(place.pack, place.position + PACK_HEAD_BYTES + storedOffset, frame);
+  }
+
   /** Undefined when no entry begins there. */
-  headAt(pack: number, position: number): PackHead | undefined {
-    return decodeHead(this.#device.read(pack, position, HEAD_BYTES));
+  headAt(pack: number, position: number): ReturnType<typeof decodeHead> {
+    return decodeHead(this.#device.read(pack, position, PACK_HEAD_BYTES));
+  }
+
+  /** The entry that begins there, by its unverified heads. Undefined if there is none, or it lacks frames. */
+  placeAt(pack: number, position: number): BodyPlace | undefined {
+    const head = this.headAt(pack, position);
+    if (head === undefined) return undefined;
+    const { hasFrames, ...body } = head;
+    let [framedBytes, frames] = [0, 0];
+    for (let offset = 0; hasFrames && offset < body.sizeBytes; frames++) {
+      const frame = frameHeadOf(this.#device.read(pack, position + PACK_HEAD_BYTES + framedBytes, FRAME_HEAD_BYTES));
+      if (frame === undefined || frame.logicalBytes === 0) return undefined;
+      offset += frame.logicalBytes;
+      framedBytes += frameLength(frame.dataBytes);
+    }
+    return { ...body, pack, position, framedBytes: framedBytes + tableLength(frames) };
   }
 
   /** The bytes [start, end) of a body, cut to its length. Not to be changed by the caller. Problem('BodyDamaged') */
@@ -142,8 +166,17 @@ export class Packs {
 
   /** Verifies the next piece of a long body. Returns false when none is left. Problem('BodyDamaged') */
   checkNextPiece(place: BodyPlace, check: LongCheck): boolean {
+    if (isFramed(place)) return this.#guarded(place, () => this.#checkFrame(place, check));
     if (place.sizeBytes <= LONGEST_KEPT_BYTES || this.#pieceChecksums.has(place.bodyId)) return false;
     return this.#guarded(place, () => this.#checkPiece(place, check));
+  }
+
+  #checkFrame(place: BodyPlace, check: LongCheck): boolean {
+    const start = check.rest?.start ?? 0;
+    const end = Math.min(check.rest?.end ?? place.sizeBytes, place.sizeBytes);
+    if (start >= end) return false;
+    check.rest = { start: this.#frames.verifyAt(place, start), end };
+    return check.rest.start < end;
   }
 
   #guarded<T>(place: BodyPlace, read: () => T): T {
@@ -164,10 +197,11 @@ export class Packs {
       this.#addToCache(place.bodyId, kept);
       return kept.subarray(start, last);
     }
+    if (isFramed(place) && place.sizeBytes > FRAME_BYTES) return this.#frames.read(place, start, last);
     if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, start, last);
     // Whole-message reads bypass the cache: they are rarely repeated.
     if (last - start === place.sizeBytes) return this.#readWhole(place, isLook);
-    const whole = this.#readWhole(place);
+    const whole = unpooled(this.#readWhole(place));
     this.#addToCache(place.bodyId, whole);
     return whole.subarray(start, last);
   }
@@ -181,10 +215,16 @@ export class Packs {
   readBodyUnchecked(place: BodyPlace, start: number, end: number): Buffer {
     const length = Math.max(0, Math.min(end, place.sizeBytes) - start);
     return this.#guarded(place, () => {
-      const bytes = this.readUnchecked(place, HEAD_BYTES + start, length);
-      if (bytes.length !== length) throw damaged(place);
+      if (isFramed(place)) return length === 0 ? Buffer.alloc(0) : this.#readFramed(place, start, start + length);
+      const bytes = this.readUnchecked(place, PACK_HEAD_BYTES + start, length);
+      if (bytes.length !== length) throw bodyDamaged(place);
       return bytes;
     });
+  }
+
+  #readFramed(place: BodyPlace, start: number, end: number): Buffer {
+    const isLong = place.sizeBytes > FRAME_BYTES;
+    return isLong ? this.#frames.read(place, start, end) : this.#readWhole(place).subarray(start, end);
   }
 
   /** Writes at a position beyond all referenced bytes of the pack. */
@@ -197,6 +237,7 @@ export class Packs {
   }
 
   damageFound(bodyId: number): void {
+    this.#frames.forget(bodyId);
     this.#device.bodyDamaged?.(bodyId);
   }
 
@@ -214,6 +255,7 @@ export class Packs {
     this.#cuts += 1;
     this.#cache.clear();
     this.#pieceChecksums.clear();
+    this.#frames.clear();
     for (const { pack } of this.#device.list()) if (pack > tally.pack) this.#device.remove(pack);
     this.#device.truncate(tally.pack, tally.packEnd);
     if (tally.movePack > 0) this.#device.truncate(tally.movePack, tally.moveEnd);
@@ -233,10 +275,9 @@ export class Packs {
   }
 
   #readWhole(place: BodyPlace, isLook = false): Buffer {
-    const entry = this.#fromDevice(place, { start: 0, end: HEAD_BYTES + place.sizeBytes, isLook });
-    checkHead(place, entry);
-    const bytes = entry.subarray(HEAD_BYTES);
-    if (bytes.length !== place.sizeBytes || crc32(bytes) !== place.crc32) throw damaged(place);
+    const entry = this.#fromDevice(place, { start: 0, end: entryBytes(place), isLook });
+    const bytes = runToEnd(decodeEntry(place, entry));
+    if (bytes === undefined) throw bodyDamaged(place);
     return bytes;
   }
 
@@ -264,7 +305,7 @@ export class Packs {
     for (let piece = first; piece <= last; piece++) {
       const at = (piece - first) * BODY_PIECE_BYTES;
       const checksum = crc32(bytes.subarray(at, at + BODY_PIECE_BYTES));
-      if (checksum !== present(checksums[piece], 'Every piece has a checksum')) throw damaged(place);
+      if (checksum !== present(checksums[piece], 'Every piece has a checksum')) throw bodyDamaged(place);
     }
     return bytes.subarray(start - first * BODY_PIECE_BYTES, end - first * BODY_PIECE_BYTES);
   }
@@ -278,22 +319,23 @@ export class Packs {
   /** False: that was the last one. */
   #checkPiece(place: BodyPlace, check: LongCheck): boolean {
     const { checksums } = check;
-    if (checksums.length === 0) checkHead(place, this.#device.read(place.pack, place.position, HEAD_BYTES));
+    if (checksums.length === 0 && !hasHeadOf(place, this.readUnchecked(place, 0, PACK_HEAD_BYTES)))
+      throw bodyDamaged(place);
     const bytes = this.#readPiece(place, checksums.length, 1, true);
     const checksum = crc32(bytes);
     checksums.push(checksum);
     check.whole = joinedCrc32(check.whole, checksum, bytes.length);
     if (checksums.length * BODY_PIECE_BYTES < place.sizeBytes) return true;
-    if (check.whole !== place.crc32) throw damaged(place);
+    if (check.whole !== place.crc32) throw bodyDamaged(place);
     this.#pieceChecksums.set(place.bodyId, checksums);
     return false;
   }
 
   #readPiece(place: BodyPlace, piece: number, count: number, isLook = false): Buffer {
-    const start = HEAD_BYTES + piece * BODY_PIECE_BYTES;
-    const end = Math.min(start + count * BODY_PIECE_BYTES, HEAD_BYTES + place.sizeBytes);
+    const start = PACK_HEAD_BYTES + piece * BODY_PIECE_BYTES;
+    const end = Math.min(start + count * BODY_PIECE_BYTES, PACK_HEAD_BYTES + place.sizeBytes);
     const bytes = this.#fromDevice(place, { start, end, isLook });
-    if (bytes.length !== end - start) throw damaged(place);
+    if (bytes.length !== end - start) throw bodyDamaged(place);
     return bytes;
   }
 }
@@ -309,32 +351,15 @@ export function takePackBelow(tally: Tally): number {
   return pack;
 }
 
-export function decodeHead(bytes: Buffer): PackHead | undefined {
-  if (bytes.length < HEAD_BYTES || bytes.readUInt32LE(0) !== MAGIC) return undefined;
-  const bodyId = bytes.readUInt32LE(8) * 0x1_0000_0000 + bytes.readUInt32LE(4);
-  return { bodyId, sizeBytes: bytes.readUInt32LE(12), crc32: bytes.readUInt32LE(16) };
+/** New bodies go into the next pack. */
+export function endPack(tally: Tally): void {
+  tally.pack += 1;
+  tally.packEnd = 0;
 }
 
-export function headOf(place: PackHead): Buffer {
-  const head = Buffer.allocUnsafe(HEAD_BYTES);
-  head.writeUInt32LE(MAGIC, 0);
-  head.writeUInt32LE(place.bodyId % 0x1_0000_0000, 4);
-  head.writeUInt32LE(Math.floor(place.bodyId / 0x1_0000_0000), 8);
-  head.writeUInt32LE(place.sizeBytes, 12);
-  head.writeUInt32LE(place.crc32, 16);
-  return head;
-}
-
-/** The head tells a misplaced write from a rotten one, and lets a pack be read without its database. */
-function checkHead(place: BodyPlace, entry: Buffer): void {
-  if (!entry.subarray(0, HEAD_BYTES).equals(headOf(place))) throw damaged(place);
-}
-
-function damaged(place: BodyPlace): Problem {
-  return new Problem(
-    'BodyDamaged',
-    `Cannot read message body ${place.bodyId}: pack ${place.pack} is damaged at ${place.position}. Repair it from another copy.`,
-  );
+/** zlib returns short results in Node's shared pool, and a cached view would keep the whole pool alive. */
+function unpooled(bytes: Buffer): Buffer {
+  return bytes.buffer.byteLength > 2 * bytes.length ? Buffer.from(new Uint8Array(bytes).buffer) : bytes;
 }
 
 /** An unreadable body is reported like a damaged one. */

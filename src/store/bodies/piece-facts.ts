@@ -20,6 +20,9 @@ const fields = {
 
 export const pieceKinds = { MessagePiece: { kind: 70, level: neededLevel.pieces, fields } };
 
+/** `bytes` is a frame (frames.ts), and after the last one the frame table. `storedOffset` counts the stored bytes. */
+export const framedPiece = { kind: 71, level: neededLevel.compression, fields: { storedOffset: b.varint, ...fields } };
+
 /** Stands for the bytes of a message that came in pieces: no mail begins with a NUL. */
 export const CAME_IN_PIECES = Buffer.of(0);
 

@@ -67,6 +67,8 @@ export const SCHEMA_VERSION_WITH_OWN_TABLES = 10;
 /** The step that moves users' rights out of `folder_right` (sharing/granted-rights.ts). */
 export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;
 export const SCHEMA_VERSION_WITH_RECIPIENT_GUIDS = 17;
+/** From this version on, records and packs may hold frames (bodies/frames.ts), which earlier programs would misread. */
+export const SCHEMA_VERSION_WITH_FRAMES = 19;
 
 /** Versions and levels ascend. */
 export const MIGRATIONS: readonly Migration[] = [
@@ -231,6 +233,7 @@ ${created('imported_message', 'folder INTEGER, uid INTEGER, flags INTEGER NOT NU
 CREATE TRIGGER imported_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM imported_message WHERE folder = old.id; END;
 `,
   },
+  { version: SCHEMA_VERSION_WITH_FRAMES, level: neededLevel.compression, tables: [], sql: '' },
 ];
 
 const VERSIONS = new Map(MIGRATIONS.flatMap(({ version, tables }) => tables.map((name) => [name, version] as const)));

@@ -267,7 +267,7 @@ export const BODY_USES = `(SELECT body FROM message UNION ALL SELECT body FROM r
 
 /**
  * Tables in the order in which the digest walks them, with the columns that order their rows. Where bodies lie is left
- * out (pack, position, and the counts by pack): that is a copy's own affair.
+ * out (pack, position with the stored form, and the counts by pack): each copy chooses that for itself.
  */
 export const DIGESTED_TABLES: readonly { readonly table: string; readonly order: string; readonly columns?: string }[] =
   [

@@ -13,7 +13,7 @@ import { present } from '../../base/assert.ts';
 import { headerOf, type MessageBytes } from '../../mail/message/message-bytes.ts';
 import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
 import { readHeadEntry } from '../bodies/contents.ts';
-import type { BodyPlace } from '../bodies/packs.ts';
+import { type BodyPlace, PLACE_COLUMNS, placeOf } from '../bodies/pack-entry.ts';
 import { readTally } from '../database/database.ts';
 import { NEXT_BODY } from '../database/schema.ts';
 import {
@@ -58,7 +58,7 @@ interface SearchedFolder {
   readonly range: BodyRange;
 }
 
-const BODY = `id, pack, position, size_bytes, crc32, ${NEXT_BODY}`;
+const BODY = `${PLACE_COLUMNS}, ${NEXT_BODY}`;
 
 const NONE_COUNTED = { count: 0, lastId: 0 };
 
@@ -271,9 +271,10 @@ export class SearchIndexer {
     if (row !== undefined) this.#add(row as BodyRow);
   }
 
-  #add([bodyId, pack, position, sizeBytes, crc32, next]: BodyRow): void {
+  #add(row: BodyRow): void {
+    const [bodyId, , , , crc32, next] = row;
     const { index, readBody } = this.#options;
-    const entry = readBody({ bodyId, pack, position, sizeBytes, crc32 });
+    const entry = readBody(placeOf(row));
     if (entry === undefined) return index.addUnread(bodyId, crc32, next ?? undefined);
     const bytes = (next === null ? undefined : readHeadEntry(entry.subarray(0, entry.length))?.fields) ?? entry;
     const written = headerOf(bytes);

@@ -6,21 +6,44 @@
  * Moved bodies have their own pack. Its ids stay ascending, as a scan without the database requires, and a long body
  * can be written in pieces, with other work in between, without leaving a hole in the pack for new mail. A move is not
  * logged or replicated, and the digest leaves positions out.
+ *
+ * A conversion is the same move, which also compresses the bodies that have no frames yet.
  */
+
 import type { StatementSync } from 'node:sqlite';
 import { assert } from '../../base/assert.ts';
-import { crc32 } from '../../base/checksum.ts';
-import { type BodyPlace, headOf, type Packs, takePackBelow } from '../bodies/packs.ts';
+import { EntryCheck } from '../bodies/entry-check.ts';
+import { FrameWriter } from '../bodies/frames.ts';
+import {
+  type BodyPlace,
+  entryBytes,
+  hasHeadOf,
+  headOf,
+  IS_FRAMED,
+  isFramed,
+  PACK_HEAD_BYTES,
+  PLACE_COLUMNS,
+  placeOf,
+  positionColumn,
+} from '../bodies/pack-entry.ts';
+import { type Packs, takePackBelow } from '../bodies/packs.ts';
 import type { Database } from '../database/database.ts';
+import { NEXT_BODY } from '../database/schema.ts';
+import { COMPRESSION, FRAME_BYTES } from '../limits.ts';
 import { MOVED_AT_ONCE_BYTES } from './limits.ts';
-import { ENTRY_HEAD_BYTES } from './pack-name.ts';
+
+/** SQL: whether a conversion puts this row of `body` into frames. Heads stay as they are. */
+export const IS_CONVERTIBLE = `(NOT ${IS_FRAMED} AND size_bytes >= ${COMPRESSION.leastBytes} AND ${NEXT_BODY} IS NULL)`;
 
 /** A body of which a part has been written behind the mark. */
 interface Partial {
   readonly place: BodyPlace;
-  doneBytes: number;
-  /** The checksum of the body's bytes so far. */
-  checksum: number;
+  readonly check: EntryCheck;
+  /** Present if the body is being converted. */
+  readonly frames: FrameWriter | undefined;
+  /** Both count from the entry's head. */
+  readBytes: number;
+  writtenBytes: number;
 }
 
 /** The caller's totals over all steps. */
@@ -29,6 +52,9 @@ export interface MoveCount {
   bytes: number;
   /** Bodies that stay where they are until they are mended. */
   damaged: number;
+  /** Bodies that were put into frames, and the bytes by which they shrank. */
+  converted: number;
+  savedBytes: number;
 }
 
 export class BodyMover {
@@ -42,12 +68,14 @@ export class BodyMover {
   /** As the packs counted them when the last step ended. */
   #cuts = -1;
   readonly #count: MoveCount;
+  readonly #converts: boolean;
 
-  constructor({ database, packs }: { database: Database; packs: Packs }, count: MoveCount) {
+  constructor({ database, packs }: { database: Database; packs: Packs }, count: MoveCount, converts = false) {
+    this.#converts = converts;
     this.#count = count;
     this.#database = database;
     this.#packs = packs;
-    this.#place = database.prepare('SELECT pack, position, size_bytes, crc32 FROM body WHERE id = ?');
+    this.#place = database.prepare(`SELECT ${PLACE_COLUMNS}, ${IS_CONVERTIBLE} FROM body WHERE id = ?`);
     this.#move = database.prepare('UPDATE body SET pack = ?, position = ? WHERE id = ?');
   }
 
@@ -88,41 +116,45 @@ export class BodyMover {
 
   /** One body, or the next piece of a long one. True when nothing is left to do for it. */
   #moveOn(fromPack: number, bodyId: number): boolean {
-    const place = this.#placeOf(bodyId);
-    if (place?.pack !== fromPack) return true; // gone meanwhile, or moved before an interruption
-    const { tally } = this.#database;
-    const isStarted = this.#partial?.place.bodyId === bodyId;
-    if (!isStarted && (tally.moveEnd >= this.#packs.packBytes || bodyId <= this.#lastBodyId)) this.#beginPack();
-    const partial = isStarted && this.#partial !== undefined ? this.#partial : { place, doneBytes: 0, checksum: 0 };
+    const row = this.#place.get(bodyId) as unknown as readonly number[] | undefined;
+    if (row?.[1] !== fromPack) return true; // gone meanwhile, or moved before an interruption
+    const partial =
+      this.#partial?.place.bodyId === bodyId ? this.#partial : this.#begin(placeOf(row), row.at(-1) === 1);
     this.#partial = partial;
     if (!this.#copyPiece(partial)) return this.#leave(bodyId);
-    if (partial.doneBytes < ENTRY_HEAD_BYTES + place.sizeBytes) return false;
-    if (partial.checksum !== place.crc32) return this.#leave(bodyId);
+    if (partial.readBytes < entryBytes(partial.place)) return false;
+    if (partial.check.state !== 'intact') return this.#leave(bodyId);
     this.#partial = undefined;
-    this.#settle(place);
+    this.#settle(partial);
     return true;
   }
 
-  #placeOf(bodyId: number): BodyPlace | undefined {
-    const row = this.#place.get(bodyId) as unknown as readonly [number, number, number, number] | undefined;
-    if (row === undefined) return undefined;
-    const [pack, position, sizeBytes, checksum] = row;
-    return { bodyId, pack, position, sizeBytes, crc32: checksum };
+  #begin(place: BodyPlace, isConvertible: boolean): Partial {
+    if (this.#database.tally.moveEnd >= this.#packs.packBytes || place.bodyId <= this.#lastBodyId) this.#beginPack();
+    const frames = this.#converts && isConvertible ? new FrameWriter(place) : undefined;
+    return { place, check: new EntryCheck(place, isFramed(place)), frames, readBytes: 0, writtenBytes: 0 };
   }
 
   /** False when the piece is not what it ought to be. */
   #copyPiece(partial: Partial): boolean {
-    const { place, doneBytes } = partial;
-    const { movePack, moveEnd } = this.#database.tally;
-    const length = Math.min(MOVED_AT_ONCE_BYTES, ENTRY_HEAD_BYTES + place.sizeBytes - doneBytes);
-    const piece = this.#packs.readUnchecked(place, doneBytes, length);
-    if (piece.length !== length) return false;
-    if (doneBytes === 0 && !piece.subarray(0, ENTRY_HEAD_BYTES).equals(headOf(place))) return false;
-    partial.checksum = crc32(doneBytes === 0 ? piece.subarray(ENTRY_HEAD_BYTES) : piece, partial.checksum);
-    this.#packs.write(movePack, moveEnd + doneBytes, piece);
-    partial.doneBytes += length;
+    const { place, readBytes, frames } = partial;
+    const headBytes = readBytes === 0 ? PACK_HEAD_BYTES : 0;
+    const length = Math.min(headBytes + (frames ? FRAME_BYTES : MOVED_AT_ONCE_BYTES), entryBytes(place) - readBytes);
+    const piece = this.#packs.readUnchecked(place, readBytes, length);
+    if (piece.length !== length || (headBytes > 0 && !hasHeadOf(place, piece))) return false;
+    const bytes = piece.subarray(headBytes);
+    partial.check.add(bytes);
+    if (headBytes > 0) this.#write(partial, headOf(place, isFramed(place) || frames !== undefined));
+    this.#write(partial, frames?.write(bytes, Buffer.allocUnsafe(frames.roomFor(1))) ?? bytes);
+    partial.readBytes += length;
     this.#count.bytes += length;
     return true;
+  }
+
+  #write(partial: Partial, bytes: Buffer): void {
+    const { movePack, moveEnd } = this.#database.tally;
+    this.#packs.write(movePack, moveEnd + partial.writtenBytes, bytes);
+    partial.writtenBytes += bytes.length;
   }
 
   /** A damaged body stays where it is: it is mended there, and its pack goes another time. */
@@ -133,14 +165,18 @@ export class BodyMover {
     return true;
   }
 
-  #settle({ bodyId, pack, sizeBytes }: BodyPlace): void {
+  #settle({ place, frames, readBytes, writtenBytes }: Partial): void {
+    const { bodyId, pack } = place;
+    const framedBytes = frames?.storedBytes ?? place.framedBytes ?? 0;
     const { tally } = this.#database;
     this.#database.begin();
-    this.#move.run(tally.movePack, tally.moveEnd, bodyId);
+    this.#move.run(tally.movePack, positionColumn({ position: tally.moveEnd, framedBytes }), bodyId);
     this.#database.countBodies(pack, -1);
     this.#database.countBodies(tally.movePack, 1);
-    tally.moveEnd += ENTRY_HEAD_BYTES + sizeBytes;
+    tally.moveEnd += writtenBytes;
     this.#lastBodyId = bodyId;
     this.#count.bodies += 1;
+    if (frames !== undefined) this.#count.converted += 1;
+    this.#count.savedBytes += readBytes - writtenBytes;
   }
 }

@@ -2,11 +2,20 @@
  * Verifies the referenced bodies while the copy runs. Positions are looked up in short queries, and packs are read
  * sequentially in long runs. Unreferenced bytes, and bodies that were removed meanwhile, give no finding.
  */
+
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
-import { crc32 } from '../../base/checksum.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
-import { type BodyPlace, headOf } from '../bodies/packs.ts';
+import { EntryCheck } from '../bodies/entry-check.ts';
+import {
+  type BodyPlace,
+  entryBytes,
+  hasHeadOf,
+  isFramed,
+  PLACE_COLUMNS,
+  placeOf,
+  positionColumn,
+} from '../bodies/pack-entry.ts';
 import type { Finding, OnBytesProcessed } from './finding.ts';
 import { GAP_BYTES, PLACES_AT_ONCE, READ_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES, packName } from './pack-name.ts';
@@ -62,7 +71,7 @@ class PlaceReader {
 
   constructor(connection: DatabaseSync) {
     this.#behind = connection.prepare(
-      `SELECT id, pack, position, size_bytes, crc32 FROM body WHERE id > ? ORDER BY id LIMIT ${PLACES_AT_ONCE}`,
+      `SELECT ${PLACE_COLUMNS} FROM body WHERE id > ? ORDER BY id LIMIT ${PLACES_AT_ONCE}`,
     );
     this.#behind.setReturnArrays(true);
     this.#one = connection.prepare('SELECT 1 FROM body WHERE id = ? AND pack = ? AND position = ?');
@@ -70,17 +79,11 @@ class PlaceReader {
 
   behind(bodyId: number): BodyPlace[] {
     const rows = this.#behind.all(bodyId) as unknown as readonly (readonly number[])[];
-    return rows.map(([id = 0, pack = 0, position = 0, sizeBytes = 0, checksum = 0]) => ({
-      bodyId: id,
-      pack,
-      position,
-      sizeBytes,
-      crc32: checksum,
-    }));
+    return rows.map(placeOf);
   }
 
-  isStillThere({ bodyId, pack, position }: BodyPlace): boolean {
-    return this.#one.get(bodyId, pack, position) !== undefined;
+  isStillThere(place: BodyPlace): boolean {
+    return this.#one.get(place.bodyId, place.pack, positionColumn(place)) !== undefined;
   }
 }
 
@@ -88,7 +91,7 @@ class PlaceReader {
 function runsOf(places: readonly BodyPlace[]): Run[] {
   const runs: Run[] = [];
   for (const place of places.toSorted((a, b) => a.pack - b.pack || a.position - b.position)) {
-    const endByte = place.position + ENTRY_HEAD_BYTES + place.sizeBytes;
+    const endByte = place.position + entryBytes(place);
     const run = runs.at(-1);
     const fits = run?.pack === place.pack && place.position - run.endByte <= GAP_BYTES;
     if (run !== undefined && fits && endByte - run.position <= READ_BYTES) {
@@ -136,7 +139,7 @@ async function damagedPlaces(
   const damaged: { place: BodyPlace; what: string }[] = [];
   for (const place of run.places) {
     const start = place.position - run.position;
-    const what = await faultOf(disk, place, bytes.subarray(start, start + ENTRY_HEAD_BYTES + place.sizeBytes));
+    const what = await faultOf(disk, place, bytes.subarray(start, start + entryBytes(place)));
     if (what !== undefined) damaged.push({ place, what });
   }
   return damaged;
@@ -145,9 +148,10 @@ async function damagedPlaces(
 /** `bytes`: the entry, or as much of it as is read at once. */
 async function faultOf(disk: PackReader, place: BodyPlace, bytes: Buffer): Promise<string | undefined> {
   if (bytes.length === 0) return 'it cannot be read';
-  if (!bytes.subarray(0, ENTRY_HEAD_BYTES).equals(headOf(place))) return 'its entry has the wrong header';
-  const wholeBytes = ENTRY_HEAD_BYTES + place.sizeBytes;
-  let checksum = crc32(bytes.subarray(ENTRY_HEAD_BYTES));
+  if (!hasHeadOf(place, bytes)) return 'its entry has the wrong header';
+  const wholeBytes = entryBytes(place);
+  const check = new EntryCheck(place, isFramed(place));
+  check.add(bytes.subarray(ENTRY_HEAD_BYTES));
   let doneBytes = bytes.length;
   while (doneBytes < wholeBytes && doneBytes >= READ_BYTES) {
     const piece = await readRange(
@@ -157,18 +161,18 @@ async function faultOf(disk: PackReader, place: BodyPlace, bytes: Buffer): Promi
       Math.min(READ_BYTES, wholeBytes - doneBytes),
     );
     if (piece.length === 0) break;
-    checksum = crc32(piece, checksum);
+    check.add(piece);
     doneBytes += piece.length;
   }
   if (doneBytes !== wholeBytes) return `only ${doneBytes} of its ${wholeBytes} bytes are there`;
-  return checksum === place.crc32 ? undefined : 'its checksum is wrong';
+  return check.state === 'intact' ? undefined : 'its checksum is wrong';
 }
 
 function findingOf(place: BodyPlace, what: string): Finding {
   return {
     file: packName(place.pack),
     fromByte: place.position,
-    toByte: place.position + ENTRY_HEAD_BYTES + place.sizeBytes,
+    toByte: place.position + entryBytes(place),
     what: `message body ${place.bodyId}: ${what}`,
     bodyId: place.bodyId,
   };

@@ -1,14 +1,15 @@
 /** Checks the database without changing it: SQLite's pages and trees, then counters, references and pack positions. */
+
 import type { DatabaseSync } from 'node:sqlite';
 import { messageOf } from '../../base/problem.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
+import { ENTRY_BYTES, ENTRY_START } from '../bodies/pack-entry.ts';
 import { readTally, schemaVersionOf } from '../database/database.ts';
 import { type MigratedTable, ownerOf, strayRows } from '../database/migrations.ts';
 import { BODY_USES, nextBodyOf, UID_TOTAL_MASK } from '../database/schema.ts';
 import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import type { Finding } from './finding.ts';
 import { MAX_DATABASE_ERRORS } from './limits.ts';
-import { ENTRY_HEAD_BYTES } from './pack-name.ts';
 
 export interface DatabaseFile {
   readonly connection: DatabaseSync;
@@ -64,9 +65,9 @@ const rules: readonly string[] = [
   `SELECT 'body ' || b.id || ' counts ' || b.references_count || ' references; it has ' || coalesce(u.uses, 0)
    FROM body b LEFT JOIN (SELECT body, count(*) AS uses FROM ${BODY_USES} GROUP BY body) u ON u.body = b.id
    WHERE b.references_count <> coalesce(u.uses, 0)`,
-  `SELECT 'body ' || id || ' lies upon the one before it' FROM (SELECT id, position,
-     lag(position + size_bytes + ${ENTRY_HEAD_BYTES}) OVER (PARTITION BY pack ORDER BY position) AS free FROM body)
-   WHERE position < free`,
+  `SELECT 'body ' || id || ' lies upon the one before it' FROM (SELECT id, ${ENTRY_START} AS start,
+     lag(${ENTRY_START} + ${ENTRY_BYTES}) OVER (PARTITION BY pack ORDER BY ${ENTRY_START}) AS free FROM body)
+   WHERE start < free`,
   `SELECT 'head ' || h.id || ' goes on with body ' || ${nextBodyOf('h')} || ', which is not there'
    FROM body h LEFT JOIN body b ON b.id = ${nextBodyOf('h')} WHERE ${nextBodyOf('h')} IS NOT NULL AND b.id IS NULL`,
   `SELECT 'pack ' || p.id || ' counts ' || p.live_bodies || ' bodies; it has ' || count(b.id)
@@ -104,9 +105,9 @@ function markFindings(file: DatabaseFile): readonly Finding[] {
   const { pack, packEnd, nextBodyId } = readTally(file.connection);
   const rows = file.connection
     .prepare(
-      `SELECT id FROM body WHERE id >= ? OR pack > ? OR (pack = ? AND position + size_bytes + ? > ?)
+      `SELECT id FROM body WHERE id >= ? OR pack > ? OR (pack = ? AND ${ENTRY_START} + ${ENTRY_BYTES} > ?)
        LIMIT ${MAX_DATABASE_ERRORS}`,
     )
-    .all(nextBodyId, pack, pack, ENTRY_HEAD_BYTES, packEnd);
+    .all(nextBodyId, pack, pack, packEnd);
   return rows.map((row) => wholeFile(file, `body ${String(row['id'])} lies beyond the end of the packs`));
 }

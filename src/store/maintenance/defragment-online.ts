@@ -4,10 +4,17 @@
  * can be stopped or killed at any point without losing its progress.
  *
  * An emptied pack is deleted after the next complete checkpoint has made the new positions durable (commit.ts).
+ *
+ * With `compress`, it also empties every pack that holds mail without frames, and compresses that mail on the way. The
+ * rows tell what is left to do, so a later run continues where an interrupted one ended.
  */
+
 import { ByteProgress } from '../../base/byte-progress.ts';
-import type { Packs } from '../bodies/packs.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { endPack, type Packs } from '../bodies/packs.ts';
 import type { Database } from '../database/database.ts';
+import { SCHEMA_VERSION_WITH_FRAMES } from '../database/migrations.ts';
 import { BodyMover, type MoveCount } from './body-mover.ts';
 import {
   DEFRAGMENT_REST_FACTOR,
@@ -23,6 +30,10 @@ export interface PackFill {
   readonly pack: number;
   readonly sizeBytes: number;
   readonly liveBytes: number;
+  /** The size of its live bodies as clients see them. */
+  readonly logicalBytes: number;
+  /** Its live bodies that a conversion would put into frames. */
+  readonly unframedBodies: number;
 }
 
 /** Bodies of one pack, ascending by id; both have the same length. */
@@ -55,6 +66,11 @@ export interface OnlineDefragmentation {
   readonly movedBytes: number;
   /** Bodies that could not be moved before they are mended. */
   readonly damagedBodies: number;
+  readonly compressedBodies: number;
+  readonly savedBytes: number;
+  /** All live bodies after the run: their size as clients see them, and in the packs. */
+  readonly logicalBytes: number;
+  readonly storedBytes: number;
   readonly freedPages: number;
   /** The longest time for which it held up the serving thread. */
   readonly longestStepMs: number;
@@ -65,8 +81,9 @@ export function canVacuum({ connection }: Database): boolean {
   return pragma(connection, 'auto_vacuum') === 2;
 }
 
-export async function defragmentOnline(copy: OnlineCopy): Promise<OnlineDefragmentation> {
-  const run = new Run(copy);
+/** Problem('FormatLevelTooLow') with `compress`, for a copy whose schema has no frames. */
+export async function defragmentOnline(copy: OnlineCopy, { compress = false } = {}): Promise<OnlineDefragmentation> {
+  const run = new Run(copy, compress);
   await run.emptyPacks();
   await run.giveBackPages();
   return run.result();
@@ -76,12 +93,15 @@ class Run {
   readonly #copy: OnlineCopy;
   #mover: BodyMover | undefined;
   #store: OnlineStore | undefined;
-  readonly #moved: MoveCount = { bodies: 0, bytes: 0, damaged: 0 };
+  readonly #moved: MoveCount = { bodies: 0, bytes: 0, damaged: 0, converted: 0, savedBytes: 0 };
+  readonly #compress: boolean;
+  #fills: readonly PackFill[] = [];
   #emptiedPacks = 0;
   #freedPages = 0;
   #longestStepMs = 0;
 
-  constructor(copy: OnlineCopy) {
+  constructor(copy: OnlineCopy, compress: boolean) {
+    this.#compress = compress;
     this.#copy = copy;
   }
 
@@ -91,15 +111,23 @@ class Run {
       movedBodies: this.#moved.bodies,
       movedBytes: this.#moved.bytes,
       damagedBodies: this.#moved.damaged,
+      compressedBodies: this.#moved.converted,
+      savedBytes: this.#moved.savedBytes,
+      logicalBytes: this.#fills.reduce((sum, fill) => sum + fill.logicalBytes, 0),
+      storedBytes: this.#fills.reduce((sum, fill) => sum + fill.liveBytes, 0) - this.#moved.savedBytes,
       freedPages: this.#freedPages,
       longestStepMs: this.#longestStepMs,
     };
   }
 
   async emptyPacks(): Promise<void> {
-    const growing = await this.#step(({ database }) => database.tally.pack);
-    const fills = (await this.#copy.fills()).filter(
-      ({ pack, sizeBytes, liveBytes }) => pack < growing && liveBytes < sizeBytes * EMPTIED_BELOW_SHARE,
+    this.#fills = await this.#copy.fills();
+    const unconverted = this.#fills.filter(({ unframedBodies }) => this.#compress && unframedBodies > 0);
+    const converted = new Set(unconverted.map(({ pack }) => pack));
+    const growing = await this.#step(({ database }) => endPacks(database, converted));
+    const fills = this.#fills.filter(
+      ({ pack, sizeBytes, liveBytes }) =>
+        pack < growing && (converted.has(pack) || liveBytes < sizeBytes * EMPTIED_BELOW_SHARE),
     );
     const deadBytes = fills.reduce((sum, { sizeBytes, liveBytes }) => sum + sizeBytes - liveBytes, 0);
     this.#copy.onProgress(`${fills.length} packs are to be emptied; ${deadBytes} bytes in them are no longer in use`);
@@ -132,7 +160,8 @@ class Run {
 
   /** A copy that was opened again meanwhile has another database. */
   #moverOf(store: OnlineStore): BodyMover {
-    if (this.#store !== store || this.#mover === undefined) this.#mover = new BodyMover(store, this.#moved);
+    if (this.#store !== store || this.#mover === undefined)
+      this.#mover = new BodyMover(store, this.#moved, this.#compress);
     this.#store = store;
     return this.#mover;
   }
@@ -149,6 +178,8 @@ class Run {
   async #step<T>(work: (store: OnlineStore, isOver: () => boolean) => T): Promise<T> {
     let tookMs = 0;
     const result = await this.#copy.inTurn((store) => {
+      // In every step, because a seed or a rollback can bring back an earlier schema.
+      if (this.#compress && store.database.schemaVersion < SCHEMA_VERSION_WITH_FRAMES) throw schemaTooOld();
       const startedMs = this.#copy.monotonicMs();
       const done = work(store, () => this.#copy.monotonicMs() - startedMs >= DEFRAGMENT_STEP_MS);
       tookMs = this.#copy.monotonicMs() - startedMs;
@@ -158,6 +189,20 @@ class Run {
     await this.#copy.rest(tookMs * DEFRAGMENT_REST_FACTOR);
     return result;
   }
+}
+
+/** Keeps new mail out of `packs`, so that they can be emptied. Returns the pack that grows from now on. */
+function endPacks({ tally }: Database, packs: ReadonlySet<number>): number {
+  if (packs.has(tally.pack)) endPack(tally);
+  if (packs.has(tally.longPack) && tally.comingEnd === tally.longEnd)
+    Object.assign(tally, { longPack: 0, longEnd: 0, comingEnd: 0 });
+  return tally.pack;
+}
+
+function schemaTooOld(): Problem {
+  const state = `it has not replayed the change to format level ${neededLevel.compression} yet`;
+  const next = 'Run the command again when it has caught up; a standby copy needs its replay lag for that.';
+  return new Problem('FormatLevelTooLow', `Cannot compress the mail of this copy: ${state}. ${next}`);
 }
 
 /** Returns how many pages the file became shorter by. */

@@ -3,9 +3,20 @@
  * change, which each copy chooses for itself, so no other copy needs reseeding. Everything is written to new files
  * first. A damaged body aborts the run before anything is replaced.
  */
+
 import { DatabaseSync } from 'node:sqlite';
-import { crc32 } from '../../base/checksum.ts';
-import { Problem } from '../../base/problem.ts';
+import { EntryCheck } from '../bodies/entry-check.ts';
+import {
+  type BodyPlace,
+  bodyDamaged,
+  entryBytes,
+  hasHeadOf,
+  isFramed,
+  PACK_HEAD_BYTES,
+  PLACE_COLUMNS,
+  placeOf,
+  positionColumn,
+} from '../bodies/pack-entry.ts';
 import { type PackDevice, Packs, takePackBelow } from '../bodies/packs.ts';
 import { readTally, type Tally } from '../database/database.ts';
 import { databaseProblem } from '../database/database-problem.ts';
@@ -65,7 +76,6 @@ async function rewrite(options: DefragmentOptions): Promise<Defragmentation> {
 }
 
 async function moveBodies(target: DatabaseSync, options: DefragmentOptions): Promise<Defragmentation> {
-  const source = new Packs(options.packs);
   const packs = new Packs(options.targetPacks, options.packBytes);
   const before = readTally(target);
   const tally: Tally = {
@@ -78,31 +88,36 @@ async function moveBodies(target: DatabaseSync, options: DefragmentOptions): Pro
     longEnd: 0,
     comingEnd: 0,
   };
-  const batch = target.prepare(
-    `SELECT id, pack, position, size_bytes, crc32 FROM body WHERE id > ? ORDER BY id LIMIT ${PLACES_AT_ONCE}`,
-  );
+  const batch = target.prepare(`SELECT ${PLACE_COLUMNS} FROM body WHERE id > ? ORDER BY id LIMIT ${PLACES_AT_ONCE}`);
   batch.setReturnArrays(true);
   const move = target.prepare('UPDATE body SET pack = ?, position = ? WHERE id = ?');
   let bodies = 0;
   let bodyBytes = 0;
   for (let last = 0; ; ) {
-    const rows = batch.all(last) as unknown as readonly [number, number, number, number, number][];
+    const rows = batch.all(last) as unknown as readonly (readonly number[])[];
     if (rows.length === 0) break;
-    for (const [bodyId, pack, position, sizeBytes, checksum] of rows) {
-      const bytes = source.read({ bodyId, pack, position, sizeBytes, crc32: checksum });
-      // Long bodies are read in pieces whose checksums were taken a moment ago: once more, over what is written.
-      if (crc32(bytes) !== checksum) throw changed(bodyId);
-      const place = packs.append(tally, bodyId, bytes);
-      move.run(place.pack, place.position, bodyId);
+    for (const old of rows.map(placeOf)) {
+      const place = packs.appendStored(tally, old, storedBytesOf(options.packs, old));
+      move.run(place.pack, positionColumn(place), place.bodyId);
       bodies += 1;
-      bodyBytes += bytes.length;
-      last = bodyId;
-      await options.pace?.(bytes.length);
+      bodyBytes += entryBytes(place) - PACK_HEAD_BYTES;
+      last = place.bodyId;
+      await options.pace?.(entryBytes(place) - PACK_HEAD_BYTES);
     }
   }
   await keepComing(options, before, tally);
   writeTally(target, tally);
   return { bodies, bodyBytes, tally };
+}
+
+/** A body keeps its form. Problem('BodyDamaged') */
+function storedBytesOf(packs: PackDevice, place: BodyPlace): Buffer {
+  const entry = packs.read(place.pack, place.position, entryBytes(place));
+  const stored = entry.subarray(PACK_HEAD_BYTES);
+  const check = new EntryCheck(place, isFramed(place));
+  check.add(stored);
+  if (!hasHeadOf(place, entry) || check.state !== 'intact') throw bodyDamaged(place);
+  return stored;
 }
 
 /** What has come of large messages, and belongs to no body yet (incoming-messages.ts). */
@@ -124,11 +139,4 @@ function writeTally(target: DatabaseSync, tally: Tally): void {
   `);
   const set = target.prepare('UPDATE meta SET value = ? WHERE name = ?');
   for (const name of PLACES) set.run(tally[name], name);
-}
-
-function changed(bodyId: number): Problem {
-  return new Problem(
-    'BodyDamaged',
-    `Cannot move message body ${bodyId}: it changed while it was read. Check the disk.`,
-  );
 }

@@ -1,13 +1,16 @@
 /** Collects the figures for the dumps of a copy (header, log, space), for printed reports and for commands. */
+
 import type { DatabaseSync } from 'node:sqlite';
 import { type Disk, joinName } from '../../log/disk.ts';
 import { listLogFiles } from '../../log/folder.ts';
 import { emptyLogFile, type LogFileHeader, OPEN_NAME } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
+import { ENTRY_BYTES, ENTRY_START } from '../bodies/pack-entry.ts';
 import { readTally, type Tally } from '../database/database.ts';
 import { decodeFact } from '../facts.ts';
-import type { BodiesOfPack } from './defragment-online.ts';
-import { ENTRY_HEAD_BYTES, PACK_FOLDER, packName, packNumber } from './pack-name.ts';
+import { IS_CONVERTIBLE } from './body-mover.ts';
+import type { BodiesOfPack, PackFill } from './defragment-online.ts';
+import { PACK_FOLDER, packName, packNumber } from './pack-name.ts';
 
 export interface DatabaseHeader {
   readonly signature: string;
@@ -73,17 +76,20 @@ export function describeRecords(
   return { lastLsn: file.lastLsn, kinds: list.sort((a, b) => b.bytes - a.bytes) };
 }
 
-export interface PackSpace {
-  readonly pack: number;
-  readonly sizeBytes: number;
+export interface PackSpace extends PackFill {
   readonly liveBodies: number;
-  readonly liveBytes: number;
 }
 
 /** Each pack with what the database refers to in it. */
-export async function describePacks(connection: DatabaseSync, disk: Disk): Promise<readonly PackSpace[]> {
+export async function describePacks(
+  connection: DatabaseSync,
+  disk: Pick<Disk, 'list' | 'size'>,
+): Promise<readonly PackSpace[]> {
   const rows = connection
-    .prepare(`SELECT pack, count(*) AS bodies, sum(size_bytes + ${ENTRY_HEAD_BYTES}) AS bytes FROM body GROUP BY pack`)
+    .prepare(
+      `SELECT pack, count(*) AS bodies, sum(${ENTRY_BYTES}) AS bytes, sum(size_bytes) AS logical,
+         sum(${IS_CONVERTIBLE}) AS unframed FROM body GROUP BY pack`,
+    )
     .all();
   const live = new Map(rows.map((row) => [Number(row['pack']), row]));
   const packs = (await disk.list(PACK_FOLDER)).flatMap((name) => packNumber(name) ?? []).sort((a, b) => a - b);
@@ -93,13 +99,15 @@ export async function describePacks(connection: DatabaseSync, disk: Disk): Promi
       sizeBytes: (await disk.size(packName(pack))) ?? 0,
       liveBodies: Number(live.get(pack)?.['bodies'] ?? 0),
       liveBytes: Number(live.get(pack)?.['bytes'] ?? 0),
+      logicalBytes: Number(live.get(pack)?.['logical'] ?? 0),
+      unframedBodies: Number(live.get(pack)?.['unframed'] ?? 0),
     })),
   );
 }
 
 /** A walk over all bodies: not for a serving thread. */
 export function bodiesOfPack(connection: DatabaseSync, pack: number): BodiesOfPack {
-  const statement = connection.prepare('SELECT id, position FROM body WHERE pack = ? ORDER BY id');
+  const statement = connection.prepare(`SELECT id, ${ENTRY_START} FROM body WHERE pack = ? ORDER BY id`);
   statement.setReturnArrays(true);
   const rows = statement.all(pack) as unknown as readonly (readonly [number, number])[];
   return { ids: Float64Array.from(rows, ([id]) => id), positions: Float64Array.from(rows, ([, at]) => at) };

@@ -1,5 +1,5 @@
 /** Names and sizes of what lies in the folder of packs, as platform/disk/pack-device.ts writes them. */
-import { PACK_HEAD_BYTES } from '../bodies/packs.ts';
+import { PACK_HEAD_BYTES } from '../bodies/pack-entry.ts';
 
 export const PACK_FOLDER = 'packs';
 export const ENTRY_HEAD_BYTES = PACK_HEAD_BYTES;

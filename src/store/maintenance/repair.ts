@@ -7,14 +7,18 @@
  *     -> bodies found in packs for rows that are missing -> damaged bodies from the log
  *     -> bodies that lost their messages adopted -> messages without bytes out -> counters again
  */
+
 import { DatabaseSync } from 'node:sqlite';
+import { runToEnd } from '../../base/async/turns.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { saltOf } from '../../log/record.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { headStructure, readHeadEntry } from '../bodies/contents.ts';
-import { headOf, type PackDevice } from '../bodies/packs.ts';
+import { decodeEntry } from '../bodies/frame-reader.ts';
+import { type BodyPlace, entryBytes, PLACE_COLUMNS, placeOf, positionColumn } from '../bodies/pack-entry.ts';
+import type { PackDevice } from '../bodies/packs.ts';
 import { readTally, schemaVersionOf, type Tally, tallyOf } from '../database/database.ts';
 import { isUnreadable } from '../database/database-problem.ts';
 import { enableRowSums } from '../database/row-sum.ts';
@@ -24,9 +28,10 @@ import { checkBodies } from './check-bodies.ts';
 import { checkPages, type DatabaseFile } from './check-database.ts';
 import { checkSums } from './check-sums.ts';
 import type { OnBytesProcessed } from './finding.ts';
-import { ENTRY_HEAD_BYTES, PACK_FOLDER, packName, packNumber } from './pack-name.ts';
+import { PACK_FOLDER, packName, packNumber } from './pack-name.ts';
 import { rowsOfPages } from './page-rows.ts';
 import { adoptBodies, adoptOrphans, dropMessages, missingBodies, recount, settleHeads } from './repair-rows.ts';
+import { placeInNewPack, repairedEntry } from './repaired-entry.ts';
 import { type LostRange, type Salvage, salvage } from './salvage.ts';
 import { walkPack } from './walk-pack.ts';
 
@@ -214,10 +219,11 @@ async function findInPacks(
     if (pack === undefined || pack > tally.pack) continue;
     const endByte = pack === tally.pack ? tally.packEnd : ((await disk.size(packName(pack))) ?? 0);
     const { entries } = await walkPack(disk, packName(pack), endByte, pace);
-    for (const { bodyId, position, sizeBytes, crc32 } of entries) {
-      if (!missing.has(bodyId)) continue;
-      const bytes = await disk.read(packName(pack), position + ENTRY_HEAD_BYTES, sizeBytes);
-      found += Number(insert.run(bodyId, pack, position, sizeBytes, crc32, structureOf(bytes)).changes);
+    for (const place of entries.filter(({ bodyId }) => missing.has(bodyId)).map((entry) => ({ ...entry, pack }))) {
+      const { bodyId, position, sizeBytes, crc32 } = place;
+      const bytes = runToEnd(decodeEntry(place, await disk.read(packName(pack), position, entryBytes(place))));
+      if (bytes === undefined) continue;
+      found += Number(insert.run(bodyId, pack, positionColumn(place), sizeBytes, crc32, structureOf(bytes)).changes);
     }
   }
   return found;
@@ -236,18 +242,31 @@ async function healBodies(target: DatabaseSync, options: RepairOptions, lost: Ma
     findings.flatMap(({ bodyId, what }) => (bodyId === undefined ? [] : [[bodyId, what] as const])),
   );
   if (damaged.size === 0) return 0;
-  const place = target.prepare('SELECT pack, position, size_bytes, crc32 FROM body WHERE id = ?');
+  const select = target.prepare(`SELECT ${PLACE_COLUMNS} FROM body WHERE id = ?`);
   let healed = 0;
   const log = { folder: logFolder, salt: saltOf(Buffer.from(signatureOf(target), 'hex')) };
   await bodiesFromLog(disk, log, new Set(damaged.keys()), (bodyId, bytes, checksum) => {
-    const row = place.get(bodyId);
-    if (row === undefined || Number(row['size_bytes']) !== bytes.length || Number(row['crc32']) !== checksum) return;
-    const [pack, position] = [Number(row['pack']), Number(row['position'])];
-    packs.append(pack, position, headOf({ bodyId, sizeBytes: bytes.length, crc32: checksum }));
-    packs.append(pack, position + ENTRY_HEAD_BYTES, bytes);
+    const place = placeOf(Object.values(select.get(bodyId) ?? {}));
+    if (!damaged.has(bodyId) || place.sizeBytes !== bytes.length || place.crc32 !== checksum) return;
+    const entry = runToEnd(repairedEntry(place, bytes));
+    const { pack, position } = entry.length === entryBytes(place) ? place : relocate(target, packs, place, entry);
+    packs.append(pack, position, entry);
     if (damaged.delete(bodyId)) healed += 1;
   });
   await packs.sync();
   for (const [bodyId, what] of damaged) lost.set(bodyId, what);
   return healed;
+}
+
+/** Gives a body a pack of its own, for a repaired entry of another length. */
+function relocate(target: DatabaseSync, packs: PackDevice, old: BodyPlace, entry: Buffer): BodyPlace {
+  const tally = readTally(target);
+  const place = placeInNewPack(tally, old, entry);
+  packs.truncate(place.pack, 0);
+  target
+    .prepare('UPDATE body SET pack = ?, position = ? WHERE id = ?')
+    .run(place.pack, positionColumn(place), old.bodyId);
+  const set = target.prepare('UPDATE meta SET value = ? WHERE name = ?');
+  for (const name of ['pack', 'packEnd'] as const) set.run(tally[name], name);
+  return place;
 }

@@ -3,29 +3,21 @@
  * contain bytes that look like an entry, so after damage an entry counts only if it has one of the next higher body ids
  * and a correct checksum. That search costs a bounded multiple of the bytes.
  */
-import { crc32 } from '../../base/checksum.ts';
+
 import type { Disk } from '../../log/disk.ts';
-import { decodeHead, PACK_MAGIC } from '../bodies/packs.ts';
+import { EntryCheck } from '../bodies/entry-check.ts';
+import { type BodyPlace, decodeHead, entryBytes, PACK_MAGIC_START } from '../bodies/pack-entry.ts';
 import { MAX_STORED_MESSAGE_BYTES } from '../limits.ts';
 import type { Finding, OnBytesProcessed } from './finding.ts';
 import { MAX_SEARCH_FACTOR, READ_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES } from './pack-name.ts';
 
-export interface PackEntry {
-  readonly bodyId: number;
-  /** The offset of the entry's head. */
-  readonly position: number;
-  readonly sizeBytes: number;
-  readonly crc32: number;
-}
+export type PackEntry = Omit<BodyPlace, 'pack'>;
 
 export interface PackWalk {
   readonly entries: readonly PackEntry[];
   readonly findings: readonly Finding[];
 }
-
-const MAGIC_BYTES = Buffer.alloc(4);
-MAGIC_BYTES.writeUInt32LE(PACK_MAGIC);
 
 /** The entries of the file `name` up to `endByte`. */
 export async function walkPack(
@@ -49,6 +41,7 @@ class Walk implements PackWalk {
   #window: Buffer = Buffer.alloc(0);
   #windowStart = 0;
   #searchBudget: number;
+  #checkedBytes = 0;
 
   constructor(disk: Disk, name: string, endByte: number, pace: OnBytesProcessed) {
     this.#disk = disk;
@@ -64,7 +57,7 @@ class Walk implements PackWalk {
       const entry = await this.#entryAt(position);
       if (entry !== undefined) {
         this.entries.push(entry);
-        position += ENTRY_HEAD_BYTES + entry.sizeBytes;
+        position += entryBytes(entry);
         continue;
       }
       const next = await this.#nextEntry(position + 1);
@@ -82,48 +75,49 @@ class Walk implements PackWalk {
   async #entryAt(position: number): Promise<PackEntry | undefined> {
     const head = decodeHead(await this.#bytes(position, ENTRY_HEAD_BYTES));
     if (head === undefined) return undefined;
-    const { bodyId, sizeBytes, crc32: checksum } = head;
-    const isPlausible =
-      sizeBytes <= MAX_STORED_MESSAGE_BYTES && position + ENTRY_HEAD_BYTES + sizeBytes <= this.#endByte;
-    if (!isPlausible || bodyId <= (this.entries.at(-1)?.bodyId ?? 0)) return undefined;
-    if ((await this.#checksum(position + ENTRY_HEAD_BYTES, sizeBytes)) !== checksum) return undefined;
-    return { bodyId, position, sizeBytes, crc32: checksum };
+    const { hasFrames, ...body } = head;
+    const leastEnd = position + ENTRY_HEAD_BYTES + (hasFrames ? 0 : body.sizeBytes);
+    const isPlausible = body.sizeBytes <= MAX_STORED_MESSAGE_BYTES && leastEnd <= this.#endByte;
+    if (!isPlausible || body.bodyId <= (this.entries.at(-1)?.bodyId ?? 0)) return undefined;
+    const check = await this.#check(position + ENTRY_HEAD_BYTES, new EntryCheck(body, hasFrames));
+    if (check.state !== 'intact') return undefined;
+    return { ...body, position, ...(hasFrames && { framedBytes: check.seenBytes }) };
   }
 
   async #nextEntry(from: number): Promise<number> {
     let position = from;
     while (position < this.#endByte && this.#searchBudget > 0) {
-      const bytes = await this.#bytes(position, READ_BYTES);
-      const found = bytes.indexOf(MAGIC_BYTES);
+      const bytes = await this.#someBytes(position);
+      const found = bytes.indexOf(PACK_MAGIC_START);
       if (found < 0) {
         // A magic number may lie across the end of what was read.
-        if (position + bytes.length >= this.#endByte || bytes.length < MAGIC_BYTES.length) break;
-        position += bytes.length - MAGIC_BYTES.length + 1;
+        if (position + bytes.length >= this.#endByte || bytes.length < PACK_MAGIC_START.length) break;
+        position += bytes.length - PACK_MAGIC_START.length + 1;
         continue;
       }
       position += found;
-      const entry = await this.#entryAt(position);
-      if (entry !== undefined) return position;
-      this.#searchBudget -= (await this.#bytes(position, ENTRY_HEAD_BYTES)).length + this.#statedBytes(position);
+      const checkedBefore = this.#checkedBytes;
+      if ((await this.#entryAt(position)) !== undefined) return position;
+      this.#searchBudget -= ENTRY_HEAD_BYTES + this.#checkedBytes - checkedBefore;
       position += 1;
     }
     return this.#endByte;
   }
 
-  #statedBytes(position: number): number {
-    const at = position - this.#windowStart + 12;
-    return at + 4 <= this.#window.length ? Math.min(this.#window.readUInt32LE(at), MAX_STORED_MESSAGE_BYTES) : 0;
+  async #check(start: number, check: EntryCheck): Promise<EntryCheck> {
+    while (check.state === 'open') {
+      const piece = await this.#someBytes(start + check.seenBytes);
+      if (piece.length === 0) break;
+      this.#checkedBytes += check.add(piece);
+    }
+    return check;
   }
 
-  async #checksum(position: number, length: number): Promise<number> {
-    let checksum = 0;
-    for (let done = 0; done < length; ) {
-      const piece = await this.#bytes(position + done, Math.min(READ_BYTES, length - done));
-      if (piece.length === 0) return -1;
-      checksum = crc32(piece, checksum);
-      done += piece.length;
-    }
-    return checksum;
+  /** The rest of the window from `position` on, or a new window if fewer than an entry's head are left in it. */
+  async #someBytes(position: number): Promise<Buffer> {
+    if (position >= this.#endByte) return Buffer.alloc(0);
+    await this.#bytes(position, ENTRY_HEAD_BYTES);
+    return this.#window.subarray(position - this.#windowStart);
   }
 
   /** Up to `length` (at most READ_BYTES) bytes; fewer only at the end. */

@@ -5,13 +5,16 @@
  * reference counts are adjusted from the affected rows. An unreferenced body loses its row at once; its bytes stay in
  * the pack until the whole pack is empty.
  */
+
 import { present } from '../../base/assert.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import { BodyReferences } from '../bodies/body-references.ts';
 import { headEntry, headStructure } from '../bodies/contents.ts';
+import { framedMessageOf } from '../bodies/framed-messages.ts';
 import type { IncomingMessages } from '../bodies/incoming-messages.ts';
+import { type BodyPlace, positionColumn } from '../bodies/pack-entry.ts';
 import type { Packs } from '../bodies/packs.ts';
 import { cameInPieces } from '../bodies/piece-facts.ts';
 import type { Database, Prepared } from '../database/database.ts';
@@ -232,13 +235,22 @@ export class MessageWriter {
   addBody(bodyId: number, bytes: Buffer, structure: Buffer, references: number, source = APPENDED): number {
     if (references === 0) throw impossible('its message has no target');
     const tally = this.#database.tally;
-    const place = cameInPieces(bytes) ? this.#coming.settle(bodyId) : this.#packs.append(tally, bodyId, bytes);
+    const place = cameInPieces(bytes) ? this.#coming.settle(bodyId) : this.#append(bodyId, bytes);
     tally.nextBodyId = Math.max(tally.nextBodyId, bodyId + 1);
-    const { pack, position, sizeBytes, crc32 } = place;
+    const { pack, sizeBytes, crc32 } = place;
+    const position = positionColumn(place);
     const { sender, trace } = source;
     this.#sql.insertBody.run(bodyId, pack, position, sizeBytes, crc32, references, structure, sender, trace);
     this.#database.countBodies(pack, 1);
     return sizeBytes;
+  }
+
+  #append(bodyId: number, bytes: Buffer): BodyPlace {
+    const { tally } = this.#database;
+    const framed = framedMessageOf(bytes);
+    if (framed === undefined) return this.#packs.append(tally, bodyId, bytes);
+    const { sizeBytes, crc32, frames } = framed;
+    return this.#packs.appendStored(tally, { bodyId, sizeBytes, crc32, framedBytes: frames.length }, frames);
   }
 
   /** The message refers to the head, and the head to the body. */

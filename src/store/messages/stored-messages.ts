@@ -74,10 +74,11 @@ export class StoredMessages {
 
   /**
    * Verifies a large message in steps, because its first read would otherwise block the thread to do so. The body may
-   * move to another pack between two steps. Problem('BodyDamaged' | 'BodyNotFound')
+   * move to another pack between two steps. Of a message in frames, only those in `range` are verified.
+   * Problem('BodyDamaged' | 'BodyNotFound')
    */
-  *checkBody(bodyId: number): Steps<void> {
-    const check = { checksums: [], whole: 0 };
+  *checkBody(bodyId: number, range?: ByteRange): Steps<void> {
+    const check = this.contents(bodyId).beginCheck(range);
     while (this.contents(bodyId).checkOn(this.#packs, check)) yield;
   }
 

@@ -16,7 +16,7 @@ import type { RestorePoint } from '../../replication/backup/time-search.ts';
 import { replicationLimits } from '../../replication/limits.ts';
 import { DATABASE_FILE } from '../../replication/seeding/seed-manifest.ts';
 import { nextBodyId } from '../../store/bodies/contents.ts';
-import { PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
+import { entryBytes } from '../../store/bodies/pack-entry.ts';
 import type { Database } from '../../store/database/database.ts';
 import { packName } from '../../store/maintenance/pack-name.ts';
 import { Queries } from '../../store/queries.ts';
@@ -98,9 +98,9 @@ function rangesOf(database: Database, address: string): FileRange[] {
   const withNext = (bodyId: number | undefined): FileRange[] => {
     const body = bodyId === undefined ? undefined : queries.storedBody(bodyId);
     if (body === undefined) return [];
-    const { pack, position: start, sizeBytes } = body.place;
+    const { pack, position: start } = body.place;
     return [
-      { name: packName(pack), start, end: start + PACK_HEAD_BYTES + sizeBytes },
+      { name: packName(pack), start, end: start + entryBytes(body.place) },
       ...withNext(nextBodyId(body.structure)),
     ];
   };

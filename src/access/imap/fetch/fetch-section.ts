@@ -22,8 +22,8 @@ export async function printSection(session: SessionContext, message: FetchedMess
   const range = rangeOf(message, item);
   if (range === undefined || sizeBytes <= limits.bodyPieceBytes)
     return printShortSection(session.out.buffer, message, item);
-  await slice.through(store.stored.checkBody(bodyId));
   const { fields } = item;
+  await slice.through(store.stored.checkBody(bodyId, fields === undefined ? cut(range, item) : range));
   let section = partOf(store.stored.pieces(bodyId), range.start, range.end);
   if (fields !== undefined) {
     const header = await wholeOf(partOf(section, 0, Math.min(section.sizeBytes, MAX_HEADER_BYTES)), slice.step);
@@ -39,7 +39,7 @@ async function printBinary(session: SessionContext, message: FetchedMessage, ite
   const { bodyId } = message.row;
   const range = rangeOf(message, item);
   if (range === undefined) return out.text(`${item.label} ${item.decoded === 'size' ? '0' : 'NIL'}`);
-  await slice.through(store.stored.checkBody(bodyId));
+  await slice.through(store.stored.checkBody(bodyId, range));
   const encoded = partOf(store.stored.pieces(bodyId), range.start, range.end);
   const selected = session.selectedFolder();
   const key = `${bodyId} ${range.start} ${range.end}`;

@@ -1,19 +1,26 @@
-/** Optimize-StorageGroupCopy: online defragmentation of one copy, by default the active one. */
+/** Optimize-StorageGroupCopy: online defragmentation or compression of one copy, by default the active one. */
+
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import { copyHost, findStorageGroup } from '../../objects.ts';
-import { name, storageGroupIdentity } from '../../schemas.ts';
+import { flag, name, storageGroupIdentity } from '../../schemas.ts';
 import { storageMethods } from '../../storage-methods.ts';
+
+const UPLOAD_WARNING =
+  'Warning: compression rewrites the packs. If an archive is enabled, its next base uploads all of this mail again.';
 
 export const optimizeStorageGroupCopy = declareCommand({
   name: 'Optimize-StorageGroupCopy',
   synopsis: 'Defragments a copy while it is in use.',
   description:
-    'Reclaims the disk space of removed messages: packs that are less than three quarters in use are compacted into new ones and deleted, and free database pages are released. The copy keeps serving or replicating: the work runs in steps of a few milliseconds with longer pauses between. It can be stopped at any time without losing progress. Every copy runs it automatically once a day, after its scrub. Other copies are not affected and need no reseed. `eseutil /d` does the same offline, and rewrites everything.',
+    'Reclaims the disk space of removed messages: packs that are less than three quarters in use are compacted into new ones and deleted, and free database pages are released. The copy keeps serving or replicating: the work runs in steps of a few milliseconds with longer pauses between. It can be stopped at any time without losing progress. Every copy runs it automatically once a day, after its scrub. Other copies are not affected and need no reseed. `eseutil /d` does the same offline, and rewrites everything. With `-Compress` it also compresses the mail that was stored before format level 8, by rewriting the packs that hold it. Run that once for each copy. After an interruption, the same command continues with the rest. The next base of the archive then uploads all rewritten packs.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
       Server: name('The host of the copy. Default: the active one.').optional(),
+      Compress: flag('Also compress mail that is stored uncompressed. Needs format level 8.'),
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Defragment a copy of ${identity}` },
@@ -28,22 +35,38 @@ export const optimizeStorageGroupCopy = declareCommand({
       type: 'number',
       description: 'Message bodies that could not be moved; they are repaired.',
     },
+    { name: 'CompressedMessages', type: 'number', description: 'Message bodies that `-Compress` converted.' },
+    { name: 'SavedBytes', type: 'number', description: 'The bytes by which they shrank.' },
     { name: 'FreedPages', type: 'number', description: 'Pages by which the database shrank.' },
     { name: 'LongestStepMs', type: 'number', description: 'The longest time that the copy was blocked.' },
   ],
-  table: ['StorageGroupName', 'Server', 'EmptiedPacks', 'MovedBytes', 'FreedPages'],
+  table: ['StorageGroupName', 'Server', 'EmptiedPacks', 'MovedBytes', 'SavedBytes', 'FreedPages'],
   examples: [
     { line: "Optimize-StorageGroupCopy 'mbx01\\First Storage Group'", what: 'Defragments the active copy.' },
     {
       line: "Optimize-StorageGroupCopy 'mbx01\\First Storage Group' -Server mbx01-node2",
       what: 'Defragments the copy on mbx01-node2.',
     },
+    {
+      line: "Optimize-StorageGroupCopy 'mbx01\\First Storage Group' -Compress",
+      what: 'Compresses the old mail of the active copy.',
+    },
   ],
-  handler: async (context, { Identity: identity, Server: server }) => {
-    const group = findStorageGroup(await context.register(), identity);
+  handler: async (context, { Identity: identity, Server: server, Compress: compress }) => {
+    const register = await context.register();
+    const group = findStorageGroup(register, identity);
     const host = copyHost(group, server, 'defragment');
     const order = { storageGroup: group.name };
-    const result = await context.askHost(host, storageMethods.optimize, order, (line) => context.reportProgress(line));
+    const onProgress = (line: string): void => context.reportProgress(line);
+    if (compress) mustWriteLevel(register, neededLevel.compression, 'Cannot compress the mail');
+    if (compress) onProgress(UPLOAD_WARNING);
+    const result = compress
+      ? await context.askHost(host, storageMethods.compress, order, onProgress)
+      : {
+          ...(await context.askHost(host, storageMethods.optimize, order, onProgress)),
+          compressedBodies: 0,
+          savedBytes: 0,
+        };
     return [
       {
         StorageGroupName: group.shownName,
@@ -52,6 +75,8 @@ export const optimizeStorageGroupCopy = declareCommand({
         MovedMessages: result.movedBodies,
         MovedBytes: result.movedBytes,
         DamagedMessages: result.damagedBodies,
+        CompressedMessages: result.compressedBodies,
+        SavedBytes: result.savedBytes,
         FreedPages: result.freedPages,
         LongestStepMs: Math.ceil(result.longestStepMs),
       },

@@ -1,17 +1,20 @@
 /**
  * A damaged body is fetched from another copy and written back in place, while this copy serves; a damaged
  * log file takes the same way. Both ends work on the files beside the serving: a body below the last commit
- * never moves or changes while its row is there, so what is written is what ought to be there, byte for byte.
+ * never changes while its row is there. A body travels as its logical bytes, because the copies may store it in
+ * different forms (store/maintenance/repaired-entry.ts).
  * Whether it is the right one, this copy's own row says (length and checksum); what arrives is checked
  * against that before the first byte is written.
  *
  * The read that found the damage was answered with an error already (IMAP: CORRUPTION): a session must not wait for
  * another machine. The client's next attempt finds the body whole.
  */
+
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { runInTurns } from '../../../base/async/turns.ts';
 import { ByteReader, ByteWriter } from '../../../base/bytes.ts';
-import { crc32 } from '../../../base/checksum.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { errorCode, isProblem, Problem } from '../../../base/problem.ts';
 import type { Channel, Network } from '../../../base/wire/network.ts';
@@ -23,10 +26,12 @@ import { closedName } from '../../../log/log-file.ts';
 import { databaseIn } from '../../../platform/disk/database-location.ts';
 import { FileSystemDisk } from '../../../platform/disk/disk.ts';
 import { diskProblem } from '../../../platform/disk/disk-problem.ts';
-import { type BodyPlace, headOf } from '../../../store/bodies/packs.ts';
+import { yieldTurn } from '../../../platform/process/machine.ts';
+import { decodeEntry } from '../../../store/bodies/frame-reader.ts';
+import { type BodyPlace, entryBytes, PLACE_COLUMNS, placeOf } from '../../../store/bodies/pack-entry.ts';
 import { openReader } from '../../../store/database/database.ts';
 import type { CopyDigest } from '../../../store/maintenance/copy-digest.ts';
-import { ENTRY_HEAD_BYTES, packName } from '../../../store/maintenance/pack-name.ts';
+import { packName } from '../../../store/maintenance/pack-name.ts';
 import { maintenanceLimits } from './maintenance-limits.ts';
 
 const BODY = 'body';
@@ -37,16 +42,14 @@ const DIGEST = 'digest';
 export function bodyPlace(root: string, bodyId: number): BodyPlace | undefined {
   const connection = openReader(databaseIn(root));
   try {
-    const row = connection.prepare('SELECT pack, position, size_bytes, crc32 FROM body WHERE id = ?').get(bodyId);
-    if (row === undefined) return undefined;
-    const [pack, position, sizeBytes] = [Number(row['pack']), Number(row['position']), Number(row['size_bytes'])];
-    return { bodyId, pack, position, sizeBytes, crc32: Number(row['crc32']) };
+    const row = connection.prepare(`SELECT ${PLACE_COLUMNS} FROM body WHERE id = ?`).get(bodyId);
+    return row && placeOf(Object.values(row));
   } finally {
     connection.close();
   }
 }
 
-/** The bytes, or undefined when they are damaged here, or the disk does not give them. Problem('TooManyFiles' | ...) */
+/** The logical bytes, or undefined when they are damaged or unreadable here. Problem('TooManyFiles' | ...) */
 export async function readBody(root: string, place: BodyPlace): Promise<Buffer | undefined> {
   try {
     return await readEntry(root, place);
@@ -59,25 +62,22 @@ export async function readBody(root: string, place: BodyPlace): Promise<Buffer |
 async function readEntry(root: string, place: BodyPlace): Promise<Buffer | undefined> {
   const file = await open(join(root, packName(place.pack)), 'r');
   try {
-    const entry = Buffer.alloc(ENTRY_HEAD_BYTES + place.sizeBytes);
+    const entry = Buffer.alloc(entryBytes(place));
     const { bytesRead } = await file.read(entry, 0, entry.length, place.position);
-    const isWhole = bytesRead === entry.length && entry.subarray(0, ENTRY_HEAD_BYTES).equals(headOf(place));
-    const bytes = entry.subarray(ENTRY_HEAD_BYTES);
-    return isWhole && crc32(bytes) === place.crc32 ? bytes : undefined;
+    return await runInTurns(decodeEntry(place, entry.subarray(0, bytesRead)), yieldTurn);
   } finally {
     await file.close();
   }
 }
 
 /**
- * Durable when it resolves; `bytes` were checked against `place`. The pack is opened before the place is looked up once
+ * Durable when it resolves; `entry` has the length of `place`. The pack is opened before the place is looked up once
  * more: a seed may replace both at any moment, and then the bytes go into the file that is gone, not into the new one.
  */
-export async function writeBody(root: string, place: BodyPlace, bytes: Buffer): Promise<void> {
+export async function writeEntry(root: string, place: BodyPlace, entry: Buffer): Promise<void> {
   const file: FileHandle = await open(join(root, packName(place.pack)), 'r+');
   try {
-    if (bodyPlace(root, place.bodyId)?.position !== place.position) return;
-    const entry = Buffer.concat([headOf(place), bytes]);
+    if (!isDeepStrictEqual(bodyPlace(root, place.bodyId), place)) return;
     for (let written = 0; written < entry.length; ) {
       written += (await file.write(entry, written, entry.length - written, place.position + written)).bytesWritten;
     }

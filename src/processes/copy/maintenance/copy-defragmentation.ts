@@ -1,5 +1,6 @@
 /** The defragmentation of a running copy: one run at a time, by an administrator's order or after the scrub. */
 
+import type { CopyMaintenanceReport } from '../../../admin/context.ts';
 import { sleep } from '../../../base/clock.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { FileSystemDisk } from '../../../platform/disk/disk.ts';
@@ -21,11 +22,14 @@ export interface CopyDefragmentationOptions extends Pick<CopyOptions, 'storageGr
   readonly inTurn: InTurn;
 }
 
+type DefragmentationReport = CopyMaintenanceReport['defragmentation'];
+
 export class CopyDefragmentation {
   readonly #options: CopyDefragmentationOptions;
   readonly #disk: FileSystemDisk;
   #progress: string | null = null;
   #lastMs: number | null = null;
+  #sizes: DefragmentationReport['sizes'];
   #isStopped = false;
 
   constructor(options: CopyDefragmentationOptions) {
@@ -34,8 +38,8 @@ export class CopyDefragmentation {
   }
 
   /** What it does now, or null; and when one was finished last. */
-  report(): { readonly progress: string | null; readonly lastMs: number | null } {
-    return { progress: this.#progress, lastMs: this.#lastMs };
+  report(): DefragmentationReport {
+    return { progress: this.#progress, lastMs: this.#lastMs, ...(this.#sizes && { sizes: this.#sizes }) };
   }
 
   /** Ends a run after its present step. */
@@ -44,7 +48,7 @@ export class CopyDefragmentation {
   }
 
   /** Problem('AlreadyRunning' | 'MaintenanceFailed' | ...): what was done before is kept. */
-  async run(onProgress: (line: string) => void): Promise<OnlineDefragmentation> {
+  async run(onProgress: (line: string) => void, compress: boolean): Promise<OnlineDefragmentation> {
     const { storageGroup, clock, logger } = this.#options;
     if (this.#progress !== null) {
       throw temporaryProblem(
@@ -58,7 +62,8 @@ export class CopyDefragmentation {
     };
     tell('looking for packs with space to reclaim');
     try {
-      const result = await this.#defragment(tell);
+      const result = await this.#defragment(tell, compress);
+      this.#sizes = { logicalBytes: result.logicalBytes, storedBytes: result.storedBytes };
       this.#lastMs = clock.wallMs();
       logger.info({ ...result }, 'the copy was defragmented');
       return result;
@@ -67,21 +72,24 @@ export class CopyDefragmentation {
     }
   }
 
-  #defragment(onProgress: (line: string) => void): Promise<OnlineDefragmentation> {
+  #defragment(onProgress: (line: string) => void, compress: boolean): Promise<OnlineDefragmentation> {
     const { jobs, clock, inTurn } = this.#options;
-    return defragmentOnline({
-      fills: () => jobs.run({ job: 'fills' }),
-      bodiesOf: (pack) => jobs.run({ job: 'bodies', pack }),
-      warm: async (pack, position, length) => {
-        await this.#disk.read(packName(pack), position, length);
+    return defragmentOnline(
+      {
+        fills: () => jobs.run({ job: 'fills' }),
+        bodiesOf: (pack) => jobs.run({ job: 'bodies', pack }),
+        warm: async (pack, position, length) => {
+          await this.#disk.read(packName(pack), position, length);
+        },
+        inTurn: (step) => {
+          if (this.#isStopped) throw new Problem('Stopped', 'Cannot defragment this copy: it is being closed.');
+          return inTurn(step);
+        },
+        monotonicMs: () => clock.monotonicMs(),
+        rest: (ms) => sleep(clock, ms),
+        onProgress,
       },
-      inTurn: (step) => {
-        if (this.#isStopped) throw new Problem('Stopped', 'Cannot defragment this copy: it is being closed.');
-        return inTurn(step);
-      },
-      monotonicMs: () => clock.monotonicMs(),
-      rest: (ms) => sleep(clock, ms),
-      onProgress,
-    });
+      { compress },
+    );
   }
 }

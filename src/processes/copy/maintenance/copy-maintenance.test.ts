@@ -16,9 +16,14 @@ import { machineRandom, yieldTurn } from '../../../platform/process/machine.ts';
 import { CopyFiles } from '../../../replication/copy-files.ts';
 import { CopyHosts } from '../../../replication/copy-hosts.ts';
 import { CopyParts } from '../../../replication/copy-parts.ts';
+import { entryBytes } from '../../../store/bodies/pack-entry.ts';
 import { enableRowSums } from '../../../store/database/row-sum.ts';
+import { checkRows } from '../../../store/maintenance/check-database.ts';
+import { bodiesOfPack } from '../../../store/maintenance/describe-copy.ts';
+import { Queries } from '../../../store/queries.ts';
 import { takeSnapshot } from '../../../store/snapshot.ts';
-import { makeCopy } from '../../../tools/eseutil/testing/copy-fixture.ts';
+import { type FixtureOptions, makeCopy } from '../../../tools/eseutil/testing/copy-fixture.ts';
+import { bodyPlace } from './body-repair.ts';
 import { CopyMaintenance } from './copy-maintenance.ts';
 
 const GROUP = 'First Storage Group';
@@ -47,11 +52,15 @@ async function openFiles(root: string): Promise<CopyFiles> {
   return files;
 }
 
-/** Two equal copies that can reach each other. */
-async function withPair(story: (pair: Pair) => Promise<void>): Promise<void> {
-  const copy = await makeCopy({ messages: 30, fileSizeBytes: 16 * 1024 });
+type Form = Pick<FixtureOptions, 'compresses'>;
+
+/** Two copies of the same mail that can reach each other. Without `forms` their files are equal too. */
+async function withPair(story: (pair: Pair) => Promise<void>, forms: readonly Form[] = []): Promise<void> {
+  const copy = await makeCopy({ messages: 30, fileSizeBytes: 16 * 1024, ...forms[0] });
   const twin = join(dirname(copy.root), 'twin');
-  cpSync(copy.root, twin, { recursive: true });
+  const other = forms[1] === undefined ? copy : await makeCopy({ messages: 30, ...forms[1] });
+  cpSync(other.root, twin, { recursive: true });
+  if (other !== copy) other.remove();
   const files = await openFiles(copy.root);
   const parts = new CopyParts(files, new CopyFolder(copy.root, takeSnapshot).disk, (step) => step());
   const network = new MemoryNetwork();
@@ -66,7 +75,7 @@ async function withPair(story: (pair: Pair) => Promise<void>): Promise<void> {
       clock: stallProofClock,
       logger: silentLogger,
       state: () => ({ endLsn: 1, isActive: index === 0 }),
-      inTurn: () => Promise.reject(new Error('Nobody has it open')),
+      inTurn: (work) => files.inTurn(work),
       parts,
       onDatabaseDamaged: (what) => databaseDamage.push(what),
       limits: { repairRetryMs: 20, scrubBytesPerSecond: 1024 * 1024 * 1024 },
@@ -121,6 +130,44 @@ test('maintenance: a read finds a body damaged: it is fetched from the other cop
     assert.equal(one.report().repairedBodies, 1);
     assert.deepEqual(packOf(roots[0]), packOf(roots[1]));
   }));
+
+const FORMS: readonly (readonly [what: string, here: Form, there: Form])[] = [
+  ['compressed here and not there', { compresses: true }, {}],
+  ['compressed there and not here', {}, { compresses: true }],
+];
+
+for (const [what, ...forms] of FORMS) {
+  test(`maintenance: a damaged body is ${what}: the scrub finds it, and it gets its own form back`, () =>
+    withPair(async ({ roots, one }) => {
+      const before = packOf(roots[0]);
+      assert.notEqual(before.length, packOf(roots[1]).length);
+      damage(roots[0], (bodyPlace(roots[0], 7)?.position ?? 0) + 40);
+      assert.equal((await one.scrub()).findings[0]?.bodyId, 7);
+      await until(() => one.report().repairedBodies === 1);
+      assert.deepEqual(packOf(roots[0]), before);
+    }, forms));
+}
+
+test('maintenance: a damaged frame table, and the repaired frames have another length: the body moves to a new pack', () =>
+  withPair(
+    async ({ roots, one, files }) => {
+      const { database, packs } = files.openStore;
+      const queries = new Queries(database);
+      const [bodyId = 0] = bodiesOfPack(database.connection, 1).ids;
+      const place = bodyPlace(roots[0], bodyId) ?? assert.fail('The body is there');
+      const bytes = packs.read(place);
+      damage(roots[0], place.position + entryBytes(place) - 6);
+      assert.equal((await one.scrub()).findings[0]?.bodyId, bodyId);
+      await until(() => one.report().repairedBodies === 1);
+      assert.notEqual(queries.storedBody(bodyId)?.place.pack, place.pack);
+      assert.deepEqual(queries.contents(bodyId)?.read(packs), bytes);
+      await packs.sync();
+      database.commit();
+      assert.deepEqual((await one.scrub()).findings, []);
+      assert.deepEqual(checkRows({ connection: database.connection, name: 'database', sizeBytes: 0 }), []);
+    },
+    [{ compresses: 1_024 }],
+  ));
 
 test('maintenance: the same body is damaged on both copies: nothing is written, it is told and tried again', () =>
   withPair(async ({ roots, one }) => {

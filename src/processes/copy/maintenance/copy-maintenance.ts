@@ -12,7 +12,7 @@ import type { OnlineDefragmentation } from '../../../store/maintenance/defragmen
 import { describeFinding, type Finding } from '../../../store/maintenance/finding.ts';
 import { NOTE, type ScrubPass } from '../../../store/maintenance/scrub.ts';
 import { RepairClient, serveRepair } from './body-repair.ts';
-import { CopyDefragmentation, type InTurn } from './copy-defragmentation.ts';
+import { CopyDefragmentation } from './copy-defragmentation.ts';
 import { MaintenanceJobs } from './maintenance-jobs.ts';
 import { type MaintenanceLimits, maintenanceLimits } from './maintenance-limits.ts';
 import { PartRepair, type PartRepairOptions } from './part-repair.ts';
@@ -20,7 +20,6 @@ import { PartRepair, type PartRepairOptions } from './part-repair.ts';
 export interface CopyMaintenanceOptions extends Omit<PartRepairOptions, 'onDiskRefuses' | 'retryMs' | 'maxDamages'> {
   /** The last record of the log, and whether this copy is the one that serves. */
   readonly state: () => { readonly endLsn: number; readonly isActive: boolean };
-  readonly inTurn: InTurn;
   /** The scrub found the database damaged, or a pack does not take what was to be mended in it. */
   readonly onDatabaseDamaged?: (what: string) => void;
   readonly limits?: Partial<MaintenanceLimits>;
@@ -117,8 +116,8 @@ export class CopyMaintenance {
   }
 
   /** Now; nothing waits for it. Problem('AlreadyRunning' | 'MaintenanceFailed' | ...) */
-  defragment(onProgress: (line: string) => void): Promise<OnlineDefragmentation> {
-    return this.#defragmentation.run(onProgress);
+  defragment(onProgress: (line: string) => void, compress = false): Promise<OnlineDefragmentation> {
+    return this.#defragmentation.run(onProgress, compress);
   }
 
   // ── repair ───────────────────────────────────────────────────────────────────────────────────────────────────────

@@ -3,14 +3,18 @@
  * If a rewritten part still reads back damaged, the whole copy needs attention.
  */
 
+import { runInTurns } from '../../../base/async/turns.ts';
 import { crc32 } from '../../../base/checksum.ts';
 import { messageOf, Problem } from '../../../base/problem.ts';
 import { diskProblem } from '../../../platform/disk/disk-problem.ts';
+import { yieldTurn } from '../../../platform/process/machine.ts';
 import type { CopyOptions } from '../../../replication/copy-options.ts';
 import type { CopyParts } from '../../../replication/copy-parts.ts';
-import type { BodyPlace } from '../../../store/bodies/packs.ts';
+import { type BodyPlace, entryBytes } from '../../../store/bodies/pack-entry.ts';
 import { packName } from '../../../store/maintenance/pack-name.ts';
-import { bodyPlace, RepairClient, readBody, readLogFile, writeBody } from './body-repair.ts';
+import { relocateEntry, repairedEntry } from '../../../store/maintenance/repaired-entry.ts';
+import { bodyPlace, RepairClient, readBody, readLogFile, writeEntry } from './body-repair.ts';
+import type { InTurn } from './copy-defragmentation.ts';
 import { RepairQueue } from './repair-queue.ts';
 
 export interface PartRepairOptions
@@ -18,6 +22,7 @@ export interface PartRepairOptions
   /** The copy's folder. */
   readonly root: string;
   readonly parts: Pick<CopyParts, 'logFileState' | 'isLogFile' | 'replaceLogFile' | 'rewriteNote'>;
+  readonly inTurn: InTurn;
   /** What was fetched for a pack cannot be written there or not be read back. */
   readonly onDiskRefuses: (what: string) => void;
   readonly retryMs: number;
@@ -66,19 +71,23 @@ export class PartRepair {
       return bytes.length === place.sizeBytes && crc32(bytes) === place.crc32 ? bytes : undefined;
     });
     if (found === undefined) return false;
-    await this.#putBody(place, found.bytes, what);
+    const entry = await runInTurns(repairedEntry(place, found.bytes), yieldTurn);
+    if (entry.length === entryBytes(place)) await this.#putEntry(place, entry, what);
+    else await this.#options.inTurn((store) => relocateEntry(store, place, entry));
     this.repairedBodies += 1;
     const { pack, position } = place;
     logger.info({ bodyId, pack, position, from: found.host }, 'a message body was repaired');
     return true;
   }
 
-  async #putBody(place: BodyPlace, bytes: Buffer, what: string): Promise<void> {
+  async #putEntry(place: BodyPlace, entry: Buffer, what: string): Promise<void> {
     const { root, onDiskRefuses } = this.#options;
     const action = `repair message body ${place.bodyId} in ${packName(place.pack)}`;
     try {
-      await writeBody(root, place, bytes);
-      const isBack = (await readBody(root, place)) !== undefined;
+      await writeEntry(root, place, entry);
+      // A defragmentation or a seed may have moved the body meanwhile.
+      const now = bodyPlace(root, place.bodyId);
+      const isBack = now === undefined || (await readBody(root, now)) !== undefined;
       if (!isBack) throw new Problem('BodyDamaged', `Cannot ${action}: it reads back damaged. Check the disk.`);
     } catch (error) {
       const problem = diskProblem(error, action);

@@ -1,4 +1,5 @@
 /** A restore of a simulated archive, and what it should give. Neither takes simulated time: the world stands still. */
+
 import { SeededRandom } from '../../../base/random.ts';
 import type { LogRecord } from '../../../log/record.ts';
 import { MemoryDisk } from '../../../log/testing/memory-disk.ts';
@@ -7,6 +8,7 @@ import { type FetchedCopy, fetchCopy } from '../../../replication/archive/readin
 import { streamOf } from '../../../replication/archive/stream.ts';
 import type { RestorePoint } from '../../../replication/backup/time-search.ts';
 import { DATABASE_FILE } from '../../../replication/seeding/seed-manifest.ts';
+import { PLACE_COLUMNS, placeOf } from '../../../store/bodies/pack-entry.ts';
 import { Packs } from '../../../store/bodies/packs.ts';
 import { Database } from '../../../store/database/database.ts';
 import { type Digest, digestApplied } from '../../../store/digest.ts';
@@ -85,13 +87,6 @@ function replayed(
 
 /** The digest has their checksums, and each read holds the bytes against these. */
 function readBodies(database: Database, packs: Packs): void {
-  const rows = database.prepare('SELECT id, pack, position, size_bytes, crc32 FROM body').all();
-  for (const [bodyId, pack, position, sizeBytes, crc32] of rows as unknown as [
-    number,
-    number,
-    number,
-    number,
-    number,
-  ][])
-    packs.read({ bodyId, pack, position, sizeBytes, crc32 });
+  const rows = database.prepare(`SELECT ${PLACE_COLUMNS} FROM body`).all();
+  for (const row of rows as unknown as number[][]) packs.read(placeOf(row));
 }

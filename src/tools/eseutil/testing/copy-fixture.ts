@@ -1,8 +1,10 @@
 /** A real copy's folder with mail in it, closed: what an administrator finds after a stop. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { present } from '../../../base/assert.ts';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { readFrame } from '../../../log/record.ts';
 import { TransactionLog } from '../../../log/transaction-log.ts';
@@ -13,6 +15,7 @@ import { Packs } from '../../../store/bodies/packs.ts';
 import { Database } from '../../../store/database/database.ts';
 import type { Journal } from '../../../store/database/journal.ts';
 import { encodeFact } from '../../../store/facts.ts';
+import { PIECE_SIZES } from '../../../store/limits.ts';
 import type { NewMessage } from '../../../store/mail-store.ts';
 import { Replayer } from '../../../store/replay.ts';
 import { takeSnapshot } from '../../../store/snapshot.ts';
@@ -40,6 +43,8 @@ export interface FixtureOptions {
   /** Half of those lie in a folder that is made then. */
   readonly hasLateFolder?: boolean;
   readonly fileSizeBytes?: number;
+  /** At the format level that compresses. With a number, in pieces of that size, each of which is a frame. */
+  readonly compresses?: true | number;
 }
 
 export async function makeCopy(options: FixtureOptions): Promise<CopyFixture> {
@@ -60,13 +65,17 @@ export async function makeCopy(options: FixtureOptions): Promise<CopyFixture> {
   const database = new Database({ path: folder.databasePath, signature: present(log.signature, 'The log has begun') });
   const packs = new Packs(folder.openPacks());
   new Replayer({ database, packs }).apply(readFrame(first));
+  const { compresses } = options;
   const store = new StorageGroup({
     database,
     packs,
-    journal: journalOf(log),
+    journal: journalOf(log, compresses === undefined ? 2 : neededLevel.compression),
+    pieceSizes:
+      typeof compresses === 'number' ? { ...PIECE_SIZES, wholeBytes: compresses, pieceBytes: compresses } : undefined,
     clock: machineClock,
     random: machineRandom,
   });
+  await store.migrate();
   await fill(store, options);
   await store.commitDatabase(() => folder.checkpointDatabase());
   await addUncommitted(store, options);
@@ -94,10 +103,10 @@ function startEpoch(log: TransactionLog): Buffer {
 }
 
 /** Committed is what is durable here, as on a copy that is alone. */
-function journalOf(log: TransactionLog): Journal {
+function journalOf(log: TransactionLog, formatLevel: number): Journal {
   return {
     admit: (bytes) => log.admit(bytes),
-    formatLevel: 2,
+    formatLevel,
     nextLsn: () => log.endLsn + 1,
     append: (kind, payload) => log.append(kind, payload).lsn,
     committed: (lsn) => log.durable(lsn),

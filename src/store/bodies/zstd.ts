@@ -1,0 +1,53 @@
+/** The only use of zstd for message bodies, and the test of whether it pays (docs/internals/design.md). */
+import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { COMPRESSION, FRAME_BYTES } from '../limits.ts';
+
+const COMPRESS = { [constants.ZSTD_c_compressionLevel]: COMPRESSION.level, [constants.ZSTD_c_checksumFlag]: 1 };
+const DECOMPRESS = { [constants.ZSTD_d_windowLogMax]: Math.log2(FRAME_BYTES) };
+const SPACE = 0x20;
+
+/** One zstd frame, or undefined if `bytes` do not shrink enough. The result is shorter than `bytes`. */
+export function compressIfWorthwhile(bytes: Buffer): Buffer | undefined {
+  const { sampleBytes } = COMPRESSION;
+  if (bytes.length >= 4 * sampleBytes && !mayBeText(bytes)) {
+    const middle = (bytes.length - sampleBytes) >>> 1;
+    if (compress(bytes.subarray(middle, middle + sampleBytes)) === undefined) return undefined;
+  }
+  return compress(bytes);
+}
+
+/** Undefined unless `data` holds exactly `sizeBytes`. It allocates by `sizeBytes`, whatever `data` declares. */
+export function decompress(data: Buffer, sizeBytes: number): Buffer | undefined {
+  try {
+    const options = { params: DECOMPRESS, chunkSize: chunkFor(sizeBytes), maxOutputLength: sizeBytes };
+    const bytes = zstdDecompressSync(data, options);
+    return bytes.length === sizeBytes ? bytes : undefined;
+  } catch (error) {
+    if (isBadInput(error)) return undefined;
+    throw error;
+  }
+}
+
+function compress(bytes: Buffer): Buffer | undefined {
+  const data = zstdCompressSync(bytes, { params: COMPRESS, chunkSize: chunkFor(bytes.length) });
+  return data.length <= bytes.length * COMPRESSION.maxShare ? data : undefined;
+}
+
+/** Node allocates a second chunk when the output fills the first one exactly. */
+function chunkFor(sizeBytes: number): number {
+  return sizeBytes + constants.Z_MIN_CHUNK;
+}
+
+/** Base64 has no spaces. Three places are searched, because a frame can hold the ends of two MIME parts. */
+function mayBeText(bytes: Buffer): boolean {
+  return [1, 3, 5].some((sixths) => {
+    const start = Math.floor((bytes.length * sixths) / 6);
+    return bytes.subarray(start, start + COMPRESSION.searchedBytes).includes(SPACE);
+  });
+}
+
+/** A lack of memory is no damage. */
+function isBadInput(error: unknown): boolean {
+  const code = String((error as { code?: unknown } | undefined)?.code);
+  return /^(ZSTD_error_(?!memory_allocation)|Z_BUF_ERROR|ERR_BUFFER_TOO_LARGE|ERR_TRAILING_JUNK)/.test(code);
+}
