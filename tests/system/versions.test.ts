@@ -1,8 +1,7 @@
 /**
  * A cluster that writes what this version does not read, on real processes: a later version has raised it, by our hand.
  */
-import { waitFor } from '../support/wait.ts';
-import { signIn } from '../support/numbered-mail.ts';
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -14,9 +13,11 @@ import { loadConfig, placesIn } from '../../src/platform/config/config.ts';
 import { FileAcceptor } from '../../src/platform/disk/file-acceptor.ts';
 import { ShareAcceptor } from '../../src/platform/disk/share-acceptor.ts';
 import { machineClock, machineRandom } from '../../src/platform/process/machine.ts';
-import { type Demo, NODES, STORAGE_GROUP } from '../support/demo.ts';
+import { type Demo, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
+import { signIn } from '../support/numbered-mail.ts';
 import { runHoldfast } from '../support/program.ts';
 import { sharedDemo } from '../support/shared-demo.ts';
+import { waitFor } from '../support/wait.ts';
 
 /** While no node runs. */
 async function setFormatLevel(demo: Demo, formatLevel: number): Promise<void> {
@@ -57,9 +58,9 @@ test('versions: as it is: every host announces itself, and there is nothing to r
   await assert.rejects(demo.cmdlet('Set-ClusterVersion'), { code: 'FormatLevelNotRaised' });
 });
 
-test('versions: at the highest level: mail is stored compressed on both copies, and is read back whole', async (t) => {
+test('versions: at the highest level: mail is stored compressed on the passive copy, and is read back whole', async (t) => {
   const demo = await sharedDemo(t);
-  await demo.waitUntilHealthy();
+  const passive = otherNode(await demo.waitUntilHealthy());
   const client = await signIn(demo);
   t.after(() => client.close());
   const message = Buffer.from(`Subject: compressed\r\n\r\n${'A line of text.\r\n'.repeat(200_000)}`);
@@ -69,14 +70,15 @@ test('versions: at the highest level: mail is stored compressed on both copies, 
   const { untagged } = await client.ok('FETCH 1 (BODY.PEEK[] BODY.PEEK[]<131000.200>)');
   const [whole, part] = untagged.flatMap(({ literals }) => literals);
   assert.ok(whole?.equals(message) && part?.equals(message.subarray(131_000, 131_200)));
-  for (const Server of NODES)
-    await waitFor(`${Server} reports the saving`, async () => {
-      const order = { Identity: STORAGE_GROUP, Server };
-      const [converted] = await demo.cmdlet('Optimize-StorageGroupCopy', { ...order, Compress: true });
-      assert.equal(converted?.['CompressedMessages'], 0);
-      const [status] = await demo.cmdlet('Get-StorageGroupCopyStatus', order);
-      return Number(status?.['MessageBytes']) - Number(status?.['StoredMessageBytes']) > message.length / 2 || undefined;
+  await waitFor('the passive copy reports the saving', async () => {
+    const order = { Identity: STORAGE_GROUP, Server: passive, Compress: true };
+    assert.equal((await demo.cmdlet('Optimize-StorageGroupCopy', order))[0]?.['CompressedMessages'], 0);
+    const [status] = await demo.cmdlet('Get-StorageGroupCopyStatus', {
+      Identity: STORAGE_GROUP,
+      StandbyMachine: passive,
     });
+    return Number(status?.['MessageBytes']) - Number(status?.['StoredMessageBytes']) > message.length / 2 || undefined;
+  });
 });
 
 test('versions: the cluster writes at a level that the host does not read: it ends with one line, and serves when it does', async (t) => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { neededLevel } from '../../../base/format-levels.ts';
 import type { CopyComparison, CopyReport, HousekeepingReport } from '../../context.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
@@ -68,6 +69,19 @@ async function rowsOf(command: string, parameters: Record<string, unknown> = {})
   const { rows } = await execute(cluster, { command, parameters }, 'Server Administrator');
   return { rows, cluster };
 }
+
+test('Optimize-StorageGroupCopy -Compress: is refused below its format level, and then shows the saving', async () => {
+  const cluster = new FakeCluster();
+  const moved = { emptiedPacks: 1, movedBodies: 3, movedBytes: 900, damagedBodies: 0, freedPages: 0, longestStepMs: 1 };
+  cluster.answers['compress-copy'] = { ...moved, compressedBodies: 2, savedBytes: 400 };
+  const request = { command: 'Optimize-StorageGroupCopy', parameters: { Identity: GROUP, Compress: true } };
+  cluster.formatLevel = neededLevel.compression - 1;
+  await assert.rejects(execute(cluster, request, 'Server Administrator'), { code: 'FormatLevelTooLow' });
+  assert.deepEqual(cluster.asked, []);
+  cluster.formatLevel = neededLevel.compression;
+  const { rows } = await execute(cluster, request, 'Server Administrator');
+  assert.deepEqual([rows[0]?.['CompressedMessages'], rows[0]?.['SavedBytes']], [2, 400]);
+});
 
 test('Test-StorageGroupCopy: copies that differ: the active host is asked, folders are named', async () => {
   const { rows, cluster } = await rowsOf('Test-StorageGroupCopy');
