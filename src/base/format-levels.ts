@@ -207,7 +207,7 @@ export const neededLevel = {
   // [Alert settings](docs/operations/monitoring.md#built-in-alerts) in the register. Below: `Set-AlertSettings` is
   // refused. Use `alerts` in `holdfast.yaml`.
   alerts: 8,
-  // Schema 19: [compressed messages](docs/operations/storage-maintenance.md#compression) in the log and in packs. Below:
+  // Schema 19: [compressed messages](docs/operations/storage-maintenance.md#compression) in log and packs. Below:
   // mail is stored uncompressed, and `Optimize-StorageGroupCopy -Compress` is refused.
   compression: 8,
 };

@@ -233,6 +233,6 @@ export class SimulatedClient {
 
 /** Its first `repeatedBytes` are compressed and the rest is not. It has no "y", for which a script would discard it. */
 function fillerOf(seed: number, length: number, repeatedBytes: number): string {
-  const noise = new SeededRandom(seed).bytes(length).toString('base64').replaceAll('y', '-');
+  const noise = new SeededRandom(seed).bytes(length).toString('base64').replace(/y/gi, '-');
   return 'x'.repeat(repeatedBytes) + noise.slice(repeatedBytes, length);
 }

@@ -127,7 +127,7 @@ export const FRAMES_CACHED = 16;
 export const COMPRESSION = {
   /** A shorter message is stored without frames. */
   leastBytes: KIB,
-  level: 1,
+  zstdLevel: 1,
   /** A frame that keeps a larger share of its size is stored as it is. */
   maxShare: 0.72,
   /** A frame that looks like base64 in windows of `searchedBytes` is judged by a sample of `sampleBytes`. */

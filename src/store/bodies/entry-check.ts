@@ -1,4 +1,4 @@
-/** Verifies the stored bytes of one pack entry in either form, in chunks that are cut anywhere. It never decompresses. */
+/** Verifies the stored bytes of a pack entry in either form, in chunks cut anywhere. It never decompresses. */
 import { crc32 } from '../../base/checksum.ts';
 import {
   FRAME_CRC_BYTES,

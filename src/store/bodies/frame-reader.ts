@@ -1,4 +1,4 @@
-/** Reads ranges of a framed pack entry. A range costs the entry's head, its frame table and the frames that it meets. */
+/** Reads ranges of a framed pack entry. A range costs the head, the frame table and the frames that it meets. */
 import type { Steps } from '../../base/async/turns.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { crc32 } from '../../base/checksum.ts';

@@ -2,7 +2,7 @@
  * The framed form of a message: independent frames that each hold the same number of its bytes (the last one may hold
  * fewer), compressed or as they are. Log records and packs carry the same frames.
  *
- *     0  crc32  u32     4  length of the data  u32     8  logical length  u32     12  data, then zeros to a multiple of 8
+ *     0  crc32  u32     4  data length  u32     8  logical length  u32     12  data, padded to a multiple of 8
  *
  * The data is compressed if it is shorter than the logical length. Several frames are followed by the frame table: a
  * frame of logical length 0, with the end of each frame as u32. It comes last because packs are append-only, and a

@@ -2,7 +2,7 @@
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { COMPRESSION, FRAME_BYTES } from '../limits.ts';
 
-const COMPRESS = { [constants.ZSTD_c_compressionLevel]: COMPRESSION.level, [constants.ZSTD_c_checksumFlag]: 1 };
+const COMPRESS = { [constants.ZSTD_c_compressionLevel]: COMPRESSION.zstdLevel, [constants.ZSTD_c_checksumFlag]: 1 };
 const DECOMPRESS = { [constants.ZSTD_d_windowLogMax]: Math.log2(FRAME_BYTES) };
 const SPACE = 0x20;
 
