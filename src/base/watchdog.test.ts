@@ -100,7 +100,7 @@ test('watchdog: the whole machine stood still: that is no silence of the watched
 
 test('watchdog: pulses come and the probe does not: the disk hangs, gets no second probe, and is well when it answers', async () => {
   const { watchdog, deaths, live } = watch();
-  const synced = Promise.withResolvers<void>();
+  const synced = Promise.withResolvers<undefined>();
   let probes = 0;
   watchdog.probeWith(() => {
     probes += 1;
@@ -109,7 +109,7 @@ test('watchdog: pulses come and the probe does not: the disk hangs, gets no seco
   await live(LIMIT_MS + 1_000);
   assert.deepEqual([watchdog.stall, probes], [{ of: 'disk', isHung: true }, 1]);
   await live(600_000);
-  synced.resolve();
+  synced.resolve(undefined);
   await live(250);
   assert.deepEqual([watchdog.stall, deaths], [undefined, []]);
 });
@@ -120,7 +120,7 @@ test('watchdog: the probe fails: the disk is named with its error, until a probe
   await live(1_000);
   assert.ok(watchdog.stall?.isHung);
   assert.equal(describeStall(watchdog.stall, '/disk'), 'the disk with /disk fails: Cannot sync probe: EIO');
-  watchdog.probeWith(() => Promise.resolve());
+  watchdog.probeWith(() => Promise.resolve(undefined));
   await live(1_000);
   assert.equal(watchdog.stall, undefined);
 });
@@ -130,4 +130,56 @@ test('watchdog: stopped: no timer is left', async () => {
   await live(1_000);
   watchdog.stop();
   assert.equal(clock.pending, 0);
+});
+
+test('watchdog: one pulse a check, now before it and now after it: none is missed', async () => {
+  let silentChecks = 0;
+  const clock = new ManualClock();
+  // Timers of one moment fire in the order in which they were set, so these pulses precede their checks.
+  for (const atMs of [500, 1_500, 2_500]) clock.after(atMs, () => watched.heard());
+  const effort = (): Effort => ({ ...ASLEEP, ioBytes: ++silentChecks });
+  const watched = new Watchdog({ clock, limitMs: () => LIMIT_MS, effort, onDead: () => undefined });
+  for (const atMs of [0, 1_001, 2_001]) clock.after(atMs, () => watched.heard());
+  await clock.advance(3_000);
+  assert.equal(silentChecks, 0);
+});
+
+test('watchdog: checks come late by varying amounts: a silent process is ended at the same check', async () => {
+  const inner = new ManualClock();
+  const clock: Clock = {
+    monotonicMs: () => inner.monotonicMs(),
+    wallMs: () => 0,
+    after: (delayMs, fire) => inner.after(delayMs + (inner.monotonicMs() === 0 ? 20 : 0), fire),
+  };
+  const { watchdog, deaths } = watch(undefined, { clock });
+  watchdog.heard();
+  await inner.advance(500 + LIMIT_MS);
+  assert.equal(deaths.length, 1);
+});
+
+test('watchdog: real syncs replace the probes, then the disk freezes: it is hung within 6 s of the last sync', async () => {
+  for (let frozenMs = 3_000; frozenMs < 4_000; frozenMs += 50) {
+    const { clock, watchdog, live } = watch();
+    let probes = 0;
+    watchdog.probeWith((recentMs) => {
+      if (clock.monotonicMs() - frozenMs < recentMs) return Promise.resolve('skipped');
+      probes += 1;
+      return new Promise(() => undefined);
+    });
+    while (watchdog.stall?.isHung !== true) await live(250);
+    const tookMs = clock.monotonicMs() - frozenMs;
+    assert.ok(tookMs >= LIMIT_MS && tookMs <= LIMIT_MS + 1_000, `${tookMs} ms`);
+    assert.equal(probes, 1);
+  }
+});
+
+test('watchdog: an idle disk: is probed once a second, and a probe on request accepts no earlier sync', async () => {
+  const { watchdog, live } = watch();
+  const accepted: number[] = [];
+  watchdog.probeWith(async (recentMs) => void accepted.push(recentMs));
+  await live(1_000);
+  accepted.length = 0;
+  await live(2_250);
+  await watchdog.probe();
+  assert.deepEqual(accepted, [500, 500, 0]);
 });

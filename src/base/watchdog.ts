@@ -6,6 +6,7 @@
  * the watchdog itself was stalled, time in which the target waited for a processor, and a long turn with ongoing I/O.
  */
 
+import { lastTickMs, nextTickMs, onNextTick } from './async/ticks.ts';
 import type { Cancel, Clock } from './clock.ts';
 import { messageOf } from './problem.ts';
 import { DAY_MS } from './units.ts';
@@ -42,7 +43,14 @@ export interface WatchdogOptions {
   readonly onDead: (wasComputing: boolean) => void;
 }
 
-/** The target must send more heartbeats than this per limit. */
+/**
+ * Resolves when the target's disk has synced. If real work has synced it within the last `recentMs`, the target may
+ * resolve with `skipped` instead.
+ */
+export type DiskProbe = (recentMs: number) => Promise<ProbeResult>;
+export type ProbeResult = 'skipped' | undefined;
+
+/** The target must send a heartbeat at or after each tick of this fraction of the limit. */
 export const CHECKS_PER_LIMIT = 10;
 const CHECKS_PER_PROBE = 2;
 /** The watchdog has its own limit, and must not send a second probe to a disk that holds the first. */
@@ -58,15 +66,18 @@ export class Watchdog {
   readonly #options: WatchdogOptions;
   #cancel: Cancel;
   #checkedMs: number;
-  #checks = 0;
-  #isHeard = false;
+  #heardMs = Number.NEGATIVE_INFINITY;
+  /** The tick of the last check. A heartbeat of that tick counts for the next check, even if it came first. */
+  #tickMs: number;
+  #silentChecks = 0;
   /** Since the last heartbeat: the total time, and the part that counts towards the limit. */
   #turnMs = 0;
   #silentMs = 0;
   /** The statistics at the last check, if the target was silent. */
   #effort: Effort | undefined;
   #isDead = false;
-  #probe: (() => Promise<unknown>) | undefined;
+  #probe: DiskProbe | undefined;
+  #probeDueMs = Number.NEGATIVE_INFINITY;
   #probing: Promise<void> | undefined;
   #probingMs = 0;
   #failure: string | undefined;
@@ -74,23 +85,33 @@ export class Watchdog {
   constructor(options: WatchdogOptions) {
     this.#options = options;
     this.#checkedMs = options.clock.monotonicMs();
+    this.#tickMs = this.#checkedMs;
     this.#cancel = this.#scheduleCheck();
   }
 
   /** Records a heartbeat. */
   heard(): void {
-    this.#isHeard = true;
+    this.#heardMs = this.#options.clock.monotonicMs();
   }
 
-  /** Starts periodic probes. `probe` resolves when the target's disk has synced. */
-  probeWith(probe: () => Promise<unknown>): void {
+  /** The time since the last heartbeat. */
+  get heartbeatAgeMs(): number {
+    return this.#options.clock.monotonicMs() - this.#heardMs;
+  }
+
+  /** Starts periodic probes. */
+  probeWith(probe: DiskProbe): void {
     this.#probe = probe;
   }
 
   /** Resolves when the probe has ended. `stall` has the result. */
-  probe(): Promise<void> {
-    this.#probing ??= this.#probe?.().then(
-      () => this.#probed(undefined),
+  probe(recentMs = 0): Promise<void> {
+    this.#probing ??= this.#probe?.(recentMs).then(
+      (result) => {
+        // The real sync is up to one check old. Probing at the next check keeps the gap at two checks.
+        if (result === 'skipped') this.#probeDueMs = Number.NEGATIVE_INFINITY;
+        this.#probed(undefined);
+      },
       (error: unknown) => this.#probed(messageOf(error)),
     );
     return this.#probing ?? Promise.resolve();
@@ -107,9 +128,10 @@ export class Watchdog {
     if (this.#isDead) return { of: this.#effort?.state === 'disk' ? 'disk' : 'process', isHung: true };
     if (this.#failure !== undefined) return { of: 'disk', failure: this.#failure, isHung: true };
     const waitedMs = Math.max(this.#silentMs, this.#probingMs);
-    if (waitedMs < CHECKS_TO_STALL * this.#intervalMs) return undefined;
-    const isOwnFault = this.#turnMs > 0 && this.#effort?.state !== 'disk';
-    return { of: isOwnFault ? 'process' : 'disk', isHung: waitedMs >= this.#options.limitMs() };
+    if (!this.#reaches(waitedMs, CHECKS_TO_STALL * this.#intervalMs)) return undefined;
+    // One heartbeat may just be late.
+    const isOwnFault = this.#silentChecks > 1 && this.#effort?.state !== 'disk';
+    return { of: isOwnFault ? 'process' : 'disk', isHung: this.#reaches(waitedMs, this.#options.limitMs()) };
   }
 
   stop(): void {
@@ -120,8 +142,13 @@ export class Watchdog {
     return this.#options.limitMs() / CHECKS_PER_LIMIT;
   }
 
+  /** Checks jitter around their ticks, so ten of them may add up to slightly less than ten intervals. */
+  #reaches(countedMs: number, limitMs: number): boolean {
+    return countedMs >= limitMs - this.#intervalMs / 10;
+  }
+
   #scheduleCheck(): Cancel {
-    return this.#options.clock.after(this.#intervalMs, () => {
+    return onNextTick(this.#options.clock, { intervalMs: this.#intervalMs }, () => {
       this.#cancel = this.#scheduleCheck();
       this.#check();
     });
@@ -132,13 +159,17 @@ export class Watchdog {
     // If the watchdog was stalled too, as in a paused machine, the target has had no time to respond.
     const elapsedMs = Math.min(nowMs - this.#checkedMs, 2 * this.#intervalMs);
     this.#checkedMs = nowMs;
-    const countedMs = this.#isHeard ? this.#endSilence(elapsedMs) : this.#countSilence(elapsedMs);
+    const isHeard = this.#heardMs >= this.#tickMs;
+    this.#tickMs = lastTickMs(nowMs, { intervalMs: this.#intervalMs });
+    const countedMs = isHeard ? this.#endSilence(elapsedMs) : this.#countSilence(elapsedMs);
     if (this.#probing !== undefined) this.#probingMs += countedMs;
-    if (this.#checks++ % CHECKS_PER_PROBE === 0) void this.probe();
+    if (!this.#reaches(nowMs, this.#probeDueMs)) return;
+    this.#probeDueMs = nextTickMs(nowMs, { intervalMs: CHECKS_PER_PROBE * this.#intervalMs });
+    void this.probe(this.#intervalMs);
   }
 
   #endSilence(elapsedMs: number): number {
-    this.#isHeard = false;
+    this.#silentChecks = 0;
     this.#turnMs = 0;
     this.#silentMs = 0;
     this.#effort = undefined;
@@ -150,6 +181,7 @@ export class Watchdog {
     const { limitMs, limitsToEnd = 1, hasLongTurns = false, effort, onDead } = this.#options;
     const [before, now] = [this.#effort, effort?.()];
     this.#effort = now;
+    this.#silentChecks += 1;
     this.#turnMs += elapsedMs;
     const mayWork = hasLongTurns || this.#turnMs < LIMITS_OF_A_TURN * limitMs();
     const isWorking = mayWork && before && now && now.ioBytes - before.ioBytes >= MIN_PROGRESS_BYTES;
@@ -157,7 +189,7 @@ export class Watchdog {
     this.#silentMs = isWorking ? 0 : this.#silentMs + countedMs;
     // Killing a target that waits for a disk takes effect only when the disk responds, when it would have continued.
     const limits = Math.max(limitsToEnd, now?.state === 'disk' ? LIMITS_OF_A_TURN : 1);
-    if (!this.#isDead && this.#silentMs >= limits * limitMs()) {
+    if (!this.#isDead && this.#reaches(this.#silentMs, limits * limitMs())) {
       this.#isDead = true;
       onDead(now === undefined || now.state === 'runnable');
     }

@@ -66,6 +66,32 @@ test('copy finder: the network falls silent: the copy is given up after the ping
   finder.close();
 });
 
+test('copy finder: responses flow, then the network falls silent: no pings, and the copy is given up as soon', async () => {
+  const { pingIntervalMs, pingTimeoutMs } = directoryLimits;
+  for (const requests of [20, 22, 24, 26, 28]) {
+    const { clock, copies, store } = world();
+    const finder = copies.finder();
+    copies.activate('node1', store);
+    await settle();
+    const { rpc } = present(finder.active(), 'A copy is active');
+    const ask = rpc.ask.bind(rpc);
+    let pings = 0;
+    rpc.ask = (...request) => {
+      pings += 1;
+      return ask(...request);
+    };
+    for (let sent = 0; sent < requests; sent++) {
+      await clock.advance(110);
+      await ask(mailMethods.ping.name, Buffer.alloc(0), 1_000);
+    }
+    assert.equal(pings, 0);
+    copies.network.silence('node1', true);
+    await clock.advance(pingIntervalMs + pingTimeoutMs);
+    assert.deepEqual([finder.active(), pings], [undefined, 1]);
+    finder.close();
+  }
+});
+
 test('copy finder: waiting for an active copy: ends with the copy, or with the time', async () => {
   const { clock, copies, store } = world();
   const finder = copies.finder();

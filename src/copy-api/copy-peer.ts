@@ -2,6 +2,7 @@
  * Maintains one channel to one copy, reconnecting with bounded backoff. A network partition does not close a channel,
  * so pings detect it.
  */
+import { lastTickMs } from '../base/async/ticks.ts';
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
@@ -101,9 +102,14 @@ export class CopyPeer {
     this.#options.onChange();
   }
 
-  #pingLater(rpc: Rpc): void {
+  /** Pings on the last tick within one interval of the latest response. Any response replaces a ping. */
+  #pingLater(rpc: Rpc, respondedMs = this.#options.clock.monotonicMs()): void {
     const { clock, pace } = this.#options;
-    this.#cancelTimer = clock.after(pace.pingIntervalMs, () => {
+    const ticks = { intervalMs: pace.pingIntervalMs / 2 };
+    const dueAfter = (sinceMs: number): number => lastTickMs(sinceMs + pace.pingIntervalMs, ticks);
+    const dueMs = dueAfter(respondedMs);
+    this.#cancelTimer = clock.after(Math.max(0, Math.ceil(dueMs - clock.monotonicMs())), () => {
+      if (dueAfter(rpc.respondedMs) > dueMs) return this.#pingLater(rpc, rpc.respondedMs);
       rpc.ask(mailMethods.ping.name, NOTHING, pace.pingTimeoutMs + transferTimeMs(rpc)).then(
         () => rpc === this.#rpc && this.#pingLater(rpc),
         (error) => this.#lost(rpc, messageOf(error)),

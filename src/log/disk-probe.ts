@@ -9,18 +9,21 @@ import type { TransactionLog } from './transaction-log.ts';
 const PROBE_FILE = 'probe';
 const PROBE_BYTES = Buffer.from('Holdfast writes this file to see that the disk answers.\n');
 
+type ProbedLog = Pick<TransactionLog, 'endLsn' | 'durableLsn' | 'durable'>;
+
+/** Whether a probe can be skipped: the log has synced all its records, and did so within the last `recentMs`. */
+export function hasJustSynced(log: ProbedLog & Pick<TransactionLog, 'syncAgeMs'>, recentMs: number): boolean {
+  return log.endLsn === log.durableLsn && log.syncAgeMs < recentMs;
+}
+
 /** Resolves when the disk has synced: what waits in `log`, or else the probe. Problem('DiskFailed' | 'FileMissing') */
-export async function probeDisk(
-  disk: Disk,
-  log?: Pick<TransactionLog, 'endLsn' | 'durableLsn' | 'durable'>,
-): Promise<void> {
+export async function probeDisk(disk: Disk, log?: ProbedLog): Promise<void> {
   if (log !== undefined && log.endLsn > log.durableLsn) {
     // The next record that is durable is progress, however many wait behind it. A log that fails tells its owner.
     return await log.durable(log.durableLsn + 1).catch(() => undefined);
   }
   try {
-    await disk.write(PROBE_FILE, 0, PROBE_BYTES);
-    await disk.sync(PROBE_FILE);
+    await disk.writeSynced(PROBE_FILE, 0, PROBE_BYTES);
   } catch (error) {
     // A disk that is full has answered, and other checks tell of it.
     if (!isProblem(error) || !error.temporary) throw error;

@@ -163,7 +163,7 @@ export function diskPortSuite(name: string, make: () => Promise<Storage>): void 
     const options = {
       disk,
       folder: 'log',
-      clock: { wallMs: () => 1_800_000_000_000 },
+      clock: { monotonicMs: () => 0, wallMs: () => 1_800_000_000_000 },
       random: new SeededRandom(1),
       logger: silentLogger,
       fileSizeBytes: 65_536,

@@ -28,6 +28,8 @@ export interface Disk {
   write(name: string, position: number, bytes: Uint8Array): Promise<void>;
   /** What was written to the file before is durable after. */
   sync(name: string): Promise<void>;
+  /** `write` and `sync`, with fewer system calls. */
+  writeSynced(name: string, position: number, bytes: Uint8Array): Promise<void>;
 }
 
 /**

@@ -27,6 +27,7 @@ import { END_MARK_BYTES, encodeEndMark, readFrame } from './record.ts';
 export interface GroupCommitOptions {
   disk: Disk;
   device: LogDevice;
+  clock: Pick<Clock, 'monotonicMs'>;
   namingClock?: Clock | undefined;
   folder: string;
   logger: Logger;
@@ -68,6 +69,7 @@ export class GroupCommit {
   #written: Promise<void> = Promise.resolve();
   #retriesFullDisk = false;
   #durableLsn: number;
+  #syncedMs = Number.NEGATIVE_INFINITY;
   #failure: Error | undefined;
   #waiting: { lsn: number; done: PromiseWithResolvers<void> }[] = [];
   #capacity: PromiseWithResolvers<void> | undefined;
@@ -94,6 +96,10 @@ export class GroupCommit {
 
   get durableLsn(): number {
     return this.#durableLsn;
+  }
+
+  get syncAgeMs(): number {
+    return this.#options.clock.monotonicMs() - this.#syncedMs;
   }
 
   get queuedBytes(): number {
@@ -322,6 +328,7 @@ export class GroupCommit {
 
   #acknowledge({ lastLsn: durableLsn, bytes }: Batch): void {
     this.#durableLsn = durableLsn;
+    this.#syncedMs = this.#options.clock.monotonicMs();
     this.#queuedBytes -= bytes;
     const waiting = this.#waiting;
     this.#waiting = waiting.filter((waiter) => waiter.lsn > durableLsn);

@@ -43,7 +43,7 @@ export interface LogOptions {
   device: LogDevice;
   /** Folder of the log, relative to the root of `disk` and `device`; it exists. */
   folder: string;
-  clock: Pick<Clock, 'wallMs'>;
+  clock: Pick<Clock, 'wallMs' | 'monotonicMs'>;
   /** Times the pause between two rounds of renaming files (file-names.ts). Without it there is no pause. */
   namingClock?: Clock;
   random: Pick<Random, 'bytes'>;
@@ -130,6 +130,11 @@ export class TransactionLog {
   /** The last record that is durable here. */
   get durableLsn(): number {
     return this.#commit.durableLsn;
+  }
+
+  /** The time since records were last synced. */
+  get syncAgeMs(): number {
+    return this.#commit.syncAgeMs;
   }
 
   /** What the next record of the open file chains to. */

@@ -143,7 +143,7 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHand
     lastLogins: (addresses) => lastLogins.of(addresses),
     recentLogins: (account) => lastLogins.recent(account),
     openSessions: (guid) => parts.sessions.of(guid),
-    probe: () => queues.probe(),
+    probe: (recentMs) => queues.probe(recentMs),
   });
 }
 

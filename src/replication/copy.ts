@@ -5,9 +5,12 @@
  *   opening -> passive <-> active
  *      └────────┴──> failed   (says why; repaired by following, or by a seed)
  */
+
 import { Mutex } from '../base/async/mutex.ts';
+import { towardsNextTick } from '../base/async/ticks.ts';
 import type { Cancel } from '../base/clock.ts';
 import { messageOf, Problem } from '../base/problem.ts';
+import type { ProbeResult } from '../base/watchdog.ts';
 import type { Channel } from '../base/wire/network.ts';
 import type { ActivationGrant, Comparison, ComparisonRequest, CopyControl, CopyView } from '../cluster/copy-control.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
@@ -181,8 +184,8 @@ export class Copy implements CopyControl {
   }
 
   /** Checks the disk for the watchdog. A suspended passive copy does no I/O. */
-  async probe(): Promise<void> {
-    if (!this.isSuspended || this.#active !== undefined) await this.upkeep.probe();
+  async probe(recentMs = 0): Promise<ProbeResult> {
+    return !this.isSuspended || this.#active !== undefined ? await this.upkeep.probe(recentMs) : undefined;
   }
 
   logMarks(): LogMarks {
@@ -375,15 +378,20 @@ export class Copy implements CopyControl {
     this.#state = 'passive';
   }
 
-  #planTimer(): void {
-    this.#cancelTimer = this.#options.clock.after(replicationLimits.databaseCommitIntervalMs, () => {
+  /** Only an idle copy moves onto the ticks: the commits of a host's busy copies should not coincide. */
+  #planTimer(lastEndLsn?: number): void {
+    const [{ clock }, { endLsn }] = [this.#options, this.#files];
+    const intervalMs = replicationLimits.databaseCommitIntervalMs;
+    const round = (): void => {
       this.#steps
         .run(() => this.#commitDatabase())
         .then(() => this.#selfRepair.repair.step())
         .then(() => this.#selfRepair.autoReseed.step())
         .then(() => this.quarantine.step())
-        .then(() => this.#planTimer(), this.#options.onFatal);
-    });
+        .then(() => this.#planTimer(endLsn), this.#options.onFatal);
+    };
+    this.#cancelTimer =
+      endLsn === lastEndLsn ? towardsNextTick(clock, { intervalMs }, round) : clock.after(intervalMs, round);
   }
 
   async #commitDatabase(): Promise<void> {

@@ -1,7 +1,8 @@
 /** The simulated world around a copy's process: every port at which a planted bug can stand. */
+import { onEveryTick } from '../base/async/ticks.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
-import { Watchdog } from '../base/watchdog.ts';
+import { CHECKS_PER_LIMIT, type DiskProbe, Watchdog } from '../base/watchdog.ts';
 import type { CopyControl, CopyRequests } from '../cluster/copy-control.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { hangLimitMs } from '../cluster/decisions/hang.ts';
@@ -82,8 +83,11 @@ export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; c
   const watched = withLeasesWatched(copy.copy, { clock: options.machineClock, timing, onLease });
   const control = ports.wrapControl?.(watched, { host: name, clock }) ?? watched;
   const viewIntervalMs = timing.watchMs / REPORTS_PER_WATCH;
-  const probe = (): Promise<void> => copy.copy.probe();
-  return { copy, control: new PipedCopy({ ...pipe, control, viewIntervalMs, watchdog: watchdogOf(options), probe }) };
+  const probe: DiskProbe = (recentMs) => copy.copy.probe(recentMs);
+  const watchdog = watchdogOf(options);
+  watchdog.heard();
+  onEveryTick(clock, { intervalMs: timing.hangMs / CHECKS_PER_LIMIT }, () => watchdog.heard());
+  return { copy, control: new PipedCopy({ ...pipe, control, viewIntervalMs, watchdog, probe }) };
 }
 
 function watchdogOf({ host, service, process, machineClock, onHung }: PortedCopyOptions): Watchdog {

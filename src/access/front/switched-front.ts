@@ -5,6 +5,7 @@
 
 import type net from 'node:net';
 import { Mutex } from '../../base/async/mutex.ts';
+import { towardsNextTick } from '../../base/async/ticks.ts';
 import type { Cancel } from '../../base/clock.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
 import { type Front, type FrontOptions, startFront } from './front.ts';
@@ -65,7 +66,7 @@ export class SwitchedFront {
         logger.error({ error: messageOf(error) }, `${protocol.name}: cannot follow settings`);
       }
       this.#cancelLook();
-      if (!this.#isClosed) this.#cancelLook = clock.after(POLL_MS, () => void this.follow());
+      if (!this.#isClosed) this.#cancelLook = towardsNextTick(clock, { intervalMs: POLL_MS }, () => void this.follow());
     });
   }
 

@@ -4,7 +4,7 @@ import type { Clock } from '../clock.ts';
 import { silentLogger } from '../logger.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { runPeriodically } from './periodic-task.ts';
-import { onEveryTick, onNextTick } from './ticks.ts';
+import { onEveryTick, onNextTick, towardsNextTick } from './ticks.ts';
 
 test('ticks: work that starts at different times: runs at the same moments', async () => {
   const clock = new ManualClock({ monotonicMs: 1_030 });
@@ -55,4 +55,16 @@ test('periodic task: on ticks: starts at once, then on each tick, and at once af
   await clock.advance(400);
   task.stop();
   assert.deepEqual(starts, [130, 200, 300, 420, 500]);
+});
+
+test('ticks: a loop that needs its pause: is never much early, and settles on the ticks', async () => {
+  const clock = new ManualClock({ monotonicMs: 250 });
+  const moments: number[] = [];
+  const loop = (): void => {
+    moments.push(clock.monotonicMs());
+    towardsNextTick(clock, { intervalMs: 1_000 }, loop);
+  };
+  loop();
+  await clock.advance(4_000);
+  assert.deepEqual(moments, [250, 1_150, 2_050, 3_000, 4_000]);
 });

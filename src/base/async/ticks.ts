@@ -8,6 +8,9 @@ import type { Cancel, Clock } from '../clock.ts';
 /** Node's timers can fire this much early, and must not serve the same tick twice. */
 const EARLY_MS = 2;
 
+/** Every process of a host wakes this often, for its pulse. Work at a multiple of it costs no further wake-up. */
+export const PROCESS_TICK_MS = 500;
+
 export interface Ticks {
   readonly intervalMs: number;
   /** Shifts the ticks. Hosts on one machine share its clock, so work that contends needs a phase for each host. */
@@ -17,6 +20,11 @@ export interface Ticks {
 /** The first tick after `nowMs`. */
 export function nextTickMs(nowMs: number, { intervalMs, phaseMs = 0 }: Ticks): number {
   return (Math.floor((nowMs + EARLY_MS - phaseMs) / intervalMs) + 1) * intervalMs + phaseMs;
+}
+
+/** The latest tick, which a timer that fires at `nowMs` serves. */
+export function lastTickMs(nowMs: number, ticks: Ticks): number {
+  return nextTickMs(nowMs, ticks) - ticks.intervalMs;
 }
 
 /** Calls `fire` once, at the next tick: at most one interval from now. */
@@ -34,4 +42,10 @@ export function onEveryTick(clock: Clock, ticks: Ticks, fire: () => void): Cance
   };
   let cancel = onNextTick(clock, ticks, tick);
   return () => cancel();
+}
+
+/** For work that needs its pause: waits at least nine tenths of the interval, so that a loop drifts onto the ticks. */
+export function towardsNextTick(clock: Clock, ticks: Ticks, fire: () => void): Cancel {
+  const nowMs = clock.monotonicMs();
+  return clock.after(Math.ceil(Math.max(nextTickMs(nowMs, ticks) - nowMs, 0.9 * ticks.intervalMs)), fire);
 }

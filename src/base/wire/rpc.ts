@@ -48,6 +48,7 @@ export class Rpc {
   #nextId = 1;
   #sentBytes = 0;
   #arrivedBytes = 0;
+  #respondedMs = Number.NEGATIVE_INFINITY;
   #closed: string | undefined;
 
   constructor(channel: Channel, options: RpcOptions) {
@@ -59,6 +60,11 @@ export class Rpc {
 
   get isClosed(): boolean {
     return this.#closed !== undefined;
+  }
+
+  /** When the latest response arrived. Unlike a notice, it proves that both directions work. */
+  get respondedMs(): number {
+    return this.#respondedMs;
   }
 
   /** The bytes sent after the latest request that got a response. A slow link may still be carrying them. */
@@ -118,6 +124,7 @@ export class Rpc {
     if (request === undefined) return; // it came after its timeout
     this.#open.delete(id);
     request.cancelTimeout();
+    this.#respondedMs = this.#options.clock.monotonicMs();
     this.#arrivedBytes = Math.max(this.#arrivedBytes, request.sentBytes);
     if (kind === KIND_RESPONSE) request.answer.resolve(body);
     else request.answer.reject(decodeProblem(body));

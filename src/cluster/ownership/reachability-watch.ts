@@ -44,7 +44,9 @@ export interface ReachWatchOptions {
 export function watchReach(options: ReachWatchOptions): PeriodicTask {
   const { clock, logger } = options;
   const watch = new ReachWatch(options);
-  return runPeriodically({ clock, logger, name: 'reach', intervalMs: CHECK_INTERVAL_MS }, () => watch.check());
+  return runPeriodically({ clock, logger, name: 'reach', intervalMs: CHECK_INTERVAL_MS, phaseMs: 0 }, () =>
+    watch.check(),
+  );
 }
 
 export class ReachWatch {

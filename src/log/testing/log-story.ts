@@ -28,7 +28,7 @@ export async function openWorld(disk = new MemoryDisk(), options: Partial<LogOpt
     disk,
     device,
     folder: FOLDER,
-    clock: { wallMs: () => now++ },
+    clock: { monotonicMs: () => 0, wallMs: () => now++ },
     random: new SeededRandom(7),
     logger: silentLogger,
     fileSizeBytes: SMALL_FILE_BYTES,

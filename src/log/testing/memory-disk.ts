@@ -173,6 +173,11 @@ export class MemoryDisk implements Disk {
     syncInode(inode);
   }
 
+  async writeSynced(name: string, position: number, bytes: Uint8Array): Promise<void> {
+    await this.write(name, position, bytes);
+    await this.sync(name);
+  }
+
   async write(name: string, position: number, bytes: Uint8Array): Promise<void> {
     await this.step();
     this.writeNow(name, position, bytes);

@@ -2,7 +2,7 @@
  * The `Disk` port on the file system, inside one root folder. It may use libuv's thread pool, because no response to a
  * client waits for it (unlike log-device.ts).
  */
-import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { constants, type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
 import { assert } from '../../base/assert.ts';
 import { errorCode } from '../../base/problem.ts';
@@ -11,6 +11,7 @@ import { diskProblem } from './disk-problem.ts';
 import { makeFolderOnPool } from './folders.ts';
 
 const OWNER_ONLY = 0o600;
+const CREATE_OR_KEEP = constants.O_RDWR | constants.O_CREAT;
 
 export class FileSystemDisk implements Disk {
   readonly #root: string;
@@ -109,11 +110,13 @@ export class FileSystemDisk implements Disk {
   }
 
   async write(name: string, position: number, bytes: Uint8Array): Promise<void> {
-    const flags = (await this.size(name)) === undefined ? 'w' : 'r+';
-    await this.#withFile(name, flags, `write ${this.#shown(name)}`, async (file) => {
-      for (let written = 0; written < bytes.length; ) {
-        written += (await file.write(bytes, written, bytes.length - written, position + written)).bytesWritten;
-      }
+    await this.#withFile(name, CREATE_OR_KEEP, `write ${this.#shown(name)}`, (file) => writeAll(file, position, bytes));
+  }
+
+  async writeSynced(name: string, position: number, bytes: Uint8Array): Promise<void> {
+    await this.#withFile(name, CREATE_OR_KEEP, `write ${this.#shown(name)}`, async (file) => {
+      await writeAll(file, position, bytes);
+      await file.datasync();
     });
   }
 
@@ -121,7 +124,12 @@ export class FileSystemDisk implements Disk {
     await this.#withFile(name, 'r+', `sync ${this.#shown(name)}`, (file) => file.datasync());
   }
 
-  async #withFile<T>(name: string, flags: string, action: string, use: (file: FileHandle) => Promise<T>): Promise<T> {
+  async #withFile<T>(
+    name: string,
+    flags: string | number,
+    action: string,
+    use: (file: FileHandle) => Promise<T>,
+  ): Promise<T> {
     try {
       const file = await open(this.#path(name), flags, OWNER_ONLY);
       try {
@@ -145,6 +153,12 @@ export class FileSystemDisk implements Disk {
 
   #path(name: string): string {
     return pathInside(this.#root, name);
+  }
+}
+
+async function writeAll(file: FileHandle, position: number, bytes: Uint8Array): Promise<void> {
+  for (let written = 0; written < bytes.length; ) {
+    written += (await file.write(bytes, written, bytes.length - written, position + written)).bytesWritten;
   }
 }
 

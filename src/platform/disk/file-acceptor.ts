@@ -7,6 +7,7 @@
  * responding until the process restarts and reads the file (a failed fsync is final). An earlier failure leaves the old
  * file intact.
  */
+
 import { mkdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { queueFull } from '../../base/async/mutex.ts';
@@ -21,6 +22,7 @@ import {
 import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import { withDiskProblems } from './disk-problem.ts';
+import { syncOwnFolder } from './folders.ts';
 import { syncPathOnPool, writeSyncedOnPool } from './synced-files.ts';
 
 /** Requests that may wait for one vote. All registers ask some fifty times a second, so more is a disk that hangs. */
@@ -112,7 +114,7 @@ export class FileAcceptor extends AskedAcceptor {
     await writeSyncedOnPool(temporary, bytes);
     try {
       await rename(temporary, this.#path);
-      await syncPathOnPool(dirname(this.#path));
+      await syncOwnFolder(dirname(this.#path));
     } catch (cause) {
       this.#isPoisoned = true;
       throw this.#failed(cause);

@@ -45,6 +45,28 @@ const temporaryPattern = /^tmp-(\d{12})-[0-9a-f]{16}$/;
 
 export type AtStep = (step: 'write' | 'link') => Promise<void>;
 
+export const SHARED_MODE = 0o660;
+
+/** The file operations of every request. Rare ones always use the thread pool. */
+export interface ShareFiles {
+  list(folder: string): Promise<string[]>;
+  read(path: string): Promise<Buffer>;
+  /** Writes and syncs a file that must not exist. */
+  create(path: string, bytes: Buffer): Promise<void>;
+  link(from: string, to: string): Promise<void>;
+  remove(path: string): Promise<void>;
+  syncFolder(folder: string): Promise<void>;
+}
+
+export const filesOnPool: ShareFiles = {
+  list: (folder) => readdir(folder),
+  read: (path) => readFile(path),
+  create: (path, bytes) => writeSyncedOnPool(path, bytes, 'wx', SHARED_MODE),
+  link,
+  remove: unlink,
+  syncFolder: syncPathOnPool,
+};
+
 interface Found {
   /** 0 when there is none. */
   readonly version: number;
@@ -54,13 +76,14 @@ interface Found {
 export class ShareAcceptor extends AskedAcceptor {
   readonly #folder: string;
   readonly #turns: BoundedMutex;
-
+  readonly #files: () => ShareFiles;
   readonly #atStep: AtStep;
 
   /** `atStep` is told before each step, so that a test can stop a writer exactly there. */
-  constructor(options: AcceptorFolder, atStep: AtStep = async () => undefined) {
+  constructor(options: AcceptorFolder & { readonly files?: () => ShareFiles }, atStep: AtStep = async () => undefined) {
     super(options.name, options.identity);
     this.#folder = options.folder;
+    this.#files = options.files ?? (() => filesOnPool);
     this.#atStep = atStep;
     this.#turns = new BoundedMutex(options.folder, MAX_WAITING_REQUESTS);
   }
@@ -94,12 +117,12 @@ export class ShareAcceptor extends AskedAcceptor {
     const paths = [name, `${name}-first`, `${name}-second`] as const;
     const [target, first, second] = paths;
     try {
-      for (const path of [first, second]) await writeSynced(path, Buffer.from(path));
+      for (const path of [first, second]) await this.#files().create(path, Buffer.from(path));
       const made = [await canLink(first, target), await canLink(second, target)];
       const isFirst = made[0] === true && (await readFile(target, 'utf8')) === first;
       if (!isFirst || made[1] === true) throw notExclusive(this.#folder);
     } finally {
-      for (const path of paths) await removeIfThere(path);
+      for (const path of paths) await removeIfThere(this.#files(), path);
     }
   }
 
@@ -111,9 +134,9 @@ export class ShareAcceptor extends AskedAcceptor {
     const path = this.#path(`tmp-${digits(version)}-${randomBytes(RANDOM_BYTES).toString('hex')}`);
     await this.#atStep('write');
     try {
-      await writeSynced(path, Buffer.from(path));
+      await this.#files().create(path, Buffer.from(path));
     } finally {
-      await removeIfThere(path);
+      await removeIfThere(this.#files(), path);
     }
   }
 
@@ -122,7 +145,7 @@ export class ShareAcceptor extends AskedAcceptor {
     const version = newestVersion(await this.#list());
     if (version === 0) return { version, state: undefined };
     try {
-      return { version, state: decodeAcceptorState(await readFile(this.#path(stateName(version)))) };
+      return { version, state: decodeAcceptorState(await this.#files().read(this.#path(stateName(version)))) };
     } catch (error) {
       if (isMissing(error)) return undefined;
       throw error;
@@ -134,14 +157,14 @@ export class ShareAcceptor extends AskedAcceptor {
     const temporary = this.#path(`tmp-${digits(version)}-${randomBytes(RANDOM_BYTES).toString('hex')}`);
     await this.#atStep('write');
     try {
-      await writeSynced(temporary, bytes);
+      await this.#files().create(temporary, bytes);
       await this.#atStep('link');
-      const isOurs = await linkExclusively(temporary, this.#path(stateName(version)));
+      const isOurs = await linkExclusively(this.#files(), temporary, this.#path(stateName(version)));
       if (isOurs === undefined) throw this.#raced();
       if (!isOurs) return false;
-      await syncPathOnPool(this.#folder);
+      await this.#files().syncFolder(this.#folder);
     } finally {
-      await removeIfThere(temporary);
+      await removeIfThere(this.#files(), temporary);
     }
     const names = await this.#list();
     if (newestVersion(names) !== version) throw this.#raced();
@@ -155,12 +178,12 @@ export class ShareAcceptor extends AskedAcceptor {
       const number = statePattern.exec(name)?.[1] ?? temporaryPattern.exec(name)?.[1];
       return number !== undefined && Number(number) <= newest - KEPT_VERSIONS;
     };
-    for (const name of names.filter(isOld)) await removeIfThere(this.#path(name));
+    for (const name of names.filter(isOld)) await removeIfThere(this.#files(), this.#path(name));
   }
 
   async #list(): Promise<string[]> {
     try {
-      return await readdir(this.#folder);
+      return await this.#files().list(this.#folder);
     } catch (cause) {
       throw new Problem('AcceptorUnreachable', `Cannot reach the share ${this.#folder}: it is not there. Mount it.`, {
         temporary: true,
@@ -195,10 +218,6 @@ function digits(version: number): string {
   return String(version).padStart(VERSION_DIGITS, '0');
 }
 
-function writeSynced(path: string, bytes: Buffer): Promise<void> {
-  return writeSyncedOnPool(path, bytes, 'wx', 0o660);
-}
-
 /**
  * A file server that repeats a request whose answer got lost reports "exists" for a link that it has made itself: then
  * the file has two names, and one of them is ours. Where links are not counted (SFTP) it reads as lost, which is what
@@ -206,9 +225,9 @@ function writeSynced(path: string, bytes: Buffer): Promise<void> {
  * is there tells. Where there is that word it is enough: the name may have been removed since. Undefined: our own file
  * is gone, because others have gone on for long.
  */
-async function linkExclusively(from: string, to: string): Promise<boolean | undefined> {
+async function linkExclusively(files: ShareFiles, from: string, to: string): Promise<boolean | undefined> {
   try {
-    await link(from, to);
+    await files.link(from, to);
     return true;
   } catch (error) {
     const links = await linksOf(from);
@@ -253,9 +272,9 @@ async function isThere(path: string): Promise<boolean> {
   return (await linksOf(path)) > 0;
 }
 
-async function removeIfThere(path: string): Promise<void> {
+async function removeIfThere(files: ShareFiles, path: string): Promise<void> {
   try {
-    await unlink(path);
+    await files.remove(path);
   } catch (error) {
     if (!isMissing(error)) throw error;
   }

@@ -101,7 +101,9 @@ export class HeldAddresses {
     this.#wanted = wanted;
     if (isSame) return;
     const { clock, logger } = this.#options;
-    this.#loop ??= runPeriodically({ clock, logger, name: 'addresses', intervalMs: RENEWAL_MS }, () => this.#follow());
+    this.#loop ??= runPeriodically({ clock, logger, name: 'addresses', intervalMs: RENEWAL_MS, phaseMs: 0 }, () =>
+      this.#follow(),
+    );
     this.#loop.trigger();
     this.#duplicates ??= new DuplicateWatch({
       held: () => [...this.#held.values()].flatMap(askable),

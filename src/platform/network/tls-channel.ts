@@ -3,9 +3,11 @@
  * batched into one TLS record and one system call. A large frame is sent in pieces, yielding after each, because
  * encrypting 50 MB blocks the thread as long as a hundred small requests. Frames always keep their order.
  */
+
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { assert } from '../../base/assert.ts';
+import { onEveryTick } from '../../base/async/ticks.ts';
 import { BufferPool } from '../../base/buffer-pool.ts';
 import { hold } from '../../base/discard.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -20,6 +22,7 @@ import {
 } from '../../base/wire/network.ts';
 import { keyOfCertificate } from '../certificates/identity.ts';
 import { ByteQueue } from '../disk/byte-queue.ts';
+import { backgroundClock } from '../process/background-clock.ts';
 import { FrameDecoder, LENGTH_BYTES } from './frame-decoder.ts';
 import { LentFrames } from './lent-frames.ts';
 
@@ -86,7 +89,7 @@ export class TlsChannel implements Channel {
   /** Bytes read in this event-loop turn. */
   #readBytes = 0;
   readonly #drainWaiters = new DrainWaiters();
-  readonly #heartbeat: NodeJS.Timeout;
+  readonly #stopHeartbeat: () => void;
 
   /** `holder` is undefined for a guest, whose name is empty. A `LentFrames` decoder reads the socket itself. */
   constructor(
@@ -114,8 +117,7 @@ export class TlsChannel implements Channel {
     socket.on('error', (error) => this.#end(messageOf(error)));
     socket.on('end', () => this.#end('the other side closed'));
     socket.on('close', () => this.#end('the connection broke'));
-    this.#heartbeat = setInterval(() => this.#beat(), HEARTBEAT_INTERVAL_MS);
-    this.#heartbeat.unref();
+    this.#stopHeartbeat = onEveryTick(backgroundClock, { intervalMs: HEARTBEAT_INTERVAL_MS }, () => this.#beat());
   }
 
   get unsentBytes(): number {
@@ -298,7 +300,7 @@ export class TlsChannel implements Channel {
   #end(reason: string): void {
     if (this.#closed !== undefined) return;
     this.#closed = reason;
-    clearInterval(this.#heartbeat);
+    this.#stopHeartbeat();
     this.#releaseDrained();
     const socket = this.#socket;
     setTimeout(() => socket.destroy(), CLOSE_LIMIT_MS).unref();

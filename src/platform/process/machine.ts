@@ -1,12 +1,13 @@
 /** The real clock and the real randomness, for the processes of a host. */
+
 import { randomBytes, randomFillSync, randomInt } from 'node:crypto';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
+import { backgroundClock } from './background-clock.ts';
 
 /** CLOCK_MONOTONIC, which all processes of one machine share: a lease granted in one of them is checked in another. */
 export const machineClock: Clock = {
-  monotonicMs: () => Number(process.hrtime.bigint() / 1000n) / 1000,
-  wallMs: () => Date.now(),
+  ...backgroundClock,
   after(delayMs: number, fire: () => void): Cancel {
     if (delayMs === 0) {
       // A timer would wait for a millisecond at least.

@@ -2,9 +2,10 @@
  * A role process sends its service pulses, to show that its event loop runs, and the reason when it exits. The service
  * acts on missing pulses (role-process.ts).
  */
+import { onEveryTick, PROCESS_TICK_MS } from '../../base/async/ticks.ts';
+import { backgroundClock } from './background-clock.ts';
+
 const PULSE = 'pulse';
-/** Two pulses for each check of the watchdog. */
-const PULSE_INTERVAL_MS = 250;
 const MAX_EXIT_REASON_LENGTH = 500;
 
 interface ExitNotice {
@@ -13,6 +14,7 @@ interface ExitNotice {
 
 /** From now on. A process that no service has started sends none. */
 export function sendPulses(): void {
+  if (!process.connected) return;
   let isOnItsWay = false;
   const send = (): void => {
     // A service that stands still reads none, and they must not pile up.
@@ -23,7 +25,7 @@ export function sendPulses(): void {
     });
   };
   send();
-  setInterval(send, PULSE_INTERVAL_MS).unref();
+  onEveryTick(backgroundClock, { intervalMs: PROCESS_TICK_MS }, send);
 }
 
 /** Right before the process ends: status shows it, where the log of the host may lie on the same dead disk. */

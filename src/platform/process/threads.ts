@@ -3,11 +3,12 @@
  * owner receives an `error`, which every owner already handles. The `exit` may come late or never, since a system call
  * cannot be interrupted. Only Linux can distinguish a busy thread from a hung one; elsewhere none is terminated.
  */
+
 import { Worker, type WorkerOptions } from 'node:worker_threads';
-import type { Clock } from '../../base/clock.ts';
+import { onEveryTick } from '../../base/async/ticks.ts';
 import { Problem } from '../../base/problem.ts';
 import { CHECKS_PER_LIMIT, Watchdog } from '../../base/watchdog.ts';
-import { machineClock } from './machine.ts';
+import { backgroundClock } from './background-clock.ts';
 import { effortOf, tellsEffort, threadsOf } from './thread-effort.ts';
 
 export const threadLimits = {
@@ -20,15 +21,6 @@ export const threadLimits = {
 /** Linux keeps 15 characters of a thread's name: up to 10, a blank, and a number below this. */
 const NUMBERS = 10_000;
 let started = 0;
-
-/** Its timers keep no process alive. */
-const clock: Clock = {
-  ...machineClock,
-  after: (delayMs, fire) => {
-    const timer = setTimeout(fire, delayMs).unref();
-    return () => clearTimeout(timer);
-  },
-};
 
 export interface ThreadOptions extends WorkerOptions {
   /** As `top -H` shows it; at most 10 characters. */
@@ -46,7 +38,7 @@ export function startThread(file: URL, { limitMs, ...options }: ThreadOptions): 
 function watch(worker: Worker, name: string, limitMs: number): void {
   let threadId: number | undefined;
   const watchdog = new Watchdog({
-    clock,
+    clock: backgroundClock,
     limitMs: () => limitMs,
     hasLongTurns: true,
     effort: () => {
@@ -58,7 +50,7 @@ function watch(worker: Worker, name: string, limitMs: number): void {
       worker.emit('error', new Problem('ThreadHung', `the thread "${name}" has made no progress for ${limitMs} ms`));
     },
   });
-  const stopAsking = askForLife(worker, limitMs / CHECKS_PER_LIMIT / 2, () => watchdog.heard());
+  const stopAsking = askForLife(worker, limitMs / CHECKS_PER_LIMIT, () => watchdog.heard());
   // One that always has work is never idle.
   worker.on('message', () => watchdog.heard());
   worker.once('exit', () => {
@@ -79,7 +71,7 @@ function askForLife(worker: Worker, intervalMs: number, onLife: () => void): () 
     if (idle > idleMs) onLife();
     idleMs = idle;
   };
-  const timer = setInterval(() => {
+  return onEveryTick(backgroundClock, { intervalMs }, () => {
     if (isAsked) return;
     isAsked = true;
     // It is refused while the thread begins or ends: no sign of life.
@@ -89,6 +81,5 @@ function askForLife(worker: Worker, intervalMs: number, onLife: () => void): () 
       .finally(() => {
         isAsked = false;
       });
-  }, intervalMs).unref();
-  return () => clearInterval(timer);
+  });
 }

@@ -5,8 +5,11 @@
  * Node's `monitorEventLoopDelay` is unsuitable. In timer mode it wakes the process a hundred times a second. In
  * iteration mode it counts idle time as a turn whenever a socket was just opened, closed or paused.
  */
+
 import { createHistogram } from 'node:perf_hooks';
+import { onEveryTick } from '../../base/async/ticks.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
+import { backgroundClock } from './background-clock.ts';
 
 /** Then its start is forgotten: it has loaded its code, beside all other processes of its host. */
 const START_MS = 2_000;
@@ -21,23 +24,29 @@ const NO_TURNS = { longestMs: 0, most999Ms: 0, mostProcessorMs: 0 };
 export class TurnWatch {
   /** In microseconds. */
   readonly #turns = createHistogram({ figures: 2 });
+  readonly #onTurn: (() => void) | undefined;
   #mostProcessorUs = 0;
   #counted = { workedMs: workedMs(), processorUs: processorUs() };
   #before: Required<TurnTimes> = NO_TURNS;
   #told: TurnTimes | undefined;
 
-  constructor() {
+  /** `onTurn` is called at the end of every turn that input or an immediate has caused. */
+  constructor(onTurn?: () => void) {
+    this.#onTurn = onTurn;
     setImmediate(() => this.#watchTurn(workedMs())).unref();
     setTimeout(() => this.#forget(), START_MS).unref();
-    setInterval(() => this.#nextPeriod(), PERIOD_MS).unref();
-    setInterval(() => {
+    onEveryTick(backgroundClock, { intervalMs: PERIOD_MS, phaseMs: backgroundClock.monotonicMs() }, () =>
+      this.#nextPeriod(),
+    );
+    onEveryTick(backgroundClock, { intervalMs: TOLD_AGAIN_MS }, () => {
       this.#told = undefined;
-    }, TOLD_AGAIN_MS).unref();
+    });
   }
 
   /** An immediate that keeps nothing alive runs at the end of the next turn, and makes none of its own. */
   #watchTurn(startMs: number): void {
     setImmediate(() => {
+      this.#onTurn?.();
       const endMs = workedMs();
       this.#turns.record(Math.max(1, Math.round((endMs - startMs) * MICROSECONDS_A_MS)));
       if (endMs - this.#counted.workedMs >= LEAST_COUNTED_MS) this.#countProcessor(endMs);

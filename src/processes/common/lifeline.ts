@@ -7,6 +7,7 @@ import type { LastLogin, LoginAccount } from '../../admin/recipients/login-metho
 import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { DiskProbe } from '../../base/watchdog.ts';
 import { handlersFor, noticesFor } from '../../base/wire/calls.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { IpcChannel } from '../../platform/network/ipc-channel.ts';
@@ -56,8 +57,7 @@ export interface RoleRequests {
   readonly report: () => RoleReport;
   /** Resolves with the reason why the storage group cannot be read, or with null. */
   readonly read: (request: ReadRequest) => Promise<string | null>;
-  /** Resolves when its disk has synced. */
-  readonly probe: () => Promise<void>;
+  readonly probe: DiskProbe;
   readonly lastLogins: (addresses: readonly string[]) => readonly (LastLogin | null)[];
   readonly recentLogins: (account: LoginAccount) => readonly LastLogin[];
   readonly openSessions: (guid: string) => readonly OpenSession[];
@@ -108,7 +108,7 @@ function serveRequests(duties: RoleHandlers): void {
     handlers: handlersFor<RoleRequests>({
       isThere: () => true,
       report: () => ({ ...report(), turns: turns.report() }),
-      probe: async () => probe?.(),
+      probe: async (recentMs) => probe?.(recentMs),
       read,
       lastLogins,
       recentLogins,

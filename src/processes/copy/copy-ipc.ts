@@ -9,7 +9,7 @@ import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Clock } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { DAY_MS, MINUTE_MS } from '../../base/units.ts';
-import { PROBE_TIMEOUT_MS, type Watchdog } from '../../base/watchdog.ts';
+import { type DiskProbe, PROBE_TIMEOUT_MS, type Watchdog } from '../../base/watchdog.ts';
 import { callsOver, handlersFor, noticesFor } from '../../base/wire/calls.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { Rpc, type RpcOptions } from '../../base/wire/rpc.ts';
@@ -37,6 +37,7 @@ import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
 import type { Quarantine } from '../../replication/passive/quarantine.ts';
 import type { SeedRequest } from '../../replication/seeding/copy-seeding.ts';
 import type { OnlineDefragmentation } from '../../store/maintenance/defragment-online.ts';
+import { StatusSchedule } from './status-schedule.ts';
 
 /** Fencing and suspending end within a few disk syncs; replaying the rest of a log may take long. */
 const SHORT_STEP_MS = 10_000;
@@ -44,8 +45,6 @@ const LONG_STEP_MS = 10 * MINUTE_MS;
 const REREAD_MS = 1_000;
 const REQUEST_MS = 10_000;
 const LONG_JOB_MS = DAY_MS;
-/** The copy checks this often whether its status has changed. After a command it reports at once. */
-const VIEW_INTERVAL_MS = 100;
 
 export type KnownHosts = Pick<HostConfig, 'hosts' | 'networks'>;
 
@@ -54,7 +53,7 @@ type LongJob = 'seed' | 'backUp' | 'defragment' | 'testArchive';
 
 /** A copy with the operations of the cluster service and of administrators. */
 export interface ControlledCopy extends CopyControl {
-  probe(): Promise<void>;
+  probe: DiskProbe;
   setSuspended(comment: string | null): Promise<void>;
   configure(settings: CopySettings): void;
   seed(order: SeedRequest, onProgress: Progress): Promise<void>;
@@ -141,10 +140,10 @@ export class RemoteCopy implements CopyControl {
     const { requests, storageGroup, watchdog } = options;
     this.#options = options;
     // A process that has exited must not be reported as a disk failure.
-    const unlessEnded = (error: unknown): void => {
+    const unlessEnded = (error: unknown): undefined => {
       if (!this.#rpc.isClosed) throw error;
     };
-    watchdog.probeWith(() => this.#copy.question('probe', PROBE_TIMEOUT_MS)().catch(unlessEnded));
+    watchdog.probeWith((recentMs) => this.#copy.question('probe', PROBE_TIMEOUT_MS)(recentMs).catch(unlessEnded));
     this.#rpc = new Rpc(options.channel, {
       clock: options.clock,
       peer: `the process of a copy of ${storageGroup}`,
@@ -231,7 +230,7 @@ function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions,
   };
   return {
     // A copy that is still opening can skip these five: it has promised nothing, and neither serves nor follows.
-    probe: () => end.open?.copy.probe(),
+    probe: (recentMs: number) => end.open?.copy.probe(recentMs),
     fence: (epoch: number) => end.open?.copy.fence(epoch) ?? false,
     unfence: (epoch: number) => end.open?.copy.unfence(epoch),
     stepDown: (epoch: number, reason: string) => end.open?.copy.stepDown(epoch, reason),
@@ -294,7 +293,8 @@ export class ServiceLink implements CopyRequests {
   readonly #clock: Clock;
   readonly #end: CopyEnd = { opened: Promise.withResolvers() };
   readonly #service = callsOver<Requests & Notices>(() => this.#rpc);
-  readonly #turns = new TurnWatch();
+  readonly #turns = new TurnWatch(() => this.#schedule?.onTurn());
+  #schedule: StatusSchedule | undefined;
   #lastView = '';
   #frontEnds: () => readonly string[] = () => [];
 
@@ -317,13 +317,11 @@ export class ServiceLink implements CopyRequests {
     this.#end.open = { copy, maintenance };
     this.#end.opened.resolve(copy);
     if (this.#end.copies !== undefined) copy.copiesChanged(this.#end.copies);
-    this.#sendViewPeriodically();
-  }
-
-  #sendViewPeriodically(): void {
-    this.sendView();
-    this.#clock.after(VIEW_INTERVAL_MS, () => {
-      if (!this.#rpc.isClosed) this.#sendViewPeriodically();
+    this.#schedule = new StatusSchedule({
+      clock: this.#clock,
+      view: () => JSON.stringify([copy.view(), frontEnds()]),
+      report: () => this.sendView(),
+      isClosed: () => this.#rpc.isClosed,
     });
   }
 

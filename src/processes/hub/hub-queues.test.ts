@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -76,7 +77,7 @@ async function world(known: readonly string[]) {
     groups.reread();
   };
   await within(100);
-  return { copies, stores, state, hub, within, send, resolve, hostHears };
+  return { copies, queues, stores, state, hub, within, send, resolve, hostHears };
 }
 
 test('hub queues: the hub has not heard of a storage group: the first mail for it finds it', async () => {
@@ -132,4 +133,19 @@ test('hub queues: a storage group goes and comes back at once under its name: it
   hostHears('First', 'Second');
   await within(500);
   assert.deepEqual([await within(100, send(EVA, 'Second')), state.openLogs], [250, 2]);
+});
+
+test('hub queues: the queue has just synced a message: the probe is skipped, but not later or on request', async () => {
+  const { copies, queues, send, within } = await world(['First']);
+  const { disk, log } = present(queues.logs[0], 'The queue is open');
+  copies.First.crash('node1');
+  const before = log.durableLsn;
+  void send(ANNA, 'First');
+  for (let step = 0; step < 1_000 && log.durableLsn === before; step++) await within(50);
+  assert.equal(await queues.probe(500), 'skipped');
+  assert.equal(await disk.size('probe'), undefined);
+  assert.equal(await queues.probe(), undefined);
+  assert.notEqual(await disk.size('probe'), undefined);
+  await within(500);
+  assert.equal(await queues.probe(500), undefined);
 });

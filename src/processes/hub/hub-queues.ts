@@ -2,13 +2,15 @@
  * Opens and closes the queue log of each storage group. Operations are serialised per group, so a slow close delays no
  * other group, and a group that returns under the same name finds its folder free.
  */
+
 import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { ProbeResult } from '../../base/watchdog.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { GroupFinders } from '../../directory/known-groups.ts';
-import { probeDisk } from '../../log/disk-probe.ts';
+import { hasJustSynced, probeDisk } from '../../log/disk-probe.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { CommitModeCache } from '../../transport/commit-mode-cache.ts';
 import type { HubCore, HubStorageGroup } from '../../transport/hub-core.ts';
@@ -78,8 +80,10 @@ export class HubQueues {
   }
 
   /** Resolves when the disk of each queue has synced. Problem('DiskFailed' | 'FileMissing') */
-  async probe(): Promise<void> {
+  async probe(recentMs = 0): Promise<ProbeResult> {
+    if (this.logs.length > 0 && this.logs.every(({ log }) => hasJustSynced(log, recentMs))) return 'skipped';
     await Promise.all(this.logs.map(({ disk, log }) => probeDisk(disk, log)));
+    return undefined;
   }
 
   /** Call before the hub closes. Later changes of storage groups are ignored. */

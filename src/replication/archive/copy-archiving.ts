@@ -4,6 +4,7 @@
  */
 
 import { pollUntil } from '../../base/async/poll.ts';
+import { towardsNextTick } from '../../base/async/ticks.ts';
 import type { Cancel } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
@@ -156,7 +157,7 @@ export class CopyArchiving {
     const setup = this.#setup();
     const { signature } = files;
     const limits = setup?.limits ?? archiveLimits;
-    this.#cancelTick = setup && clock.after(limits.tickMs, () => this.#tick());
+    this.#cancelTick = setup && towardsNextTick(clock, { intervalMs: limits.tickMs }, () => this.#tick());
     if (setup === undefined) this.#run = undefined;
     else if (signature !== '' && (setup !== this.#run?.setup || signature !== this.#run.signature))
       this.#run = { setup, signature, sendingJob: new Job(this.#copy) };

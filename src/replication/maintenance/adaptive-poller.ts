@@ -1,8 +1,8 @@
 /** Polls often while work is waiting and rarely otherwise, because a host has many copies and most are idle. */
+import { onNextTick, PROCESS_TICK_MS } from '../../base/async/ticks.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 
 export const POLL_INTERVAL_MS = 25;
-const IDLE_INTERVAL_MS = 500;
 
 export class AdaptivePoller {
   readonly #options: { readonly clock: Clock; readonly isIdle: () => boolean; readonly look: () => void };
@@ -23,10 +23,14 @@ export class AdaptivePoller {
     this.#cancel();
     if (this.#isStopped) return;
     this.#wasIdle = this.#options.isIdle();
-    this.#cancel = this.#options.clock.after(this.#wasIdle ? IDLE_INTERVAL_MS : POLL_INTERVAL_MS, () => {
+    const { clock } = this.#options;
+    const poll = (): void => {
       this.#options.look();
       this.start();
-    });
+    };
+    this.#cancel = this.#wasIdle
+      ? onNextTick(clock, { intervalMs: PROCESS_TICK_MS }, poll)
+      : clock.after(POLL_INTERVAL_MS, poll);
   }
 
   stop(): void {

@@ -1,7 +1,9 @@
 /** The work on a copy besides replication: backups, archiving, the content index, disk checks and database tasks. */
+
 import { sleep } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
-import { probeDisk } from '../../log/disk-probe.ts';
+import type { ProbeResult } from '../../base/watchdog.ts';
+import { hasJustSynced, probeDisk } from '../../log/disk-probe.ts';
 import type { ContentIndexStatus } from '../../store/index/content-index.ts';
 import { PIECE_SIZES } from '../../store/limits.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
@@ -141,10 +143,12 @@ export class CopyHousekeeping {
   }
 
   /** Does the disk I/O of a change, unless the copy is failed or seeding. Problem('DiskFailed' | 'FileMissing') */
-  async probe(): Promise<void> {
+  async probe(recentMs: number): Promise<ProbeResult> {
     const { files, storage, mounted, obstacle } = this.#options;
-    if (!files.isOpen || obstacle() !== undefined) return;
-    await Promise.all([probeDisk(storage.disk, files.log), mounted()?.databaseWritten()]);
+    if (!files.isOpen || obstacle() !== undefined) return undefined;
+    const isSkipped = hasJustSynced(files.log, recentMs);
+    await Promise.all([isSkipped ? undefined : probeDisk(storage.disk, files.log), mounted()?.databaseWritten()]);
+    return isSkipped ? 'skipped' : undefined;
   }
 
   rebuildContentIndex(): void {

@@ -84,7 +84,7 @@ export class DescriptionArchiver {
   /** On a node. */
   start(): PeriodicTask {
     const { clock, logger } = this.#options;
-    const period = { clock, logger, name: "the cluster's description", intervalMs: limits.tickMs };
+    const period = { clock, logger, name: "the cluster's description", intervalMs: limits.tickMs, phaseMs: 0 };
     return runPeriodically(period, async () => this.#tick());
   }
 

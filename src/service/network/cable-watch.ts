@@ -33,7 +33,7 @@ export class CableWatch {
 
   start(): void {
     const { clock, logger } = this.#options;
-    const period = { clock, logger, name: 'cables', intervalMs: LOOK_INTERVAL_MS };
+    const period = { clock, logger, name: 'cables', intervalMs: LOOK_INTERVAL_MS, phaseMs: 0 };
     this.#loop = runPeriodically(period, async () => this.look());
   }
 

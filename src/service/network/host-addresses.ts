@@ -1,9 +1,11 @@
 /**
- * The cluster service's port for floating addresses (cluster/addresses/). It checks this host's front ends three times
+ * The cluster service's port for floating addresses (cluster/addresses/). It checks this host's front ends four times
  * a second, and adds and removes the addresses.
  */
+
 import { hostMethods } from '../../admin/host-methods.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
+import { lastTickMs } from '../../base/async/ticks.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { handler, type MethodHandler } from '../../base/wire/method.ts';
@@ -20,7 +22,7 @@ import type { HostLinks } from '../../processes/common/host-links.ts';
 import type { HostFrontEnds } from '../supervision/host-front-ends.ts';
 import type { HostNetworks } from './host-networks.ts';
 
-const POLL_INTERVAL_MS = 300;
+const POLL_INTERVAL_MS = 250;
 /** A process that is busy says nothing for a while, and is no less alive. */
 const REPORT_LIMIT_MS = 3_000;
 
@@ -66,7 +68,7 @@ export class HostAddresses implements AddressPort {
   start(): void {
     const { frontEnds, clock, logger } = this.#options;
     if (frontEnds.processes.length === 0) return;
-    const period = { clock, logger, intervalMs: POLL_INTERVAL_MS };
+    const period = { clock, logger, intervalMs: POLL_INTERVAL_MS, phaseMs: 0 };
     this.#loops = [
       runPeriodically({ ...period, name: 'front ends' }, () => this.#poll()),
       runPeriodically({ ...period, name: 'addresses in an outage' }, () => this.#checkOutage()),
@@ -136,7 +138,9 @@ export class HostAddresses implements AddressPort {
     const { config, frontEnds, clock } = this.#options;
     const answers = await frontEnds.areResponsive(REPORT_LIMIT_MS);
     const connected = config.clients === undefined || isConnected(config.clients.address);
-    this.#steady.observe({ answers, isConnected: connected, heard: this.#heard() }, clock.monotonicMs());
+    // With the tick's time, jitter cannot push a deadline to the next poll.
+    const tickMs = lastTickMs(clock.monotonicMs(), { intervalMs: POLL_INTERVAL_MS });
+    this.#steady.observe({ answers, isConnected: connected, heard: this.#heard() }, tickMs);
   }
 
   /**

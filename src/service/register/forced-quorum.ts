@@ -87,10 +87,13 @@ export interface OutrankWatchOptions extends Pick<HostRegister, 'register'> {
  * enough to ask the silent nodes. They include this host, which may have died right after forcing the quorum.
  */
 export function watchForForcedQuorum({ config, register, networks, clock, logger }: OutrankWatchOptions): PeriodicTask {
-  return runPeriodically({ clock, logger, name: 'silent nodes', intervalMs: ASK_SILENT_NODES_MS }, async () => {
-    const heard = networks.status().flatMap(({ peer, state }) => (state === 'up' ? [peer] : []));
-    const asked = register.places.flatMap(({ kind, name }) => (kind === 'host' ? [name] : []));
-    const nodes = config.hosts.filter(({ roles }) => roles.includes('mailbox')).map(({ name }) => name);
-    await register.askAround(votesOfNodes(nodes.filter((name) => !heard.includes(name) && !asked.includes(name))));
-  });
+  return runPeriodically(
+    { clock, logger, name: 'silent nodes', intervalMs: ASK_SILENT_NODES_MS, phaseMs: 0 },
+    async () => {
+      const heard = networks.status().flatMap(({ peer, state }) => (state === 'up' ? [peer] : []));
+      const asked = register.places.flatMap(({ kind, name }) => (kind === 'host' ? [name] : []));
+      const nodes = config.hosts.filter(({ roles }) => roles.includes('mailbox')).map(({ name }) => name);
+      await register.askAround(votesOfNodes(nodes.filter((name) => !heard.includes(name) && !asked.includes(name))));
+    },
+  );
 }

@@ -1,8 +1,10 @@
 /** The vote on a share through the process that asks it, as a host's service does. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after } from 'node:test';
+import { after, test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { acceptorPortSuite } from '../../cluster/testing/acceptor.port-suite.ts';
@@ -17,7 +19,10 @@ after(() => {
 });
 
 acceptorPortSuite('share, asked by a process of its own', async () => {
-  const path = mkdtempSync(join(root, 'share-'));
+  // One path, because each would start a process.
+  const path = join(root, 'share');
+  rmSync(path, { recursive: true, force: true });
+  mkdirSync(path);
   const files = () => readdirSync(path).map((name) => join(path, name));
   return {
     open: (identity) =>
@@ -35,4 +40,17 @@ acceptorPortSuite('share, asked by a process of its own', async () => {
       writeFileSync(file, bytes);
     },
   };
+});
+
+test('share votes: one share blocks its process: another share still responds', async () => {
+  const identity = { clusterId: 'cluster-1', incarnation: 1 };
+  const peek = (path: string) =>
+    shares.ask({ name: 'share', clusterId: identity.clusterId, path, request: { kind: 'peek', identity } });
+  const dead = mkdtempSync(join(root, 'dead-'));
+  // After a fast request the process blocks on its calls, and opening a pipe without a writer never returns.
+  await peek(dead);
+  await peek(dead);
+  execFileSync('mkfifo', [join(dead, 'state-000000000001')]);
+  peek(dead).catch(() => undefined);
+  assert.equal((await peek(mkdtempSync(join(root, 'new-')))).kind, 'not-admitted');
 });

@@ -1,7 +1,13 @@
-/** Accesses the votes on file shares through a separate process (share-process.ts), started at the first request. */
+/**
+ * Accesses each vote on a file share through a process of its own (share-process.ts), started at the first request.
+ * A dead share can block its process, and must not keep an administrator from replacing it with another one.
+ */
+
+import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
+import { MINUTE_MS } from '../../base/units.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
 import { parseAcceptorReply } from '../../cluster/votes/acceptor-message.ts';
@@ -11,6 +17,10 @@ import { RoleProcess } from '../supervision/role-process.ts';
 
 /** The register gives up earlier; an answer that comes later frees the place of its question. */
 const RESPONSE_TIMEOUT_MS = 10_000;
+/** Every host asks every vote every few seconds, so a share that is unused for this long has been replaced. */
+const UNUSED_MS = MINUTE_MS;
+/** The old and the new set of votes during a change, with room to spare. */
+const MAX_PROCESSES = 4;
 
 export interface ShareRequest {
   readonly name: string;
@@ -20,12 +30,45 @@ export interface ShareRequest {
   readonly request: AcceptorRequest;
 }
 
+interface ShareVotesOptions {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
 export class ShareVotes {
+  readonly #options: ShareVotesOptions;
+  /** By path, the least recently used first. */
+  readonly #processes = new BoundedMap<string, ShareProcess>(MAX_PROCESSES, { onEvict: (_path, old) => old.stop() });
+  #isStopped = false;
+
+  constructor(options: ShareVotesOptions) {
+    this.#options = options;
+  }
+
+  async ask(request: ShareRequest): Promise<AcceptorReply> {
+    if (this.#isStopped) throw notRunning(request.path);
+    const asked = this.#processes.get(request.path) ?? new ShareProcess(this.#options);
+    asked.usedMs = this.#options.clock.monotonicMs();
+    for (const [path, other] of this.#processes.set(request.path, asked)) {
+      if (asked.usedMs - other.usedMs < UNUSED_MS) break;
+      this.#processes.delete(path);
+      other.stop();
+    }
+    return await asked.ask(request);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const each of this.#processes.values()) each.stop();
+  }
+}
+
+class ShareProcess {
+  usedMs = 0;
   readonly #process: RoleProcess;
   #rpc: Rpc | undefined;
-  #isStarted = false;
 
-  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor({ clock, logger }: ShareVotesOptions) {
     this.#process = new RoleProcess({
       name: 'votes on shares',
       args: () => ['share'],
@@ -37,13 +80,10 @@ export class ShareVotes {
       },
       onEnded: () => Promise.resolve(),
     });
+    this.#process.start();
   }
 
   async ask(request: ShareRequest): Promise<AcceptorReply> {
-    if (!this.#isStarted) {
-      this.#isStarted = true;
-      this.#process.start();
-    }
     if (this.#rpc === undefined) throw notRunning(request.path);
     const body = Buffer.from(JSON.stringify(request));
     return parseAcceptorReply(JSON.parse((await this.#rpc.ask('vote', body, RESPONSE_TIMEOUT_MS)).toString('utf8')));

@@ -6,6 +6,7 @@
 
 import type { FrontEndProbe, FrontEndReport } from '../../admin/context.ts';
 import type { LoginAccount } from '../../admin/recipients/login-methods.ts';
+import { PROCESS_TICK_MS } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -21,6 +22,11 @@ import { RoleProcess } from './role-process.ts';
 /** Added to a read's limit, so that the process can report why the read did not finish. */
 const RESPONSE_MARGIN_MS = 250;
 
+/** A pulse is overdue at this age. */
+const OVERDUE_MS = 1.5 * PROCESS_TICK_MS;
+/** A process hangs some time after its last pulse. This much of that time is added to the limit. */
+const AFTER_PULSE_MS = 300;
+
 type FrontEndCalls = ReturnType<typeof callsOver<RoleRequests & RoleNotices>>;
 
 export interface FrontEndProcessOptions {
@@ -34,7 +40,7 @@ export class FrontEndProcess {
   readonly role: FrontEndReport['role'];
   readonly process: RoleProcess;
   readonly #options: FrontEndProcessOptions;
-  #running: { readonly calls: FrontEndCalls; readonly watchdog: Watchdog } | undefined;
+  #running: { readonly calls: FrontEndCalls; readonly watchdog: Watchdog; hasResponded: boolean } | undefined;
   /** Why the previous process exited, until the current one responds. */
   #failure: string | undefined;
   /** For each storage group, the monotonic time of the last successful read, or when it was first probed. */
@@ -52,7 +58,7 @@ export class FrontEndProcess {
       logger,
       onStarted: (child, watchdog) => {
         const rpc = new Rpc(new IpcChannel(child, role), { clock });
-        this.#running = { calls: callsOver(() => rpc), watchdog };
+        this.#running = { calls: callsOver(() => rpc), watchdog, hasResponded: false };
       },
       onEnded: async () => {
         this.#running = undefined;
@@ -71,9 +77,12 @@ export class FrontEndProcess {
     return stall === undefined ? this.#failure : describeStall(stall, this.#options.dataFolder);
   }
 
-  /** This is called several times a second, so the process gathers nothing for it. */
+  /** Whether the process responds within `limitMs`. This is called several times a second. */
   async isResponsive(limitMs: number): Promise<boolean> {
-    return (await this.#ask((calls) => calls.question('isThere', limitMs)())) === true;
+    // A process sends pulses from its start, long before it serves.
+    const pulseAgeMs = this.#running?.hasResponded === true ? this.#running.watchdog.heartbeatAgeMs : undefined;
+    const timeoutMs = livenessTimeoutMs(pulseAgeMs, limitMs);
+    return timeoutMs === undefined || (await this.#ask((calls) => calls.question('isThere', timeoutMs)())) === true;
   }
 
   /** Undefined if the process does not respond within `limitMs`. */
@@ -140,12 +149,14 @@ export class FrontEndProcess {
 
   /** Undefined if the process does not respond. */
   async #ask<T>(ask: (calls: FrontEndCalls) => Promise<T>): Promise<T | undefined> {
-    if (this.#running === undefined) return undefined;
-    const { calls, watchdog } = this.#running;
+    const running = this.#running;
+    if (running === undefined) return undefined;
+    const { calls, watchdog } = running;
     try {
       const response = await ask(calls);
       // Disk probes begin only after the first response, so that a slow start is not blamed on the disk.
-      watchdog.probeWith(calls.question('probe', PROBE_TIMEOUT_MS));
+      if (this.role === 'hub') watchdog.probeWith(calls.question('probe', PROBE_TIMEOUT_MS));
+      running.hasResponded = true;
       this.#failure = undefined;
       return response;
     } catch (error) {
@@ -153,4 +164,14 @@ export class FrontEndProcess {
       return undefined;
     }
   }
+}
+
+/**
+ * The timeout of a request that tests a process; undefined if a recent pulse makes it needless. The limit counts from
+ * the last pulse. But a pulse is also old when the service itself was stalled, so most of the limit always remains.
+ */
+export function livenessTimeoutMs(pulseAgeMs: number | undefined, limitMs: number): number | undefined {
+  if (pulseAgeMs === undefined) return limitMs;
+  if (pulseAgeMs < OVERDUE_MS) return undefined;
+  return limitMs + AFTER_PULSE_MS - Math.min(pulseAgeMs, 2 * PROCESS_TICK_MS);
 }

@@ -7,6 +7,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { present } from '../../base/assert.ts';
 import { pollUntil } from '../../base/async/poll.ts';
+import { towardsNextTick } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -121,7 +122,7 @@ export class HostCopies {
     if (document !== undefined) for (const own of this.all) this.#reconcile(document, own);
     else if (attempt === 10) logger.warn({}, 'no majority of the register answers: the copies wait for it');
     const pauseMs = document === undefined ? REGISTER_RETRY_MS : SETTINGS_INTERVAL_MS;
-    clock.after(pauseMs, () => this.#reconcileAll(attempt + 1));
+    towardsNextTick(clock, { intervalMs: pauseMs }, () => this.#reconcileAll(attempt + 1));
   }
 
   #reconcile(document: RegisterDocument, own: OwnCopy): void {

@@ -59,9 +59,12 @@ export class HostFrontEnds {
   start(): void {
     const { clock, logger } = this.#options;
     this.#startWithin(clock.monotonicMs() + COPIES_LIMIT_MS);
-    this.#reading = runPeriodically({ clock, logger, name: 'probes', intervalMs: READ_INTERVAL_MS }, async () => {
-      await this.probe(this.#wanted, READ_INTERVAL_MS);
-    });
+    this.#reading = runPeriodically(
+      { clock, logger, name: 'probes', intervalMs: READ_INTERVAL_MS, phaseMs: 0 },
+      async () => {
+        await this.probe(this.#wanted, READ_INTERVAL_MS);
+      },
+    );
   }
 
   #startWithin(deadlineMs: number): void {

@@ -21,7 +21,7 @@ import { type HubOptions, SimulatedHub } from '../simulated-hub.ts';
 import { Filter } from './filter.ts';
 import type { MovingAddress } from './moving-address.ts';
 
-const LOOK_INTERVAL_MS = 300;
+const LOOK_INTERVAL_MS = 250;
 
 export interface FrontEndOptions extends HubOptions {
   readonly machine: SimulatedHost;
@@ -69,7 +69,7 @@ export class SimulatedFrontEnd {
     service.onDeath(() => this.hub.kill('with its service'));
     const steady = new SteadyFrontEnd();
     const logger = story.logger(this.host);
-    runPeriodically({ clock, logger, name: 'front ends', intervalMs: LOOK_INTERVAL_MS }, async () => {
+    runPeriodically({ clock, logger, name: 'front ends', intervalMs: LOOK_INTERVAL_MS, phaseMs: 0 }, async () => {
       const facts = { answers: this.hub.isOpen, isConnected: !this.isCableOut, heard: this.#heard(keeper) };
       steady.observe(facts, clock.monotonicMs());
     });

@@ -67,6 +67,11 @@ export class PortDisk implements Disk {
     await this.#sync(() => this.#place.disk.sync(this.#path(name)));
   }
 
+  async writeSynced(name: string, position: number, bytes: Uint8Array): Promise<void> {
+    await this.write(name, position, bytes);
+    await this.sync(name);
+  }
+
   async write(name: string, position: number, bytes: Uint8Array): Promise<void> {
     const { disk } = this.#place;
     const path = this.#path(name);

@@ -3,7 +3,7 @@
  * service knows of the copy is as old as the last report. When one side is gone the other's calls fail.
  */
 import { temporaryProblem } from '../../base/problem.ts';
-import type { Watchdog } from '../../base/watchdog.ts';
+import type { DiskProbe, Watchdog } from '../../base/watchdog.ts';
 import type {
   ActivationGrant,
   Comparison,
@@ -69,11 +69,11 @@ class Calls {
 
 export interface PipedCopyOptions extends PipeOptions {
   readonly control: CopyControl;
-  /** Between two looks whether there is something new to report. Each is a pulse, too. */
+  /** Between two looks whether there is something new to report. */
   readonly viewIntervalMs: number;
   /** The service's. */
   readonly watchdog: Watchdog;
-  readonly probe: () => Promise<void>;
+  readonly probe: DiskProbe;
 }
 
 /** The copy as the service sees it. */
@@ -92,13 +92,12 @@ export class PipedCopy implements CopyControl {
     this.#calls = new Calls(time, service, copy);
     this.#watchdog = watchdog;
     this.#process = copy;
-    watchdog.probeWith(() => this.#calls.call(options.probe));
+    watchdog.probeWith((recentMs) => this.#calls.call(() => options.probe(recentMs)));
     copy.onDeath(() => watchdog.stop());
     this.#copy = control;
     this.#view = control.view();
     const report = (): void => {
       time.after(options.viewIntervalMs, () => copy.run(report));
-      watchdog.heard();
       const view = control.view();
       if (!this.#isNews(view)) return;
       const number = this.#sent;

@@ -30,6 +30,7 @@ export class DemoHosts {
   /** How children of ours ended, by process group. */
   readonly #ends = new Map<number, string>();
   #stopRequests = 0;
+  #endPause: (() => void) | undefined;
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -56,6 +57,7 @@ export class DemoHosts {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
       process.on(signal, () => {
         this.#stopRequests += 1;
+        this.#endPause?.();
         if (this.#stopRequests === 2) this.#signal([...this.#names, ...this.#etcd], 'SIGKILL');
       });
     }
@@ -145,10 +147,15 @@ export class DemoHosts {
     );
   }
 
-  /** Short steps, so that Ctrl-C is answered at once. */
-  async #pause(): Promise<void> {
-    const endMs = machineClock.monotonicMs() + demoLimits.watchPollMs;
-    while (!this.isStopping && machineClock.monotonicMs() < endMs) await sleep(machineClock, demoLimits.stopPollMs);
+  /** Ctrl-C ends the pause at once. */
+  #pause(): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = machineClock.after(demoLimits.watchPollMs, resolve);
+      this.#endPause = () => {
+        cancel();
+        resolve();
+      };
+    });
   }
 
   /** etcd goes last: hosts that stop write to the register. */

@@ -4,6 +4,7 @@
  */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
+import { towardsNextTick } from '../../base/async/ticks.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { wholeOf } from '../../base/pieces.ts';
@@ -165,7 +166,7 @@ export class OtherHubs {
   }
 
   #lookLater(): void {
-    this.#cancelLook = this.#options.clock.after(shadowLimits.wordMs, () => {
+    this.#cancelLook = towardsNextTick(this.#options.clock, { intervalMs: shadowLimits.wordMs }, () => {
       for (const shadowed of this.#queues) {
         if (!shadowed.queue.isEmpty && shadowed.finder.active() !== undefined) this.#sayAtWork(shadowed);
         if (this.count.reached > 0) void this.#spread(shadowed);

@@ -1,4 +1,5 @@
 /** The receiving side of shadows. They are delivered from here once a copy is active and their hub stays silent. */
+import { towardsNextTick } from '../../base/async/ticks.ts';
 import { ByteReader } from '../../base/bytes.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -118,7 +119,7 @@ export class ShadowHolder {
   }
 
   #lookLater(): void {
-    this.#cancel = this.#options.clock.after(shadowLimits.wordMs, () => {
+    this.#cancel = towardsNextTick(this.#options.clock, { intervalMs: shadowLimits.wordMs }, () => {
       for (const queue of this.#queues) this.#look(queue);
       this.#lookLater();
     });

@@ -3,6 +3,7 @@
  * reports each result until a copy has it, also across a failover. The transport is a port, so this runs simulated too.
  */
 
+import { towardsNextTick } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -145,7 +146,7 @@ export class OutgoingSender {
         // An earlier version does not know the question, and has nothing to send.
         if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'outgoing: a round ended early');
       }
-      const cancel = clock.after(outgoingSenderLimits.askEveryMs, () => this.wake());
+      const cancel = towardsNextTick(clock, { intervalMs: outgoingSenderLimits.askEveryMs }, () => this.wake());
       await this.#woken.promise;
       cancel();
     }

@@ -1,0 +1,64 @@
+/**
+ * A vote on a share, in a process that serves no other. While the share is fast, its calls block the main thread: on
+ * the thread pool, each of a write's 16 calls would wake two threads. A blocked process sends no pulses, and its
+ * service may kill it. So it starts on the pool, and returns there after a slow or failed request.
+ */
+import {
+  closeSync,
+  fsyncSync,
+  linkSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import type { Clock } from '../../base/clock.ts';
+import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
+import type { AcceptorFolder } from '../../platform/disk/file-acceptor.ts';
+import { filesOnPool, SHARED_MODE, ShareAcceptor, type ShareFiles } from '../../platform/disk/share-acceptor.ts';
+import { syncPath } from '../../platform/disk/synced-files.ts';
+
+/** A request that takes this long is slow. */
+const SLOW_MS = 250;
+
+export const blockingFiles: ShareFiles = {
+  list: async (folder) => readdirSync(folder),
+  read: async (path) => readFileSync(path),
+  create: async (path, bytes) => {
+    const file = openSync(path, 'wx', SHARED_MODE);
+    try {
+      writeFileSync(file, bytes);
+      fsyncSync(file);
+    } finally {
+      closeSync(file);
+    }
+  },
+  link: async (from, to) => linkSync(from, to),
+  remove: async (path) => unlinkSync(path),
+  syncFolder: async (folder) => syncPath(folder),
+};
+
+export class AdaptiveShare {
+  readonly #acceptor: ShareAcceptor;
+  readonly #clock: Clock;
+  #isFast = false;
+
+  constructor(folder: AcceptorFolder, clock: Clock, files = { fast: blockingFiles, slow: filesOnPool }) {
+    this.#acceptor = new ShareAcceptor({ ...folder, files: () => (this.#isFast ? files.fast : files.slow) });
+    this.#clock = clock;
+  }
+
+  /** Rejects as ShareAcceptor does. */
+  async ask(request: AcceptorRequest): Promise<AcceptorReply> {
+    const startMs = this.#clock.monotonicMs();
+    try {
+      const reply = await this.#acceptor.ask(request);
+      this.#isFast = this.#clock.monotonicMs() - startMs < SLOW_MS;
+      return reply;
+    } catch (error) {
+      this.#isFast = false;
+      throw error;
+    }
+  }
+}
