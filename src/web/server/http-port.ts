@@ -99,12 +99,16 @@ export class HttpPort {
   }
 
   async #respond(listener: Listener, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    // Closing a server does not end the connections that are still in their TLS handshake.
+    if (listener !== this.#listener) return void response.destroy();
     listener.app ??= this.#options.loadApp(listener).then(async (app) => {
       await app.ready();
       return app;
     });
     try {
-      (await listener.app).routing(request, response);
+      const app = await listener.app;
+      // A route that counts its clients would wait forever for the `close` event of one that has left.
+      if (!request.socket.destroyed) app.routing(request, response);
     } catch (error) {
       listener.app = undefined;
       this.#options.logger.error({ reason: messageOf(error) }, 'cannot load the HTTP interface');
