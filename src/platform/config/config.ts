@@ -149,7 +149,7 @@ const alertsSchema = v.pipe(
       ),
     ),
     webhook: v.exactOptional(webAddress),
-    command: v.exactOptional(v.pipe(v.string(), v.minLength(1), v.maxLength(1_000))),
+    command: v.exactOptional(v.pipe(v.string(), v.minLength(1), v.maxCodePoints(1_000))),
   }),
   v.check(
     ({ mail, webhook, command }) => [mail, webhook, command].some((way) => way !== undefined),
@@ -157,7 +157,7 @@ const alertsSchema = v.pipe(
   ),
 );
 
-const etcdSetting = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_ETCD_SETTING_LENGTH));
+const etcdSetting = v.pipe(v.string(), v.minLength(1), v.maxCodePoints(MAX_ETCD_SETTING_LENGTH));
 const etcdEndpoints: v.GenericSchema<unknown, readonly string[]> = v.array(etcdSetting);
 
 /** cluster/register/etcd-settings.ts checks the rest, with the quorum. */

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as v from 'valibot';
+import { MAX_ETCD_SETTING_LENGTH } from '../../cluster/limits.ts';
+import { etcdSchema } from './config.ts';
 import { fieldError, readFields } from './field-error.ts';
 import { byName, fields, writtenNumber } from './written-values.ts';
 
@@ -9,7 +11,7 @@ const schema = fields({
   port: v.optional(writtenNumber(0, 10)),
   hosts: v.optional(v.array(fields({ address: v.string() }))),
   mode: v.optional(v.picklist(['sync', 'async'])),
-  folder: v.optional(v.pipe(v.string(), v.startsWith('/'), v.maxLength(9))),
+  folder: v.optional(v.pipe(v.string(), v.startsWith('/'), v.maxCodePoints(9))),
   domains: v.optional(v.pipe(v.array(v.pipe(v.string(), v.minLength(1))), v.minLength(1), v.maxLength(2))),
   witness: v.optional(v.union([fields({ host: v.string() }), fields({ share: v.string() })])),
 });
@@ -45,4 +47,9 @@ test('fields of a file: what is wrong: said in our words, with the place', () =>
 test('fields of a file: a name that every object has as a property: is kept', () => {
   const ports = { constructor: 1, prototype: 2 };
   assert.deepEqual(readFields(byName(writtenNumber(0, 10)), ports).output, ports);
+});
+
+test('fields of a file: the length of a text: counts characters, not UTF-16 code units', () => {
+  const isAccepted = (length: number) => v.is(etcdSchema, { endpoints: [], user: '𠮷'.repeat(length) });
+  assert.deepEqual([MAX_ETCD_SETTING_LENGTH, MAX_ETCD_SETTING_LENGTH + 1].map(isAccepted), [true, false]);
 });

@@ -33,6 +33,7 @@ function faultOf({ type, input, expected, requirement }: v.GenericIssue): string
     case 'min_length':
       return requirement === 1 ? 'it is empty' : `at least ${String(requirement)} ${unit}`;
     case 'max_length':
+    case 'max_code_points':
       return `at most ${String(requirement)} ${unit}`;
     case 'min_value':
       return `at least ${String(requirement)}`;

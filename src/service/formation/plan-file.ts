@@ -67,7 +67,7 @@ const planSchema = fields({
   server: hostNameSchema,
   storageGroups: v.optional(
     v.pipe(
-      v.array(v.pipe(v.string(), v.minLength(1), v.maxLength(64))),
+      v.array(v.pipe(v.string(), v.minLength(1), v.maxCodePoints(64))),
       v.minLength(1),
       v.maxLength(MAX_STORAGE_GROUPS),
     ),
@@ -114,7 +114,7 @@ const planSchema = fields({
   sharedStorage: v.exactOptional(
     fields({
       folder: v.pipe(v.string(), v.startsWith('/', 'an absolute path, such as /mnt/mail')),
-      fenceCommand: v.exactOptional(v.pipe(v.string(), v.minLength(1), v.maxLength(1_000))),
+      fenceCommand: v.exactOptional(v.pipe(v.string(), v.minLength(1), v.maxCodePoints(1_000))),
     }),
   ),
   networks: v.optional(v.pipe(v.array(networkSchema), v.minLength(1), v.maxLength(8))),

@@ -35,8 +35,8 @@ export const joinLimits = {
 /** One line of UTF-8 for the person who waits. */
 export const JOIN_PROGRESS_NOTICE = 'join-progress';
 
-const address = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
-const proof = v.pipe(v.string(), v.maxLength(2_000));
+const address = v.pipe(v.string(), v.minLength(1), v.maxCodePoints(253));
+const proof = v.pipe(v.string(), v.maxCodePoints(2_000));
 
 export const joinRequestSchema = v.strictObject({
   /** In hex. */
@@ -46,13 +46,13 @@ export const joinRequestSchema = v.strictObject({
   /** As given by hand. */
   name: v.optional(hostNameSchema),
   /** What the machine is called otherwise. */
-  machineName: v.pipe(v.string(), v.maxLength(253)),
+  machineName: v.pipe(v.string(), v.maxCodePoints(253)),
   address: v.optional(address),
-  networks: byName(address, v.pipe(v.string(), v.maxLength(64))),
+  networks: byName(address, v.pipe(v.string(), v.maxCodePoints(64))),
   cards: v.pipe(v.array(address), v.maxLength(64)),
   wallMs: v.number(),
   /** What it answers where it listens, so that another machine there is not taken for it. */
-  greeting: v.pipe(v.string(), v.maxLength(64)),
+  greeting: v.pipe(v.string(), v.maxCodePoints(64)),
 });
 
 export type JoinRequest = v.InferOutput<typeof joinRequestSchema>;

@@ -52,14 +52,14 @@ export const loginPaths: readonly string[] = ['/api/v1/session', '/api/v1/sessio
 /** Marks a route that reveals nothing about other domains. Callers bound to domains can use no other (http.ts). */
 export const forDomains = { config: { isForDomains: true } };
 
-const text = v.pipe(v.string(), v.maxLength(adminLimits.passwordCharacters));
+const text = v.pipe(v.string(), v.maxCodePoints(adminLimits.passwordCharacters));
 const response = v.record(v.string(), v.unknown());
 const loginSchema = v.strictObject({ name: text, password: text });
 const answerSchema = v.strictObject({ ticket: text, response });
 const newKeySchema = v.strictObject({
   ticket: text,
   response,
-  title: v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(adminLimits.nameCharacters)),
+  title: v.pipe(v.string(), v.trim(), v.minLength(1), v.maxCodePoints(adminLimits.nameCharacters)),
 });
 
 export function addSessionRoutes(
