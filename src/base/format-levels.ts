@@ -143,6 +143,9 @@ export const neededLevel = {
   // Branches in the register's value, by which [reverted votes heal](docs/operations/quorum.md#reverted-votes). Below:
   // a vote that was seen going back needs `Restore-ClusterVote`.
   comparedVotes: 8,
+  // [Heartbeats](docs/operations/networks.md#heartbeats) that announce renewals and changes of the register. Below: every
+  // node reads the register every 150 ms.
+  announcements: 8,
   // [Branches](docs/operations/archive.md#after-a-revert-to-snapshots), checksums and clock readings in the archive.
   // Below: after a revert of all machines the drill fails until a new history is started. A wrong clock can move
   // restore points, and shorten the retention.

@@ -5,6 +5,8 @@
  *   renew   while a copy is active here: renews the lease, which extends the copies' leases or ends their epochs
  *   watch   reads the register without a ballot (a "peek"), watches the leases, and starts failovers
  *
+ * A peek costs no request while heartbeats show that only leases have changed (decisions/watch.ts).
+ *
  * A peek may show a value that was never chosen, so it justifies an attempt but never an action. Every command to a
  * copy follows from the outcome of a change. ownership/activator.ts and stepping-down.ts state the order of the steps.
  */
@@ -47,6 +49,7 @@ const STOP_TIMEOUT_MS = 3_000;
 export class ClusterService implements CopyRequests {
   readonly #host: string;
   readonly #register: Register;
+  readonly #announcements: ClusterServiceOptions['announcements'];
   readonly #session: NodeSession;
   readonly #activator: Activator;
   readonly #care: ActiveMonitor;
@@ -74,6 +77,7 @@ export class ClusterService implements CopyRequests {
     checkTiming(options.timing);
     this.#host = options.host;
     this.#register = options.register;
+    this.#announcements = options.announcements;
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#onEvicted = options.onEvicted;
@@ -132,10 +136,10 @@ export class ClusterService implements CopyRequests {
   start(): void {
     const { watchMs, renewalMs } = this.#timing;
     const common = { clock: this.#clock, logger: this.#logger };
-    this.#loops = [
-      runPeriodically({ ...common, name: 'watch', intervalMs: watchMs }, () => this.#watch()),
-      runPeriodically({ ...common, name: 'renew', intervalMs: renewalMs }, () => this.#renewal.renew()),
-    ];
+    const watch = runPeriodically({ ...common, name: 'watch', intervalMs: watchMs }, () => this.#watch());
+    const renew = runPeriodically({ ...common, name: 'renew', intervalMs: renewalMs }, () => this.#renewal.renew());
+    this.#loops = [watch, renew];
+    this.#announcements?.onNews(() => watch.trigger());
   }
 
   /**
@@ -155,6 +159,7 @@ export class ClusterService implements CopyRequests {
 
   /** Polls the register and renews the lease now, because the register has changed or a caller waits for it. */
   nudge(): void {
+    this.#announcements?.requestRead();
     for (const loop of this.#loops) loop.trigger();
   }
 

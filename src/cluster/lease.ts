@@ -32,6 +32,11 @@ export function wallOffsetMs(reading: ClockReading): number {
   return reading.wallMs - reading.monotonicMs;
 }
 
+/** By either clock: on a machine that was frozen or reverted only the wall clock jumps. */
+export function elapsedMs(from: ClockReading, to: ClockReading): number {
+  return Math.max(to.monotonicMs - from.monotonicMs, Math.abs(to.wallMs - from.wallMs));
+}
+
 export class LeaseHolder {
   readonly #clockJumpMs: number;
   readonly #leaseMs: number;

@@ -3,6 +3,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Problem } from '../base/problem.ts';
 import type { AddressPort } from './addresses/address-manager.ts';
+import type { Announcements } from './heartbeat/announcements.ts';
 import type { FenceHost } from './ownership/fencing.ts';
 import type { OverloadReport } from './ownership/overload-watch.ts';
 import type { SoftwareFormats } from './register/format-level.ts';
@@ -13,6 +14,8 @@ import type { ClusterTiming } from './timing.ts';
 export interface ClusterServiceOptions {
   readonly host: string;
   readonly register: Register;
+  /** Those that `register` uses. Absent: this host has no heartbeats. */
+  readonly announcements?: Announcements | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly timing: ClusterTiming;

@@ -12,6 +12,7 @@ import { isProblem, messageOf } from '../base/problem.ts';
 import { type Channel, silenceReasons } from '../base/wire/network.ts';
 import type { AddressPort } from '../cluster/addresses/address-manager.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
+import { Announcements } from '../cluster/heartbeat/announcements.ts';
 import { forgetOldRecords } from '../cluster/join/join-records.ts';
 import { RegisterChangeDetector } from '../cluster/register/change-detector.ts';
 import { formatRange, softwareName } from '../cluster/register/format-level.ts';
@@ -137,7 +138,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const { local, register, keptRegister } = votes;
   const onPeeked = peekListener(onNews, () => tasks);
   const hooks = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
-  const cluster: ClusterService = openClusterService(parts, register, hooks);
+  const cluster: ClusterService = openClusterService(parts, votes, hooks);
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
   const jobs = new JobSupervisor({ config, dataFolder, register, clock: machineClock, logger });
   for (const part of [copies, jobs]) onLost.push((peer, name) => part.networkLost(peer, name));
@@ -311,9 +312,11 @@ function openRegister(
 ) {
   const onLost: OnNetwork[] = [];
   const onBack: OnNetwork[] = [];
+  const announcements = new Announcements({ host: config.host, clock: machineClock, timing: defaultTiming });
   const networks = openHostNetworks({
     config,
     dataFolder,
+    announcements,
     logger,
     onLost: notifyAll(onLost),
     onBack: notifyAll(onBack),
@@ -333,17 +336,18 @@ function openRegister(
     config,
     dataFolder,
     links,
+    announcements,
     onChange,
     clock: machineClock,
     random: machineRandom,
     logger,
   });
-  return { network, networks, onLost, onBack, links, ...votes };
+  return { network, networks, onLost, onBack, links, announcements, ...votes };
 }
 
 function openClusterService(
   { config, logger, fail }: HostParts,
-  register: Register,
+  { register, announcements }: Pick<ClusterServiceOptions, 'register' | 'announcements'>,
   {
     addresses,
     ...listeners
@@ -352,6 +356,7 @@ function openClusterService(
   return new ClusterService({
     host: config.host,
     register,
+    announcements,
     clock: machineClock,
     logger,
     timing: defaultTiming,

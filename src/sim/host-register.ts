@@ -2,6 +2,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { Network } from '../base/wire/network.ts';
+import type { Announcements } from '../cluster/heartbeat/announcements.ts';
 import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
 import type { EtcdAccess } from '../cluster/quorum/etcd-votes.ts';
 import type { Decide, Register } from '../cluster/register/register.ts';
@@ -20,6 +21,7 @@ export interface HostRegisterOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly own: SimulatedVote;
+  readonly announcements: Announcements;
   readonly disk: SimulatedDisk;
   readonly process: SimulatedProcess;
   /** The host, whose service says how long requests may take. */
@@ -48,6 +50,7 @@ export function openHostRegister(options: HostRegisterOptions): {
     timeoutScale,
     logger: host.story.logger(name),
     rules: ports.voteComparison,
+    announcements: options.announcements,
   };
   const acceptorSet = host.movingVotes?.open({ ...user, etcd: etcdAccess(options) });
   const held = acceptorSet && host.etcd && heldToItsWord(acceptorSet, host);

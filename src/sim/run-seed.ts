@@ -113,7 +113,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     ...(world === undefined ? planStartChecks(seed, truncation) : {}),
     timing: scaledTiming(defaultTiming, life.slowness),
     channelPace: scaledPace(life.slowness),
-    // Heartbeats keep their pace: over hours they would be most of what happens.
+    // A run of hours has no heartbeats, which several networks need.
     ...(life.slowness > 1 ? { networks: ['Public'] } : {}),
     ...(bug === undefined ? {} : { ports: bug.ports }),
     ...(hasArchive ? { archive: planArchive(seed, life) } : {}),

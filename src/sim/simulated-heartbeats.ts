@@ -1,7 +1,8 @@
-/** A simulated node's heartbeats, where it has more than one network: the production code over simulated datagrams. */
+/** A simulated node's heartbeats: the production code over simulated datagrams. */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
+import type { Announcements } from '../cluster/heartbeat/announcements.ts';
 import { HEARTBEAT_KEY_BYTES } from '../cluster/heartbeat/heartbeat-codec.ts';
 import { isLoss } from '../cluster/heartbeat/heartbeat-link.ts';
 import { Heartbeats } from '../cluster/heartbeat/heartbeats.ts';
@@ -16,6 +17,7 @@ export interface SimulatedHeartbeatsOptions {
   readonly nodes: readonly string[];
   readonly network: SimulatedNetwork;
   readonly process: SimulatedProcess;
+  readonly announcements: Announcements;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

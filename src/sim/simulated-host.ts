@@ -8,9 +8,12 @@ import type { Problem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
+import { hostOf } from '../cluster/copy-name.ts';
+import { Announcements } from '../cluster/heartbeat/announcements.ts';
 import type { Heartbeats } from '../cluster/heartbeat/heartbeats.ts';
 import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
 import type { Register } from '../cluster/register/register.ts';
+import { defaultTiming } from '../cluster/timing.ts';
 import { stepAcceptor } from '../cluster/votes/acceptor-state.ts';
 import type { Copy } from '../replication/copy.ts';
 import type { Serving } from '../replication/copy-options.ts';
@@ -155,7 +158,8 @@ export class SimulatedHost {
     const service = new SimulatedProcess(`${this.name}/service`);
     this.#service = service;
     const clock = this.#clockOf(service);
-    this.#heartbeats = this.#startHeartbeats(service);
+    const announcements = new Announcements({ host: this.name, clock, timing: this.#options.timing });
+    this.#heartbeats = this.#startHeartbeats(service, announcements);
     const port = network.of(this.name, service, this.#isDown);
     const step = ports.wrapStep?.(stepAcceptor) ?? stepAcceptor;
     const vote = new SimulatedVote(new PortDisk({ disk: this.disk, process: service, root: VOTE_FOLDER }), {
@@ -168,7 +172,8 @@ export class SimulatedHost {
     const clusterService = new ClusterService({
       ...(addresses && { addresses }),
       host: this.name,
-      register: this.#register(service, vote),
+      register: this.#register(service, vote, announcements),
+      announcements,
       clock,
       logger: story.logger(this.name),
       timing: this.#options.timing,
@@ -213,18 +218,22 @@ export class SimulatedHost {
   }
 
   readonly #isDown = (peer: string, name: string): boolean => this.#heartbeats?.isDown(peer, name) ?? false;
-  #startHeartbeats(process: SimulatedProcess): Heartbeats | undefined {
-    const { network, copies, story } = this.#options;
-    if (network.names.length === 1) return undefined;
+  #startHeartbeats(process: SimulatedProcess, own: Announcements): Heartbeats | undefined {
+    const { network, copies, story, timing, ports } = this.#options;
+    // Heartbeats keep their pace, and would be most of what happens in a run of hours. Such a cluster polls.
+    if (timing.renewalMs > defaultTiming.renewalMs) return undefined;
     const random = this.#derivedRandom();
     const common = { process, clock: this.#clockOf(process), random, logger: story.logger(this.name) };
-    return startHeartbeats({ ...common, host: this.name, nodes: copies, network });
+    const announcements = ports.wrapAnnouncements?.(own, { host: this.name, clock: common.clock }) ?? own;
+    const nodes = [...new Set(copies.map(hostOf))];
+    return startHeartbeats({ ...common, host: this.name, nodes, network, announcements });
   }
 
-  #register(service: SimulatedProcess, own: SimulatedVote): Register {
+  #register(service: SimulatedProcess, own: SimulatedVote, announcements: Announcements): Register {
     const network = this.#options.network.of(this.name, service, this.#isDown);
     const common = { host: this.#options, network, clock: this.#clockOf(service), random: this.#derivedRandom(), own };
-    const { register, acceptorSet } = openHostRegister({ ...common, disk: this.disk, process: service, node: this });
+    const parts = { announcements, disk: this.disk, process: service, node: this };
+    const { register, acceptorSet } = openHostRegister({ ...common, ...parts });
     this.acceptorSet = acceptorSet;
     return register;
   }

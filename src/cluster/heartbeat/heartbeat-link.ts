@@ -11,7 +11,7 @@
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { HeartbeatSettings } from '../networks/cluster-network.ts';
-import { NOBODY_HEARD } from './heartbeat-codec.ts';
+import { type Beat, NOBODY_HEARD } from './heartbeat-codec.ts';
 
 /** `starting`: no heartbeat has arrived yet, and it is too early to call the link down. */
 export type LinkState = 'starting' | 'up' | 'one-way' | 'down';
@@ -41,6 +41,8 @@ export class HeartbeatLink {
   #greetingRun = NOBODY_HEARD;
   #greetedAtMs = Number.NEGATIVE_INFINITY;
   readonly #retiredRuns = new BoundedMap<string, true>(MAX_RETIRED_RUNS);
+  /** The last run of the peer that has sent a summary of the register. */
+  #announcingRun: string | undefined;
   #heardAtMs: number;
   #beatsInRow = 0;
   #state: LinkState = 'starting';
@@ -53,6 +55,11 @@ export class HeartbeatLink {
 
   get state(): LinkState {
     return this.#state;
+  }
+
+  /** Whether the peer's present run sends summaries, and so can read them. */
+  get isAnnouncing(): boolean {
+    return this.#announcingRun === this.#peerRun;
   }
 
   obey(settings: HeartbeatSettings): void {
@@ -71,7 +78,7 @@ export class HeartbeatLink {
     return { sequence: this.#sequence, echo: isGreeting ? this.#greetingRun : NOBODY_HEARD };
   }
 
-  receive(beat: { readonly run: string; readonly echo: string; readonly sequence: number }, nowMs: number): Received {
+  receive(beat: Pick<Beat, 'run' | 'echo' | 'sequence' | 'summary'>, nowMs: number): Received {
     if (this.#retiredRuns.has(beat.run) || beat.run === NOBODY_HEARD) return 'refused';
     if (beat.run === this.#peerRun && beat.sequence <= this.#peerSequence) return 'refused';
     if (beat.echo !== this.#ownRun) {
@@ -81,6 +88,7 @@ export class HeartbeatLink {
     }
     this.#adopt(beat.run);
     this.#peerSequence = beat.sequence;
+    if (beat.summary !== undefined) this.#announcingRun = beat.run;
     this.#heardAtMs = nowMs;
     this.#beatsInRow += 1;
     return 'counted';

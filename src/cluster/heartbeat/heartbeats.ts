@@ -1,12 +1,14 @@
 /**
  * Heartbeats between the hosts, on every network that is not for clients only. They show which network works between
  * which hosts. That serves to choose a connection's network, to drop connections over a lost one early, and for the
- * status. They decide nothing about ownership: a lost packet never causes a failover.
+ * status. They also carry each host's summary of the register (announcements.ts). They decide nothing about ownership:
+ * a lost packet never causes a failover.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { addressOn, type ClusterNetwork, type HeartbeatSettings } from '../networks/cluster-network.ts';
+import type { Announcements, Announcer, RegisterSummary } from './announcements.ts';
 import type { Datagrams } from './datagrams.ts';
 import { encodeBeat, type HeartbeatSecret, parseBeat } from './heartbeat-codec.ts';
 import { HeartbeatLink, type LinkState } from './heartbeat-link.ts';
@@ -24,6 +26,7 @@ export interface HeartbeatsOptions {
   readonly networks: () => readonly ClusterNetwork[];
   readonly secret: HeartbeatSecret;
   readonly datagrams: Datagrams;
+  readonly announcements?: Pick<Announcements, 'own' | 'receive' | 'sendThrough'> | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -42,10 +45,12 @@ interface HeartbeatRoute {
   readonly link: HeartbeatLink;
 }
 
-export class Heartbeats {
+export class Heartbeats implements Announcer {
   readonly #options: HeartbeatsOptions;
   readonly #run: string;
   #ways: readonly HeartbeatRoute[];
+  /** All other hosts, including those that share no network with heartbeats. */
+  #peers: readonly string[];
   #cancels: Cancel[] = [];
   /** Those in use, by the networks on which heartbeats are sent. */
   readonly #settings = new Map<string, HeartbeatSettings>();
@@ -58,6 +63,8 @@ export class Heartbeats {
     this.#options = options;
     this.#run = options.random.bytes(8).toString('hex');
     this.#ways = waysOf(options, this.#run);
+    this.#peers = peersOf(options);
+    options.announcements?.sendThrough(this);
     options.datagrams.onDatagram((network, bytes) => this.#onDatagram(network, bytes));
   }
 
@@ -73,6 +80,7 @@ export class Heartbeats {
       const known = before.find(({ network, peer }) => network.name === way.network.name && peer === way.peer);
       return known === undefined ? way : { ...way, link: known.link };
     });
+    this.#peers = peersOf(this.#options);
     if (!this.#isStarted) return;
     for (const network of new Set(this.#ways.map((way) => way.network))) this.#changeSettings(network);
     this.#startTicking();
@@ -133,6 +141,27 @@ export class Heartbeats {
     return way !== undefined && (way.link.state === 'down' || way.link.state === 'one-way');
   }
 
+  /** One network per peer is enough: the periodic heartbeats repeat the summary on all of them. */
+  announce(): void {
+    if (this.#isStopped) return;
+    const nowMs = this.#options.clock.monotonicMs();
+    for (const peer of this.#peers) {
+      const route = this.#announcingRoute(peer, nowMs);
+      if (route !== undefined) this.#send(route, nowMs, this.#options.announcements?.own);
+    }
+  }
+
+  hearsEveryPeer(): boolean {
+    const nowMs = this.#options.clock.monotonicMs();
+    return this.#peers.every((peer) => this.#announcingRoute(peer, nowMs) !== undefined);
+  }
+
+  #announcingRoute(to: string, nowMs: number): HeartbeatRoute | undefined {
+    return this.#ways.find(
+      ({ peer, link }) => peer === to && link.state === 'up' && link.isAnnouncing && !link.isLate(nowMs),
+    );
+  }
+
   #wayTo(peer: string, network: string): HeartbeatRoute | undefined {
     return this.#ways.find((way) => way.peer === peer && way.network.name === network);
   }
@@ -145,7 +174,7 @@ export class Heartbeats {
     for (const way of this.#ways) {
       if (way.network.name !== network.name) continue;
       if (nowMs - dueMs > intervalMs) way.link.stoodStill(nowMs - dueMs);
-      this.#send(way, nowMs);
+      this.#sendPeriodic(way, nowMs);
       this.#update(way, nowMs);
     }
     const cancel = clock.after(intervalMs, () => {
@@ -155,10 +184,17 @@ export class Heartbeats {
     this.#cancels.push(cancel);
   }
 
-  #send({ network, peer, link }: HeartbeatRoute, nowMs: number): void {
+  /** An earlier version discards a heartbeat with a summary, so a peer gets both kinds until it has sent one itself. */
+  #sendPeriodic(route: HeartbeatRoute, nowMs: number): void {
+    const summary = this.#options.announcements?.own;
+    if (summary !== undefined && !route.link.isAnnouncing) this.#send(route, nowMs, undefined);
+    this.#send(route, nowMs, summary);
+  }
+
+  #send({ network, peer, link }: HeartbeatRoute, nowMs: number, summary: RegisterSummary | undefined): void {
     const { host, secret, datagrams } = this.#options;
     const beat = { from: host, to: peer, network: network.name, run: this.#run, ...link.next(nowMs) };
-    datagrams.send(network.name, peer, encodeBeat(beat, secret));
+    datagrams.send(network.name, peer, encodeBeat(summary === undefined ? beat : { ...beat, summary }, secret));
   }
 
   #update({ network, peer, link }: HeartbeatRoute, nowMs: number): void {
@@ -172,12 +208,12 @@ export class Heartbeats {
   }
 
   #onDatagram(network: string, bytes: Buffer): void {
-    const { host, secret, clock } = this.#options;
+    const { host, secret, clock, announcements } = this.#options;
     const beat = parseBeat(bytes, secret);
     const way = beat && beat.to === host && beat.network === network ? this.#wayTo(beat.from, network) : undefined;
-    if (beat === undefined || way === undefined || way.link.receive(beat, clock.monotonicMs()) === 'refused') {
-      this.#refused += 1;
-    }
+    const received = (beat && way?.link.receive(beat, clock.monotonicMs())) ?? 'refused';
+    if (received === 'refused') this.#refused += 1;
+    if (received === 'counted' && beat?.summary !== undefined) announcements?.receive(beat.from, beat.summary);
   }
 }
 
@@ -189,6 +225,11 @@ function patientFor(one: HeartbeatSettings, other: HeartbeatSettings): Heartbeat
   const intervalMs = Math.min(one.intervalMs, other.intervalMs);
   const toleranceMs = Math.max(one.intervalMs * one.toleratedMissed, other.intervalMs * other.toleratedMissed);
   return { intervalMs, toleratedMissed: Math.ceil(toleranceMs / intervalMs) };
+}
+
+function peersOf({ host, networks }: HeartbeatsOptions): readonly string[] {
+  const hosts = new Set(networks().flatMap(({ addresses }) => Object.keys(addresses)));
+  return [...hosts].filter((peer) => peer !== host);
 }
 
 function waysOf({ host, networks, clock }: HeartbeatsOptions, run: string): readonly HeartbeatRoute[] {

@@ -17,6 +17,7 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { EtcdRegister } from '../etcd/etcd-register.ts';
+import type { Announcements } from '../heartbeat/announcements.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
 import { askRegister } from '../register/change-register.ts';
 import type {
@@ -85,6 +86,7 @@ export interface AcceptorSetOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly rules?: ComparisonRules | undefined;
+  readonly announcements?: Announcements | undefined;
 }
 
 /** A vote of the present set that is admitted again, and the incarnation at which it was found. */

@@ -50,8 +50,8 @@ export interface ChangeOptions {
 export interface PeekOptions {
   readonly timeoutMs: number;
   /**
-   * The host that polls several times a second. It may be served from a watch, up to a second old. It depends on the
-   * leases of the hosts that own its storage groups and addresses.
+   * The host that polls several times a second. It may be served from a watch or from heartbeats, up to a second old.
+   * It depends on the leases of the hosts that own its storage groups and addresses.
    */
   readonly watcher?: string;
 }

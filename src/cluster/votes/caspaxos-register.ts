@@ -28,6 +28,8 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import type { Announcements } from '../heartbeat/announcements.ts';
+import { readClock } from '../lease.ts';
 import {
   CONFLICT_BACKOFF_FIRST_MS,
   CONFLICT_BACKOFF_MAX_MS,
@@ -38,7 +40,7 @@ import {
   MAX_VOTE_WAIT_MS,
   MAX_WAITING_CHANGES,
 } from '../limits.ts';
-import type { ChangeOutcome, Decide, PeekedDocument, Register } from '../register/register.ts';
+import type { ChangeOutcome, Decide, PeekedDocument, PeekOptions, Register } from '../register/register.ts';
 import { member } from '../register/register-document.ts';
 import { encodeRegisterValue, parseRegisterValue, type RegisterValue } from '../register/register-value.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
@@ -46,6 +48,7 @@ import { type Accepted, type Acceptor, type Ballot, highestAccepted } from './ac
 import { quorumRound } from './quorum-round.ts';
 import { type Prepare, RollbackGuard } from './rollback-guard.ts';
 import { type ComparisonRules, comparisonRules } from './vote-comparison.ts';
+import { WatchCache } from './watch-cache.ts';
 import { WatchedAcceptor } from './watched-acceptor.ts';
 
 export interface CasPaxosOptions {
@@ -59,6 +62,8 @@ export interface CasPaxosOptions {
   /** Whether a vote has reported a newer vote set. Votes that still accept this set may have been rolled back. */
   readonly isReplaced?: () => boolean;
   readonly rules?: ComparisonRules | undefined;
+  /** Those of the host that `proposer` names. Absent: every poll reads the votes. */
+  readonly announcements?: Announcements | undefined;
 }
 
 interface Call {
@@ -84,6 +89,7 @@ export class CasPaxosRegister implements Register {
   readonly #random: Random;
   readonly #rules: ComparisonRules;
   readonly #guard: RollbackGuard;
+  readonly #cache: WatchCache | undefined;
   readonly #logger: Logger | undefined;
   readonly #isReplaced: () => boolean;
   #ballotCounter = 0;
@@ -101,12 +107,13 @@ export class CasPaxosRegister implements Register {
     const names = new Set(options.acceptors.map((acceptor) => acceptor.name));
     assert(names.size > 0 && names.size <= MAX_ACCEPTORS, 'A register has acceptors, and not too many');
     assert(names.size === options.acceptors.length, 'Two acceptors of one name would count as two votes');
-    const { clock, logger, rules = comparisonRules, isReplaced = () => false } = options;
+    const { clock, logger, announcements, rules = comparisonRules, isReplaced = () => false } = options;
     const acceptors = options.acceptors.map(
       (acceptor) => new WatchedAcceptor(acceptor, clock, () => this.#onRollback(acceptor.name)),
     );
     this.#acceptors = acceptors;
     this.#guard = new RollbackGuard({ acceptors, read: (accepted) => this.#read(accepted), rules, clock, logger });
+    this.#cache = announcements && new WatchCache({ host: options.proposer, announcements, acceptors, clock });
     this.#rules = rules;
     this.#logger = logger;
     this.#isReplaced = isReplaced;
@@ -129,14 +136,19 @@ export class CasPaxosRegister implements Register {
     const patienceMs = Math.min(options.timeoutMs / 2, MAX_VOTE_WAIT_MS);
     const call = { decide, deadlineMs, patienceMs, writes: new Set<string>(), conflicts: 0 };
     try {
-      return await this.#changes.run(() => this.#change(call));
+      const outcome = await this.#changes.run(() => this.#change(call));
+      if (outcome.kind === 'unknown' || outcome.kind === 'unavailable') this.#cache?.noteFailure();
+      return outcome;
     } finally {
       this.#waiting--;
     }
   }
 
-  async peek(options: { timeoutMs: number }): Promise<PeekedDocument | undefined> {
-    const deadlineMs = this.#clock.monotonicMs() + options.timeoutMs;
+  async peek({ timeoutMs, watcher }: PeekOptions): Promise<PeekedDocument | undefined> {
+    const cached = watcher === undefined ? undefined : this.#cache?.current();
+    if (cached !== undefined) return { document: cached };
+    const sent = readClock(this.#clock);
+    const deadlineMs = sent.monotonicMs + timeoutMs;
     const survey = this.#guard.beginPeek();
     const round = await quorumRound(
       this.#acceptors,
@@ -147,7 +159,10 @@ export class CasPaxosRegister implements Register {
       this.#clock,
     );
     const highest = round.hasMajority ? highestAccepted(round.yes) : undefined;
-    return highest && { document: this.#parse(highest.value).document };
+    const document = highest && this.#parse(highest.value).document;
+    if (document === undefined) this.#cache?.noteFailure();
+    else this.#cache?.noteRead(document, sent);
+    return document && { document };
   }
 
   async #change(call: Call): Promise<ChangeOutcome> {
@@ -238,6 +253,7 @@ export class CasPaxosRegister implements Register {
     newWrite?: string,
   ): Promise<AttemptOutcome> {
     const text = encodeRegisterValue(value);
+    const sent = readClock(this.#clock);
     const round = await quorumRound(
       this.#acceptors,
       async (acceptor) => {
@@ -251,6 +267,7 @@ export class CasPaxosRegister implements Register {
     this.#fastForward(round.no);
     if (round.hasMajority) {
       this.#guard.noteDecided({ ballot, value: text });
+      this.#cache?.noteDecided(this.#parse(text).document, sent);
       return { kind, document: value.document };
     }
     if (newWrite !== undefined && round.yes.length + round.silent === 0) call.writes.delete(newWrite);
@@ -267,7 +284,7 @@ export class CasPaxosRegister implements Register {
     }
   }
 
-  /** Caches the last value, because a watcher reads the same text several times a second. */
+  /** Caches the last value, because votes and consecutive rounds return the same text. */
   #parse(text: string): RegisterValue {
     if (this.#lastParsed?.text !== text) this.#lastParsed = { text, value: parseRegisterValue(text) };
     this.#guard.noteValue(this.#lastParsed.value);
@@ -279,7 +296,8 @@ export class CasPaxosRegister implements Register {
   }
 
   #nextBallot(): Ballot {
-    this.#ballotCounter = Math.max(this.#ballotCounter, this.#guard.highestCounter) + ballotLeap(this.#lostRounds);
+    const highest = this.#guard.highestCounter + (this.#cache?.unreadVersions ?? 0);
+    this.#ballotCounter = Math.max(this.#ballotCounter, highest) + ballotLeap(this.#lostRounds);
     assert(this.#ballotCounter <= MAX_BALLOT_COUNTER, 'Ballots are not used up');
     return { counter: this.#ballotCounter, proposer: this.#ballotName };
   }

@@ -1,12 +1,12 @@
 /**
  * Whether one proposer may rely on one vote without hearing all the others (V1 in docs/internals/failover-protocol.md).
  *
- * A vote cannot tell that it was rolled back. A proposer that watches it can: every host reads every vote several times
+ * A vote cannot tell that it was rolled back. A proposer that watches it can: every node asks every vote more than once
  * a second, and sees its ballots go back. So a vote is trusted from a comparison with the others until the observation
  * is interrupted. This covers a restart of either side, a partition, and a snapshot with memory, which has no start.
  */
 import type { Clock } from '../../base/clock.ts';
-import { type ClockReading, readClock } from '../lease.ts';
+import { type ClockReading, elapsedMs, readClock } from '../lease.ts';
 import { MAX_UNOBSERVED_VOTE_MS } from '../limits.ts';
 
 export class VoteTrust {
@@ -62,9 +62,4 @@ export class VoteTrust {
       if (doubts === this.#doubts) this.#isTrusted = true;
     };
   }
-}
-
-/** By either clock: on a machine that was frozen or reverted only the wall clock jumps. */
-function elapsedMs(from: ClockReading, to: ClockReading): number {
-  return Math.max(to.monotonicMs - from.monotonicMs, Math.abs(to.wallMs - from.wallMs));
 }

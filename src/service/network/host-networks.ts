@@ -4,6 +4,7 @@
  */
 import type { Cancel } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Announcements } from '../../cluster/heartbeat/announcements.ts';
 import { isLoss, type LinkState } from '../../cluster/heartbeat/heartbeat-link.ts';
 import { Heartbeats, type LinkStatus } from '../../cluster/heartbeat/heartbeats.ts';
 import { type HostConfig, hostEntry, networksOf } from '../../platform/config/config.ts';
@@ -29,6 +30,7 @@ export interface HostNetworks {
 export function openHostNetworks(options: {
   readonly config: HostConfig;
   readonly dataFolder: string;
+  readonly announcements: Announcements;
   readonly logger: Logger;
   readonly onLost: (peer: string, network: string) => void;
   /** It was lost, and has worked for a while since. */
@@ -48,6 +50,7 @@ export function openHostNetworks(options: {
     networks,
     secret: { clusterId: config.cluster.id, key },
     datagrams,
+    announcements: options.announcements,
     clock: machineClock,
     random: machineRandom,
     logger,

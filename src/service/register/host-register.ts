@@ -4,6 +4,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { EtcdSpaceReport } from '../../cluster/etcd/etcd-space.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
+import type { Announcements } from '../../cluster/heartbeat/announcements.ts';
 import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { RegisterChangeDetector } from '../../cluster/register/change-detector.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -24,6 +25,7 @@ export interface HostRegisterOptions {
   readonly config: HostConfig;
   readonly dataFolder: string;
   readonly links: HostLinks;
+  readonly announcements: Announcements;
   /** A vote has stopped answering, or answers again. */
   readonly onChange: () => void;
   readonly clock: Clock;
@@ -62,6 +64,7 @@ export function openHostRegister(options: HostRegisterOptions): HostRegister {
     timeoutScale: links.timeoutScale,
     onLearned: (set) => memory.learn(set),
     proposer: config.host,
+    announcements: options.announcements,
     clock,
     random,
     logger,

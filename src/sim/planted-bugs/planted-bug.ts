@@ -10,6 +10,7 @@ import type { AddressPort } from '../../cluster/addresses/address-manager.ts';
 import type { CopyControl, CopyRequests } from '../../cluster/copy-control.ts';
 import type { Etcd } from '../../cluster/etcd/etcd.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
+import type { Announcements } from '../../cluster/heartbeat/announcements.ts';
 import type { FenceHost } from '../../cluster/ownership/fencing.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { StandbyLag } from '../../cluster/register/register-document.ts';
@@ -51,6 +52,8 @@ export interface BugPorts {
   /** How a proposer compares votes that may have been rolled back. */
   readonly voteComparison?: ComparisonRules;
   readonly wrapRegister?: (register: Register, place: PortPlace) => Register;
+  /** What the heartbeats send and receive about the register. */
+  readonly wrapAnnouncements?: (announcements: Announcements, place: PortPlace) => Announcements;
   readonly wrapEtcd?: (etcd: Etcd, place: PortPlace) => Etcd;
   /** What a host keeps of the register in etcd. */
   readonly wrapMemory?: (memory: RegisterMemory) => RegisterMemory;

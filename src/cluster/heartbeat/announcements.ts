@@ -1,0 +1,113 @@
+/**
+ * What the hosts announce about the register in their heartbeats (C18): this host's summary, and the last one of each
+ * peer. It connects the register (votes/watch-cache.ts), the heartbeats and the cluster service, which are created
+ * separately. An announcement saves a watcher a read. It is never the reason for a change.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { ClusterTiming } from '../timing.ts';
+
+export interface RegisterSummary {
+  /** Of the newest document that the sender knows. */
+  readonly version: number;
+  /** Of that document without its version and lease counters, so a renewal alone does not change it. */
+  readonly checksum: number;
+  /** The sender's last renewal that the register confirmed. Both are 0 if there is none. */
+  readonly incarnation: number;
+  readonly lease: number;
+}
+
+export interface Announced extends RegisterSummary {
+  /** When this lease counter first arrived, on the monotonic clock. */
+  readonly renewedMs: number;
+  readonly receivedMs: number;
+}
+
+export interface Announcer {
+  /** Sends a heartbeat to every peer now. */
+  announce(): void;
+  /** Whether every other host of the cluster sends timely heartbeats with a summary. */
+  hearsEveryPeer(): boolean;
+}
+
+export interface AnnouncementsOptions {
+  readonly host: string;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly timing: Pick<ClusterTiming, 'renewalMs' | 'watchMs'>;
+}
+
+export class Announcements {
+  readonly timing: AnnouncementsOptions['timing'];
+  readonly #host: string;
+  readonly #clock: AnnouncementsOptions['clock'];
+  readonly #byHost = new Map<string, Announced>();
+  #announcer: Announcer | undefined;
+  #onNews: () => void = () => undefined;
+  #readDueMs = Number.NEGATIVE_INFINITY;
+
+  constructor({ host, clock, timing }: AnnouncementsOptions) {
+    this.timing = timing;
+    this.#host = host;
+    this.#clock = clock;
+  }
+
+  /** This host is included, so its own failing renewals count like those of a peer. */
+  get byHost(): ReadonlyMap<string, Announced> {
+    return this.#byHost;
+  }
+
+  /** Undefined below format level 8, and before the first read. */
+  get own(): RegisterSummary | undefined {
+    return this.#byHost.get(this.#host);
+  }
+
+  get hearsEveryPeer(): boolean {
+    return this.#announcer?.hearsEveryPeer() ?? false;
+  }
+
+  /** A read that was sent until this time must be repeated. */
+  get readDueMs(): number {
+    return this.#readDueMs;
+  }
+
+  requestRead(): void {
+    this.#readDueMs = this.#clock.monotonicMs();
+  }
+
+  sendThrough(announcer: Announcer): void {
+    this.#announcer = announcer;
+  }
+
+  /** One listener. It is called when a peer announces a renewal or a change. */
+  onNews(listener: () => void): void {
+    this.#onNews = listener;
+  }
+
+  /** This host has read the register. The next periodic heartbeat carries the result. */
+  noteRead({ version, checksum }: Pick<RegisterSummary, 'version' | 'checksum'>): void {
+    const { incarnation = 0, lease = 0 } = this.own ?? {};
+    this.#store(this.#host, { version, checksum, incarnation, lease });
+  }
+
+  /** The register has confirmed a change of this host. */
+  noteDecided(summary: RegisterSummary): void {
+    if (this.#store(this.#host, summary)) this.#announcer?.announce();
+  }
+
+  /** A lower version was overtaken on another network. If it persists, the peer was restarted or rolled back. */
+  receive(peer: string, summary: RegisterSummary): void {
+    const known = this.#byHost.get(peer);
+    const isRecent = known !== undefined && this.#clock.monotonicMs() - known.receivedMs < this.timing.renewalMs;
+    if (isRecent && summary.version < known.version) return;
+    if (this.#store(peer, summary)) this.#onNews();
+  }
+
+  /** True if the summary shows a renewal or a change. */
+  #store(host: string, { version, checksum, incarnation, lease }: RegisterSummary): boolean {
+    const receivedMs = this.#clock.monotonicMs();
+    const known = this.#byHost.get(host);
+    const isSameLease = known?.incarnation === incarnation && known.lease === lease;
+    const renewedMs = isSameLease ? known.renewedMs : receivedMs;
+    this.#byHost.set(host, { version, checksum, incarnation, lease, renewedMs, receivedMs });
+    return !isSameLease || known.checksum !== checksum;
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * Serves a watcher's polls from the last document that this host has read or decided, for as long as the heartbeats
+ * show that only leases have changed (C18). It also makes this host's summary for the heartbeats. It does for votes
+ * what etcd/key-watches.ts does for etcd.
+ */
+import { crc32 } from '../../base/checksum.ts';
+import type { Clock } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { reasonToRead, withAnnouncedRenewals } from '../decisions/watch.ts';
+import type { Announcements } from '../heartbeat/announcements.ts';
+import { type ClockReading, elapsedMs, readClock } from '../lease.ts';
+import { MAX_BALLOT_LEAP } from '../limits.ts';
+import { formatLevelOf } from '../register/format-level.ts';
+import { member, type RegisterDocument } from '../register/register-document.ts';
+import type { WatchedAcceptor } from './watched-acceptor.ts';
+
+export interface WatchCacheOptions {
+  readonly host: string;
+  readonly announcements: Announcements;
+  readonly acceptors: readonly WatchedAcceptor[];
+  readonly clock: Clock;
+}
+
+interface Cached {
+  readonly document: RegisterDocument;
+  readonly checksum: number;
+  readonly sent: ClockReading;
+  readonly receivedMs: number;
+}
+
+export class WatchCache {
+  readonly #options: WatchCacheOptions;
+  #cached: Cached | undefined;
+
+  constructor(options: WatchCacheOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined if the register must be read. */
+  current(): RegisterDocument | undefined {
+    const { announcements, acceptors, clock } = this.#options;
+    const { byHost: announced, hearsEveryPeer, timing } = announcements;
+    if (this.#cached === undefined || this.#cached.sent.monotonicMs <= announcements.readDueMs) return undefined;
+    const { document, checksum, sent } = this.#cached;
+    const now = readClock(clock);
+    const nowMs = now.monotonicMs;
+    // A single vote has nothing to be compared with, so reading it would not restore the trust.
+    const areVotesHealthy = acceptors.every(
+      ({ trust, silentSinceMs = nowMs }) =>
+        (trust.isTrusted || acceptors.length === 1) && nowMs - silentSinceMs < timing.watchMs,
+    );
+    const ageMs = elapsedMs(sent, now);
+    const reason = reasonToRead(
+      { document, checksum, ageMs, nowMs, announced, hearsEveryPeer, areVotesHealthy },
+      timing,
+    );
+    return reason === undefined ? withAnnouncedRenewals(document, sent.monotonicMs, announced) : undefined;
+  }
+
+  /** Each announced version has used a ballot. A ballot that ignored them would be refused. */
+  get unreadVersions(): number {
+    const known = this.#cached?.document.version ?? Number.POSITIVE_INFINITY;
+    const unread = [...this.#options.announcements.byHost.values()].map(({ version }) => version - known);
+    return Math.min(Math.max(0, ...unread), MAX_BALLOT_LEAP);
+  }
+
+  /** `sent`: when the request was sent. */
+  noteRead(document: RegisterDocument, sent: ClockReading): void {
+    const cached = this.#store(document, sent);
+    if (cached !== undefined) this.#options.announcements.noteRead({ ...cached, version: document.version });
+  }
+
+  noteDecided(document: RegisterDocument, sent: ClockReading): void {
+    const { announcements, host } = this.#options;
+    const cached = this.#store(document, sent);
+    const { incarnation = 0, lease = 0 } = member(document.nodes, host) ?? {};
+    if (cached !== undefined) announcements.noteDecided({ ...cached, version: document.version, incarnation, lease });
+  }
+
+  /** A request has found no majority, so the next poll must not report one. */
+  noteFailure(): void {
+    this.#options.announcements.requestRead();
+  }
+
+  #store(document: RegisterDocument, sent: ClockReading): Cached | undefined {
+    const known = this.#cached;
+    // Responses may overtake each other. An older version in response to a later request is a rollback.
+    const isOvertaken = known && sent.monotonicMs < known.receivedMs && document.version < known.document.version;
+    if (isOvertaken === true || formatLevelOf(document) < neededLevel.announcements) return undefined;
+    const checksum = document === known?.document ? known.checksum : checksumOf(document);
+    this.#cached = { document, checksum, sent, receivedMs: this.#options.clock.monotonicMs() };
+    return this.#cached;
+  }
+}
+
+/** `document` is as the parser returned it, so its keys have the same order on every host. */
+function checksumOf({ version: _version, nodes, ...rest }: RegisterDocument): number {
+  const steady = Object.entries(nodes).map(([host, { lease: _lease, ...node }]) => [host, node]);
+  return crc32(Buffer.from(JSON.stringify([rest, steady])));
+}
