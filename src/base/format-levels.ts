@@ -146,6 +146,8 @@ export const neededLevel = {
   // [Heartbeats](docs/operations/networks.md#heartbeats) that announce renewals and changes of the register. Below: every
   // node reads the register every 150 ms.
   announcements: 8,
+  // Lease renewals in one round of the votes. Below: each takes two rounds, and twice as many disk syncs.
+  chainedRenewals: 8,
   // [Branches](docs/operations/archive.md#after-a-revert-to-snapshots), checksums and clock readings in the archive.
   // Below: after a revert of all machines the drill fails until a new history is started. A wrong clock can move
   // restore points, and shorten the retention.

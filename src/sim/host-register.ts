@@ -33,7 +33,7 @@ export function openHostRegister(options: HostRegisterOptions): {
   readonly register: Register;
   readonly acceptorSet: AcceptorSet | undefined;
 } {
-  const { host, network, clock, own } = options;
+  const { host, network, clock, own, announcements } = options;
   const { name, votes, identity, ports } = host;
   const timeoutScale = (): number =>
     (options.node.service ?? host).timing.registerTimeoutMs / host.timing.registerTimeoutMs;
@@ -50,12 +50,12 @@ export function openHostRegister(options: HostRegisterOptions): {
     timeoutScale,
     logger: host.story.logger(name),
     rules: ports.voteComparison,
-    announcements: options.announcements,
+    announcements,
   };
   const acceptorSet = host.movingVotes?.open({ ...user, etcd: etcdAccess(options) });
   const held = acceptorSet && host.etcd && heldToItsWord(acceptorSet, host);
   const register = held ?? acceptorSet ?? new CasPaxosRegister({ ...user, acceptors, proposer: name });
-  return { register: ports.wrapRegister?.(register, { host: name, clock }) ?? register, acceptorSet };
+  return { register: ports.wrapRegister?.(register, { host: name, clock, announcements }) ?? register, acceptorSet };
 }
 
 function etcdAccess({

@@ -218,13 +218,12 @@ export class SimulatedHost {
   }
 
   readonly #isDown = (peer: string, name: string): boolean => this.#heartbeats?.isDown(peer, name) ?? false;
-  #startHeartbeats(process: SimulatedProcess, own: Announcements): Heartbeats | undefined {
-    const { network, copies, story, timing, ports } = this.#options;
+  #startHeartbeats(process: SimulatedProcess, announcements: Announcements): Heartbeats | undefined {
+    const { network, copies, story, timing } = this.#options;
     // Heartbeats keep their pace, and would be most of what happens in a run of hours. Such a cluster polls.
     if (timing.renewalMs > defaultTiming.renewalMs) return undefined;
     const random = this.#derivedRandom();
     const common = { process, clock: this.#clockOf(process), random, logger: story.logger(this.name) };
-    const announcements = ports.wrapAnnouncements?.(own, { host: this.name, clock: common.clock }) ?? own;
     const nodes = [...new Set(copies.map(hostOf))];
     return startHeartbeats({ ...common, host: this.name, nodes, network, announcements });
   }

@@ -36,8 +36,10 @@ export function reasonToRead(
   if ([...announced.values()].some((each) => each.version >= document.version && each.checksum !== checksum))
     return 'changed';
   // The margin is below one poll, so a renewal whose announcement is lost is still seen about as early as by polling.
-  const isRenewing = (host: string): boolean =>
-    nowMs - (announced.get(host)?.renewedMs ?? Number.NEGATIVE_INFINITY) < renewalMs + watchMs / 4;
+  const isRenewing = (host: string): boolean => {
+    const last = announced.get(host);
+    return last !== undefined && !last.isLate && nowMs - last.renewedMs < renewalMs + watchMs / 4;
+  };
   return leaseHolders(document).every(isRenewing) ? undefined : 'renewal-overdue';
 }
 

@@ -4,6 +4,7 @@
  * separately. An announcement saves a watcher a read. It is never the reason for a change.
  */
 import type { Clock } from '../../base/clock.ts';
+import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 
 export interface RegisterSummary {
@@ -19,8 +20,12 @@ export interface RegisterSummary {
 export interface Announced extends RegisterSummary {
   /** When this lease counter first arrived, on the monotonic clock. */
   readonly renewedMs: number;
+  /** A read had shown this counter before it arrived. A slow heartbeat says nothing about the present. */
+  readonly isLate: boolean;
   readonly receivedMs: number;
 }
+
+type KnownDocument = Pick<RegisterDocument, 'version' | 'nodes'>;
 
 export interface Announcer {
   /** Sends a heartbeat to every peer now. */
@@ -40,6 +45,7 @@ export class Announcements {
   readonly #host: string;
   readonly #clock: AnnouncementsOptions['clock'];
   readonly #byHost = new Map<string, Announced>();
+  #readNodes: RegisterDocument['nodes'] = {};
   #announcer: Announcer | undefined;
   #onNews: () => void = () => undefined;
   #readDueMs = Number.NEGATIVE_INFINITY;
@@ -83,14 +89,17 @@ export class Announcements {
   }
 
   /** This host has read the register. The next periodic heartbeat carries the result. */
-  noteRead({ version, checksum }: Pick<RegisterSummary, 'version' | 'checksum'>): void {
+  noteRead({ version, nodes }: KnownDocument, checksum: number): void {
     const { incarnation = 0, lease = 0 } = this.own ?? {};
     this.#store(this.#host, { version, checksum, incarnation, lease });
+    this.#readNodes = nodes;
   }
 
   /** The register has confirmed a change of this host. */
-  noteDecided(summary: RegisterSummary): void {
-    if (this.#store(this.#host, summary)) this.#announcer?.announce();
+  noteDecided({ version, nodes }: KnownDocument, checksum: number): void {
+    const { incarnation = 0, lease = 0 } = member(nodes, this.#host) ?? {};
+    if (this.#store(this.#host, { version, checksum, incarnation, lease })) this.#announcer?.announce();
+    this.#readNodes = nodes;
   }
 
   /** A lower version was overtaken on another network. If it persists, the peer was restarted or rolled back. */
@@ -106,8 +115,10 @@ export class Announcements {
     const receivedMs = this.#clock.monotonicMs();
     const known = this.#byHost.get(host);
     const isSameLease = known?.incarnation === incarnation && known.lease === lease;
-    const renewedMs = isSameLease ? known.renewedMs : receivedMs;
-    this.#byHost.set(host, { version, checksum, incarnation, lease, renewedMs, receivedMs });
+    const read = member(this.#readNodes, host);
+    const arrival = { renewedMs: receivedMs, isLate: read?.incarnation === incarnation && read.lease >= lease };
+    const { renewedMs, isLate } = isSameLease ? known : arrival;
+    this.#byHost.set(host, { version, checksum, incarnation, lease, renewedMs, isLate, receivedMs });
     return !isSameLease || known.checksum !== checksum;
   }
 }

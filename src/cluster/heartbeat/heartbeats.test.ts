@@ -6,6 +6,8 @@ import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { type ClusterNetwork, defaultHeartbeat } from '../networks/cluster-network.ts';
+import { defaultTiming } from '../timing.ts';
+import { Announcements } from './announcements.ts';
 import { type Beat, encodeBeat, parseBeat } from './heartbeat-codec.ts';
 import { isLoss } from './heartbeat-link.ts';
 import { Heartbeats } from './heartbeats.ts';
@@ -35,11 +37,12 @@ class World {
     this.#seed = seed;
   }
 
-  host(name: string): Heartbeats {
+  host(name: string, announcements?: Announcements): Heartbeats {
     const heartbeats = new Heartbeats({
       host: name,
       networks: () => this.networks,
       secret,
+      announcements,
       datagrams: this.wire.of(name),
       clock: {
         monotonicMs: () => this.clock.monotonicMs() + this.stunnedMs,
@@ -88,6 +91,55 @@ test('heartbeats: one network cut: down within the tolerance, the other stays up
   assert.equal(states(a)['Private'], 'down');
   await world.clock.advance(1_500);
   assert.equal(states(a)['Private'], 'up');
+});
+
+const summary = { version: 2 ** 40, checksum: 0xffff_ffff, incarnation: 3, lease: 40 };
+
+function announcing(world: World, host: string): Announcements {
+  const announcements = new Announcements({ host, clock: world.clock, timing: defaultTiming });
+  announcements.noteRead({ version: 1, nodes: {} }, 1);
+  world.host(host, announcements);
+  return announcements;
+}
+
+test('heartbeats: a change is announced at once, on one network; a replayed or overtaken one is ignored', async () => {
+  const world = new World();
+  const [a, b] = [announcing(world, 'a'), announcing(world, 'b')];
+  await world.clock.advance(2_000);
+  assert.ok(a.hearsEveryPeer && b.hearsEveryPeer);
+  const before = world.wire.sent.length;
+  const renew = (version: number, lease: number) =>
+    a.noteDecided({ version, nodes: { a: { incarnation: 3, lease } } }, summary.checksum);
+  renew(summary.version, 40);
+  assert.partialDeepStrictEqual(b.byHost.get('a'), summary);
+  const [datagram, ...others] = world.wire.sent.slice(before);
+  assert.ok(datagram !== undefined && others.length === 0);
+  renew(summary.version + 1, 41);
+  b.receive('a', summary);
+  assert.equal(b.byHost.get('a')?.lease, 41);
+  const renewedMs = world.clock.monotonicMs();
+  await world.clock.advance(1_000);
+  world.wire.inject(datagram.network, 'b', datagram.bytes);
+  assert.partialDeepStrictEqual(b.byHost.get('a'), { lease: 41, renewedMs }, 'a repeated counter is no renewal');
+});
+
+test('heartbeats: a peer that sends no summary, as an earlier version: it gets plain ones, and is not relied on', async () => {
+  const world = new World();
+  const a = announcing(world, 'a');
+  world.host('b');
+  await world.clock.advance(2_000);
+  const ofFormat = (format: number) => world.wire.sent.filter(({ to, bytes }) => to === 'b' && bytes[4] === format);
+  assert.equal(ofFormat(1).length, ofFormat(2).length);
+  assert.equal(a.hearsEveryPeer, false);
+});
+
+test('heartbeats: a host that is only on a network without heartbeats: not every peer is heard', async () => {
+  const world = new World();
+  const withThird = { ...addresses, c: '10.0.0.3' };
+  world.networks = networks.map((each) => (each.role === 'public' ? { ...each, addresses: withThird } : each));
+  const [a] = [announcing(world, 'a'), announcing(world, 'b')];
+  await world.clock.advance(2_000);
+  assert.equal(a?.hearsEveryPeer, false);
 });
 
 // Who began first has greeted the other one, and may not live on that.

@@ -128,14 +128,15 @@ export class AcceptorSet implements Register {
     return this.#present.set.incarnation;
   }
 
-  /** Retries once if the set turned out to be outdated and nothing was written. */
+  /** Retries once if the set turned out to be outdated, and nothing was written or the change is a renewal. */
   async change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome> {
     const used = this.#present;
     const outcome = await used.register.change(decide, options);
-    const last =
-      outcome.kind === 'unavailable' && used !== this.#present
-        ? await this.#present.register.change(decide, options)
-        : outcome;
+    // A renewal without a prepare (V5) learns of the new set only when it writes. Making it twice does no harm.
+    const isRepeatable = outcome.kind === 'unavailable' || (outcome.kind === 'unknown' && options.isRenewal === true);
+    const again =
+      isRepeatable && used !== this.#present ? await this.#present.register.change(decide, options) : outcome;
+    const last = again.kind === 'unavailable' && outcome.kind === 'unknown' ? outcome : again;
     this.#completeIfPending(last);
     if (last.kind === 'changed') this.#present.outdated?.noteDecided(last.document);
     return last;

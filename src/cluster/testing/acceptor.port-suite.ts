@@ -67,6 +67,18 @@ export function acceptorPortSuite(kind: string, makeWorld: () => Promise<Accepto
     assert.deepEqual(await vote.peek({ writes: true }), { kind: 'state', promised: ballot(8), accepted });
   });
 
+  story('a chained accept promises the next ballot, and continues only from that promise (V5)', async (world, vote) => {
+    const chained = { kind: 'accepted', isChained: true };
+    await vote.prepare(ballot(5));
+    assert.deepEqual(await vote.accept(ballot(5), 'five', 'start'), chained);
+    assert.deepEqual((await world.open(identity).peek()).promised, ballot(6));
+    assert.deepEqual(await vote.prepare(ballot(5, 'Z#1')), { kind: 'refused', promised: ballot(6) });
+    assert.deepEqual(await vote.accept(ballot(7), 'skips', 'continue'), { kind: 'refused', promised: ballot(6) });
+    assert.deepEqual(await vote.accept(ballot(6), 'six', 'continue'), chained);
+    await vote.prepare(ballot(8, 'B#1'));
+    assert.equal((await vote.accept(ballot(7), 'seven', 'continue')).kind, 'refused');
+  });
+
   story('a new process finds what the old one promised and accepted', async (world, vote) => {
     await vote.prepare(ballot(5));
     await vote.accept(ballot(5), 'ü "five"\n'.repeat(1000));

@@ -2,7 +2,7 @@
 import { Problem } from '../../base/problem.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
 import { isFields, isVoteSet } from '../register/vote-set.ts';
-import type { AcceptorReply, AcceptorRequest, NotAdmittedReason } from './acceptor.ts';
+import { type AcceptorReply, type AcceptorRequest, type NotAdmittedReason, nextBallot } from './acceptor.ts';
 import { isAccepted, isBallot, isIdentity, isRegisterText } from './acceptor-codec.ts';
 
 /** Throws Problem('AcceptorMessageInvalid'). */
@@ -34,7 +34,7 @@ function isRequest(value: unknown): value is AcceptorRequest {
     case 'invite':
       return isValidRegisterName(value['invitation']);
     case 'accept':
-      return isBallot(value['ballot']) && isRegisterText(value['value']);
+      return isBallot(value['ballot']) && isRegisterText(value['value']) && isOptionalChain(value);
     case 'initialise':
       return isBallot(value['promised']) && isOptionalAccepted(value['accepted']) && isOptionalArrival(value);
     default:
@@ -76,6 +76,12 @@ function isReply(value: unknown): value is AcceptorReply {
 /** Both or neither. */
 function isOptionalArrival({ set, invitation }: Record<string, unknown>): boolean {
   return set === undefined ? invitation === undefined : isVoteSet(set) && isValidRegisterName(invitation);
+}
+
+/** The ballot that a chained accept promises must be valid too, or the vote could not read its own state. */
+function isOptionalChain({ chain, ballot }: Record<string, unknown>): boolean {
+  if (chain === undefined) return true;
+  return (chain === 'start' || chain === 'continue') && isBallot(ballot) && isBallot(nextBallot(ballot));
 }
 
 function isOptionalAccepted(value: unknown): boolean {

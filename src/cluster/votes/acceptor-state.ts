@@ -17,6 +17,7 @@ import {
   compareBallots,
   NO_BALLOT,
   type NotAdmittedReason,
+  nextBallot,
 } from './acceptor.ts';
 
 export interface AcceptorState {
@@ -51,7 +52,7 @@ export function stepAcceptor(state: AcceptorState | undefined, request: Acceptor
   if (request.kind === 'peek') {
     return { state, reply: { kind: 'state', promised: state.promised, accepted: state.accepted } };
   }
-  return request.kind === 'prepare' ? prepare(state, request.ballot) : accept(state, request.ballot, request.value);
+  return request.kind === 'prepare' ? prepare(state, request.ballot) : accept(state, request);
 }
 
 function prepare(state: AcceptorState, ballot: Ballot): AcceptorStep {
@@ -59,10 +60,14 @@ function prepare(state: AcceptorState, ballot: Ballot): AcceptorStep {
   return { state: { ...state, promised: ballot }, reply: { kind: 'promised', accepted: state.accepted } };
 }
 
-function accept(state: AcceptorState, ballot: Ballot, value: string): AcceptorStep {
-  if (compareBallots(ballot, state.promised) < 0) return refuse(state);
-  const next = { ...state, promised: ballot, accepted: { ballot, value } };
-  return { state: next, reply: { kind: 'accepted' } };
+function accept(state: AcceptorState, request: Extract<AcceptorRequest, { kind: 'accept' }>): AcceptorStep {
+  const { ballot, value, chain } = request;
+  const order = compareBallots(ballot, state.promised);
+  // A vote that has lost its promise was rolled back. No prepare shows that to the proposer, so the refusal must.
+  if (order < 0 || (order > 0 && chain === 'continue')) return refuse(state);
+  const accepted = { ballot, value };
+  if (chain === undefined) return { state: { ...state, promised: ballot, accepted }, reply: { kind: 'accepted' } };
+  return { state: { ...state, promised: nextBallot(ballot), accepted }, reply: { kind: 'accepted', isChained: true } };
 }
 
 function initialise(state: AcceptorState | undefined, request: Initialisation): AcceptorStep {

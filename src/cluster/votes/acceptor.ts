@@ -37,9 +37,15 @@ export interface Arrival {
   readonly invitation: string;
 }
 
+/**
+ * Makes an accept also promise `nextBallot(ballot)` (V5). `start` follows a prepare. `continue` uses the promise of the
+ * previous accept, and is refused unless the vote still holds exactly that promise.
+ */
+export type Chain = 'start' | 'continue';
+
 export type AcceptorRequest = { readonly identity: AcceptorIdentity } & (
   | { readonly kind: 'prepare'; readonly ballot: Ballot }
-  | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: string }
+  | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: string; readonly chain?: Chain }
   /** With `writes` the vote first rewrites its state, because a readable disk may refuse writes. */
   | { readonly kind: 'peek'; readonly writes?: boolean }
   /** Writes the first state of a vote that an administrator has declared new. */
@@ -68,7 +74,8 @@ export type AcceptorRequest = { readonly identity: AcceptorIdentity } & (
 
 export type AcceptorReply =
   | { readonly kind: 'promised'; readonly accepted: Accepted | undefined }
-  | { readonly kind: 'accepted' }
+  /** An earlier version ignores `chain`, and omits `isChained`. */
+  | { readonly kind: 'accepted'; readonly isChained?: boolean }
   | { readonly kind: 'refused'; readonly promised: Ballot }
   | { readonly kind: 'state'; readonly promised: Ballot; readonly accepted: Accepted | undefined }
   | { readonly kind: 'initialised' }
@@ -90,7 +97,7 @@ export type PeekReply = Extract<AcceptorReply, { kind: 'state' }>;
 export interface Acceptor {
   readonly name: string;
   prepare(ballot: Ballot): Promise<PrepareReply>;
-  accept(ballot: Ballot, value: string): Promise<AcceptReply>;
+  accept(ballot: Ballot, value: string, chain?: Chain): Promise<AcceptReply>;
   peek(how?: { readonly writes: boolean }): Promise<PeekReply>;
   initialise(promised: Ballot, accepted: Accepted | undefined, arrival?: Arrival): Promise<void>;
   /** Returns `promised` if the vote now has this acceptor's identity, that of `set`, and has promised `ballot`. */
@@ -112,6 +119,10 @@ export function compareBallots(left: Ballot, right: Ballot): number {
   if (left.counter !== right.counter) return left.counter - right.counter;
   if (left.proposer === right.proposer) return 0;
   return left.proposer < right.proposer ? -1 : 1;
+}
+
+export function nextBallot({ counter, proposer }: Ballot): Ballot {
+  return { counter: counter + 1, proposer };
 }
 
 export function highestAccepted(accepted: readonly (Accepted | undefined)[]): Accepted | undefined {
@@ -140,8 +151,9 @@ export abstract class AskedAcceptor implements Acceptor {
     return this.#call({ kind: 'prepare', identity: this.#identity, ballot }, 'promised', 'refused');
   }
 
-  accept(ballot: Ballot, value: string): Promise<AcceptReply> {
-    return this.#call({ kind: 'accept', identity: this.#identity, ballot, value }, 'accepted', 'refused');
+  accept(ballot: Ballot, value: string, chain?: Chain): Promise<AcceptReply> {
+    const request = { kind: 'accept', identity: this.#identity, ballot, value, ...(chain && { chain }) } as const;
+    return this.#call(request, 'accepted', 'refused');
   }
 
   peek(how: { readonly writes?: boolean } = {}): Promise<PeekReply> {

@@ -11,8 +11,8 @@
  * pauses. The loser's lease may be about to expire, and the winner's ballots keep growing during the pause. So each
  * lost round makes the next ballot leap further, and the pauses grow with the duration of a round.
  *
- * The paper's one-round-trip path (an accept that also promises the proposer's next ballot) is not used. It would save
- * one sync of three on every renewal, but add a second path into accept that must be proved correct.
+ * Renewals use the paper's one-round-trip path: their accept also promises the next ballot, so the next renewal needs no
+ * prepare (V5). That halves the syncs of an idle cluster. In any doubt a renewal takes both rounds.
  *
  * An accept that did not reach a majority leaves the change undecided, not undone. The next round of the same call
  * finds out by the ids in the value (register-value.ts) whether it has become part of the register; only when the call
@@ -25,11 +25,12 @@ import { assert } from '../../base/assert.ts';
 import { Mutex } from '../../base/async/mutex.ts';
 import { backoffMs } from '../../base/async/retry.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import type { Announcements } from '../heartbeat/announcements.ts';
-import { readClock } from '../lease.ts';
+import { type ClockReading, elapsedMs, readClock } from '../lease.ts';
 import {
   CONFLICT_BACKOFF_FIRST_MS,
   CONFLICT_BACKOFF_MAX_MS,
@@ -37,14 +38,23 @@ import {
   MAX_ACCEPTORS,
   MAX_BALLOT_COUNTER,
   MAX_BALLOT_LEAP,
+  MAX_UNOBSERVED_VOTE_MS,
   MAX_VOTE_WAIT_MS,
   MAX_WAITING_CHANGES,
 } from '../limits.ts';
-import type { ChangeOutcome, Decide, PeekedDocument, PeekOptions, Register } from '../register/register.ts';
+import { formatLevelOf } from '../register/format-level.ts';
+import type {
+  ChangeOptions,
+  ChangeOutcome,
+  Decide,
+  PeekedDocument,
+  PeekOptions,
+  Register,
+} from '../register/register.ts';
 import { member } from '../register/register-document.ts';
 import { encodeRegisterValue, parseRegisterValue, type RegisterValue } from '../register/register-value.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
-import { type Accepted, type Acceptor, type Ballot, highestAccepted } from './acceptor.ts';
+import { type Accepted, type Acceptor, type Ballot, type Chain, highestAccepted, nextBallot } from './acceptor.ts';
 import { quorumRound } from './quorum-round.ts';
 import { type Prepare, RollbackGuard } from './rollback-guard.ts';
 import { type ComparisonRules, comparisonRules } from './vote-comparison.ts';
@@ -68,12 +78,31 @@ export interface CasPaxosOptions {
 
 interface Call {
   readonly decide: Decide;
+  readonly isRenewal: boolean;
   readonly deadlineMs: number;
   /** How long a silent vote is waited for when it is needed for a comparison. */
   readonly patienceMs: number;
   /** Ids of this call's writes that some acceptor may have stored. */
   readonly writes: Set<string>;
   conflicts: number;
+}
+
+interface Write {
+  readonly ballot: Ballot;
+  readonly value: RegisterValue;
+  readonly kind: 'changed' | 'unchanged';
+  /** The write id that `value` carries for the first time. */
+  readonly newWrite?: string;
+  readonly chain?: Chain | undefined;
+}
+
+/** The prepare that was part of the last renewal's accept. */
+interface Prepared {
+  readonly ballot: Ballot;
+  readonly text: string;
+  readonly sent: ClockReading;
+  /** The votes that have promised, including those that responded after the round. */
+  readonly votes: ReadonlySet<string>;
 }
 
 /** undefined: lost to another proposer; try again. */
@@ -100,6 +129,7 @@ export class CasPaxosRegister implements Register {
   #roundMs = 0;
   #writeCounter = 0;
   #waiting = 0;
+  #prepared: Prepared | undefined;
   #lastParsed: { readonly text: string; readonly value: RegisterValue } | undefined;
   readonly #changes = new Mutex();
 
@@ -113,7 +143,7 @@ export class CasPaxosRegister implements Register {
     );
     this.#acceptors = acceptors;
     this.#guard = new RollbackGuard({ acceptors, read: (accepted) => this.#read(accepted), rules, clock, logger });
-    this.#cache = announcements && new WatchCache({ host: options.proposer, announcements, acceptors, clock });
+    this.#cache = announcements && new WatchCache({ announcements, acceptors, clock });
     this.#rules = rules;
     this.#logger = logger;
     this.#isReplaced = isReplaced;
@@ -129,12 +159,13 @@ export class CasPaxosRegister implements Register {
     return this.#acceptors.some(({ name, isExcluded }) => name === vote && isExcluded);
   }
 
-  async change(decide: Decide, options: { timeoutMs: number }): Promise<ChangeOutcome> {
+  async change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome> {
     if (this.#waiting >= MAX_WAITING_CHANGES) return { kind: 'unavailable', reason: 'too many changes are waiting' };
     const deadlineMs = this.#clock.monotonicMs() + options.timeoutMs;
     this.#waiting++;
     const patienceMs = Math.min(options.timeoutMs / 2, MAX_VOTE_WAIT_MS);
-    const call = { decide, deadlineMs, patienceMs, writes: new Set<string>(), conflicts: 0 };
+    const { isRenewal = false } = options;
+    const call = { decide, isRenewal, deadlineMs, patienceMs, writes: new Set<string>(), conflicts: 0 };
     try {
       const outcome = await this.#changes.run(() => this.#change(call));
       if (outcome.kind === 'unknown' || outcome.kind === 'unavailable') this.#cache?.noteFailure();
@@ -166,6 +197,8 @@ export class CasPaxosRegister implements Register {
   }
 
   async #change(call: Call): Promise<ChangeOutcome> {
+    const chained = await this.#continueChain(call);
+    if (chained?.kind === 'changed') return chained;
     for (;;) {
       const startMs = this.#clock.monotonicMs();
       if (startMs >= call.deadlineMs) return undecided(call, 'it took too long');
@@ -179,6 +212,24 @@ export class CasPaxosRegister implements Register {
       this.#lostRounds++;
       await this.#backOff(call);
     }
+  }
+
+  /** V5. A promise is used once. Unless this changes the register, the call continues with both rounds. */
+  async #continueChain(call: Call): Promise<AttemptOutcome> {
+    const prepared = this.#prepared;
+    this.#prepared = undefined;
+    if (prepared === undefined || !call.isRenewal || !this.#isUsable(prepared, call)) return undefined;
+    const current = this.#parse(prepared.text);
+    const decided = call.decide(current.document);
+    if (decided === undefined) return undefined;
+    return this.#write(call, { ...this.#newValue(call, current, decided), ballot: prepared.ballot, chain: 'continue' });
+  }
+
+  /** Whether a new prepare could show nothing that the accept will not: no vote is missing or in doubt (V1). */
+  #isUsable({ sent, votes }: Prepared, call: Call): boolean {
+    const now = readClock(this.#clock);
+    if (now.monotonicMs >= call.deadlineMs || elapsedMs(sent, now) > MAX_UNOBSERVED_VOTE_MS) return false;
+    return !this.#isReplaced() && this.#acceptors.every(({ name, trust }) => votes.has(name) && trust.isTrusted);
   }
 
   async #attempt(call: Call): Promise<AttemptOutcome> {
@@ -200,12 +251,15 @@ export class CasPaxosRegister implements Register {
     if (current === 'retry') return undefined;
     if (isProblem(current)) return undecided(call, current.message);
     if (current !== undefined && this.#holdsWriteOf(call, current))
-      return this.#write(call, ballot, current, 'changed');
+      return this.#write(call, { ballot, value: current, kind: 'changed' });
     const decided = call.decide(current?.document);
-    if (decided !== undefined) return this.#writeNew(call, ballot, current, decided);
+    if (decided !== undefined) {
+      const chain = call.isRenewal && mayChain(current) ? 'start' : undefined;
+      return this.#write(call, { ...this.#newValue(call, current, decided), ballot, chain });
+    }
     // Nothing was ever accepted by this majority, so there is nothing to write back: the cluster is not formed yet.
     if (current === undefined) return { kind: 'unchanged', document: undefined };
-    return this.#write(call, ballot, current, 'unchanged');
+    return this.#write(call, { ballot, value: current, kind: 'unchanged' });
   }
 
   async #compared(call: Call, prepare: Prepare): Promise<RegisterValue | Problem | undefined | 'retry'> {
@@ -231,41 +285,38 @@ export class CasPaxosRegister implements Register {
     return lastWrite !== undefined && call.writes.has(lastWrite);
   }
 
-  #writeNew(
+  #newValue(
     call: Call,
-    ballot: Ballot,
     current: RegisterValue | undefined,
     document: RegisterValue['document'],
-  ): Promise<AttemptOutcome> {
+  ): Omit<Write, 'ballot'> {
     assert(document.version === (current?.document.version ?? 0) + 1, 'Every change raises the version by one');
     const id = `${this.#run}-${++this.#writeCounter}`;
     call.writes.add(id);
     const writes = { ...current?.writes, [this.#proposer]: id };
-    return this.#write(call, ballot, { ...current, document, writes }, 'changed', id);
+    return { value: { ...current, document, writes }, kind: 'changed', newWrite: id };
   }
 
-  /** The accept phase. `newWrite` is the write id that `value` carries for the first time. */
-  async #write(
-    call: Call,
-    ballot: Ballot,
-    value: RegisterValue,
-    kind: 'changed' | 'unchanged',
-    newWrite?: string,
-  ): Promise<AttemptOutcome> {
+  /** The accept phase. */
+  async #write(call: Call, { ballot, value, kind, newWrite, chain }: Write): Promise<AttemptOutcome> {
     const text = encodeRegisterValue(value);
     const sent = readClock(this.#clock);
+    const prepared = { ballot: nextBallot(ballot), text, sent, votes: new Set<string>() };
+    if (chain !== undefined) this.#fastForward([prepared.ballot]);
     const round = await quorumRound(
       this.#acceptors,
       async (acceptor) => {
         // Its value is the only evidence of a fork, so it is not overwritten before a proposer has read it.
         if (value.absent?.includes(acceptor.name)) throw temporaryProblem('VoteAbsent', 'it has not responded yet');
-        const reply = await acceptor.accept(ballot, text, call.deadlineMs);
+        const reply = await acceptor.accept(ballot, text, call.deadlineMs, chain);
+        if (reply.kind === 'accepted' && reply.isChained === true) prepared.votes.add(acceptor.name);
         return reply.kind === 'accepted' ? { yes: true } : { no: reply.promised };
       },
       this.#clock,
     );
     this.#fastForward(round.no);
     if (round.hasMajority) {
+      this.#prepared = prepared;
       this.#guard.noteDecided({ ballot, value: text });
       this.#cache?.noteDecided(this.#parse(text).document, sent);
       return { kind, document: value.document };
@@ -316,6 +367,12 @@ export class CasPaxosRegister implements Register {
 /** Any leap is safe: a ballot only has to be new. */
 export function ballotLeap(lostRounds: number): number {
   return Math.min(1 + 2 * lostRounds, MAX_BALLOT_LEAP);
+}
+
+/** A vote that is absent must be compared when it returns, which only a prepare does (V2). */
+function mayChain(value: RegisterValue | undefined): boolean {
+  if (value === undefined || (value.absent?.length ?? 0) > 0) return false;
+  return formatLevelOf(value.document) >= neededLevel.chainedRenewals;
 }
 
 function undecided(call: Call, reason: string): ChangeOutcome {

@@ -11,11 +11,10 @@ import type { Announcements } from '../heartbeat/announcements.ts';
 import { type ClockReading, elapsedMs, readClock } from '../lease.ts';
 import { MAX_BALLOT_LEAP } from '../limits.ts';
 import { formatLevelOf } from '../register/format-level.ts';
-import { member, type RegisterDocument } from '../register/register-document.ts';
+import type { RegisterDocument } from '../register/register-document.ts';
 import type { WatchedAcceptor } from './watched-acceptor.ts';
 
 export interface WatchCacheOptions {
-  readonly host: string;
   readonly announcements: Announcements;
   readonly acceptors: readonly WatchedAcceptor[];
   readonly clock: Clock;
@@ -67,14 +66,12 @@ export class WatchCache {
   /** `sent`: when the request was sent. */
   noteRead(document: RegisterDocument, sent: ClockReading): void {
     const cached = this.#store(document, sent);
-    if (cached !== undefined) this.#options.announcements.noteRead({ ...cached, version: document.version });
+    if (cached !== undefined) this.#options.announcements.noteRead(document, cached.checksum);
   }
 
   noteDecided(document: RegisterDocument, sent: ClockReading): void {
-    const { announcements, host } = this.#options;
     const cached = this.#store(document, sent);
-    const { incarnation = 0, lease = 0 } = member(document.nodes, host) ?? {};
-    if (cached !== undefined) announcements.noteDecided({ ...cached, version: document.version, incarnation, lease });
+    if (cached !== undefined) this.#options.announcements.noteDecided(document, cached.checksum);
   }
 
   /** A request has found no majority, so the next poll must not report one. */

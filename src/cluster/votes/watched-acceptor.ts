@@ -14,8 +14,10 @@ import {
   type Acceptor,
   type AcceptReply,
   type Ballot,
+  type Chain,
   compareBallots,
   NO_BALLOT,
+  nextBallot,
   notAdmitted,
   type PeekReply,
   type PrepareReply,
@@ -88,13 +90,13 @@ export class WatchedAcceptor {
     return reply;
   }
 
-  async accept(ballot: Ballot, value: string, deadlineMs: number): Promise<AcceptReply> {
+  async accept(ballot: Ballot, value: string, deadlineMs: number, chain?: Chain): Promise<AcceptReply> {
     const before = this.#before();
     const verify = this.trust.verifier();
-    const reply = await this.#bounded(deadlineMs, this.acceptor.accept(ballot, value));
+    const reply = await this.#bounded(deadlineMs, this.acceptor.accept(ballot, value, chain));
     if (reply.kind === 'refused') this.#refused(before, reply.promised);
     else {
-      this.#confirm(ballot, ballot);
+      this.#confirm(reply.isChained === true ? nextBallot(ballot) : ballot, ballot);
       verify();
     }
     return reply;

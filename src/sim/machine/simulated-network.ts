@@ -60,6 +60,7 @@ export class SimulatedNetwork {
   /** `from>to` */
   readonly #cuts = new Set<string>();
   readonly #slowMs = new Map<string, number>();
+  readonly #datagramDelays = new Map<string, () => readonly number[]>();
   readonly #noises = new Map<string, WireNoise>();
   /** For planted bugs: nobody looks whether what comes is what was sent. */
   readonly #isUnsealed: boolean;
@@ -165,6 +166,11 @@ export class SimulatedNetwork {
     return {
       send: (network, to, bytes) => {
         if (this.isCut(host, to, network) || !process.isRunning) return;
+        const delaysMs = this.#datagramDelays.get(`${host}>${to}`);
+        if (delaysMs !== undefined) {
+          for (const delayMs of delaysMs()) this.#sendDatagram(network, to, Buffer.from(bytes), delayMs);
+          return;
+        }
         const noise = this.#noises.get(`${host}>${to}`);
         const what = noise?.next();
         const copy = noise !== undefined && what === 'altered' ? noise.altered(Buffer.from(bytes)) : Buffer.from(bytes);
@@ -175,6 +181,11 @@ export class SimulatedNetwork {
       onDatagram: (accept) => void this.#receivers.set(host, { process, accept }),
       close: () => void this.#receivers.delete(host),
     };
+  }
+
+  /** Each datagram of this direction arrives once after each of the delays. Connections are not affected. */
+  delayDatagrams(from: string, to: string, delaysMs: () => readonly number[]): void {
+    this.#datagramDelays.set(`${from}>${to}`, delaysMs);
   }
 
   #sendDatagram(network: string, to: string, bytes: Buffer, delayMs: number): void {
@@ -199,6 +210,7 @@ export class SimulatedNetwork {
     this.#cuts.clear();
     this.#slowMs.clear();
     this.#noises.clear();
+    this.#datagramDelays.clear();
     this.#resume();
   }
 

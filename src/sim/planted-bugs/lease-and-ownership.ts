@@ -4,10 +4,10 @@ import type { Clock } from '../../base/clock.ts';
 import { DAY_MS } from '../../base/units.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
 import type { Register } from '../../cluster/register/register.ts';
-import type { AutoDatabaseMountDial, NodeRecord, RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { AutoDatabaseMountDial, NodeRecord } from '../../cluster/register/register-document.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import type { MailStore } from '../../store/mail-store.ts';
-import { altered, type PlantedBug, type PortPlace } from './planted-bug.ts';
+import { altered, type PlantedBug, type PortPlace, type RegisterPlace } from './planted-bug.ts';
 import { rewritten, rewrittenGroups, shown, shownGroups, withoutHint } from './register-changes.ts';
 
 /** Where the register hides its hints, a first activation would never end. */
@@ -24,15 +24,28 @@ function withoutRenewals(register: Register, { host }: PortPlace): Register {
     if (name !== host) first.set(key, known);
     return known;
   };
-  const show = (document: RegisterDocument): RegisterDocument => {
-    const nodes = Object.entries(document.nodes).map(([name, node]) => [name, still(name, node)] as const);
-    return { ...document, nodes: Object.fromEntries(nodes) };
+  return shownNodes(register, host, still);
+}
+
+/** Takes the lease counters of other hosts from their heartbeats alone, also when it decides a takeover. */
+function withAnnouncedLeases(register: Register, { host, announcements }: RegisterPlace): Register {
+  const announced = (name: string, node: NodeRecord): NodeRecord => {
+    const summary = name === host ? undefined : announcements.byHost.get(name);
+    return summary?.incarnation === node.incarnation ? { ...node, lease: summary.lease } : node;
   };
+  return shownNodes(register, host, announced);
+}
+
+/** Shows `host` the nodes as `show` makes them. It writes only its own entry, so the register stays true. */
+function shownNodes(register: Register, host: string, show: (name: string, node: NodeRecord) => NodeRecord): Register {
   const kept = rewritten(register, (before, after) => {
     const own = after.nodes[host];
     return { ...after, nodes: { ...before.nodes, ...(own === undefined ? {} : { [host]: own }) } };
   });
-  return shown(kept, show);
+  return shown(kept, (document) => {
+    const nodes = Object.entries(document.nodes).map(([name, node]) => [name, show(name, node)] as const);
+    return { ...document, nodes: Object.fromEntries(nodes) };
+  });
 }
 
 /** Nobody who looks at the register learns what loss the administrators tolerate; what it holds stays. */
@@ -148,6 +161,16 @@ export const leaseBugs: readonly PlantedBug[] = [
     budgetSeeds: 20,
     mode: 'sync',
     ports: { wrapRegister: withoutRenewals },
+  },
+  {
+    name: 'heartbeats decide',
+    what: 'a takeover compares the announced lease counter, and not the one in the register',
+    breaks: 'C18',
+    register: 'votes',
+    budgetSeeds: 20,
+    faults: ['link between nodes cut', 'one way cut'],
+    mode: 'sync',
+    ports: { wrapRegister: withAnnouncedLeases },
   },
 ];
 

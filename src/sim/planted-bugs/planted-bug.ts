@@ -34,6 +34,10 @@ export interface PortPlace {
   readonly clock: Clock;
 }
 
+export interface RegisterPlace extends PortPlace {
+  readonly announcements: Announcements;
+}
+
 /** Every port of a host at which a bug can stand; what is absent is left as it is. */
 export interface BugPorts {
   readonly disk?: Partial<DiskTraits>;
@@ -51,9 +55,7 @@ export interface BugPorts {
   readonly wrapAcceptors?: (acceptors: readonly Acceptor[], host: string) => readonly Acceptor[];
   /** How a proposer compares votes that may have been rolled back. */
   readonly voteComparison?: ComparisonRules;
-  readonly wrapRegister?: (register: Register, place: PortPlace) => Register;
-  /** What the heartbeats send and receive about the register. */
-  readonly wrapAnnouncements?: (announcements: Announcements, place: PortPlace) => Announcements;
+  readonly wrapRegister?: (register: Register, place: RegisterPlace) => Register;
   readonly wrapEtcd?: (etcd: Etcd, place: PortPlace) => Etcd;
   /** What a host keeps of the register in etcd. */
   readonly wrapMemory?: (memory: RegisterMemory) => RegisterMemory;
