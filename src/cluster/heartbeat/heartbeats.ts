@@ -4,6 +4,7 @@
  * status. They also carry each host's summary of the register (announcements.ts). They decide nothing about ownership:
  * a lost packet never causes a failover.
  */
+import { nextTickMs, onNextTick } from '../../base/async/ticks.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
@@ -177,9 +178,10 @@ export class Heartbeats implements Announcer {
       this.#sendPeriodic(way, nowMs);
       this.#update(way, nowMs);
     }
-    const cancel = clock.after(intervalMs, () => {
+    const nextMs = nextTickMs(nowMs, { intervalMs });
+    const cancel = onNextTick(clock, { intervalMs }, () => {
       this.#cancels = this.#cancels.filter((other) => other !== cancel);
-      this.#tick(network, nowMs + intervalMs);
+      this.#tick(network, nextMs);
     });
     this.#cancels.push(cancel);
   }

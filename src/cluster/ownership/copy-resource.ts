@@ -5,7 +5,7 @@ import type { ActivationGrant, CopyControl } from '../copy-control.ts';
 import type { FailoverFacts } from '../decisions/failover.ts';
 import { LeaseWatcher } from '../lease.ts';
 import type { NowServed } from '../register/past-failovers.ts';
-import { knownCopies, member, type RegisterDocument } from '../register/register-document.ts';
+import { knownCopies, member, type RegisterDocument, type StorageGroupRecord } from '../register/register-document.ts';
 
 export class CopyResource {
   readonly copy: string;
@@ -35,6 +35,8 @@ export class CopyResource {
   /** Why the last log comparison forbade activation, and until when that holds without a new comparison. */
   lack: { readonly reason: string; readonly untilMs: number } | undefined;
   #sentCopyList = '';
+  /** Most polls return the same record, which need not be compared again. */
+  #listedGroup: StorageGroupRecord | undefined;
 
   constructor(copy: string, storageGroup: string, control: CopyControl) {
     this.copy = copy;
@@ -68,7 +70,8 @@ export class CopyResource {
 
   sendCopyList(document: RegisterDocument): void {
     const group = member(document.storageGroups, this.storageGroup);
-    if (group === undefined) return;
+    if (group === undefined || group === this.#listedGroup) return;
+    this.#listedGroup = group;
     const known = knownCopies(group);
     const told = JSON.stringify(known);
     if (told === this.#sentCopyList) return;
@@ -79,6 +82,7 @@ export class CopyResource {
   /** An activation gives the copy the list in its grant, which may be older or newer than the one sent last. */
   invalidateCopyList(): void {
     this.#sentCopyList = '';
+    this.#listedGroup = undefined;
   }
 
   noteOwner(document: RegisterDocument, nowMs: number): void {
