@@ -143,8 +143,8 @@ export const neededLevel = {
   // Branches in the register's value, by which [reverted votes heal](docs/operations/quorum.md#reverted-votes). Below:
   // a vote that was seen going back needs `Restore-ClusterVote`.
   comparedVotes: 8,
-  // [Heartbeats](docs/operations/networks.md#heartbeats) that announce renewals and changes of the register. Below: every
-  // node reads the register every 150 ms.
+  // [Heartbeats](docs/operations/networks.md#heartbeats) that announce renewals and changes of the register. Below:
+  // every node reads the register every 150 ms.
   announcements: 8,
   // Lease renewals in one round of the votes. Below: each takes two rounds, and twice as many disk syncs.
   chainedRenewals: 8,

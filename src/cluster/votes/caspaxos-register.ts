@@ -11,8 +11,8 @@
  * pauses. The loser's lease may be about to expire, and the winner's ballots keep growing during the pause. So each
  * lost round makes the next ballot leap further, and the pauses grow with the duration of a round.
  *
- * Renewals use the paper's one-round-trip path: their accept also promises the next ballot, so the next renewal needs no
- * prepare (V5). That halves the syncs of an idle cluster. In any doubt a renewal takes both rounds.
+ * Renewals use the paper's one-round-trip path: their accept also promises the next ballot, so the next renewal needs
+ * no prepare (V5). That halves the syncs of an idle cluster. In any doubt a renewal takes both rounds.
  *
  * An accept that did not reach a majority leaves the change undecided, not undone. The next round of the same call
  * finds out by the ids in the value (register-value.ts) whether it has become part of the register; only when the call
