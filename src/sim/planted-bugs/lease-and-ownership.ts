@@ -169,7 +169,8 @@ export const leaseBugs: readonly PlantedBug[] = [
     register: 'votes',
     budgetSeeds: 20,
     faults: ['link between nodes cut', 'one way cut'],
-    mode: 'sync',
+    // In sync the owner shrinks the in-sync set before the grace period ends, which hides the bug.
+    mode: 'async',
     ports: { wrapRegister: withAnnouncedLeases },
   },
 ];
