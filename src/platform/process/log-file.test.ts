@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { LogFile } from './log-file.ts';
+import { loggerTo } from './pino-logger.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-log-file-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -46,6 +47,23 @@ test('log file: a flood of lines: the first are written one by one, and the rest
   assert.deepEqual([readFileSync(path, 'utf8'), file.waitedMs], ['aaaaaaaa', 0]);
   await Promise.all([once(file, 'drain'), clock.advance(1)]);
   assert.equal(readFileSync(path, 'utf8'), 'aaaaaaaabcd');
+});
+
+test('log file: a warning or an error during a flood: it is written at once, after the lines before it', async () => {
+  const path = join(folder, 'urgent.log');
+  const file = new LogFile(openSync(path, 'a'), 10_000, new ManualClock());
+  const logger = loggerTo(file, {});
+  for (let number = 0; number < 8; number++) {
+    logger.info({}, 'routine');
+    await once(file, 'drain');
+  }
+  for (const level of ['warn', 'error'] as const) {
+    logger.info({}, 'before');
+    logger[level]({}, level);
+    await once(file, 'drain');
+  }
+  const messages = Array.from(readFileSync(path, 'utf8').matchAll(/"msg":"(\w+)"/g), ([, message]) => message);
+  assert.deepEqual(messages.slice(8), ['before', 'warn', 'before', 'error']);
 });
 
 test('log file: the process ends: what waits is written', async () => {

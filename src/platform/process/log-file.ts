@@ -1,7 +1,7 @@
 /**
  * Writes a host's log to a file or terminal. Such writes cannot be non-blocking, and a hung disk would block the
- * serving thread, so they run on Node's pool, one at a time. A line is written at once, unless the process logs
- * very many, as a busy hub does. A killed process loses the lines that wait.
+ * serving thread, so they run on Node's pool, one at a time. A line is written at once, unless it is routine and
+ * the process logs very many, as a busy hub does. A killed process loses the lines that wait.
  */
 import { EventEmitter } from 'node:events';
 import { write, writeSync } from 'node:fs';
@@ -10,6 +10,8 @@ import type { Clock } from '../../base/clock.ts';
 /** Each write wakes a thread of the pool. Beyond this many in a period, lines wait for its end and share one. */
 const WRITES_PER_PERIOD = 8;
 const PERIOD_MS = 100;
+/** Warnings and errors, as pino prints them. They never wait for the period's end: a crash or a kill may follow. */
+const URGENT_LINE = /^\{"level":[4-6]0,/;
 
 export class LogFile extends EventEmitter<Record<'error' | 'drop' | 'drain', []>> {
   readonly #descriptor: number;
@@ -21,6 +23,7 @@ export class LogFile extends EventEmitter<Record<'error' | 'drop' | 'drain', []>
   #writingSinceMs: number | undefined;
   #period = { endMs: Number.NEGATIVE_INFINITY, writes: 0 };
   #isPausing = false;
+  #hasUrgentLine = false;
 
   /** Beyond `maxBytes` that wait, lines are dropped. After an `error` they wait for the next line. */
   constructor(descriptor: number, maxBytes: number, clock: Clock) {
@@ -40,6 +43,7 @@ export class LogFile extends EventEmitter<Record<'error' | 'drop' | 'drain', []>
     if (this.#unwrittenBytes + bytes.length > this.#maxBytes) return void this.emit('drop');
     if (bytes.length > 0) this.#waiting.push(bytes);
     this.#unwrittenBytes += bytes.length;
+    this.#hasUrgentLine ||= URGENT_LINE.test(line);
     this.#writeWaiting();
   }
 
@@ -54,6 +58,7 @@ export class LogFile extends EventEmitter<Record<'error' | 'drop' | 'drain', []>
   }
 
   #pause(delayMs: number): void {
+    if (this.#isPausing) return;
     this.#isPausing = true;
     this.#clock.after(delayMs, () => {
       this.#isPausing = false;
@@ -62,10 +67,12 @@ export class LogFile extends EventEmitter<Record<'error' | 'drop' | 'drain', []>
   }
 
   #writeWaiting(): void {
-    if (this.#writingSinceMs !== undefined || this.#isPausing || this.#waiting.length === 0) return;
+    if (this.#writingSinceMs !== undefined || this.#waiting.length === 0) return;
     const nowMs = this.#clock.monotonicMs();
     if (nowMs >= this.#period.endMs) this.#period = { endMs: nowMs + PERIOD_MS, writes: 0 };
-    if (this.#period.writes === WRITES_PER_PERIOD) return this.#pause(this.#period.endMs - nowMs);
+    if (this.#period.writes >= WRITES_PER_PERIOD && !this.#hasUrgentLine)
+      return this.#pause(this.#period.endMs - nowMs);
+    this.#hasUrgentLine = false;
     this.#period.writes += 1;
     const bytes = Buffer.concat(this.#waiting.splice(0));
     this.#writingSinceMs = nowMs;
