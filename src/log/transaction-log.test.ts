@@ -420,3 +420,21 @@ test('group commit: records arrive while the device gathers input: they share on
   assert.equal(writes.mock.callCount(), 1);
   await log.close();
 });
+
+test('group commit: the log rolls over and is closed while the device gathers input: no record is lost', async () => {
+  const disk = new MemoryDisk();
+  const { log, device } = await openWorld(disk);
+  log.startEpoch(1, KIND, payloadOf(1));
+  await log.durable(log.endLsn);
+  const gathered = Promise.withResolvers<void>();
+  Object.assign(device, { gather: () => gathered.promise });
+  do {
+    log.append(KIND, payloadOf(2));
+    await settle();
+  } while (log.generation < 3);
+  const closed = log.close().then(() => log.durableLsn);
+  await settle();
+  gathered.resolve();
+  assert.equal(await closed, log.endLsn);
+  assert.equal((await openWorld(disk)).log.endLsn, log.endLsn);
+});
