@@ -38,8 +38,12 @@ export async function benchBudget({ folder, isQuick }: PartOptions): Promise<voi
   const { measureMs, warmMessages } = isQuick ? QUICK_SIZES : SIZES;
   const profiler = new URL('./budget-profiler.ts', import.meta.url);
   profiler.searchParams.set('folder', folder);
-  process.env['NODE_OPTIONS'] = `${process.env['NODE_OPTIONS'] ?? ''} --import=${profiler.href}`;
-  const cluster = await DemoCluster.start(folder, USERS);
+  const nodeOptions = process.env['NODE_OPTIONS'] ?? '';
+  process.env['NODE_OPTIONS'] = `${nodeOptions} --import=${profiler.href}`;
+  const cluster = await DemoCluster.start(folder, USERS).finally(() => {
+    // The load generator and the clusters of later parts must not load the profiler.
+    process.env['NODE_OPTIONS'] = nodeOptions;
+  });
   try {
     const { activeHost } = await cluster.settled();
     const all = cluster.processes();
