@@ -128,6 +128,24 @@ test('compression: a range of a large message: costs only its frames, and damage
   assert.deepEqual(reported, [place.bodyId, place.bodyId]);
 });
 
+test('compression: the record that completes a message in pieces: does not read its frames back from the pack', async (t) => {
+  const { store, device, inboxId } = await worldWith([]);
+  const { mock } = t.mock.method(device, 'read');
+  await store.append(inboxId, [newMessage(halvingText(1, 2 * MIB))]);
+  assert.deepEqual(mock.calls.map(({ arguments: [, position] }) => position).filter(Boolean), []);
+});
+
+test('compression: a copy that restarts before the last record of a message in pieces: finds its frames in the pack', async () => {
+  const { journal } = await worldWith(MAIL);
+  const copy = makeWorld({ packBytes: 200_000 });
+  for (const record of journal.records) {
+    const replayer = new Replayer(copy);
+    replayer.apply(record);
+    await replayer.commitDatabase();
+  }
+  assertHolds(copy, MAIL);
+});
+
 function onlineCopy(store: OnlineStore, device: MemoryPacks, afterStep: () => Promise<void>): OnlineCopy {
   const names = () => device.list().map(({ pack }) => `${String(pack).padStart(8, '0')}.pack`);
   const disk = {
@@ -174,6 +192,26 @@ test('conversion: a damaged message: is not sealed into frames, and stays where 
   assert.deepEqual([compressedBodies, damagedBodies], [0, 1]);
   world.device.damage(1, 1_000);
   assertHolds(world, MAIL.slice(3, 4));
+});
+
+test('conversion: the copy steps down after any step, before its first commit: all mail is there', async () => {
+  // The second message is in the pack that grows.
+  const mail = MAIL.slice(2, 4).toReversed();
+  for (let cutAt = 1, hasEnded = false; !hasEnded; cutAt++) {
+    const world = await worldWith(mail, { isMigrated: false });
+    const { database, packs, store } = world;
+    await store.migrate();
+    await store.commitDatabase();
+    let steps = 0;
+    await convert(world, world.device, async () => {
+      if (++steps !== cutAt) return;
+      database.rollback();
+      packs.returnTo(database.tally);
+    });
+    hasEnded = steps < cutAt;
+    await store.commitDatabase(async () => true);
+    assertHolds(world, mail);
+  }
 });
 
 test('conversion: the power fails after any step: all mail is there, and the next run converts the rest', async () => {

@@ -7,6 +7,7 @@ import type { Database, Tally } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_PIECES } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
+import { frameHeadOf } from './frames.ts';
 import { type BodyPlace, entryBytes, PACK_HEAD_BYTES } from './pack-entry.ts';
 import { type Packs, takePackBelow } from './packs.ts';
 
@@ -15,6 +16,11 @@ export class IncomingMessages {
   readonly #packs: Packs;
   /** Behind the one that was settled last: a record brings in up to a thousand, in the order in which they came. */
   #settled: { readonly bodyId: number; readonly end: number } | undefined;
+  /**
+   * By position: the framed entries that this transfer has completed. Finding their length in the pack takes a read for
+   * each frame, and large writes bypass the page cache. Only a copy that restarted during the transfer has to do that.
+   */
+  readonly #completed = new Map<number, BodyPlace>();
 
   constructor(database: Database, packs: Packs) {
     this.#database = database;
@@ -27,7 +33,7 @@ export class IncomingMessages {
     const { tally } = this.#database;
     if (piece.isFirst) this.#begin(tally);
     else if (tally.longPack === 0) throw impossible(`the data before message ${piece.bodyId} is missing`);
-    const { bodyId, offset, storedOffset = offset, bytes } = piece;
+    const { bodyId, sizeBytes, crc32, offset, storedOffset = offset, bytes } = piece;
     const position = tally.comingEnd - (offset === 0 ? 0 : PACK_HEAD_BYTES + storedOffset);
     const place: BodyPlace = { ...piece, pack: tally.longPack, position };
     if (offset > 0 && !this.#isBegun(place)) throw impossible(`message ${bodyId} lacks the bytes before ${offset}`);
@@ -35,6 +41,9 @@ export class IncomingMessages {
     else this.#packs.appendFrame(place, storedOffset, bytes);
     tally.comingEnd = position + PACK_HEAD_BYTES + storedOffset + bytes.length;
     tally.comingBodyId = bodyId;
+    if (piece.storedOffset === undefined || offset + (frameHeadOf(bytes)?.logicalBytes ?? 0) < sizeBytes) return;
+    const framedBytes = storedOffset + bytes.length;
+    this.#completed.set(position, { bodyId, pack: place.pack, position, sizeBytes, crc32, framedBytes });
   }
 
   /** A record brings it in: from now on it is a message like every other. */
@@ -43,7 +52,8 @@ export class IncomingMessages {
     const before = this.#settled;
     let position = before !== undefined && before.bodyId < bodyId ? before.end : tally.longEnd;
     while (position < tally.comingEnd) {
-      const place = this.#packs.placeAt(tally.longPack, position);
+      const known = this.#completed.get(position);
+      const place = known?.pack === tally.longPack ? known : this.#packs.placeAt(tally.longPack, position);
       if (place === undefined) break;
       const end = position + entryBytes(place);
       if (end > tally.comingEnd) break;
@@ -71,6 +81,7 @@ export class IncomingMessages {
 
   #begin(tally: Tally): void {
     this.giveUp();
+    this.#completed.clear();
     if (tally.longPack > 0 && tally.longEnd < this.#packs.packBytes) return;
     tally.longPack = takePackBelow(tally);
     tally.longEnd = 0;

@@ -11,7 +11,6 @@
  */
 
 import type { StatementSync } from 'node:sqlite';
-import { assert } from '../../base/assert.ts';
 import { EntryCheck } from '../bodies/entry-check.ts';
 import { FrameWriter } from '../bodies/frames.ts';
 import {
@@ -85,7 +84,7 @@ export class BodyMover {
    * what the packs' device throws.
    */
   step(fromPack: number, bodyIds: ArrayLike<number>, start: number, isOver: () => boolean): number {
-    assert(fromPack < this.#database.tally.pack, 'A pack that grows is not emptied');
+    // After a rollback, `fromPack` may grow again. Taking a new pack ends it.
     if (this.#cuts !== this.#packs.cuts) this.#beginPack();
     let index = start;
     do if (this.#moveOn(fromPack, bodyIds[index] ?? 0)) index += 1;
@@ -96,10 +95,11 @@ export class BodyMover {
   /** The pack that was written to is one like every other. */
   finish(): void {
     const { tally } = this.#database;
+    // Also if a rollback has removed the pack, and with it the part that was written.
+    this.#partial = undefined;
     if (tally.movePack === 0) return;
     this.#database.begin();
     this.#packs.truncate(tally.movePack, tally.moveEnd);
-    this.#partial = undefined;
     tally.movePack = 0;
     tally.moveEnd = 0;
   }
