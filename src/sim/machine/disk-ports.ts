@@ -138,6 +138,10 @@ export class PortLogDevice implements LogDevice {
     });
   }
 
+  gather(): Promise<void> {
+    return this.#place.disk.nextTurn(this.#place.process);
+  }
+
   rename(from: string, to: string, { lazy } = { lazy: false }): Promise<void> {
     const { disk } = this.#place;
     return this.#inOrder(async () => {

@@ -96,6 +96,11 @@ export class SimulatedDisk {
     });
   }
 
+  /** Resolves after the events that are already due, even while the disk hangs. */
+  nextTurn(process: SimulatedProcess): Promise<void> {
+    return new Promise((resolve) => this.#time.after(0, () => process.run(resolve)));
+  }
+
   /** Nothing comes back any more, no error either, until `release`: a controller that has lost its way. */
   hang(): void {
     this.#hanging ??= [];
