@@ -35,6 +35,7 @@ function openHost(document: RegisterDocument = documentOf()) {
     cluster: { status: () => ({ document: undefined }) },
     register: { change, peek, places: [] },
     links: { ask: async (_host: string, method: unknown) => (method === hostMethods.nudge ? changeElsewhere() : []) },
+    network: { connect: (endpoint: string) => Promise.reject(new Error(`connects to ${endpoint}`)) },
     settings: { written: Promise.resolve() },
     onChanged: () => undefined,
     clock,
@@ -128,9 +129,20 @@ test('commands: a background task: takes no ballot, and peeks once', async () =>
   const context = contexts.forBackground();
   await Promise.all([context.register(), context.copyReports()]);
   await assert.rejects(context.askActiveCopy('absent', hostMethods.ping, undefined), { code: 'NotActive' });
-  contexts.seen(register.document);
-  await assert.rejects(contexts.askInBackground('absent', hostMethods.ping, undefined), { code: 'NotActive' });
   assert.deepEqual([register.ballots, register.peeks], [0, 1]);
+});
+
+test('commands: a storage group came online since this host saw the register: a background request finds it', async () => {
+  const withGroup = (group?: object) =>
+    ({ ...documentOf(), storageGroups: group ? { group } : {} }) as unknown as RegisterDocument;
+  for (const before of [undefined, { active: null }, { active: 'node1', mounted: false }]) {
+    const { contexts, register } = openHost(withGroup({ active: 'node1' }));
+    for (const seen of [withGroup(before), register.document]) {
+      contexts.seen(seen);
+      await assert.rejects(contexts.askInBackground('group', hostMethods.ping, undefined), /connects to node1/);
+      assert.deepEqual([register.ballots, register.peeks], [0, 1]);
+    }
+  }
 });
 
 const SLOW = { kind: 'unavailable', reason: 'no answer within 1000 ms' } as const;

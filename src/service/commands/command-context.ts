@@ -16,7 +16,7 @@ import type { Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { askRegister, changeRegister } from '../../cluster/register/change-register.ts';
-import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { howToRegainQuorum } from '../../cluster/votes/acceptor-places.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
@@ -90,9 +90,18 @@ export class CommandContexts {
   readonly forBackground = (reportProgress?: OnProgress): AdminContext =>
     this.#context(new RegisterView(this.peekRegister, this.#options.clock), reportProgress);
 
-  /** Routes by the register that this host has just seen, if there is one. */
-  readonly askInBackground: AdminContext['askActiveCopy'] = (storageGroup, method, request) =>
-    this.#copies.ask(this.#routes, { storageGroup, method, request, timeoutMs: method.timeoutMs });
+  /**
+   * Routes by the register that this host has just seen. If that names no active copy, it peeks: the request may be
+   * part of a command on another host, which has just created or mounted the storage group.
+   */
+  readonly askInBackground: AdminContext['askActiveCopy'] = async (storageGroup, method, request) => {
+    if (this.#routes.isCached) {
+      const seen = this.#routes.document();
+      const { active = null, mounted = true } = member((await seen).storageGroups, storageGroup) ?? {};
+      if (active === null || !mounted) this.#routes.distrust(seen);
+    }
+    return await this.#copies.ask(this.#routes, { storageGroup, method, request, timeoutMs: method.timeoutMs });
+  };
 
   /** Called for each read of the register by this host's watchers. */
   seen(document: RegisterDocument): void {
