@@ -222,6 +222,8 @@ export interface HostCondition {
   readonly etcdSpace?: EtcdSpaceReport | undefined;
   /** Event loop latency of the service. Earlier versions omit it. */
   readonly turns?: TurnTimes;
+  /** Present while the host has a job process. */
+  readonly jobTurns?: TurnTimes;
   /** Why it lacks a floating address that it should hold, or is not its only holder (Set-ClusteredMailboxServer). */
   readonly addressFault?: string;
   /** True if a log line has been waiting for the disk for seconds. */

@@ -179,6 +179,7 @@ function drawHost({ conditions, cluster }: OverviewFacts, report: HostReport): H
     ...(condition?.doors.some(({ alertFile }) => alertFile !== undefined) && { hasAlertFile: true }),
     software: softwareOf(member(cluster?.document.nodes ?? {}, name)).version,
     turns: condition?.turns ?? null,
+    ...(condition?.jobTurns && { jobTurns: condition.jobTurns }),
   };
 }
 

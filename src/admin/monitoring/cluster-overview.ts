@@ -121,6 +121,7 @@ export interface HostOverview {
   readonly hasAlertFile?: boolean;
   /** Reported by the host's service. */
   readonly turns: TurnTimes | null;
+  readonly jobTurns?: TurnTimes;
 }
 
 export interface NetworkOverview {

@@ -26,6 +26,7 @@ test('metrics: the page: each line and each name as Prometheus has it', async ()
   const cluster = new FakeCluster();
   cluster.conditions['hub1'] = {
     doors: [{ role: 'hub', faults: [], lost: [], traffic, turns: { longestMs: 30, most999Ms: 5 } }],
+    jobTurns: { longestMs: 40, most999Ms: 5 },
   };
   const page = await pageOf(cluster);
   const help = /^# HELP holdfast_[a-z_]+ .+\.$/;
@@ -38,6 +39,7 @@ test('metrics: the page: each line and each name as Prometheus has it', async ()
     'holdfast_queue_messages{host="hub1",role="hub",storage_group="First Storage Group"} 4',
     'holdfast_message_reply_seconds_bucket{host="hub1",le="+Inf"} 7',
     'holdfast_turn_seconds{host="hub1",process="hub",quantile="1"} 0.03',
+    'holdfast_turn_seconds{host="hub1",process="jobs",quantile="1"} 0.04',
     'holdfast_vote_writable{vote="witness"} 1',
     'holdfast_storage_group_in_sync_copies{storage_group="First Storage Group"} 2',
   ])

@@ -227,9 +227,10 @@ const metrics: readonly Metric[] = [
     type: 'untyped',
     help: 'Event loop latency of a process in the last minutes: the longest, and the 99.9th percentile.',
     samples: ({ groups, hosts }) => [
-      ...hosts.flatMap(({ name: host, turns, doors: frontEnds }) => [
+      ...hosts.flatMap(({ name: host, turns, jobTurns, doors: frontEnds }) => [
         ...turnsOf({ host, process: 'service' }, turns),
         ...frontEnds.flatMap((frontEnd) => turnsOf({ host, process: frontEnd.role }, frontEnd.turns)),
+        ...turnsOf({ host, process: 'jobs' }, jobTurns),
       ]),
       ...groups.flatMap(({ name, copies }) =>
         copies.flatMap(({ host, name: copy, turns }) =>

@@ -14,9 +14,19 @@ test('process status: each process that tells of its turns, by host; one that is
     { role: 'hub', faults: [], lost: [], turns: { longestMs: 40, most999Ms: 7, mostProcessorMs: 9 } },
     { role: 'access', faults: [], lost: [] },
   ] as const;
-  cluster.conditions['hub1'] = { turns: { longestMs: 3, most999Ms: 1 }, doors: frontEnds };
+  cluster.conditions['hub1'] = {
+    turns: { longestMs: 3, most999Ms: 1 },
+    jobTurns: { longestMs: 5, most999Ms: 2 },
+    doors: frontEnds,
+  };
   const [one, two] = [`mbx01-node1 copy ${GROUP} 12 4 `, `mbx01-node2 copy ${GROUP} 12 4 `];
-  assert.deepEqual((await turnsOf(cluster)).toSorted(), ['hub1 hub  40 7 9', 'hub1 service  3 1 ', one, two]);
+  assert.deepEqual((await turnsOf(cluster)).toSorted(), [
+    'hub1 hub  40 7 9',
+    'hub1 jobs  5 2 ',
+    'hub1 service  3 1 ',
+    one,
+    two,
+  ]);
   assert.deepEqual(await turnsOf(cluster, { Server: 'MBX01-node2' }), [two]);
   cluster.silentHosts.add('mbx01-node2');
   assert.deepEqual(await turnsOf(cluster, { Server: 'mbx01-node2' }), []);

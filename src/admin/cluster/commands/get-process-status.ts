@@ -18,7 +18,7 @@ export const getProcessStatus = declareCommand({
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Server', type: 'text', description: 'The host.' },
-    { name: 'Process', type: 'text', description: 'service, hub, access, or copy.' },
+    { name: 'Process', type: 'text', description: 'service, hub, access, jobs, or copy.' },
     { name: 'StorageGroupName', type: 'text', description: 'The storage group, if the process is a copy.' },
     { name: 'LongestTurnMilliseconds', type: 'number', description: 'The longest turn of the last 5 to 10 minutes.' },
     {
@@ -46,8 +46,12 @@ export const getProcessStatus = declareCommand({
   },
 });
 
-function rowsOf({ host, turns, doors: frontEnds }: HostCondition): readonly Row[] {
-  return [rowOf(host, 'service', turns), ...frontEnds.map((frontEnd) => rowOf(host, frontEnd.role, frontEnd.turns))];
+function rowsOf({ host, turns, jobTurns, doors: frontEnds }: HostCondition): readonly Row[] {
+  return [
+    rowOf(host, 'service', turns),
+    ...frontEnds.map((frontEnd) => rowOf(host, frontEnd.role, frontEnd.turns)),
+    rowOf(host, 'jobs', jobTurns),
+  ];
 }
 
 function rowOf(host: string, process: string, turns: TurnTimes | null | undefined, group: string | null = null): Row {
