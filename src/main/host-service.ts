@@ -152,7 +152,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   };
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
-  const sources = { links, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
+  const sources = { links, jobs, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
   const reports = reportsOf(config, votes, cluster, () => tasks);
   const conditions = new HostConditions({ config, dataFolder, ...sources, ...reports, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };

@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import type { Logger } from '../base/logger.ts';
-import { isProblem, Problem } from '../base/problem.ts';
+import { Problem } from '../base/problem.ts';
 import { callsOver, handlersFor, noticesFor } from '../base/wire/calls.ts';
 import { silenceReasons } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
@@ -13,7 +13,6 @@ import { identityFolders, readIdentity } from '../platform/certificates/identity
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import type { HostConfig } from '../platform/config/config.ts';
-import { lockHolder } from '../platform/disk/folder-lock.ts';
 import { locateEndpoint } from '../platform/network/endpoints.ts';
 import { IpcChannel } from '../platform/network/ipc-channel.ts';
 import { LocalSockets } from '../platform/network/local-sockets.ts';
@@ -21,9 +20,10 @@ import { TlsNetwork } from '../platform/network/tls-network.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock as clock } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
-import { takeFolder } from '../processes/common/exclusive-folder.ts';
+import { TurnWatch } from '../platform/process/turn-watch.ts';
 import { endOnInternalError } from '../processes/common/lifeline.ts';
-import type { JobNotices, ServiceNotices, ServiceRequests } from '../processes/jobs/job-calls.ts';
+import type { JobNotices, JobRequests, ServiceNotices, ServiceRequests } from '../processes/jobs/job-calls.ts';
+import { excludePredecessor } from '../processes/jobs/job-lock.ts';
 import { type JobParts, jobsWith } from '../processes/jobs/jobs.ts';
 import { belongsTo } from '../service/security/host-callers.ts';
 
@@ -38,9 +38,10 @@ export async function runJobProcess(dataFolder: string): Promise<void> {
   }
   const ready = Promise.withResolvers<JobParts & { readonly tls: TlsNetwork; readonly logger: Logger }>();
   const whenReady = (act: (parts: Awaited<typeof ready.promise>) => void): void => void ready.promise.then(act);
+  const turns = new TurnWatch();
   const rpc = new Rpc(new IpcChannel(process, 'service'), {
     clock,
-    handlers: handlersFor(jobsWith(ready.promise)),
+    handlers: handlersFor<JobRequests>({ ...jobsWith(ready.promise), turns: () => turns.report() }),
     notices: noticesFor<JobNotices>({
       onHostsChanged: (latest) => whenReady(({ config, tls }) => adoptHosts(config, latest, tls)),
       onNetworkLost: (peer, name) =>
@@ -56,7 +57,7 @@ export async function runJobProcess(dataFolder: string): Promise<void> {
   const config = await service.question('config', SERVICE_TIMEOUT_MS)();
   const logger = pinoLogger({ host: config.host, role: 'jobs' });
   endOnInternalError(logger);
-  await excludePredecessor(dataFolder, logger);
+  await excludePredecessor({ dataFolder, clock, logger });
   const tls = openNetwork(config, dataFolder, logger);
   logger.info({}, 'the job process has started');
   ready.resolve({
@@ -69,22 +70,6 @@ export async function runJobProcess(dataFolder: string): Promise<void> {
     clock,
     logger,
   });
-}
-
-/** Waits for the previous job process to exit, or kills it: two imports into one mailbox would add messages twice. */
-async function excludePredecessor(dataFolder: string, logger: Logger): Promise<void> {
-  const folder = hostFiles.jobs(dataFolder);
-  try {
-    await takeFolder({ folder, dataFolder, clock, logger });
-  } catch (error) {
-    if (isProblem(error, 'DataFolderInUse')) {
-      const state = `the previous one (process ${lockHolder(folder)}) does not exit, probably because a disk or share hangs`;
-      throw new Problem(error.code, `Cannot start a job process: ${state}. Check the path of its last job.`);
-    }
-    // Jobs must still run on a full disk, because they are a way to free it.
-    if (!isProblem(error, 'DiskFull')) throw error;
-    logger.warn({ reason: error.message }, 'the job process runs without its lock');
-  }
 }
 
 function openNetwork(config: HostConfig, dataFolder: string, logger: Logger): TlsNetwork {

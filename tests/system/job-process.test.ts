@@ -54,6 +54,9 @@ test('job process: killed during an import: no failover, and a second run import
   await killDuring(demo, ACTIVE, run, /the job process on mbx01-node1 has exited \(SIGKILL\)\. .* imports the rest/);
   const [row] = await run();
   assert.ok(Number(row?.['AlreadyThere']) > 0 && Number(row?.['Imported']) > 0, JSON.stringify(row));
+  await waitFor('the job process is listed', async () =>
+    (await demo.cmdlet('Get-ProcessStatus', { Server: ACTIVE })).find((each) => each['Process'] === 'jobs'),
+  );
   assert.deepEqual(await numbersIn(client, 'INBOX', BODY_BYTES), NUMBERS);
   assert.deepEqual(await demo.cmdlet('Get-FailoverHistory'), failovers);
   assert.match(demo.hostLog(ACTIVE), /"role":"jobs","msg":"the job process has started"/);

@@ -16,12 +16,21 @@ export function effortOf(processId: number, threadId = processId): Effort | unde
   // read_bytes has what a page fault reads: a process that is swapped in makes progress, too.
   const counts = (read(`${folder}/io`) ?? '').matchAll(/^(?:rchar|wchar|read_bytes): (\d+)$/gm);
   return {
-    // "id (name) state …"; the name may hold brackets.
-    state: STATES[stat.charAt(stat.lastIndexOf(')') + 2)] ?? 'other',
+    state: STATES[stateIn(stat)] ?? 'other',
     processorMs,
     runQueueMs,
     ioBytes: counts.reduce((sum, [, bytes]) => sum + Number(bytes), 0),
   };
+}
+
+/** True if the main thread has exited. Other threads may still be blocked in a system call. */
+export function isZombie(processId: number): boolean {
+  return stateIn(read(`/proc/${processId}/stat`) ?? '') === 'Z';
+}
+
+/** "id (name) state …"; the name may hold brackets. */
+function stateIn(stat: string): string {
+  return stat.charAt(stat.lastIndexOf(')') + 2);
 }
 
 export function threadsOf(processId: number): readonly { readonly id: number; readonly name: string }[] {

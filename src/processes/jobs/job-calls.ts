@@ -1,6 +1,10 @@
-/** The calls between a host's service and its job process. They carry requests and results, and never mail. */
+/**
+ * The calls between a host's service and its job process. They carry requests and results as JSON, and never mail. If
+ * the program was replaced without a restart, the job process is newer than its service, so keep changes compatible.
+ */
 import type { hostMethods } from '../../admin/host-methods.ts';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
+import type { TurnTimes } from '../../base/async/turns.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { ImportJob, ImportPlaces } from '../../transfer/import/import-thread.ts';
@@ -21,6 +25,11 @@ export interface Jobs {
   readonly runDrill: JobFor<typeof hostMethods.runDrill>;
   /** Deleting many files would fill the service's thread pool, on which its vote is synced. */
   readonly removeFolder: Job<string, void>;
+}
+
+/** Requests from the service. */
+export interface JobRequests extends Jobs {
+  readonly turns: () => TurnTimes;
 }
 
 /** Notices from the service. */

@@ -1,6 +1,8 @@
 /** The supervisor with real job processes. The register never responds, so a job that needs a copy keeps running. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
@@ -8,8 +10,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
-import { clusterFiles } from '../../platform/config/cluster-files.ts';
+import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { loadConfig } from '../../platform/config/config.ts';
+import { FOLDER_LOCK_NAME, lockFolder } from '../../platform/disk/folder-lock.ts';
+import { isZombie } from '../../platform/process/thread-effort.ts';
 import { formClusterIn } from '../formation/form-cluster.ts';
 import { JobSupervisor } from './job-supervisor.ts';
 import { jobLimits } from './limits.ts';
@@ -63,9 +67,10 @@ function openSupervisor(t: TestContext) {
 
 test('job process: started by a job, shared by later ones, and stopped only after a time without any', async (t) => {
   const { jobs, startEndless, runShort, skip } = openSupervisor(t);
-  assert.equal(jobs.pid, undefined);
+  assert.deepEqual([await jobs.turns(), jobs.pid], [undefined, undefined]);
   await runShort();
   const first = jobs.pid;
+  assert.equal(typeof (await jobs.turns())?.longestMs, 'number');
   await skip(jobLimits.idleMs - 1);
   await runShort();
   assert.equal(jobs.pid, first);
@@ -100,4 +105,50 @@ test('job process: that of an earlier service is still there: it is killed befor
   process.kill(pid, 'SIGSTOP');
   await openSupervisor(t).runShort();
   await failed;
+});
+
+test('job process: killed ones are blocked and cannot exit: their jobs fail, and only a few are started', async (t) => {
+  const { jobs, clock, runShort } = openSupervisor(t);
+  const kill = t.mock.method(ChildProcess.prototype, 'kill', () => true);
+  const pids: number[] = [];
+  try {
+    while (pids.length < jobLimits.blockedProcesses) {
+      const failed = assert.rejects(runShort(), /hung and was killed/);
+      const pid = present(jobs.pid, 'A job has a process');
+      process.kill(pid, 'SIGSTOP');
+      pids.push(pid);
+      while (kill.mock.callCount() < pids.length) await clock.advance(100).then(() => nextTurn());
+      await failed;
+    }
+    await assert.rejects(runShort(), /earlier ones are blocked/);
+  } finally {
+    kill.mock.restore();
+    for (const pid of pids) process.kill(pid, 'SIGKILL');
+  }
+  while (jobs.pid !== undefined) await nextTurn();
+  await runShort();
+});
+
+test('job process: the previous one is a zombie that still holds the lock: jobs run', async (t) => {
+  // The shell becomes `cat`, which does not reap the child.
+  const parent = spawn('/bin/sh', ['-c', 'sleep 600 & echo $!; exec cat']);
+  t.after(() => parent.stdin.end());
+  const pid = Number(await once(parent.stdout, 'data'));
+  parent.stdin.write('\n');
+  await once(parent.stdout, 'data');
+  process.kill(pid, 'SIGKILL');
+  while (!isZombie(pid)) await nextTurn();
+  const locks = hostFiles.jobs(dataFolder);
+  const lock = lockFolder(locks);
+  t.after(() => lock.release());
+  writeFileSync(join(locks, `${FOLDER_LOCK_NAME}.pid`), `${pid}\n`);
+  await openSupervisor(t).runShort();
+});
+
+test('job process: the folder of its lock cannot be created, as on a full disk: jobs run', async (t) => {
+  const locks = hostFiles.jobs(dataFolder);
+  rmSync(locks, { recursive: true, force: true });
+  symlinkSync(join(folder, 'missing'), locks);
+  t.after(() => rmSync(locks));
+  await openSupervisor(t).runShort();
 });

@@ -5,6 +5,7 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { present } from '../../base/assert.ts';
+import type { TurnTimes } from '../../base/async/turns.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
@@ -16,7 +17,8 @@ import type { Register } from '../../cluster/register/register.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { IpcChannel } from '../../platform/network/ipc-channel.ts';
-import type { JobNotices, Jobs, ServiceNotices, ServiceRequests } from '../../processes/jobs/job-calls.ts';
+import { ignoreProblem } from '../../processes/common/host-links.ts';
+import type { JobNotices, JobRequests, Jobs, ServiceNotices, ServiceRequests } from '../../processes/jobs/job-calls.ts';
 import { RoleProcess } from '../supervision/role-process.ts';
 import { jobLimits } from './limits.ts';
 
@@ -39,11 +41,12 @@ export interface JobCaller {
 interface Running {
   readonly process: RoleProcess;
   readonly rpc: Rpc;
-  /** Resolves when the process has exited, with the words that say why. */
+  /** Resolves when the process has exited or was killed, with the words that say why. */
   readonly ended: PromiseWithResolvers<string>;
 }
 
 const STOPPED = 'was stopped with the host';
+const BLOCKED = 'was not started, because earlier ones are blocked on a disk or share that hangs';
 
 export class JobSupervisor {
   readonly #options: JobSupervisorOptions;
@@ -51,6 +54,8 @@ export class JobSupervisor {
   readonly #jobs = new Map<number, JobCaller>();
   #lastId = 0;
   #running: Running | undefined;
+  /** Includes killed processes that have not exited, because they are blocked on a disk or a share. */
+  #processes: readonly RoleProcess[] = [];
   #cancelIdleStop: Cancel | undefined;
   #isStopped = false;
 
@@ -63,14 +68,19 @@ export class JobSupervisor {
     return this.#running?.process.pid;
   }
 
-  /** Rejects with the job's Problem, or with Problem('JobFailed') once the process has exited without a result. */
+  /** Rejects with the job's Problem, or with Problem('JobFailed') if the process exits or hangs without a result. */
   async run<Name extends keyof Jobs>(
     name: Name,
     request: Parameters<Jobs[Name]>[0],
     caller: JobCaller,
   ): Promise<Awaited<ReturnType<Jobs[Name]>>> {
     if (this.#isStopped) throw this.#failed(caller, STOPPED);
-    if (this.#running?.rpc.isClosed !== false) this.#running = this.#start();
+    if (this.#running?.rpc.isClosed !== false) {
+      this.#processes = this.#processes.filter(({ pid }) => pid !== undefined);
+      if (this.#processes.length >= jobLimits.blockedProcesses) throw this.#failed(caller, BLOCKED);
+      this.#running = this.#start();
+      this.#processes = [...this.#processes, this.#running.process];
+    }
     const { rpc, ended } = this.#running;
     const id = ++this.#lastId;
     this.#jobs.set(id, caller);
@@ -90,6 +100,14 @@ export class JobSupervisor {
   /** Problem('JobFailed' | 'Internal') */
   readonly removeFolder = (path: string): Promise<void> =>
     this.run('removeFolder', path, { action: `remove ${path}`, advice: 'Run the command again' });
+
+  /** Undefined if there is no process, or it does not respond. Neither starts it nor keeps it running. */
+  async turns(): Promise<TurnTimes | undefined> {
+    const rpc = this.#running?.rpc;
+    if (rpc === undefined) return undefined;
+    const ask = callsOver<JobRequests>(() => rpc).question('turns', jobLimits.reportTimeoutMs);
+    return await ask().catch(ignoreProblem);
+  }
 
   hostsChanged(): void {
     const { hosts, networks } = this.#options.config;
@@ -132,9 +150,13 @@ export class JobSupervisor {
       onStarted: (started) => {
         child = started;
       },
-      onEnded: (hasHung) => {
-        const reason = process.exitReason ?? child?.signalCode ?? `code ${child?.exitCode}`;
-        ended.resolve(hasHung ? 'hung and was killed' : `has exited (${reason})`);
+      // The jobs fail now, because a process that is blocked on a disk keeps its channel open.
+      onHung: () => {
+        ended.resolve('hung and was killed');
+        rpc.channel.close('it hung');
+      },
+      onEnded: () => {
+        ended.resolve(`has exited (${process.exitReason ?? child?.signalCode ?? `code ${child?.exitCode}`})`);
         // It is not restarted until a job needs it.
         return process.stop();
       },

@@ -11,5 +11,8 @@ export const jobLimits = {
   waitingImports: 1_000,
   /** Each has pages of a mailbox in flight. */
   movesAtOnce: 4,
+  /** Killed processes that cannot exit. On a frozen data disk, each waiting job would add one. */
+  blockedProcesses: 4,
   registerTimeoutMs: 3_000,
+  reportTimeoutMs: 500,
 };

@@ -38,6 +38,7 @@ export interface HostConditionsOptions {
   readonly internet: () => InternetReport;
   readonly description: () => HostCondition['description'];
   readonly overload: () => HostCondition['overload'];
+  readonly jobs: { turns(): Promise<HostCondition['jobTurns']> };
   readonly balancing: () => Pick<HostCondition, 'isInMaintenance' | 'stuckMoves'>;
   readonly clock: Clock;
 }
@@ -73,9 +74,10 @@ export class HostConditions {
 
   async #gather(): Promise<HostCondition> {
     const { config, dataFolder, roles, clock } = this.#options;
-    const [freeBytes, etcdFault, ...frontEnds] = await Promise.all([
+    const [freeBytes, etcdFault, jobTurns, ...frontEnds] = await Promise.all([
       freeBytesIn(dataFolder).catch(() => null),
       this.#options.etcdFault(),
+      this.#options.jobs.turns(),
       ...roles.map((role) => checkFrontEnd(role, config.clients)),
     ]);
     const wallMs = clock.wallMs();
@@ -96,6 +98,7 @@ export class HostConditions {
       ...this.#options.balancing(),
       overload: this.#options.overload(),
       turns: this.#turns.report(),
+      ...(jobTurns !== undefined && { jobTurns }),
       isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };
     return fault === undefined ? own : { ...own, addressFault: fault };

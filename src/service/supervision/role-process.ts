@@ -42,6 +42,8 @@ export interface RoleProcessOptions {
   /** A process that is silent for this long hangs. Defaults to the limit at the default failover time. */
   readonly hangMs?: () => number;
   readonly onStarted: (child: ChildProcess, watchdog: Watchdog) => void;
+  /** The process was sent SIGKILL. If it is blocked on a disk, `onEnded` follows only when the disk responds. */
+  readonly onHung?: () => void;
   /** The restart waits for this promise. */
   readonly onEnded: (hasHung: boolean) => Promise<void>;
 }
@@ -84,6 +86,7 @@ export class RoleProcess {
     let hasHung = false;
     const watchdog = this.#watch(child, () => {
       hasHung = true;
+      this.#options.onHung?.();
     });
     // At `exit` the message with the exit reason may still be in the pipe.
     child.once('close', (code, signal) => {
