@@ -4,7 +4,6 @@
  * too.
  */
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -14,6 +13,7 @@ import { type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { hostFiles } from '../../src/platform/config/cluster-files.ts';
+import { denseText, inLines } from '../../src/store/testing/filler-text.ts';
 import { barriers, openBrowser, withPageText } from '../support/console-page.ts';
 import { Demo, HUB, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { Joining } from '../support/joining.ts';
@@ -52,11 +52,9 @@ async function hearAlerts(t: TestContext, demo: Demo): Promise<(subject: string)
 async function sendLargeMail({ description }: Demo): Promise<void> {
   const { address, ports, users } = description;
   const client = new SmtpClient({ address, port: ports.smtp, protocol: 'smtp' });
-  const body = randomBytes(MAIL_BYTES / 2)
-    .toString('hex')
-    .replaceAll(/.{76}/g, '$&\r\n');
+  const body = inLines(denseText(1, MAIL_BYTES));
   const envelope = { sender: 'bob@outside.test', recipients: [users[0]?.address ?? ''] };
-  assert.deepEqual(await client.send(envelope, Buffer.from(`Subject: plans\r\n\r\n${body}\r\n`)), ['acknowledged']);
+  assert.deepEqual(await client.send(envelope, Buffer.from(`Subject: plans\r\n\r\n${body}`)), ['acknowledged']);
   client.close();
 }
 
