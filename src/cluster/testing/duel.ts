@@ -2,18 +2,51 @@
  * Duels for the register, by seed: two or three proposers write at the same time, each operation leaving a mark that
  * counts how often it was applied, over links that lose, delay and reorder, to votes that come and go. Runs in a worker
  * thread, because the test runner's own bookkeeping of promises costs five times what the duels do.
+ *
+ * In a duel of renewals most operations may skip the prepare (V5).
  */
 import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
+import { sleep } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Decide } from '../register/register.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
+import { type AcceptorReply, type AcceptorRequest, acceptorFrom } from '../votes/acceptor.ts';
 import { CasPaxosRegister } from '../votes/caspaxos-register.ts';
 import { emptyHistory, type History, judge, note } from './history.ts';
 import { ManualClock } from './manual-clock.ts';
-import { LossyLink } from './memory-acceptor.ts';
+import { LossyLink, type MemoryVote } from './memory-acceptor.ts';
 import { applying, directRegister, formedVotes, identity } from './votes.ts';
+
+export interface DuelOptions {
+  readonly first: number;
+  readonly last: number;
+  /** `unpromised` plants a bug: the votes confirm the promise of the next ballot, and do not store it. */
+  readonly renewals?: 'sound' | 'unpromised';
+}
+
+const { first, last, renewals } = workerData as DuelOptions;
+const totals = { changed: 0, unknown: 0, never: 0, chained: 0 };
+export type DuelTotals = typeof totals;
+
+/** A vote of an earlier version ignores `chain`. */
+function ask(vote: MemoryVote, request: AcceptorRequest, isEarlier: boolean): AcceptorReply {
+  if (request.kind !== 'accept') return vote.ask(request);
+  const { chain, ...plain } = request;
+  const reply = vote.ask(isEarlier || renewals === 'unpromised' ? plain : request);
+  if (reply.kind !== 'accepted' || chain === undefined) return reply;
+  if (chain === 'continue') totals.chained++;
+  return renewals === 'unpromised' ? { ...reply, isChained: true } : reply;
+}
+
+/** A renewal may be made twice, so the second time it only raises the version. */
+function deciding(operation: string, formatLevel: number, isRenewal: boolean): Decide {
+  return (document) =>
+    isRenewal && document?.nodes[operation] !== undefined
+      ? { ...document, version: document.version + 1 }
+      : { ...applying(operation)(document), formatLevel };
+}
 
 async function duel(seed: number): Promise<{ history: History; final: RegisterDocument }> {
   const random = new SeededRandom(seed);
@@ -21,27 +54,30 @@ async function duel(seed: number): Promise<{ history: History; final: RegisterDo
   const votes = await formedVotes(random.below(3) === 0 ? 5 : 3);
   const links: LossyLink[] = [];
   const history = emptyHistory();
-  const lossPercent = random.below(30);
+  const lossPercent = random.below(renewals ? 6 : 30);
   const proposers = Array.from({ length: 2 + random.below(2) }, (_, index) => {
     const acceptors = votes.map((vote) => {
       const link = new LossyLink(clock, random, { lossPercent, maxDelayMs: 1 + random.below(20) });
       links.push(link);
-      return vote.reachedBy(identity, link);
+      const isEarlier = seed % 8 === 0 && vote === votes[0];
+      return acceptorFrom(vote.name, identity, (request) => link.carry(() => ask(vote, request, isEarlier)));
     });
     const name = `P${index}`;
     return { name, register: new CasPaxosRegister({ acceptors, proposer: name, clock, random }) };
   });
   // Every second duel compares the votes, skips ballots and begins branches.
-  const formatLevel = neededLevel.comparedVotes - (seed % 2);
+  const formatLevel = renewals ? neededLevel.chainedRenewals : neededLevel.comparedVotes - (seed % 2);
   const works = proposers.map(async ({ name, register }) => {
-    for (let round = 0; round < 6; round++) {
+    for (let round = 0; round < (renewals ? 12 : 6); round++) {
       const operation = `${name}-${round}`;
-      const decide: Decide = (document) => ({ ...applying(operation)(document), formatLevel });
-      note(history, operation, await register.change(decide, { timeoutMs: 30 + random.below(150) }));
+      const isRenewal = renewals !== undefined && random.below(5) > 0;
+      const options = { timeoutMs: 30 + random.below(150), isRenewal };
+      note(history, operation, await register.change(deciding(operation, formatLevel, isRenewal), options));
+      if (renewals) await sleep(clock, random.below(random.below(4) === 0 ? 600 : 40));
     }
   });
   for (let fault = 0; fault < 4; fault++) {
-    clock.after(random.below(400), () => {
+    clock.after(random.below(renewals ? 4_000 : 400), () => {
       votes[random.below(votes.length)]!.isUp = random.below(2) === 0;
       links[random.below(links.length)]!.isCut = random.below(2) === 0;
     });
@@ -55,14 +91,7 @@ async function duel(seed: number): Promise<{ history: History; final: RegisterDo
   return { history, final };
 }
 
-export interface DuelTotals {
-  changed: number;
-  unknown: number;
-  never: number;
-}
-
-async function duels(first: number, last: number): Promise<DuelTotals> {
-  const totals = { changed: 0, unknown: 0, never: 0 };
+async function duels(): Promise<DuelTotals> {
   for (let seed = first; seed <= last; seed++) {
     const { history, final } = await duel(seed);
     judge(seed, history, final);
@@ -73,5 +102,4 @@ async function duels(first: number, last: number): Promise<DuelTotals> {
   return totals;
 }
 
-const { first, last } = workerData as { first: number; last: number };
-parentPort?.postMessage(await duels(first, last));
+parentPort?.postMessage(await duels());

@@ -3,9 +3,11 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { sleep } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { sampled } from '../../base/testing/sample.ts';
-import type { DuelTotals } from '../testing/duel.ts';
+import type { Decide } from '../register/register.ts';
+import type { DuelOptions, DuelTotals } from '../testing/duel.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { LossyLink } from '../testing/memory-acceptor.ts';
 import { applying, directRegister, formedVotes, identity } from '../testing/votes.ts';
@@ -156,11 +158,64 @@ test('register: three hosts renew their leases on a busy machine: none is starve
   assert(Math.max(...gapsMs) < leaseMs, `the longest gaps are ${gapsMs.join(', ')} ms`);
 });
 
+async function duels(workerData: DuelOptions): Promise<DuelTotals> {
+  const [totals] = await once(new Worker(new URL('../testing/duel.ts', import.meta.url), { workerData }), 'message');
+  return totals as DuelTotals;
+}
+
 test('register: duelling proposers, lost and late messages, dying votes: every change happens once or as reported', async () => {
-  const worker = new Worker(new URL('../testing/duel.ts', import.meta.url), {
-    workerData: { first: 1, last: sampled(800) },
-  });
-  const [totals] = (await once(worker, 'message')) as [DuelTotals];
+  const totals = await duels({ first: 1, last: sampled(800) });
   const bites = totals.changed > sampled(800) && totals.unknown > sampled(500) && totals.never > sampled(500);
   assert(bites, `The faults bite: ${JSON.stringify(totals)}`);
+});
+
+test('V5: duelling renewals, some with a vote of an earlier version: one history', async () => {
+  const totals = await duels({ first: 1, last: sampled(200), renewals: 'sound' });
+  assert(totals.chained > sampled(200) && totals.unknown > sampled(50), `The faults bite: ${JSON.stringify(totals)}`);
+});
+
+test('V5: votes that do not store the promise of the next ballot: the duels find a lost change', async () => {
+  await assert.rejects(duels({ first: 1, last: 1_000, renewals: 'unpromised' }), /lost or applied twice|moved in/);
+});
+
+const RENEWAL = { timeoutMs: 500, isRenewal: true };
+
+/** Like a node's session, it never draws a lease counter twice. */
+function renewing(host: string): Decide {
+  let lease = 0;
+  return (document) => ({
+    ...applying(host)(document),
+    formatLevel: neededLevel.chainedRenewals,
+    nodes: { ...document?.nodes, [host]: { incarnation: 1, lease: ++lease } },
+  });
+}
+
+test('V5: a host is reverted with its memory by one renewal: its next renewal moves the lease counter', async () => {
+  const clock = new ManualClock();
+  const [votes, twins] = [await formedVotes(), await formedVotes()];
+  // Two proposers with one seed and one history are the same process, before and after the revert.
+  const [lost, reverted] = [directRegister(votes, clock, 'A'), directRegister(twins, clock, 'A')];
+  const [renewLost, renewReverted] = [renewing('A'), renewing('A')];
+  for (let turn = 0; turn < 3; turn++) {
+    await clock.until(lost.change(renewLost, RENEWAL));
+    await clock.until(reverted.change(renewReverted, RENEWAL));
+  }
+  await clock.until(lost.change(renewLost, RENEWAL));
+  for (const index of [1, 2]) twins[index]?.restore(votes[index]?.stored);
+  const outcome = await clock.until(reverted.change(renewReverted, RENEWAL));
+  assert.equal(outcome.kind === 'changed' && outcome.document.nodes['A']?.lease, 5);
+});
+
+test('V5: the proposer has read a later decision, and the only vote is rolled back: the decision stays', async () => {
+  const clock = new ManualClock();
+  const votes = await formedVotes(1);
+  const [owner, other] = [directRegister(votes, clock, 'A', 1), directRegister(votes, clock, 'B', 2)];
+  const renew = renewing('A');
+  for (let turn = 0; turn < 3; turn++) await clock.until(owner.change(renew, RENEWAL));
+  const snapshot = votes[0]?.stored;
+  await clock.until(other.change(applying('takeover'), { timeoutMs: 500 }));
+  await clock.until(owner.peek({ timeoutMs: 100 }));
+  votes[0]?.restore(snapshot);
+  const outcome = await clock.until(owner.change(renew, RENEWAL));
+  assert(outcome.kind === 'changed' && outcome.document.nodes['takeover'] !== undefined);
 });

@@ -54,7 +54,15 @@ import type {
 import { member } from '../register/register-document.ts';
 import { encodeRegisterValue, parseRegisterValue, type RegisterValue } from '../register/register-value.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
-import { type Accepted, type Acceptor, type Ballot, type Chain, highestAccepted, nextBallot } from './acceptor.ts';
+import {
+  type Accepted,
+  type Acceptor,
+  type Ballot,
+  type Chain,
+  compareBallots,
+  highestAccepted,
+  nextBallot,
+} from './acceptor.ts';
 import { quorumRound } from './quorum-round.ts';
 import { type Prepare, RollbackGuard } from './rollback-guard.ts';
 import { type ComparisonRules, comparisonRules } from './vote-comparison.ts';
@@ -84,6 +92,8 @@ interface Call {
   readonly patienceMs: number;
   /** Ids of this call's writes that some acceptor may have stored. */
   readonly writes: Set<string>;
+  /** The one of them that was sent without a prepare. */
+  chainedWrite?: string;
   conflicts: number;
 }
 
@@ -101,8 +111,6 @@ interface Prepared {
   readonly ballot: Ballot;
   readonly text: string;
   readonly sent: ClockReading;
-  /** The votes that have promised, including those that responded after the round. */
-  readonly votes: ReadonlySet<string>;
 }
 
 /** undefined: lost to another proposer; try again. */
@@ -222,14 +230,20 @@ export class CasPaxosRegister implements Register {
     const current = this.#parse(prepared.text);
     const decided = call.decide(current.document);
     if (decided === undefined) return undefined;
-    return this.#write(call, { ...this.#newValue(call, current, decided), ballot: prepared.ballot, chain: 'continue' });
+    const write = this.#newValue(call, current, decided);
+    call.chainedWrite = write.newWrite;
+    return this.#write(call, { ...write, ballot: prepared.ballot, chain: 'continue' });
   }
 
-  /** Whether a new prepare could show nothing that the accept will not: no vote is missing or in doubt (V1). */
-  #isUsable({ sent, votes }: Prepared, call: Call): boolean {
+  /**
+   * Whether a new prepare could show nothing that the accept will not: no vote is missing or in doubt (V1), and no
+   * other proposer is known to have acted since.
+   */
+  #isUsable({ ballot, sent }: Prepared, call: Call): boolean {
     const now = readClock(this.#clock);
     if (now.monotonicMs >= call.deadlineMs || elapsedMs(sent, now) > MAX_UNOBSERVED_VOTE_MS) return false;
-    return !this.#isReplaced() && this.#acceptors.every(({ name, trust }) => votes.has(name) && trust.isTrusted);
+    if (this.#isReplaced() || (this.#cache?.unreadVersions ?? 0) > 0) return false;
+    return this.#acceptors.every(({ promised, trust }) => compareBallots(promised, ballot) === 0 && trust.isTrusted);
   }
 
   async #attempt(call: Call): Promise<AttemptOutcome> {
@@ -280,16 +294,20 @@ export class CasPaxosRegister implements Register {
     return this.#guard.isEnabled ? 'heal' : 'exclude';
   }
 
+  /**
+   * A write without a prepare is repeated instead. A process that was reverted with its memory draws the same id and
+   * lease counter again, and would take an old renewal for this one, although the grace period is already running.
+   */
   #holdsWriteOf(call: Call, current: RegisterValue): boolean {
     const lastWrite = member(current.writes, this.#proposer);
-    return lastWrite !== undefined && call.writes.has(lastWrite);
+    return lastWrite !== undefined && lastWrite !== call.chainedWrite && call.writes.has(lastWrite);
   }
 
   #newValue(
     call: Call,
     current: RegisterValue | undefined,
     document: RegisterValue['document'],
-  ): Omit<Write, 'ballot'> {
+  ): Omit<Write, 'ballot'> & { readonly newWrite: string } {
     assert(document.version === (current?.document.version ?? 0) + 1, 'Every change raises the version by one');
     const id = `${this.#run}-${++this.#writeCounter}`;
     call.writes.add(id);
@@ -301,7 +319,7 @@ export class CasPaxosRegister implements Register {
   async #write(call: Call, { ballot, value, kind, newWrite, chain }: Write): Promise<AttemptOutcome> {
     const text = encodeRegisterValue(value);
     const sent = readClock(this.#clock);
-    const prepared = { ballot: nextBallot(ballot), text, sent, votes: new Set<string>() };
+    const prepared = { ballot: nextBallot(ballot), text, sent };
     if (chain !== undefined) this.#fastForward([prepared.ballot]);
     const round = await quorumRound(
       this.#acceptors,
@@ -309,14 +327,13 @@ export class CasPaxosRegister implements Register {
         // Its value is the only evidence of a fork, so it is not overwritten before a proposer has read it.
         if (value.absent?.includes(acceptor.name)) throw temporaryProblem('VoteAbsent', 'it has not responded yet');
         const reply = await acceptor.accept(ballot, text, call.deadlineMs, chain);
-        if (reply.kind === 'accepted' && reply.isChained === true) prepared.votes.add(acceptor.name);
         return reply.kind === 'accepted' ? { yes: true } : { no: reply.promised };
       },
       this.#clock,
     );
     this.#fastForward(round.no);
     if (round.hasMajority) {
-      this.#prepared = prepared;
+      if (chain !== undefined) this.#prepared = prepared;
       this.#guard.noteDecided({ ballot, value: text });
       this.#cache?.noteDecided(this.#parse(text).document, sent);
       return { kind, document: value.document };

@@ -7,11 +7,11 @@ import { crc32 } from '../../base/checksum.ts';
 import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { reasonToRead, withAnnouncedRenewals } from '../decisions/watch.ts';
-import type { Announcements } from '../heartbeat/announcements.ts';
+import type { Announced, Announcements } from '../heartbeat/announcements.ts';
 import { type ClockReading, elapsedMs, readClock } from '../lease.ts';
 import { MAX_BALLOT_LEAP } from '../limits.ts';
 import { formatLevelOf } from '../register/format-level.ts';
-import type { RegisterDocument } from '../register/register-document.ts';
+import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { WatchedAcceptor } from './watched-acceptor.ts';
 
 export interface WatchCacheOptions {
@@ -30,6 +30,10 @@ interface Cached {
 export class WatchCache {
   readonly #options: WatchCacheOptions;
   #cached: Cached | undefined;
+  /** The nodes as the last poll from the cache showed them. */
+  #shown: RegisterDocument['nodes'] = {};
+  /** The hosts that announced a renewal which the register lacked, with the counter that it had instead. */
+  readonly #refuted = new Map<string, number>();
 
   constructor(options: WatchCacheOptions) {
     this.#options = options;
@@ -38,9 +42,10 @@ export class WatchCache {
   /** Undefined if the register must be read. */
   current(): RegisterDocument | undefined {
     const { announcements, acceptors, clock } = this.#options;
-    const { byHost: announced, hearsEveryPeer, timing } = announcements;
+    const { hearsEveryPeer, timing } = announcements;
     if (this.#cached === undefined || this.#cached.sent.monotonicMs <= announcements.readDueMs) return undefined;
     const { document, checksum, sent } = this.#cached;
+    const announced = this.#credible();
     const now = readClock(clock);
     const nowMs = now.monotonicMs;
     // A single vote has nothing to be compared with, so reading it would not restore the trust.
@@ -53,7 +58,28 @@ export class WatchCache {
       { document, checksum, ageMs, nowMs, announced, hearsEveryPeer, areVotesHealthy },
       timing,
     );
-    return reason === undefined ? withAnnouncedRenewals(document, sent.monotonicMs, announced) : undefined;
+    if (reason !== undefined) return undefined;
+    const shown = withAnnouncedRenewals(document, sent.monotonicMs, announced);
+    this.#shown = shown.nodes;
+    return shown;
+  }
+
+  /** Each false renewal would restart the grace period, so a refuted host is polled until its counter really moves. */
+  #credible(): ReadonlyMap<string, Announced> {
+    const { byHost } = this.#options.announcements;
+    if (this.#refuted.size === 0) return byHost;
+    const credible = (host: string, each: Announced): Announced =>
+      this.#refuted.has(host) ? { ...each, lease: 0, isLate: true } : each;
+    return new Map([...byHost].map(([host, each]) => [host, credible(host, each)]));
+  }
+
+  #noteRefuted({ nodes }: RegisterDocument): void {
+    for (const [host, lease] of this.#refuted) if (member(nodes, host)?.lease !== lease) this.#refuted.delete(host);
+    for (const [host, { incarnation, lease }] of Object.entries(nodes)) {
+      const shown = member(this.#shown, host);
+      if (shown?.incarnation === incarnation && shown.lease > lease) this.#refuted.set(host, lease);
+    }
+    this.#shown = {};
   }
 
   /** Each announced version has used a ballot. A ballot that ignored them would be refused. */
@@ -84,6 +110,7 @@ export class WatchCache {
     // Responses may overtake each other. An older version in response to a later request is a rollback.
     const isOvertaken = known && sent.monotonicMs < known.receivedMs && document.version < known.document.version;
     if (isOvertaken === true || formatLevelOf(document) < neededLevel.announcements) return undefined;
+    this.#noteRefuted(document);
     const checksum = document === known?.document ? known.checksum : checksumOf(document);
     this.#cached = { document, checksum, sent, receivedMs: this.#options.clock.monotonicMs() };
     return this.#cached;
