@@ -22,7 +22,6 @@ import {
 import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import { withDiskProblems } from './disk-problem.ts';
-import { syncOwnFolder } from './folders.ts';
 import { syncPathOnPool, writeSyncedOnPool } from './synced-files.ts';
 
 /** Requests that may wait for one vote. All registers ask some fifty times a second, so more is a disk that hangs. */
@@ -114,7 +113,7 @@ export class FileAcceptor extends AskedAcceptor {
     await writeSyncedOnPool(temporary, bytes);
     try {
       await rename(temporary, this.#path);
-      await syncOwnFolder(dirname(this.#path));
+      await syncPathOnPool(dirname(this.#path));
     } catch (cause) {
       this.#isPoisoned = true;
       throw this.#failed(cause);
