@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { filesOnPool, type ShareFiles } from '../../platform/disk/share-acceptor.ts';
 import { AdaptiveShare, blockingFiles } from './adaptive-share.ts';
 
@@ -30,4 +31,25 @@ test('adaptive share: at its start, and after a slow or failed request: it does 
   for (let attempt = 0; attempt < 2; attempt++)
     await assert.rejects(share.ask({ kind: 'peek', identity }), { code: 'AcceptorUnreachable' });
   assert.deepEqual(used, ['blocking', 'pool']);
+});
+
+test('adaptive share: the share becomes slow during a write: only one call blocks', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-adaptive-share-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const clock = new ManualClock();
+  let blockingCalls = 0;
+  const fast = new Proxy(blockingFiles, {
+    get: (files, name: keyof ShareFiles) => {
+      blockingCalls += 1;
+      return async (...args: [string, never]) => {
+        await clock.advance(1_000);
+        return files[name](...args);
+      };
+    },
+  });
+  const identity = { clusterId: 'cluster-1', incarnation: 1 };
+  const share = new AdaptiveShare({ name: 'share', identity, folder }, clock, { fast, slow: filesOnPool });
+  await share.ask({ kind: 'peek', identity });
+  await share.ask({ kind: 'initialise', identity, promised: NO_BALLOT, accepted: undefined });
+  assert.equal(blockingCalls, 1);
 });

@@ -1,7 +1,7 @@
 /**
  * A vote on a share, in a process that serves no other. While the share is fast, its calls block the main thread: on
  * the thread pool, each of a write's 16 calls would wake two threads. A blocked process sends no pulses, and its
- * service may kill it. So it starts on the pool, and returns there after a slow or failed request.
+ * service may kill it. So it starts on the pool, and returns there as soon as a request is slow or has failed.
  */
 import {
   closeSync,
@@ -43,15 +43,20 @@ export class AdaptiveShare {
   readonly #acceptor: ShareAcceptor;
   readonly #clock: Clock;
   #isFast = false;
+  #pending = 0;
+  /** No pulse is sent between blocking calls, so pending requests continue on the pool after this time. */
+  #slowAtMs = 0;
 
   constructor(folder: AcceptorFolder, clock: Clock, files = { fast: blockingFiles, slow: filesOnPool }) {
-    this.#acceptor = new ShareAcceptor({ ...folder, files: () => (this.#isFast ? files.fast : files.slow) });
+    const mayBlock = (): boolean => this.#isFast && clock.monotonicMs() < this.#slowAtMs;
+    this.#acceptor = new ShareAcceptor({ ...folder, files: () => (mayBlock() ? files.fast : files.slow) });
     this.#clock = clock;
   }
 
   /** Rejects as ShareAcceptor does. */
   async ask(request: AcceptorRequest): Promise<AcceptorReply> {
     const startMs = this.#clock.monotonicMs();
+    if (this.#pending++ === 0) this.#slowAtMs = startMs + SLOW_MS;
     try {
       const reply = await this.#acceptor.ask(request);
       this.#isFast = this.#clock.monotonicMs() - startMs < SLOW_MS;
@@ -59,6 +64,8 @@ export class AdaptiveShare {
     } catch (error) {
       this.#isFast = false;
       throw error;
+    } finally {
+      this.#pending -= 1;
     }
   }
 }

@@ -54,3 +54,23 @@ test('share votes: one share blocks its process: another share still responds', 
   peek(dead).catch(() => undefined);
   assert.equal((await peek(mkdtempSync(join(root, 'new-')))).kind, 'not-admitted');
 });
+
+test('share votes: a share has blocked its process for the hang limit: requests fail instead of queueing', async (t) => {
+  const clock = new ManualClock();
+  const own = new ShareVotes({ clock, logger: silentLogger });
+  t.after(() => own.stop());
+  const identity = { clusterId: 'cluster-1', incarnation: 1 };
+  const path = mkdtempSync(join(root, 'hung-'));
+  const peek = () => own.ask({ name: 'share', clusterId: 'cluster-1', path, request: { kind: 'peek', identity } });
+  await peek();
+  await peek();
+  execFileSync('mkfifo', [join(path, 'state-000000000001')]);
+  let isRefused = false;
+  for (let step = 0; step < 200 && !isRefused; step++) {
+    peek().catch((error: Error) => {
+      isRefused ||= error.message.includes('it hangs');
+    });
+    await clock.advance(100);
+  }
+  assert.ok(isRefused);
+});

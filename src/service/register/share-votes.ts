@@ -8,6 +8,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import { MINUTE_MS } from '../../base/units.ts';
+import type { Watchdog } from '../../base/watchdog.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
 import { parseAcceptorReply } from '../../cluster/votes/acceptor-message.ts';
@@ -66,7 +67,7 @@ export class ShareVotes {
 class ShareProcess {
   usedMs = 0;
   readonly #process: RoleProcess;
-  #rpc: Rpc | undefined;
+  #running: { readonly rpc: Rpc; readonly watchdog: Watchdog } | undefined;
 
   constructor({ clock, logger }: ShareVotesOptions) {
     this.#process = new RoleProcess({
@@ -75,8 +76,8 @@ class ShareProcess {
       memory: roleMemory.service,
       clock,
       logger,
-      onStarted: (child) => {
-        this.#rpc = new Rpc(new IpcChannel(child, 'votes on shares'), { clock });
+      onStarted: (child, watchdog) => {
+        this.#running = { rpc: new Rpc(new IpcChannel(child, 'votes on shares'), { clock }), watchdog };
       },
       onEnded: () => Promise.resolve(),
     });
@@ -84,15 +85,22 @@ class ShareProcess {
   }
 
   async ask(request: ShareRequest): Promise<AcceptorReply> {
-    if (this.#rpc === undefined) throw notRunning(request.path);
+    if (this.#running === undefined) throw notRunning(request.path);
+    const { rpc, watchdog } = this.#running;
+    // A blocked process reads nothing and may survive SIGKILL, so requests would pile up in the service's memory.
+    if (watchdog.stall?.isHung === true) throw hung(request.path);
     const body = Buffer.from(JSON.stringify(request));
-    return parseAcceptorReply(JSON.parse((await this.#rpc.ask('vote', body, RESPONSE_TIMEOUT_MS)).toString('utf8')));
+    return parseAcceptorReply(JSON.parse((await rpc.ask('vote', body, RESPONSE_TIMEOUT_MS)).toString('utf8')));
   }
 
   /** Nobody waits for it: while a share hangs it may not end. */
   stop(): void {
     void this.#process.stop();
   }
+}
+
+function hung(path: string): Problem {
+  return temporaryProblem('AcceptorUnreachable', `Cannot reach the share ${path}: it hangs. Check its file server.`);
 }
 
 function notRunning(path: string): Problem {
