@@ -11,7 +11,6 @@ const EXEMPT: Readonly<Record<string, string>> = {
   'src/access/front/client-connection.ts': 'a timeout of one client',
   'src/access/imap/inactivity-timer.ts': 'a timeout of one client',
   'src/access/imap/upload-space.ts': 'it runs only during uploads',
-  'src/cluster/heartbeat/heartbeats.ts': 'each network sets its interval',
   'src/copy-api/copy-peer.ts': 'it computes its tick from the latest response',
   'src/copy-api/mailbox-list.ts': 'it polls only a copy that sends no changes',
   'src/integrations/ldap/organisation-directory.ts': 'it runs every 10 s',
@@ -33,12 +32,8 @@ test('tidy: timers: periodic work has no timer of its own', () => {
   const isShipped = (path: string) =>
     !isTestFile(path) && !/\/testing\/|^src\/(sim|web\/(parts|console|self-service))\//.test(path);
   const found = readSources('src').filter(({ path, text }) => isShipped(path) && hasOwnTimer(text));
-  const advice = 'Use base/async/ticks.ts, or list the file in EXEMPT with its reason';
-  assert.deepEqual(
-    found.map(({ path }) => path).filter((path) => !(path in EXEMPT)),
-    [],
-    advice,
-  );
+  const advice = 'Use base/async/ticks.ts. EXEMPT must list exactly the files that do not, each with its reason';
+  assert.deepEqual(found.map(({ path }) => path).sort(), Object.keys(EXEMPT).sort(), advice);
 });
 
 test('tidy: timers: an interval, and a method that schedules itself: are recognised', () => {
