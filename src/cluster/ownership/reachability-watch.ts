@@ -16,6 +16,8 @@ import { betterReached, isCloseBehind, reachOf, successorsOf } from './reachabil
 const CHECK_INTERVAL_MS = 500;
 /** A restarted front end connects to its copies one after the other. The delay grows with the takeover time. */
 const MOVE_DELAY_MS = 1_000;
+/** The delay ends on a check. Without this margin, that check would often find it a millisecond short. */
+const JITTER_MS = 50;
 
 export interface WatchedCopy {
   readonly storageGroup: string;
@@ -78,7 +80,7 @@ export class ReachWatch {
     const nowMs = clock.monotonicMs();
     const sinceMs = this.#sinceMs.get(storageGroup) ?? nowMs;
     this.#sinceMs.set(storageGroup, sinceMs);
-    if (nowMs - sinceMs < MOVE_DELAY_MS * timeoutScale(cluster.timing.graceMs)) return;
+    if (nowMs - sinceMs + JITTER_MS < MOVE_DELAY_MS * timeoutScale(cluster.timing.graceMs)) return;
     const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view?.doors?.length === 0;
     if (isGuess && nowMs - sinceMs < (this.#options.unreachedPatienceMs ?? 0)) return;
     logger.warn({ storageGroup, target }, 'clients cannot reach this copy: handing over');
