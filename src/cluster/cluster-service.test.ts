@@ -21,6 +21,7 @@ import { raiseFormatLevel } from './register/format-level.ts';
 import type { RegisterDocument } from './register/register-document.ts';
 import { ClusterWorld, GROUP } from './testing/cluster-world.ts';
 import type { StormTotals } from './testing/ownership-storm.ts';
+import type { AcceptorRequest } from './votes/acceptor.ts';
 
 test('case 1: B dies: A shrinks the set through W and goes on; B, back, may not lead', async () => {
   const world = await ClusterWorld.running();
@@ -394,6 +395,23 @@ test('ownership: a machine is reverted with its memory: the register has a later
     return node && renewLease(document, { host: 'A', incarnation: node.incarnation, lease: node.lease + 1_000 });
   });
   assert.notEqual(await world.clock.until(world.service('A').requestShrink(GROUP, epoch, ['A'])), 'changed');
+  assert(world.hosts.A.isSuperseded);
+  await world.passUntil(() => world.copy('B').isServing);
+});
+
+test('ownership: a machine is reverted by one renewal: the other votes have its next ballot, so it ends', async (t) => {
+  const world = await ClusterWorld.running();
+  await world.administer((document) => document && raiseFormatLevel(document, neededLevel.chainedRenewals));
+  await world.pass(3_000);
+  for (const vote of Object.values(world.votes).filter(({ name }) => name !== 'A')) {
+    const ask = vote.ask.bind(vote);
+    // The vote has had this accept before, from the process that the revert discarded.
+    t.mock.method(vote, 'ask', (request: AcceptorRequest) => {
+      if (request.kind === 'accept' && request.chain === 'continue') ask(request);
+      return ask(request);
+    });
+  }
+  await world.pass(500);
   assert(world.hosts.A.isSuperseded);
   await world.passUntil(() => world.copy('B').isServing);
 });

@@ -97,6 +97,7 @@ export class NodeSession {
       (document) => (document === undefined || this.#wasRolledBack(document) ? undefined : decide(document)),
       { timeoutMs, retryMs, isRenewal },
     );
+    if (outcome.kind === 'unknown' && outcome.isReverted === true) this.#supersede();
     const document = documentOf(outcome);
     if (document !== undefined) this.#chosen(document);
     return outcome;

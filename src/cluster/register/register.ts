@@ -24,8 +24,11 @@ export type ChangeOutcome =
    * register object with an unknown outcome has either happened (and shows in it) or never will.
    */
   | { readonly kind: 'unchanged'; readonly document: RegisterDocument | undefined }
-  /** It may have happened, or happen later, until a call ends as 'changed' or 'unchanged'. */
-  | { readonly kind: 'unknown'; readonly reason: string }
+  /**
+   * It may have happened, or happen later, until a call ends as 'changed' or 'unchanged'. `isReverted`: the votes prove
+   * that this process was reverted to a snapshot of its memory (V5).
+   */
+  | { readonly kind: 'unknown'; readonly reason: string; readonly isReverted?: true }
   /** Nothing of this call was or will be changed. */
   | { readonly kind: 'unavailable'; readonly reason: string };
 

@@ -190,7 +190,7 @@ function renewing(host: string): Decide {
   });
 }
 
-test('V5: a host is reverted with its memory by one renewal: its next renewal moves the lease counter', async () => {
+async function renewAfterRevert({ isReadMeanwhile = false }) {
   const clock = new ManualClock();
   const [votes, twins] = [await formedVotes(), await formedVotes()];
   // Two proposers with one seed and one history are the same process, before and after the revert.
@@ -201,8 +201,18 @@ test('V5: a host is reverted with its memory by one renewal: its next renewal mo
     await clock.until(reverted.change(renewReverted, RENEWAL));
   }
   await clock.until(lost.change(renewLost, RENEWAL));
+  if (isReadMeanwhile) await clock.until(directRegister(votes, clock, 'B').change(() => undefined, { timeoutMs: 500 }));
   for (const index of [1, 2]) twins[index]?.restore(votes[index]?.stored);
-  const outcome = await clock.until(reverted.change(renewReverted, RENEWAL));
+  return clock.until(reverted.change(renewReverted, RENEWAL));
+}
+
+test('V5: a host is reverted with its memory by one renewal: its next renewal reports the revert', async () => {
+  const outcome = await renewAfterRevert({});
+  assert(outcome.kind === 'unknown' && outcome.isReverted, JSON.stringify(outcome));
+});
+
+test('V5: another proposer hides that revert: the next renewal moves the lease counter', async () => {
+  const outcome = await renewAfterRevert({ isReadMeanwhile: true });
   assert.equal(outcome.kind === 'changed' && outcome.document.nodes['A']?.lease, 5);
 });
 

@@ -54,6 +54,7 @@ import type {
 import { member } from '../register/register-document.ts';
 import { encodeRegisterValue, parseRegisterValue, type RegisterValue } from '../register/register-value.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
+import { majorityOf } from '../register/vote-set.ts';
 import {
   type Accepted,
   type Acceptor,
@@ -115,6 +116,8 @@ interface Prepared {
 
 /** undefined: lost to another proposer; try again. */
 type AttemptOutcome = ChangeOutcome | undefined;
+
+const REVERTED: ChangeOutcome = { kind: 'unknown', reason: 'this host was reverted to a snapshot', isReverted: true };
 
 const RUN_ID_BYTES = 8;
 
@@ -206,7 +209,7 @@ export class CasPaxosRegister implements Register {
 
   async #change(call: Call): Promise<ChangeOutcome> {
     const chained = await this.#continueChain(call);
-    if (chained?.kind === 'changed') return chained;
+    if (chained?.kind === 'changed' || chained === REVERTED) return chained;
     for (;;) {
       const startMs = this.#clock.monotonicMs();
       if (startMs >= call.deadlineMs) return undecided(call, 'it took too long');
@@ -338,8 +341,19 @@ export class CasPaxosRegister implements Register {
       this.#cache?.noteDecided(this.#parse(text).document, sent);
       return { kind, document: value.document };
     }
+    if (chain === 'continue' && this.#wasSentBefore(ballot, round.no)) return REVERTED;
     if (newWrite !== undefined && round.yes.length + round.silent === 0) call.writes.delete(newWrite);
     return round.isContested ? undefined : undecided(call, round.failures.join('; '));
+  }
+
+  /**
+   * Only this very accept makes a vote promise the ballot after it. A share that repeats a write could refuse it for
+   * that reason too, so the refusals must be enough to deny a majority.
+   */
+  #wasSentBefore(ballot: Ballot, refusals: readonly Ballot[]): boolean {
+    const { length } = this.#acceptors;
+    const proofs = refusals.filter((promised) => compareBallots(promised, nextBallot(ballot)) === 0);
+    return proofs.length > length - majorityOf(length);
   }
 
   /** Another host may have written a newer format. That is no bug, so the Problem is returned and not thrown. */
