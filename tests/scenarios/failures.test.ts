@@ -131,7 +131,8 @@ test('case 17: the next log file cannot be made while nobody writes: the active 
     while (active.view?.generation === generation) {
       // Right after a commit of the database: the next one must not be the first to meet the fault.
       await stage.becomes('it is committed', () => active.database?.committedLsn === active.view?.endLsn, 5_000);
-      await stage.deliver(1);
+      // A message in pieces would take so long that the next file is ready.
+      await stage.cluster.client.deliver(500);
     }
     active.disk.isFailing = true;
     await stage.sleep(500);
@@ -256,7 +257,10 @@ test('the disks of both copies run full at the same time: changes are taken no m
     const isReadOnly = (): boolean => !delivery.isAnswered() && stage.cluster.serving === active;
     await stage.stays('nothing is taken, and it serves', isReadOnly, 10_000);
     assert.equal((await stage.look()).messages.length, 3);
-    for (const { disk } of [active, passive]) disk.isNearlyFull = false;
+    // The nodes check their disks at different moments. If the passive one found space first, it would take over.
+    active.disk.isNearlyFull = false;
+    await stage.sleep(1_000);
+    passive.disk.isNearlyFull = false;
     await stage.becomes('the message is taken', () => delivery.isAnswered(), 5_000);
     await stage.well(10_000);
     assert.equal(active.serving?.epoch, 1);
