@@ -158,6 +158,8 @@ function onlineCopy(store: OnlineStore, device: MemoryPacks, afterStep: () => Pr
     bodiesOf: async (pack) => bodiesOfPack(store.database.connection, pack),
     warm: async () => undefined,
     inTurn: async (step) => step(store),
+    freeBytes: async () => Number.POSITIVE_INFINITY,
+    reserveBytes: 0,
     // Every step moves one piece.
     monotonicMs: () => (nowMs += 5),
     rest: afterStep,
@@ -182,6 +184,23 @@ test('conversion: old mail: is refused before the schema has frames, then shrink
   assert.equal((await convert(world, world.device)).movedBodies, 0);
   await world.store.deliver(newDelivery(9, [ADA], { bytes: present(MAIL.at(-1), 'There is mail') }));
   assertHolds(world, [...MAIL, ...MAIL.slice(-1)]);
+});
+
+test('conversion: the disk fills up in the middle of a message: stops, releases the written part, and continues later', async () => {
+  const mail = MAIL.slice(4);
+  const world = await worldWith(mail, { isMigrated: false });
+  await world.store.migrate();
+  const before = packBytes(world);
+  const copy = onlineCopy(world, world.device, async () => undefined);
+  const freeBytes = async () => (packBytes(world) > before + FRAME_BYTES ? MIB : 10 * MIB);
+  await assert.rejects(defragmentOnline({ ...copy, freeBytes, reserveBytes: 2 * MIB }, { compress: true }), {
+    code: 'DiskFull',
+    message: /^Cannot finish compressing the mail of this copy: its disk has 1\.0 MiB free, .* needs 2\.\d MiB/,
+  });
+  assert.equal(packBytes(world), before);
+  assertHolds(world, mail);
+  assert.equal((await convert(world, world.device)).compressedBodies, 1);
+  assertHolds(world, mail);
 });
 
 test('conversion: a damaged message: is not sealed into frames, and stays where it is', async () => {

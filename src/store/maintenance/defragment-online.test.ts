@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from '../../base/checksum.ts';
 import { SAMPLE_STEP } from '../../base/testing/sample.ts';
+import { MIB } from '../../base/units.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Packs } from '../bodies/packs.ts';
@@ -13,6 +14,7 @@ import type { MemoryPacks } from '../testing/memory-packs.ts';
 import { makeMailbox, makeWorld, newMessage, SIGNATURE, type World } from '../testing/store-world.ts';
 import { defragmentOnline, type OnlineCopy, type OnlineStore } from './defragment-online.ts';
 import { bodiesOfPack } from './describe-copy.ts';
+import { SPACE_CHECK_MS } from './limits.ts';
 
 const PACK_BYTES = 400_000;
 const MESSAGES_LEFT = 6;
@@ -53,6 +55,8 @@ function copyOf(
     bodiesOf: async (pack) => bodiesOfPack(database.connection, pack),
     warm: async () => undefined,
     inTurn,
+    freeBytes: async () => Number.POSITIVE_INFINITY,
+    reserveBytes: 0,
     // A step moves two bodies.
     monotonicMs: everyLookTakes(2),
     rest: async () => undefined,
@@ -163,6 +167,56 @@ test('online defragmentation: a damaged body: stays where it is, is told, and ev
   assert.equal(after?.['pack'], row?.['pack']);
 });
 
+const RESERVE_BYTES = MIB;
+
+/** Three packs of 0.4 MiB, in which 10, 2 and 6 of 20 messages are left, on a disk with `spareBytes` above its reserve. */
+async function onSmallDisk(spareBytes: number, { checkpoints = true } = {}) {
+  const world = makeWorld({ packBytes: PACK_BYTES });
+  const { store, device } = world;
+  const { mailbox, inbox } = await makeMailbox(store, 'ada@example.test');
+  await store.settings.setLimits(mailbox.id, { retentionMs: 0 });
+  for (let index = 0; index < 61; index++) await store.append(inbox.id, [newMessage('x'.repeat(10_000))]);
+  const gone = new UidSet().add(11, 20).add(23, 40).add(47, 60);
+  await store.changeFlags(inbox.id, gone, { operation: 'add', flags: FLAG_DELETED, keywords: [] });
+  await store.expunge(inbox.id);
+  await store.commitDatabase(async () => true);
+  const diskBytes = sizeOf(device) + RESERVE_BYTES + spareBytes;
+  const copy: OnlineCopy = {
+    ...copyOf(world),
+    freeBytes: async () => diskBytes - sizeOf(device),
+    reserveBytes: RESERVE_BYTES,
+    rest: async (ms) => {
+      assert.ok(diskBytes - sizeOf(device) >= RESERVE_BYTES, 'The reserve stays free');
+      if (checkpoints && ms === SPACE_CHECK_MS) await store.commitDatabase(async () => true);
+    },
+  };
+  return { world, copy };
+}
+
+test('online defragmentation: space for the smallest pack only: that one frees the space for the others', async () => {
+  const { world, copy } = await onSmallDisk(50_000);
+  assert.equal((await defragmentOnline(copy)).emptiedPacks, 3);
+  assert.equal(assertReadable(world), 19);
+});
+
+test('online defragmentation: space for no pack: is refused before it writes', async () => {
+  const { world, copy } = await onSmallDisk(30_000);
+  const before = sizeOf(world.device);
+  await assert.rejects(defragmentOnline(copy), { code: 'DiskFull', message: /So far 0\.0 MiB were saved/ });
+  assert.equal(sizeOf(world.device), before);
+});
+
+test('online defragmentation: the space runs out: stops with the figures, and the next run does the rest', async () => {
+  const { world, copy } = await onSmallDisk(50_000, { checkpoints: false });
+  await assert.rejects(defragmentOnline(copy), {
+    code: 'DiskFull',
+    message: /has 1\.0 MiB free, .* needs 1\.1 MiB, .* So far 0\.3 MiB were saved\. Free at least 1 MiB /,
+  });
+  await world.store.commitDatabase(async () => true);
+  assert.equal((await defragmentOnline(copy)).movedBodies, 16);
+  assert.equal(assertReadable(world), 19);
+});
+
 /** What a crash leaves of the database: the last commit or, after a loss of power, the last complete checkpoint. */
 interface Left {
   image: Uint8Array;
@@ -264,6 +318,10 @@ test('online defragmentation: free pages: leave the database in small steps', as
   const pages = (): number => Number(database.connection.prepare('PRAGMA page_count').get()?.['page_count']);
   await store.commitDatabase();
   const before = pages();
+  await assert.rejects(defragmentOnline({ ...copyOf(world), freeBytes: async () => 1, reserveBytes: 2 }), {
+    code: 'DiskFull',
+  });
+  assert.equal(pages(), before);
   const { freedPages } = await defragmentOnline(copyOf(world));
   await store.commitDatabase();
   assert.ok(freedPages > 50, String(freedPages));

@@ -7,11 +7,15 @@
  *
  * With `compress`, it also empties every pack that holds mail without frames, and compresses that mail on the way. The
  * rows tell what is left to do, so a later run continues where an interrupted one ended.
+ *
+ * Emptying a pack needs space before it frees any, and a failed write to a pack is final for the copy. So a pack is
+ * begun only if its mail fits above the disk's reserve, and the free space is checked again before every step.
  */
 
-import { ByteProgress } from '../../base/byte-progress.ts';
+import { ByteProgress, mebibytes } from '../../base/byte-progress.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
 import { endPack, type Packs } from '../bodies/packs.ts';
 import type { Database } from '../database/database.ts';
 import { SCHEMA_VERSION_WITH_FRAMES } from '../database/migrations.ts';
@@ -21,6 +25,8 @@ import {
   DEFRAGMENT_STEP_MS,
   EMPTIED_BELOW_SHARE,
   FREE_PAGES_SHARE,
+  SPACE_CHECK_MS,
+  SPACE_WAIT_MS,
   VACUUMED_PAGES,
   WARMED_BYTES,
 } from './limits.ts';
@@ -55,6 +61,9 @@ export interface OnlineCopy {
   warm(pack: number, position: number, length: number): Promise<void>;
   /** `step` runs when no commit is under way. Rejects when the copy is not open any more. */
   inTurn<T>(step: (store: OnlineStore) => T): Promise<T>;
+  /** The free space on the copy's disk now, and how much of it a run must leave. */
+  freeBytes(): Promise<number>;
+  readonly reserveBytes: number;
   monotonicMs(): number;
   rest(ms: number): Promise<void>;
   onProgress(line: string): void;
@@ -81,7 +90,7 @@ export function canVacuum({ connection }: Database): boolean {
   return pragma(connection, 'auto_vacuum') === 2;
 }
 
-/** Problem('FormatLevelTooLow') with `compress`, for a copy whose schema has no frames. */
+/** Problem('DiskFull'), and with `compress` Problem('FormatLevelTooLow') for a copy whose schema has no frames. */
 export async function defragmentOnline(copy: OnlineCopy, { compress = false } = {}): Promise<OnlineDefragmentation> {
   const run = new Run(copy, compress);
   await run.emptyPacks();
@@ -97,6 +106,8 @@ class Run {
   readonly #compress: boolean;
   #fills: readonly PackFill[] = [];
   #emptiedPacks = 0;
+  /** What the emptied packs took beyond the new places of their mail. */
+  #reclaimedBytes = 0;
   #freedPages = 0;
   #longestStepMs = 0;
 
@@ -134,16 +145,62 @@ class Run {
     if (fills.length === 0) return;
     const liveBytes = fills.reduce((sum, fill) => sum + fill.liveBytes, 0);
     const progress = new ByteProgress(this.#copy, liveBytes, (line) => this.#copy.onProgress(line));
-    for (const fill of fills) await this.#empty(fill, progress);
+    for (let left = fills; left.length > 0; ) left = await this.#emptyThoseThatFit(left, progress);
     await this.#step(() => this.#mover?.finish());
   }
 
-  async #empty({ pack, liveBytes }: PackFill, progress: ByteProgress): Promise<void> {
+  /** Empties at least the pack with the least mail. Returns the packs that need the space which the others free. */
+  async #emptyThoseThatFit(fills: readonly PackFill[], progress: ByteProgress): Promise<PackFill[]> {
+    const leastBytes = fills.reduce((least, { liveBytes }) => Math.min(least, liveBytes), Number.POSITIVE_INFINITY);
+    if (leastBytes > 0) await this.#requireSpace(leastBytes);
+    const left: PackFill[] = [];
+    for (const fill of fills) {
+      if (fill.liveBytes === leastBytes || (await this.#fits(fill.liveBytes))) await this.#empty(fill, progress);
+      else left.push(fill);
+    }
+    return left;
+  }
+
+  async #fits(bytes: number): Promise<boolean> {
+    return (await this.#copy.freeBytes()) >= bytes + this.#copy.reserveBytes;
+  }
+
+  /** Waits for the checkpoint that deletes emptied packs. Problem('DiskFull') if `bytes` do not fit even then. */
+  async #requireSpace(bytes: number): Promise<void> {
+    for (let waitedMs = 0; ; waitedMs += SPACE_CHECK_MS) {
+      const freeBytes = await this.#copy.freeBytes();
+      if (freeBytes >= bytes + this.#copy.reserveBytes) return;
+      if (this.#emptiedPacks === 0 || waitedMs >= SPACE_WAIT_MS) {
+        // Releases the written part of a long body.
+        await this.#step(() => this.#mover?.finish());
+        throw this.#diskFull(freeBytes, bytes);
+      }
+      await this.#copy.rest(SPACE_CHECK_MS);
+    }
+  }
+
+  #diskFull(freeBytes: number, bytes: number): Problem {
+    const { reserveBytes } = this.#copy;
+    const neededBytes = bytes + reserveBytes;
+    const action = this.#compress ? 'compressing the mail of' : 'defragmenting';
+    return new Problem(
+      'DiskFull',
+      `Cannot finish ${action} this copy: its disk has ${mebibytes(freeBytes)} MiB free, and the next step needs ` +
+        `${mebibytes(neededBytes)} MiB, including a reserve of ${mebibytes(reserveBytes)} MiB for new mail. ` +
+        `So far ${mebibytes(this.#reclaimedBytes)} MiB were saved. Free at least ` +
+        `${Math.ceil((neededBytes - freeBytes) / MIB)} MiB on that disk or enlarge it, then run the command again. ` +
+        'It continues where it stopped.',
+    );
+  }
+
+  async #empty({ pack, sizeBytes, liveBytes }: PackFill, progress: ByteProgress): Promise<void> {
     const endBytes = progress.doneBytes + liveBytes;
     const { ids, positions } = await this.#copy.bodiesOf(pack);
-    const damagedBefore = this.#moved.damaged;
+    const { damaged: damagedBefore, savedBytes: savedBefore } = this.#moved;
     let warmed = 0;
     for (let index = 0; index < ids.length; ) {
+      // New mail and other copies fill the same disk meanwhile.
+      if (!(await this.#fits(0))) await this.#requireSpace(endBytes - progress.doneBytes);
       const position = positions[index] ?? 0;
       if (position + WARMED_BYTES / 2 > warmed || position < warmed - WARMED_BYTES) {
         await this.#copy.warm(pack, position, WARMED_BYTES);
@@ -155,7 +212,9 @@ class Run {
     }
     // What was removed meanwhile, or is damaged, does not move.
     progress.add(endBytes - progress.doneBytes);
-    if (this.#moved.damaged === damagedBefore) this.#emptiedPacks += 1;
+    if (this.#moved.damaged > damagedBefore) return;
+    this.#emptiedPacks += 1;
+    this.#reclaimedBytes += sizeBytes - liveBytes + this.#moved.savedBytes - savedBefore;
   }
 
   /** A copy that was opened again meanwhile has another database. */
@@ -167,7 +226,9 @@ class Run {
   }
 
   async giveBackPages(): Promise<void> {
-    for (;;) {
+    while (await this.#copy.inTurn(({ database }) => hasSparePages(database))) {
+      // The moved pages go to the write-ahead file first.
+      await this.#requireSpace(0);
       const freed = await this.#step(({ database }) => vacuumSome(database));
       if (freed === 0) break;
       this.#freedPages += freed;
@@ -205,11 +266,15 @@ function schemaTooOld(): Problem {
   return new Problem('FormatLevelTooLow', `Cannot compress the mail of this copy: ${state}. ${next}`);
 }
 
+function hasSparePages(database: Database): boolean {
+  const [pages, free] = [pragma(database.connection, 'page_count'), pragma(database.connection, 'freelist_count')];
+  return canVacuum(database) && free > Math.max(VACUUMED_PAGES, pages * FREE_PAGES_SHARE);
+}
+
 /** Returns how many pages the file became shorter by. */
 function vacuumSome(database: Database): number {
   const { connection } = database;
-  const [pages, free] = [pragma(connection, 'page_count'), pragma(connection, 'freelist_count')];
-  if (!canVacuum(database) || free <= Math.max(VACUUMED_PAGES, pages * FREE_PAGES_SHARE)) return 0;
+  const pages = pragma(connection, 'page_count');
   database.begin();
   connection.exec(`PRAGMA incremental_vacuum(${VACUUMED_PAGES})`);
   return pages - pragma(connection, 'page_count');

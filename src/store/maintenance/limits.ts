@@ -43,6 +43,9 @@ export const WARMED_BYTES = 2 * MIB;
 /** A defragmentation works for so long and then rests so many times as long as it worked. */
 export const DEFRAGMENT_STEP_MS = 4;
 export const DEFRAGMENT_REST_FACTOR = 4;
+/** A run that lacks space waits this long for a checkpoint to delete the packs that it has emptied. */
+export const SPACE_WAIT_MS = 15_000;
+export const SPACE_CHECK_MS = 250;
 /** Free pages of the database given back in one step. */
 export const VACUUMED_PAGES = 32;
 /** Packs of which less than this share is referred to are emptied. */

@@ -4,7 +4,9 @@ import type { CopyMaintenanceReport } from '../../../admin/context.ts';
 import { sleep } from '../../../base/clock.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { FileSystemDisk } from '../../../platform/disk/disk.ts';
+import { freeBytesIn } from '../../../platform/disk/folders.ts';
 import type { CopyOptions } from '../../../replication/copy-options.ts';
+import { replicationLimits } from '../../../replication/limits.ts';
 import {
   defragmentOnline,
   type OnlineDefragmentation,
@@ -47,7 +49,7 @@ export class CopyDefragmentation {
     this.#isStopped = true;
   }
 
-  /** Problem('AlreadyRunning' | 'MaintenanceFailed' | ...): what was done before is kept. */
+  /** Problem('AlreadyRunning' | 'DiskFull' | 'MaintenanceFailed' | ...): what was done before is kept. */
   async run(onProgress: (line: string) => void, compress: boolean): Promise<OnlineDefragmentation> {
     const { storageGroup, clock, logger } = this.#options;
     if (this.#progress !== null) {
@@ -73,7 +75,7 @@ export class CopyDefragmentation {
   }
 
   #defragment(onProgress: (line: string) => void, compress: boolean): Promise<OnlineDefragmentation> {
-    const { jobs, clock, inTurn } = this.#options;
+    const { root, jobs, clock, inTurn } = this.#options;
     return defragmentOnline(
       {
         fills: () => jobs.run({ job: 'fills' }),
@@ -85,6 +87,9 @@ export class CopyDefragmentation {
           if (this.#isStopped) throw new Problem('Stopped', 'Cannot defragment this copy: it is being closed.');
           return inTurn(step);
         },
+        freeBytes: () => freeBytesIn(root),
+        // Well above the level at which the copy refuses mail (disk-space-monitor.ts).
+        reserveBytes: replicationLimits.enoughFreeBytes,
         monotonicMs: () => clock.monotonicMs(),
         rest: (ms) => sleep(clock, ms),
         onProgress,
