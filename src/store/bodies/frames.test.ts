@@ -6,11 +6,13 @@ import { runToEnd } from '../../base/async/turns.ts';
 import { crc32 } from '../../base/checksum.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { FRAME_BYTES } from '../limits.ts';
+import { MAX_PAYLOAD_BYTES } from '../../log/limits.ts';
+import { MAX_TRACE_HEADER_BYTES } from '../../mail/limits.ts';
+import { FRAME_BYTES, MAX_STORED_MESSAGE_BYTES, PACK_BYTES } from '../limits.ts';
 import { denseText, halvingText, inLines } from '../testing/filler-text.ts';
 import { EntryCheck } from './entry-check.ts';
 import { decodeEntry, FrameReader } from './frame-reader.ts';
-import { FrameWriter, frameLength, frameSeed, openFrame } from './frames.ts';
+import { FrameWriter, frameLength, frameSeed, openFrame, tableLength } from './frames.ts';
 import { type BodyPlace, decodeHead, headOf, PACK_HEAD_BYTES, placeOf, positionColumn } from './pack-entry.ts';
 import { compressIfWorthwhile, decompress } from './zstd.ts';
 
@@ -133,4 +135,16 @@ test('places: any position and length of frames: fit into one column', () => {
     }),
     { seed: 1 },
   );
+});
+
+test('places: the largest message, in frames that do not shrink, at the end of the longest pack: fits into the column', () => {
+  // APPEND, import and restore have the highest limit. A head is a body of its own, and is added only for safety.
+  const sizeBytes = MAX_STORED_MESSAGE_BYTES + MAX_TRACE_HEADER_BYTES;
+  const frames = Math.ceil(sizeBytes / FRAME_BYTES);
+  const framedBytes = frames * frameLength(FRAME_BYTES) + tableLength(frames);
+  // An entry begins below PACK_BYTES, but for the messages of one record, which may stay together.
+  const position = PACK_BYTES + MAX_PAYLOAD_BYTES;
+  const place = { bodyId: 1, pack: 2, position, sizeBytes, crc32: 4, framedBytes };
+  assert.deepEqual(placeOf([1, 2, positionColumn(place), sizeBytes, 4]), place);
+  assert.throws(() => positionColumn({ position, framedBytes: 2 ** 26 }), /fits into its column/);
 });
