@@ -10,6 +10,7 @@ import { LineSocket } from '../tests/support/line-socket.ts';
 import type { SmtpClient } from '../tests/support/smtp-client.ts';
 import type { DemoCluster } from './demo-cluster.ts';
 import { fillFolder } from './imap-mail.ts';
+import { Prose } from './prose.ts';
 import { RelaySink } from './relay-sink.ts';
 
 export interface Place {
@@ -35,24 +36,49 @@ const SILENCE_MS = 3_000;
 /** By then Linux has written to the disk what nobody has synced. */
 const WRITE_BACK_MS = 35_000;
 
-function mailOf(bytes: number, line = LINE): string {
-  return `Subject: large\r\n\r\n${line.repeat(Math.ceil(bytes / line.length))}`;
+/** The longest piece that `Prose` gives. Frames are far shorter, so text that recurs in another piece saves nothing. */
+const PIECE_BYTES = 4_000_000;
+
+/** Whole lines, at least `bytes` of them, that compress like real mail. `shape` rewrites each piece. */
+function textOf(bytes: number, shape = (piece: string) => piece): string {
+  const prose = new Prose();
+  let text = '';
+  for (let number = 1; text.length < bytes; number++)
+    text += shape(prose.lines(number, Math.min(bytes, PIECE_BYTES)).toString('latin1'));
+  return text.slice(0, text.indexOf('\n', bytes - 1) + 1);
+}
+
+function mailOf(bytes: number, shape?: (piece: string) => string): string {
+  return `Subject: large\r\n\r\n${textOf(bytes, shape)}`;
+}
+
+/** Millions of short lines, each with a stuffed dot on the wire. One in four also has a word, so that it varies. */
+function mailWithDots(): string {
+  return mailOf(12_000_000, (piece) => piece.replaceAll(/(\S+)\s+/g, '..\r\n..\r\n..\r\n..$1\r\n'));
 }
 
 function mailWithParts(): string {
-  const part = `--b\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Description: part\r\n\r\n${LINE.repeat(50)}`;
-  return `Subject: parts\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n${part.repeat(PARTS)}--b--\r\n`;
+  const head = '--b\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Description: part\r\n\r\n';
+  const prose = new Prose();
+  const parts = Array.from({ length: PARTS }, (_, number) => head + prose.lines(number, 50 * LINE.length).toString());
+  return `Subject: parts\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n${parts.join('')}--b--\r\n`;
 }
 
 /** The dearest text to decode and to fold. */
 function mailWithUmlauts(): string {
-  const line = 'Der sch=C3=B6ne B=C3=A4r l=C3=A4uft =C3=BCber die Stra=C3=9Fe, und keiner sieht es.\r\n';
+  // About five in a line.
+  const withUmlauts = (piece: string): string =>
+    piece
+      .replaceAll(/(?<=[bdfgh])a/g, '=C3=A4')
+      .replaceAll(/(?<=[bdf])o/g, '=C3=B6')
+      .replaceAll(/(?<=[bdf])u/g, '=C3=BC');
   const fields = 'Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n';
-  return fields + mailOf(45_000_000, line);
+  return fields + mailOf(45_000_000, withUmlauts);
 }
 
 function mailWithFields(): string {
-  return `X-Field: ${LINE.slice(10)}`.repeat(99_000) + mailOf(0);
+  const lines = textOf(99_000 * LINE.length).split('\r\n', 99_000);
+  return `${lines.map((line) => `X-Field: ${line.slice(0, 65)}\r\n`).join('')}Subject: large\r\n\r\n`;
 }
 
 /** One for each of its users. */
@@ -294,7 +320,7 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   '1 MB of NOOPs at once': flood(1),
   'the same in 100 sessions': flood(SESSIONS),
   'the same by SMTP, in 50 sessions': floodsHub,
-  'a mail of 12 MB whose lines are dots': comes(() => mailOf(12_000_000, '..\r\n')),
+  'a mail of 12 MB whose lines are dots': comes(mailWithDots),
   'a mail with 99,000 header fields comes': comes(mailWithFields),
   'FETCH of some of 99,000 header fields': ask(mailWithFields, 'FETCH * (BODY.PEEK[HEADER.FIELDS (Subject)])'),
   '64 mails of 50 MB stop in the middle': halfMails,

@@ -1,14 +1,13 @@
 /** A store's journal on one log without other copies: committed is what is durable here. */
-import { FIRST_LEVEL } from '../src/base/format-levels.ts';
+import { HIGHEST_LEVEL } from '../src/base/format-levels.ts';
 import type { TransactionLog } from '../src/log/transaction-log.ts';
 import type { Journal } from '../src/store/database/journal.ts';
 
 export class LogJournal implements Journal {
-  readonly formatLevel: number;
+  readonly formatLevel = HIGHEST_LEVEL;
   readonly #log: TransactionLog;
 
-  constructor(log: TransactionLog, formatLevel = FIRST_LEVEL) {
-    this.formatLevel = formatLevel;
+  constructor(log: TransactionLog) {
     this.#log = log;
   }
 

@@ -7,7 +7,6 @@
 import { linkSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { present } from '../src/base/assert.ts';
-import { HIGHEST_LEVEL } from '../src/base/format-levels.ts';
 import { silentLogger } from '../src/base/logger.ts';
 import { MIB } from '../src/base/units.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
@@ -48,7 +47,7 @@ export async function fillCopy(root: string, size: GroupSize, mail: MixedMail, u
   const { log, close } = await openLog(join(root, 'log'));
   const parts = openParts(root, log);
   await replayLog(parts, log);
-  const store = storeOf(parts, log, undefined, HIGHEST_LEVEL);
+  const store = storeOf(parts, log);
   const index = new ThreadContentIndex({ root, thread: INDEX_THREAD, clock: machineClock, logger: silentLogger });
   index.open(present(log.signature, 'The log has begun'));
   const commit = async (): Promise<number> => {
@@ -57,6 +56,7 @@ export async function fillCopy(root: string, size: GroupSize, mail: MixedMail, u
     return lsn;
   };
   try {
+    await store.migrate();
     await makeMailboxes(store, size.mailboxes, store.mailboxByAddress(user)?.credential ?? null);
     const messages = await deliverAll(store, size, mail, commit);
     // An active copy would do it in the background, while it is measured.

@@ -4,15 +4,20 @@
  * system's memory of them dropped before.
  */
 
-import { closeSync, mkdirSync, openSync, readdirSync, readSync, writeSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { present } from '../src/base/assert.ts';
 import { KIB, MIB } from '../src/base/units.ts';
 import { FLAG_DELETED } from '../src/mail/flags.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { UidSet } from '../src/mail/uid-set.ts';
 import { FileSystemDisk } from '../src/platform/disk/disk.ts';
+import { freeBytesIn } from '../src/platform/disk/folders.ts';
 import { machineClock } from '../src/platform/process/machine.ts';
+import { bodyPlace } from '../src/processes/copy/maintenance/body-repair.ts';
 import { MaintenanceJobs } from '../src/processes/copy/maintenance/maintenance-jobs.ts';
+import { replicationLimits } from '../src/replication/limits.ts';
+import { PACK_HEAD_BYTES } from '../src/store/bodies/pack-entry.ts';
 import { defragmentOnline, type OnlineDefragmentation } from '../src/store/maintenance/defragment-online.ts';
 import { packName } from '../src/store/maintenance/pack-name.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';
@@ -21,11 +26,13 @@ import { defragmentCopy, repairCopy } from '../src/tools/eseutil/offline.ts';
 import { Progress } from '../src/tools/eseutil/progress.ts';
 import { bytesOf, dropFromMemory, filesOf, readInPieces } from './copy-files.ts';
 import { openLog } from './log.ts';
+import { Prose } from './prose.ts';
 import { carryOver, closeParts, inboxOf, newStore, openParts, type Parts, storeOf } from './store-parts.ts';
 import { type Cell, milliseconds, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
 import { atLeast, type Target } from './targets.ts';
 
 const MESSAGE_BYTES = 20 * KIB;
+/** As stored: an online defragmentation needs more than one pack. */
 const COPY_BYTES = 1024 * MIB;
 const QUICK_COPY_BYTES = 320 * MIB;
 const APPENDED_AT_ONCE = 50;
@@ -38,7 +45,7 @@ interface Step {
 
 export async function benchMaintenance(root: string, isQuick: boolean): Promise<readonly Target[]> {
   const copy = join(root, 'copies', 'bench');
-  await makeCopy(copy, (isQuick ? QUICK_COPY_BYTES : COPY_BYTES) / MESSAGE_BYTES);
+  await makeCopy(copy, isQuick ? QUICK_COPY_BYTES : COPY_BYTES);
   const silent = { print: () => undefined, progress: new Progress(() => undefined) };
   const steps: Step[] = [];
   const cold = async (what: string, work: () => unknown): Promise<void> => {
@@ -83,15 +90,17 @@ function print(steps: readonly Step[], online: OnlineDefragmentation): void {
   );
 }
 
-async function makeCopy(root: string, messages: number): Promise<void> {
+async function makeCopy(root: string, storedBytes: number): Promise<void> {
   mkdirSync(root, { recursive: true });
   const { log, close } = await openLog(join(root, 'log'));
-  const { parts, store } = newStore(root, log);
+  const { parts, store } = await newStore(root, log);
   const { id } = await store.createMailbox({ address: 'ann@example.test', displayName: 'ann', credential: null });
   await store.settings.setLimits(id, { retentionMs: 0 });
   const folderId = inboxOf(store, id);
-  for (let count = 0; count < messages; count += APPENDED_AT_ONCE) {
-    const batch = Array.from({ length: APPENDED_AT_ONCE }, (_, index) => message(count + index));
+  const prose = new Prose();
+  const packBytes = (): number => parts.packs.list().reduce((sum, { length }) => sum + length, 0);
+  for (let count = 0; packBytes() < storedBytes; count += APPENDED_AT_ONCE) {
+    const batch = Array.from({ length: APPENDED_AT_ONCE }, (_, index) => message(prose, count + index));
     await store.append(folderId, batch);
     await store.settled();
   }
@@ -100,11 +109,9 @@ async function makeCopy(root: string, messages: number): Promise<void> {
   await close();
 }
 
-function message(number: number) {
-  const line = `${number} is the number of this message, and its lines are as long as lines usually are.\r\n`;
-  const bytes = Buffer.from(
-    `From: a@example.org\r\nSubject: ${number}\r\n\r\n${line.repeat(MESSAGE_BYTES / line.length)}`,
-  );
+function message(prose: Prose, number: number) {
+  const head = Buffer.from(`From: a@example.org\r\nSubject: ${number}\r\n\r\n`);
+  const bytes = Buffer.concat([head, prose.lines(number, MESSAGE_BYTES)]);
   return { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: machineClock.wallMs() };
 }
 
@@ -140,6 +147,8 @@ function onlineCopy(root: string, parts: Parts, store: StorageGroup): Parameters
       await disk.read(packName(pack), position, length);
     },
     inTurn: (work) => store.runExclusive(() => work(parts)),
+    freeBytes: () => freeBytesIn(root),
+    reserveBytes: replicationLimits.enoughFreeBytes,
     monotonicMs: () => machineClock.monotonicMs(),
     rest: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
     onProgress: () => undefined,
@@ -148,16 +157,16 @@ function onlineCopy(root: string, parts: Parts, store: StorageGroup): Parameters
 
 /** One bit in the bytes of some messages. */
 function damageBodies(root: string, count: number): void {
-  const [name = ''] = readdirSync(join(root, 'packs')).sort();
-  const file = openSync(join(root, 'packs', name), 'r+');
   const byte = Buffer.alloc(1);
   for (let number = 1; number <= count; number++) {
-    const position = number * 10 * MESSAGE_BYTES + 1_000;
+    const place = present(bodyPlace(root, number * 10), 'The message is stored');
+    const file = openSync(join(root, packName(place.pack)), 'r+');
+    const position = place.position + PACK_HEAD_BYTES + 1_000;
     readSync(file, byte, 0, 1, position);
     byte.writeUInt8(byte.readUInt8(0) ^ 1, 0);
     writeSync(file, byte, 0, 1, position);
+    closeSync(file);
   }
-  closeSync(file);
 }
 
 function readAll(root: string): void {

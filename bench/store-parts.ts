@@ -53,8 +53,8 @@ export async function replayLog(parts: Parts, log: TransactionLog): Promise<numb
   return count;
 }
 
-/** Upon a new log, whose first record, as in every log, tells of the epoch. */
-export function newStore(root: string, log: TransactionLog): { parts: Parts; store: StorageGroup } {
+/** Upon a new log, whose first record, as in every log, tells of the epoch. It has the newest schema. */
+export async function newStore(root: string, log: TransactionLog): Promise<{ parts: Parts; store: StorageGroup }> {
   const { kind, payload } = encodeFact({
     type: 'EpochStarted',
     epoch: EPOCH,
@@ -69,18 +69,15 @@ export function newStore(root: string, log: TransactionLog): { parts: Parts; sto
   const lsn = journal.startEpoch(EPOCH, kind, payload);
   const parts = openParts(root, log);
   new Replayer(parts).apply({ lsn, kind, payload });
-  return { parts, store: storeOf(parts, log) };
+  const store = storeOf(parts, log);
+  await store.migrate();
+  return { parts, store };
 }
 
-export function storeOf(
-  parts: Parts,
-  log: TransactionLog,
-  contentIndex?: ContentIndex,
-  formatLevel?: number,
-): StorageGroup {
+export function storeOf(parts: Parts, log: TransactionLog, contentIndex?: ContentIndex): StorageGroup {
   return new StorageGroup({
     ...parts,
-    journal: new LogJournal(log, formatLevel),
+    journal: new LogJournal(log),
     clock: machineClock,
     random: machineRandom,
     contentIndex,

@@ -90,7 +90,7 @@ export async function benchSearch(root: string, isQuick: boolean): Promise<reado
   const wanted = isQuick ? SEARCHED_MESSAGES / 5 : SEARCHED_MESSAGES;
   mkdirSync(root, { recursive: true });
   const { log, close } = await openLog(join(root, 'log'));
-  const { parts, store: first } = newStore(root, log);
+  const { parts, store: first } = await newStore(root, log);
   const { id } = await first.createMailbox({ address: 'real@example.test', displayName: 'real', credential: null });
   await appendCorpus(first, inboxOf(first, id), wanted);
   const lsn = await first.commitDatabase();

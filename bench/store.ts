@@ -16,6 +16,7 @@ import type { StorageGroup } from '../src/store/storage-group.ts';
 import { openLog } from './log.ts';
 import { diskLine, measureDisk } from './machine.ts';
 import type { PartOptions } from './part.ts';
+import { Prose } from './prose.ts';
 import { benchMaintenance } from './store-maintenance.ts';
 import { carryOver, closeParts, inboxOf, newStore, openParts, replayLog, storeOf } from './store-parts.ts';
 import { BenchClient, benchSearch, row } from './store-search.ts';
@@ -70,7 +71,7 @@ interface Step {
 
 async function benchDeliveries(root: string, measureMs: number): Promise<Step[]> {
   const { log, close } = await openLog(join(root, 'log'));
-  const { parts, store } = newStore(join(root, 'first'), log);
+  const { parts, store } = await newStore(join(root, 'first'), log);
   const addresses = await makeMailboxes(store);
   const delivered = await deliver(store, addresses, measureMs);
   await store.commitDatabase();
@@ -89,7 +90,7 @@ async function makeMailboxes(store: StorageGroup): Promise<string[]> {
 function mail(sizeBytes: number): Buffer {
   const head =
     'From: a@example.org\r\nTo: b@example.test\r\nSubject: a usual message\r\nMessage-ID: <1@example.org>\r\n\r\n';
-  return Buffer.from(head + 'A line of text that is as long as lines of text usually are.\r\n'.repeat(sizeBytes / 62));
+  return Buffer.concat([Buffer.from(head), new Prose().lines(1, sizeBytes)]);
 }
 
 async function deliver(store: StorageGroup, addresses: readonly string[], measureMs: number): Promise<Step> {
@@ -137,7 +138,7 @@ async function replay(root: string, log: Awaited<ReturnType<typeof openLog>>['lo
  */
 async function benchBigFolder(root: string, messages: number): Promise<number> {
   const { log, close } = await openLog(join(root, 'log'));
-  const { parts, store } = newStore(join(root, 'store'), log);
+  const { parts, store } = await newStore(join(root, 'store'), log);
   const { id } = await store.createMailbox({ address: 'big@example.test', displayName: 'big', credential: null });
   const folderId = inboxOf(store, id);
   const append = await timed('append', messages, () => fill(store, folderId, messages));
