@@ -73,7 +73,8 @@ function mailWithUmlauts(): string {
       .replaceAll(/(?<=[bdf])o/g, '=C3=B6')
       .replaceAll(/(?<=[bdf])u/g, '=C3=BC');
   const fields = 'Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n';
-  return fields + mailOf(45_000_000, withUmlauts);
+  // It has the words that are searched for, so that the content index cannot rule the message out.
+  return fields + mailOf(45_000_000, (piece) => `und keiner sieht es.\r\n${withUmlauts(piece)}`);
 }
 
 function mailWithFields(): string {

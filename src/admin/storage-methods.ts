@@ -145,6 +145,12 @@ export const storageMethods = {
     request: ofCopy,
     response: v.object(v.entriesFromList([...DEFRAGMENTED, 'compressedBodies', 'savedBytes'], number)),
   }),
+  measure: defineMethod('measure-copy', {
+    ...slowCall,
+    level: 8,
+    request: ofCopy,
+    response: v.object(v.entriesFromList(['logicalBytes', 'storedBytes', 'unframedBodies', 'unframedBytes'], count)),
+  }),
   rebuildIndex: defineMethod('rebuild-content-index', { ...quickCall, request: ofCopy }),
   logFiles: defineMethod('log-files', {
     ...quickCall,

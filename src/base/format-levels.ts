@@ -213,7 +213,8 @@ export const neededLevel = {
   // refused. Use `alerts` in `holdfast.yaml`.
   alerts: 8,
   // Schema 19: [compressed messages](docs/operations/storage-maintenance.md#compression) in log and packs. Below:
-  // mail is stored uncompressed, and `Optimize-StorageGroupCopy -Compress` is refused.
+  // mail is stored uncompressed, and `Optimize-StorageGroupCopy -Compress` and `Get-CompressionStatus`
+  // are refused.
   compression: 8,
 };
 

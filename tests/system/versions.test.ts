@@ -70,6 +70,10 @@ test('versions: at the highest level: mail is stored compressed on the passive c
   const { untagged } = await client.ok('FETCH 1 (BODY.PEEK[] BODY.PEEK[]<131000.200>)');
   const [whole, part] = untagged.flatMap(({ literals }) => literals);
   assert.ok(whole?.equals(message) && part?.equals(message.subarray(131_000, 131_200)));
+  await waitFor('both copies measure the saving', async () => {
+    const rows = await demo.cmdlet('Get-CompressionStatus', { Identity: STORAGE_GROUP });
+    return rows.filter((row) => Number(row['SavedBytes']) > message.length / 2).length === 2 || undefined;
+  });
   await waitFor('the passive copy reports the saving', async () => {
     const order = { Identity: STORAGE_GROUP, Server: passive, Compress: true };
     assert.equal((await demo.cmdlet('Optimize-StorageGroupCopy', order))[0]?.['CompressedMessages'], 0);

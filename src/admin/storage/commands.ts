@@ -5,6 +5,7 @@ export { disableStorageGroupCopy } from './commands/disable-storage-group-copy.t
 export { dismountDatabase } from './commands/dismount-database.ts';
 export { enableDatabaseCopy } from './commands/enable-database-copy.ts';
 export { enableStorageGroupCopy } from './commands/enable-storage-group-copy.ts';
+export { getCompressionStatus } from './commands/get-compression-status.ts';
 export { getContentIndexStatus } from './commands/get-content-index-status.ts';
 export { getLogTruncation } from './commands/get-log-truncation.ts';
 export { getLossReport } from './commands/get-loss-report.ts';

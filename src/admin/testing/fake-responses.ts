@@ -28,6 +28,7 @@ export const filesAnswers: Readonly<Record<string, unknown>> = {
   'open-sessions': [],
   'lock-storage': { isHeld: true },
   'return-quarantined': 1,
+  'measure-copy': { logicalBytes: 9_000, storedBytes: 5_000, unframedBodies: 1, unframedBytes: 2_000 },
   'compare-copy': [
     {
       host: 'mbx01-node2',

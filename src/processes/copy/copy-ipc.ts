@@ -37,6 +37,7 @@ import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
 import type { Quarantine } from '../../replication/passive/quarantine.ts';
 import type { SeedRequest } from '../../replication/seeding/copy-seeding.ts';
 import type { OnlineDefragmentation } from '../../store/maintenance/defragment-online.ts';
+import type { BodySizes } from '../../store/maintenance/describe-copy.ts';
 import { StatusSchedule } from './status-schedule.ts';
 
 /** Fencing and suspending end within a few disk syncs; replaying the rest of a log may take long. */
@@ -67,6 +68,7 @@ export interface ControlledCopy extends CopyControl {
 export interface ControlledMaintenance {
   report(): CopyMaintenanceReport;
   compare(): Promise<readonly CopyComparison[]>;
+  measure(): Promise<BodySizes>;
   defragment(onProgress: Progress, compress: boolean): Promise<OnlineDefragmentation>;
 }
 
@@ -124,6 +126,7 @@ export class RemoteCopy implements CopyControl {
   readonly quarantinedChanges = this.#copy.question('quarantinedChanges', LONG_STEP_MS);
   readonly returnQuarantined = this.#copy.question('returnQuarantined', SHORT_STEP_MS);
   readonly compare = this.#copy.question('compare', LONG_STEP_MS);
+  readonly measure = this.#copy.question('measure', LONG_STEP_MS);
   readonly noteBackup = this.#copy.question('noteBackup', SHORT_STEP_MS);
   readonly rebuildContentIndex = this.#copy.question('rebuildContentIndex', SHORT_STEP_MS);
   readonly rereadSettings = this.#copy.question('rereadSettings', REREAD_MS);
@@ -246,6 +249,7 @@ function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions,
     /** Resolves with the number of tails whose mail will now be returned. */
     returnQuarantined: () => open().copy.quarantine.returnAll(),
     compare: () => open().maintenance.compare(),
+    measure: () => open().maintenance.measure(),
     defragment: (compress: boolean) => open().maintenance.defragment((line) => tell('defragment', line), compress),
     testArchive: () => open().copy.upkeep.archiving.drill((line) => tell('testArchive', line)),
     noteBackup: (taken: BackupTaken) => open().copy.upkeep.noteBackup(taken),

@@ -39,6 +39,7 @@ export function storageHandlers(parts: HandlerParts): readonly RequestHandler[] 
     handler(storageMethods.compare, (request) => copyIn(request).compare()),
     handler(storageMethods.optimize, (request, { onProgress }: Call) => copyIn(request).defragment(onProgress, false)),
     handler(storageMethods.compress, (request, { onProgress }: Call) => copyIn(request).defragment(onProgress, true)),
+    handler(storageMethods.measure, (request) => copyIn(request).measure()),
     handler(storageMethods.rebuildIndex, (request) => copyIn(request).rebuildContentIndex()),
     handler(storageMethods.logFiles, (request) => copyIn(request).logFiles()),
     handler(storageMethods.quarantinedChanges, (request) => copyIn(request).quarantinedChanges()),

@@ -169,7 +169,7 @@ test('online defragmentation: a damaged body: stays where it is, is told, and ev
 
 const RESERVE_BYTES = MIB;
 
-/** Three packs of 0.4 MiB, in which 10, 2 and 6 of 20 messages are left, on a disk with `spareBytes` above its reserve. */
+/** Three packs of 0.4 MiB, in which 10, 2 and 6 of 20 messages are left, with `spareBytes` free above the reserve. */
 async function onSmallDisk(spareBytes: number, { checkpoints = true } = {}) {
   const world = makeWorld({ packBytes: PACK_BYTES });
   const { store, device } = world;

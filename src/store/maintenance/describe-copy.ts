@@ -105,6 +105,23 @@ export async function describePacks(
   );
 }
 
+/** All message bodies of a copy: as clients see them, in the packs, and those that are left to convert. */
+export interface BodySizes {
+  readonly logicalBytes: number;
+  readonly storedBytes: number;
+  readonly unframedBodies: number;
+  readonly unframedBytes: number;
+}
+
+/** Reads every row of `body`: not for a serving thread. */
+export function measureBodies(connection: DatabaseSync): BodySizes {
+  const statement = connection.prepare(
+    `SELECT total(size_bytes) AS logicalBytes, total(${ENTRY_BYTES}) AS storedBytes,
+       total(${IS_CONVERTIBLE}) AS unframedBodies, total(size_bytes * ${IS_CONVERTIBLE}) AS unframedBytes FROM body`,
+  );
+  return statement.get() as unknown as BodySizes;
+}
+
 /** A walk over all bodies: not for a serving thread. */
 export function bodiesOfPack(connection: DatabaseSync, pack: number): BodiesOfPack {
   const statement = connection.prepare(`SELECT id, ${ENTRY_START} FROM body WHERE pack = ? ORDER BY id`);

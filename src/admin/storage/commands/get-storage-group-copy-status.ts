@@ -76,7 +76,11 @@ const columns: readonly Column[] = [
   },
   { name: 'LatestFullBackupTime', type: 'time', description: 'When the last full backup was taken.' },
   { name: 'LatestIncrementalBackupTime', type: 'time', description: 'When the last incremental backup was taken.' },
-  { name: 'MessageBytes', type: 'number', description: 'The size of all messages, as of the latest defragmentation.' },
+  {
+    name: 'MessageBytes',
+    type: 'number',
+    description: 'The size of all messages, as of the latest defragmentation. `Get-CompressionStatus` measures it now.',
+  },
   { name: 'StoredMessageBytes', type: 'number', description: 'The space that they take in the packs, compressed.' },
   { name: 'DefragmentationStatus', type: 'text', description: 'The progress of the running defragmentation.' },
   { name: 'LatestDefragmentationTime', type: 'time', description: 'When one last finished since its process started.' },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../../../base/format-levels.ts';
+import { Problem } from '../../../base/problem.ts';
 import type { CopyComparison, CopyReport, HousekeepingReport } from '../../context.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
@@ -81,6 +82,27 @@ test('Optimize-StorageGroupCopy -Compress: is refused below its format level, an
   cluster.formatLevel = neededLevel.compression;
   const { rows } = await execute(cluster, request, 'Server Administrator');
   assert.deepEqual([rows[0]?.['CompressedMessages'], rows[0]?.['SavedBytes']], [2, 400]);
+});
+
+test('Get-CompressionStatus: one host is down: the active copy has its figures, and the other the reason', async () => {
+  const cluster = new (class extends FakeCluster {
+    override answerHost(host: string, method: string, body: object): Promise<unknown> {
+      if (host === 'mbx01-node2') throw new Problem('Unreachable', 'It is down');
+      return super.answerHost(host, method, body);
+    }
+  })();
+  const request = { command: 'Get-CompressionStatus', parameters: { Identity: GROUP } };
+  cluster.formatLevel = neededLevel.compression - 1;
+  await assert.rejects(execute(cluster, request, 'View-Only Administrator'), { code: 'FormatLevelTooLow' });
+  cluster.formatLevel = neededLevel.compression;
+  const { rows } = await execute(cluster, request, 'View-Only Administrator');
+  assert.deepEqual(
+    rows.map((row) => ['ActiveCopy', 'SavedBytes', 'UnconvertedMessages', 'Error'].map((name) => row[name])),
+    [
+      [true, 4_000, 1, null],
+      [false, null, null, 'It is down'],
+    ],
+  );
 });
 
 test('Test-StorageGroupCopy: copies that differ: the active host is asked, folders are named', async () => {

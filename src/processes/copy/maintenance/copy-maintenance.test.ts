@@ -148,6 +148,20 @@ for (const [what, ...forms] of FORMS) {
     }, forms));
 }
 
+for (const compresses of [false, true]) {
+  test(`maintenance: measurement: ${compresses ? 'compressed' : 'old'} mail: is counted without a defragmentation`, () =>
+    withPair(
+      async ({ roots, one }) => {
+        assert.equal(one.measure(), one.measure());
+        const { logicalBytes, storedBytes, unframedBodies, unframedBytes } = await one.measure();
+        assert.equal(storedBytes, packOf(roots[0]).length);
+        assert.equal(storedBytes < logicalBytes, compresses);
+        assert.deepEqual([unframedBodies, unframedBytes], compresses ? [0, 0] : [30, logicalBytes]);
+      },
+      [compresses ? { compresses } : {}],
+    ));
+}
+
 test('maintenance: a damaged frame table, and the repaired frames have another length: the body moves to a new pack', () =>
   withPair(
     async ({ roots, one, files }) => {

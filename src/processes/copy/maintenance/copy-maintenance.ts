@@ -9,6 +9,7 @@ import type { Channel } from '../../../base/wire/network.ts';
 import { DATABASE_NAME } from '../../../platform/disk/seed-files.ts';
 import { type CopyDigest, differentFolders } from '../../../store/maintenance/copy-digest.ts';
 import type { OnlineDefragmentation } from '../../../store/maintenance/defragment-online.ts';
+import type { BodySizes } from '../../../store/maintenance/describe-copy.ts';
 import { describeFinding, type Finding } from '../../../store/maintenance/finding.ts';
 import { NOTE, type ScrubPass } from '../../../store/maintenance/scrub.ts';
 import { RepairClient, serveRepair } from './body-repair.ts';
@@ -37,6 +38,7 @@ export class CopyMaintenance {
   #lastScrubMs: number | null = null;
   #comparisons: readonly CopyComparison[] = [];
   #digest: Promise<CopyDigest> | undefined;
+  #measurement: Promise<BodySizes> | undefined;
   #digestLsn = -1;
   #comparedLsn = -1;
   #seenLsn = -1;
@@ -115,9 +117,17 @@ export class CopyMaintenance {
     void this.#quietly('scrub', () => this.scrub());
   }
 
-  /** Now; nothing waits for it. Problem('AlreadyRunning' | 'MaintenanceFailed' | ...) */
+  /** Now; nothing waits for it. Problem('AlreadyRunning' | 'DiskFull' | 'MaintenanceFailed' | ...) */
   defragment(onProgress: (line: string) => void, compress = false): Promise<OnlineDefragmentation> {
     return this.#defragmentation.run(onProgress, compress);
+  }
+
+  /** As of the last commit. Concurrent requests share one thread. Problem('MaintenanceFailed') */
+  measure(): Promise<BodySizes> {
+    this.#measurement ??= this.#jobs.run({ job: 'measurement' }).finally(() => {
+      this.#measurement = undefined;
+    });
+    return this.#measurement;
   }
 
   // ── repair ───────────────────────────────────────────────────────────────────────────────────────────────────────

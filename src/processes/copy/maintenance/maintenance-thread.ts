@@ -8,18 +8,24 @@ import { DATABASE_NAME } from '../../../platform/disk/seed-files.ts';
 import { openReader } from '../../../store/database/database.ts';
 import { type CopyDigest, digestCopy } from '../../../store/maintenance/copy-digest.ts';
 import type { BodiesOfPack, PackFill } from '../../../store/maintenance/defragment-online.ts';
-import { bodiesOfPack, describePacks } from '../../../store/maintenance/describe-copy.ts';
+import {
+  type BodySizes,
+  bodiesOfPack,
+  describePacks,
+  measureBodies,
+} from '../../../store/maintenance/describe-copy.ts';
 import { type ScrubPass, scrubCopy } from '../../../store/maintenance/scrub.ts';
 
 export type MaintenanceJob =
   | { readonly job: 'scrub'; readonly bytesPerSecond: number }
-  | { readonly job: 'digest' | 'fills' }
+  | { readonly job: 'digest' | 'fills' | 'measurement' }
   | { readonly job: 'bodies'; readonly pack: number };
 
 export interface JobResults {
   readonly scrub: ScrubPass;
   readonly digest: CopyDigest;
   readonly fills: readonly PackFill[];
+  readonly measurement: BodySizes;
   readonly bodies: BodiesOfPack;
 }
 
@@ -38,6 +44,8 @@ async function run({ root, order }: MaintenanceOrder): Promise<JobResults[keyof 
         return digestCopy(connection);
       case 'fills':
         return await describePacks(connection, disk);
+      case 'measurement':
+        return measureBodies(connection);
       case 'bodies':
         return bodiesOfPack(connection, order.pack);
       case 'scrub':
