@@ -35,12 +35,7 @@ export interface CopyMaintenanceReport {
   readonly lastScrubMs: number | null;
   readonly comparisons: readonly CopyComparison[];
   /** `progress` is null while none runs. `lastMs` is when the last one finished. */
-  readonly defragmentation: {
-    readonly progress: string | null;
-    readonly lastMs: number | null;
-    /** All message bodies as of `lastMs`. */
-    readonly sizes?: { readonly logicalBytes: number; readonly storedBytes: number };
-  };
+  readonly defragmentation: { readonly progress: string | null; readonly lastMs: number | null };
 }
 
 export interface CopyComparison {

@@ -113,7 +113,8 @@ export class ClusterInProcess {
   async #advanceUntil(work: unknown): Promise<void> {
     const pending = Symbol('pending');
     await untilQuiet();
-    while ((await Promise.race([work, pending])) === pending) await this.advance(STEP_MS);
+    while ((await Promise.race([Promise.resolve(work), Promise.resolve(pending)])) === pending)
+      await this.advance(STEP_MS);
   }
 
   #networkOf(host: string): Network {

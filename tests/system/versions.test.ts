@@ -74,15 +74,8 @@ test('versions: at the highest level: mail is stored compressed on the passive c
     const rows = await demo.cmdlet('Get-CompressionStatus', { Identity: STORAGE_GROUP });
     return rows.filter((row) => Number(row['SavedBytes']) > message.length / 2).length === 2 || undefined;
   });
-  await waitFor('the passive copy reports the saving', async () => {
-    const order = { Identity: STORAGE_GROUP, Server: passive, Compress: true };
-    assert.equal((await demo.cmdlet('Optimize-StorageGroupCopy', order))[0]?.['CompressedMessages'], 0);
-    const [status] = await demo.cmdlet('Get-StorageGroupCopyStatus', {
-      Identity: STORAGE_GROUP,
-      StandbyMachine: passive,
-    });
-    return Number(status?.['MessageBytes']) - Number(status?.['StoredMessageBytes']) > message.length / 2 || undefined;
-  });
+  const conversion = { Identity: STORAGE_GROUP, Server: passive, Compress: true };
+  assert.equal((await demo.cmdlet('Optimize-StorageGroupCopy', conversion))[0]?.['CompressedMessages'], 0);
 });
 
 test('versions: the cluster writes at a level that the host does not read: it ends with one line, and serves when it does', async (t) => {

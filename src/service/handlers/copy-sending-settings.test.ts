@@ -15,7 +15,10 @@ async function copyToNewGroup(mountMs: number) {
     groups[group]?.push(...(request?.settings ?? []));
     return { settings: groups[group] };
   };
-  const copying = copySendingSettings(ask as AdminContext['askActiveCopy'], clock, { from: 'First', to: 'New' });
+  const copying = copySendingSettings({ askActiveCopy: ask as AdminContext['askActiveCopy'] }, clock, {
+    from: 'First',
+    to: 'New',
+  });
   await Promise.all([copying, clock.advance(60_000)]);
   return groups['New'];
 }

@@ -18,18 +18,20 @@ const PAUSE_MS = 250;
 
 /** Copies only the missing settings, so the request can be repeated. Problem('NotActive' | …) */
 export async function copySendingSettings(
-  ask: AdminContext['askActiveCopy'],
+  context: Pick<AdminContext, 'askActiveCopy'>,
   clock: Clock,
   { from, to }: SendingSettingsRequest,
 ): Promise<void> {
-  const settingsOf = async (group: string) => (await ask(group, settingsMethods.sendingSettings, undefined)).settings;
+  const settingsOf = async (group: string) =>
+    (await context.askActiveCopy(group, settingsMethods.sendingSettings, undefined)).settings;
   const deadlineMs = clock.monotonicMs() + RETRY_LIMIT_MS;
   const settings = await settingsOf(from);
   if (settings.length === 0) return;
   const addMissing = async (): Promise<void> => {
     const known = new Set((await settingsOf(to)).map(({ name }) => name));
     const missing = settings.filter(({ name }) => !known.has(name));
-    if (missing.length > 0) await ask(to, settingsMethods.adoptSendingSettings, { settings: missing });
+    if (missing.length > 0)
+      await context.askActiveCopy(to, settingsMethods.adoptSendingSettings, { settings: missing });
   };
   await retry(clock, addMissing, (error) =>
     isProblem(error) && clock.monotonicMs() <= deadlineMs ? PAUSE_MS : undefined,

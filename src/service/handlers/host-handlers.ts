@@ -133,7 +133,7 @@ function mailboxHandlers(parts: HandlerParts): readonly RequestHandler[] {
     ),
     handler(hostMethods.askDirectory, (request) => queryDirectory(request, clock)),
     handler(transferMethods.copySendingSettings, (request) =>
-      copySendingSettings(contexts.forBackground().askActiveCopy, clock, request),
+      copySendingSettings(contexts.forBackground(), clock, request),
     ),
   ];
 }

@@ -120,9 +120,9 @@ test('compression: a range of a large message: costs only its frames, and damage
   });
   const range = { start: 3.5 * FRAME_BYTES, end: 3.5 * FRAME_BYTES + 1_000 };
   assert.deepEqual(store.body(bodyId, range.start, range.end), shown.subarray(range.start, range.end));
-  assert.ok(sum(reads) < FRAME_BYTES * 0.6, `${reads}`);
+  assert.ok(sum(reads) < FRAME_BYTES * 0.6, reads.join());
   runToEnd(store.stored.checkBody(bodyId, range));
-  assert.ok(sum(reads) < FRAME_BYTES * 1.2, `${reads}`);
+  assert.ok(sum(reads) < FRAME_BYTES * 1.2, reads.join());
   assert.throws(() => runToEnd(store.stored.checkBody(bodyId)), { code: 'BodyDamaged' });
   assert.throws(() => store.body(bodyId, shown.length - 3_000), { code: 'BodyDamaged' });
   assert.deepEqual(reported, [place.bodyId, place.bodyId]);
@@ -180,7 +180,7 @@ test('conversion: old mail: is refused before the schema has frames, then shrink
   assertHolds(world, MAIL);
   assert.equal(digestApplied(world.database).sha256, digest);
   assert.deepEqual([result.compressedBodies, result.savedBytes], [4, before - packBytes(world)]);
-  assert.ok(result.storedBytes === packBytes(world) && result.storedBytes < result.logicalBytes * 0.6);
+  assert.ok(packBytes(world) < before * 0.6);
   assert.equal((await convert(world, world.device)).movedBodies, 0);
   await world.store.deliver(newDelivery(9, [ADA], { bytes: present(MAIL.at(-1), 'There is mail') }));
   assertHolds(world, [...MAIL, ...MAIL.slice(-1)]);
@@ -251,7 +251,7 @@ test('conversion: the power fails after any step: all mail is there, and the nex
     hasEnded =
       (await run.then(
         () => true,
-        (error) => void assert.match(String(error), /crash/),
+        (error) => assert.match(String(error), /crash/),
       )) ?? false;
     world.device.losePower();
     const again = {

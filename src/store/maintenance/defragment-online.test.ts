@@ -50,7 +50,7 @@ function copyOf(
         const row = database.connection
           .prepare('SELECT coalesce(sum(size_bytes + 20), 0) AS live FROM body WHERE pack = ?')
           .get(pack);
-        return { pack, sizeBytes: length, liveBytes: Number(row?.['live']), logicalBytes: 0, unframedBodies: 0 };
+        return { pack, sizeBytes: length, liveBytes: Number(row?.['live']), unframedBodies: 0 };
       }),
     bodiesOf: async (pack) => bodiesOfPack(database.connection, pack),
     warm: async () => undefined,

@@ -36,8 +36,6 @@ export interface PackFill {
   readonly pack: number;
   readonly sizeBytes: number;
   readonly liveBytes: number;
-  /** The size of its live bodies as clients see them. */
-  readonly logicalBytes: number;
   /** Its live bodies that a conversion would put into frames. */
   readonly unframedBodies: number;
 }
@@ -77,9 +75,6 @@ export interface OnlineDefragmentation {
   readonly damagedBodies: number;
   readonly compressedBodies: number;
   readonly savedBytes: number;
-  /** All live bodies after the run: their size as clients see them, and in the packs. */
-  readonly logicalBytes: number;
-  readonly storedBytes: number;
   readonly freedPages: number;
   /** The longest time for which it held up the serving thread. */
   readonly longestStepMs: number;
@@ -104,7 +99,6 @@ class Run {
   #store: OnlineStore | undefined;
   readonly #moved: MoveCount = { bodies: 0, bytes: 0, damaged: 0, converted: 0, savedBytes: 0 };
   readonly #compress: boolean;
-  #fills: readonly PackFill[] = [];
   #emptiedPacks = 0;
   /** What the emptied packs took beyond the new places of their mail. */
   #reclaimedBytes = 0;
@@ -124,19 +118,17 @@ class Run {
       damagedBodies: this.#moved.damaged,
       compressedBodies: this.#moved.converted,
       savedBytes: this.#moved.savedBytes,
-      logicalBytes: this.#fills.reduce((sum, fill) => sum + fill.logicalBytes, 0),
-      storedBytes: this.#fills.reduce((sum, fill) => sum + fill.liveBytes, 0) - this.#moved.savedBytes,
       freedPages: this.#freedPages,
       longestStepMs: this.#longestStepMs,
     };
   }
 
   async emptyPacks(): Promise<void> {
-    this.#fills = await this.#copy.fills();
-    const unconverted = this.#fills.filter(({ unframedBodies }) => this.#compress && unframedBodies > 0);
+    const all = await this.#copy.fills();
+    const unconverted = all.filter(({ unframedBodies }) => this.#compress && unframedBodies > 0);
     const converted = new Set(unconverted.map(({ pack }) => pack));
     const growing = await this.#step(({ database }) => endPacks(database, converted));
-    const fills = this.#fills.filter(
+    const fills = all.filter(
       ({ pack, sizeBytes, liveBytes }) =>
         pack < growing && (converted.has(pack) || liveBytes < sizeBytes * EMPTIED_BELOW_SHARE),
     );

@@ -87,7 +87,7 @@ export async function describePacks(
 ): Promise<readonly PackSpace[]> {
   const rows = connection
     .prepare(
-      `SELECT pack, count(*) AS bodies, sum(${ENTRY_BYTES}) AS bytes, sum(size_bytes) AS logical,
+      `SELECT pack, count(*) AS bodies, sum(${ENTRY_BYTES}) AS bytes,
          sum(${IS_CONVERTIBLE}) AS unframed FROM body GROUP BY pack`,
     )
     .all();
@@ -99,7 +99,6 @@ export async function describePacks(
       sizeBytes: (await disk.size(packName(pack))) ?? 0,
       liveBodies: Number(live.get(pack)?.['bodies'] ?? 0),
       liveBytes: Number(live.get(pack)?.['bytes'] ?? 0),
-      logicalBytes: Number(live.get(pack)?.['logical'] ?? 0),
       unframedBodies: Number(live.get(pack)?.['unframed'] ?? 0),
     })),
   );

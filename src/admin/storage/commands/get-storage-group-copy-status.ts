@@ -76,12 +76,6 @@ const columns: readonly Column[] = [
   },
   { name: 'LatestFullBackupTime', type: 'time', description: 'When the last full backup was taken.' },
   { name: 'LatestIncrementalBackupTime', type: 'time', description: 'When the last incremental backup was taken.' },
-  {
-    name: 'MessageBytes',
-    type: 'number',
-    description: 'The size of all messages, as of the latest defragmentation. `Get-CompressionStatus` measures it now.',
-  },
-  { name: 'StoredMessageBytes', type: 'number', description: 'The space that they take in the packs, compressed.' },
   { name: 'DefragmentationStatus', type: 'text', description: 'The progress of the running defragmentation.' },
   { name: 'LatestDefragmentationTime', type: 'time', description: 'When one last finished since its process started.' },
   {
@@ -206,8 +200,6 @@ function upkeepFields(facts: ClusterFacts, group: StorageGroup, host: string): R
   return {
     LatestFullBackupTime: isoTime(backups?.latestFullMs ?? null),
     LatestIncrementalBackupTime: isoTime(backups?.latestIncrementalMs ?? null),
-    MessageBytes: defragmentation?.sizes?.logicalBytes ?? null,
-    StoredMessageBytes: defragmentation?.sizes?.storedBytes ?? null,
     DefragmentationStatus: defragmentation?.progress ?? null,
     LatestDefragmentationTime: isoTime(defragmentation?.lastMs ?? null),
     ContentIndexState: contentIndex?.state ?? null,

@@ -24,14 +24,11 @@ export interface CopyDefragmentationOptions extends Pick<CopyOptions, 'storageGr
   readonly inTurn: InTurn;
 }
 
-type DefragmentationReport = CopyMaintenanceReport['defragmentation'];
-
 export class CopyDefragmentation {
   readonly #options: CopyDefragmentationOptions;
   readonly #disk: FileSystemDisk;
   #progress: string | null = null;
   #lastMs: number | null = null;
-  #sizes: DefragmentationReport['sizes'];
   #isStopped = false;
 
   constructor(options: CopyDefragmentationOptions) {
@@ -40,8 +37,8 @@ export class CopyDefragmentation {
   }
 
   /** What it does now, or null; and when one was finished last. */
-  report(): DefragmentationReport {
-    return { progress: this.#progress, lastMs: this.#lastMs, ...(this.#sizes && { sizes: this.#sizes }) };
+  report(): CopyMaintenanceReport['defragmentation'] {
+    return { progress: this.#progress, lastMs: this.#lastMs };
   }
 
   /** Ends a run after its present step. */
@@ -65,7 +62,6 @@ export class CopyDefragmentation {
     tell('looking for packs with space to reclaim');
     try {
       const result = await this.#defragment(tell, compress);
-      this.#sizes = { logicalBytes: result.logicalBytes, storedBytes: result.storedBytes };
       this.#lastMs = clock.wallMs();
       logger.info({ ...result }, 'the copy was defragmented');
       return result;

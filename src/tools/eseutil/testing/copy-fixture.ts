@@ -24,7 +24,7 @@ import { newDelivery, newMessage } from '../../../store/testing/store-world.ts';
 
 export interface CopyFixture {
   readonly root: string;
-  remove(): void;
+  readonly remove: () => void;
 }
 
 export interface FixtureOptions {
