@@ -117,6 +117,7 @@ test('H6: the active node is lost for good with the disk of its hub: the other h
     const sent = (await stage.look()).messages.map(({ sha256 }) => sha256);
     active.losePower();
     active.frontEnd?.hub.loseDisk();
+    passive.killCopy('with the records that it has not synced');
     passive.home.disk.release();
     await stage.servesOn(passive, 8_000);
     assert.ok(cluster.story.lines.some((line) => line.includes('how="dial"')));

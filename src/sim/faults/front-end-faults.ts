@@ -25,15 +25,19 @@ export const frontEndFaults = {
   'active lost with its hub': ({ frontEnds, serving: host, hosts, time }, random) => {
     const hub = host?.frontEnd?.hub;
     if (frontEnds === undefined || host === undefined || hub === undefined) return nothing;
-    const behind = hosts.filter((other) => other !== host).map(({ home }) => home.disk);
-    for (const disk of behind) disk.hang();
+    const behind = hosts.filter((other) => other !== host);
+    for (const { home } of behind) home.disk.hang();
     let isOver = false;
     time.after(random.below(BEHIND_MS), () => {
       const isSparable =
         hub.isOpen && hub.exposedMessages === 0 && !frontEnds.all.some((frontEnd) => frontEnd.hub.hasLostDisk);
       if (!isOver) host.losePower();
       if (!isOver && isSparable) hub.loseDisk();
-      for (const disk of behind) disk.release();
+      for (const other of behind) {
+        // Otherwise the copy would sync what it has received, and nothing would be lost.
+        if (!isOver) other.killCopy('with the records that it has not synced');
+        other.home.disk.release();
+      }
     });
     return () => {
       isOver = true;
