@@ -270,7 +270,7 @@ export class StorageUnderTest {
   }
 }
 
-/** Of different lengths, a few of them longer than a log file. Two of three shrink when they are compressed. */
+/** The messages differ in length, and a few exceed a log file. Two of three shrink when they are compressed. */
 function bodyOf(number: number): Buffer {
   const words = `number ${number} of many `;
   const filler = number % 3 === 0 ? denseText : halvingText;

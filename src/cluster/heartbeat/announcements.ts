@@ -8,9 +8,9 @@ import { member, type RegisterDocument } from '../register/register-document.ts'
 import type { ClusterTiming } from '../timing.ts';
 
 export interface RegisterSummary {
-  /** Of the newest document that the sender knows. */
+  /** The version of the newest register document that the sender knows. */
   readonly version: number;
-  /** Of that document without its version and lease counters, so a renewal alone does not change it. */
+  /** That document's checksum. It omits the version and the lease counters, so a renewal alone does not change it. */
   readonly checksum: number;
   /** The sender's last renewal that the register confirmed. Both are 0 if there is none. */
   readonly incarnation: number;
