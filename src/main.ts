@@ -20,8 +20,6 @@ async function run(words: readonly string[]): Promise<void> {
   checkRuntime(process.versions);
   const [first = '--help', ...rest] = words;
   if (serviceCommands.includes(first)) sendPulses();
-  if (ownBuild !== undefined && serviceCommands.includes(first))
-    (await import('./platform/process/program-parts.ts')).holdProgramParts();
   switch (first) {
     case '--help':
     case '-h':
@@ -31,7 +29,7 @@ async function run(words: readonly string[]): Promise<void> {
     case '-v':
       return printLine(`holdfast ${programVersion()}${ownBuild === undefined ? '' : ` (build ${ownBuild})`}`);
     case 'demo':
-      return await (await import('./tools/demo/demo.ts')).runDemo(rest);
+      return await (await load(() => import('./tools/demo/demo.ts'))).runDemo(rest);
     case 'setup':
       return await (await import('./tools/setup/setup.ts')).runSetup(rest, printLine);
     case 'form-cluster':
@@ -41,21 +39,21 @@ async function run(words: readonly string[]): Promise<void> {
     case 'join':
       return await (await import('./tools/setup/join.ts')).runJoin(rest, printLine);
     case 'host':
-      return await (await import('./main/host-service.ts')).runHost(dataFolderOption(rest));
+      return await (await load(() => import('./main/host-service.ts'))).runHost(dataFolderOption(rest));
     case 'copy':
-      return await (await import('./main/copy-process.ts')).runCopy(copyArguments(rest));
+      return await (await load(() => import('./main/copy-process.ts'))).runCopy(copyArguments(rest));
     case 'share':
-      return (await import('./main/share-process.ts')).runShareProcess();
+      return (await load(() => import('./main/share-process.ts'))).runShareProcess();
     case 'jobs':
-      return await (await import('./main/job-process.ts')).runJobProcess(dataFolderOption(rest));
+      return await (await load(() => import('./main/job-process.ts'))).runJobProcess(dataFolderOption(rest));
     case 'hub':
-      return await (await import('./main/hub-process.ts')).runHub(dataFolderOption(rest));
+      return await (await load(() => import('./main/hub-process.ts'))).runHub(dataFolderOption(rest));
     case 'restore':
       return await (await import('./tools/restore.ts')).runRestore(rest, printLine);
     case 'restore-cluster':
       return await (await import('./tools/restore/restore-cluster.ts')).runRestoreCluster(rest, printLine);
     case 'access':
-      return await (await import('./main/access-process.ts')).runAccess(dataFolderOption(rest));
+      return await (await load(() => import('./main/access-process.ts'))).runAccess(dataFolderOption(rest));
     case 'eseutil':
       return await (await import('./tools/eseutil/eseutil.ts')).runEseutil(rest);
     case 'completion':
@@ -63,6 +61,12 @@ async function run(words: readonly string[]): Promise<void> {
     default:
       return await runCommand(words);
   }
+}
+
+/** Loads the code of a long-running process. */
+async function load<T>(importCode: () => Promise<T>): Promise<T> {
+  if (ownBuild !== undefined) (await import('./platform/process/program-parts.ts')).holdProgramParts();
+  return await (await import('./platform/process/default-flags.ts')).withDefaultFlags(importCode);
 }
 
 function printLine(line: string): void {

@@ -23,8 +23,6 @@ const HEAP_GROWTH = { copy: 50, access: 50, hub: 150 };
 
 /** To be called early, once. */
 export function tuneGarbageCollection(role: keyof typeof HEAP_GROWTH): void {
-  // The room that this process was started with is for its main thread. Each further thread would take as much.
-  setFlagsFromString('--initial-old-space-size=0');
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH[role]}`);
   if (Number.parseInt(process.versions.v8, 10) < FIRST_V8) return;
   for (const flag of FLAGS) setFlagsFromString(flag);
