@@ -52,6 +52,8 @@ export interface CopyFilesOptions extends Pick<CopyOptions, SharedOptions> {
   readonly committedLsn: () => number;
   readonly onDatabaseUnreadable?: (what: string) => void;
   readonly onLogFailed?: (failure: Error) => void;
+  /** The log was closed for a cut, and stays closed. */
+  readonly onReopenFailed?: (error: unknown) => void;
   /** Called when records that the active copy lacks have been quarantined. */
   readonly onPutAside?: () => void;
 }

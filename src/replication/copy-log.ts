@@ -107,7 +107,10 @@ export class CopyLog {
     try {
       return await work();
     } finally {
-      await this.#open();
+      await this.#open().catch((error: unknown) => {
+        this.#options.onReopenFailed?.(error);
+        throw error;
+      });
     }
   }
 }

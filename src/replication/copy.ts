@@ -67,6 +67,7 @@ export class Copy implements CopyControl {
       committedLsn: () => this.#active?.committedLsn ?? 0,
       onDatabaseUnreadable: (what) => this.databaseDamaged(what, false),
       onLogFailed: (failure) => this.#role.logFailed(failure),
+      onReopenFailed: (error) => this.#recoverClosedLog(error),
       onPutAside: () => this.quarantine.wake(),
     });
     this.history = new CopyHistory({ ...options, files: this.#files, active: () => this.#active });
@@ -136,7 +137,7 @@ export class Copy implements CopyControl {
       this.#suspended = options.suspended;
       await this.#openFiles();
       await this.history.load();
-      if (this.#state !== 'failed') this.#startFollowing();
+      this.#startFollowing();
     });
     this.#planTimer();
   }
@@ -151,6 +152,25 @@ export class Copy implements CopyControl {
       this.#selfRepair.openFailed(error);
       this.#state = 'failed';
     }
+  }
+
+  /**
+   * After a cut, other files are the newest, so reopening the log can find damage that the start has not read. The copy
+   * fails at once, because a passive one must have an open log, and then opens its files as a start does.
+   */
+  #recoverClosedLog(error: unknown): void {
+    this.#selfRepair.openFailed(error);
+    this.#state = 'failed';
+    const stopped = this.#stopFollowing('its log cannot be opened');
+    const reopen = async (): Promise<void> => {
+      await stopped;
+      if (this.#state !== 'failed') return;
+      await this.#files.close();
+      await this.#openFiles();
+      this.quarantine.wake();
+      this.#startFollowing();
+    };
+    this.#steps.run(reopen).catch(this.#options.onFatal);
   }
 
   async close(reason: string): Promise<void> {
@@ -248,7 +268,7 @@ export class Copy implements CopyControl {
       if (this.#active !== undefined && this.#active.epoch > epoch) return;
       await this.#endServing(reason);
       // Needed even if the copy never served: an activation that failed half-way has stopped the follower.
-      if (this.#state === 'passive') this.#startFollowing();
+      this.#startFollowing();
     });
   }
 
@@ -308,7 +328,7 @@ export class Copy implements CopyControl {
         this.history.reset();
         await this.#openFiles();
         this.quarantine.wake();
-        if (this.#state !== 'failed') this.#startFollowing();
+        this.#startFollowing();
       }
     });
   }
@@ -329,8 +349,7 @@ export class Copy implements CopyControl {
   }
 
   #startFollowing(): void {
-    this.#state = 'passive';
-    if (this.#suspended !== null || this.#follower !== undefined) return;
+    if (this.#state !== 'passive' || this.#suspended !== null || this.#follower !== undefined) return;
     this.#follower = new Follower({
       ...this.#options,
       copy: followedCopy(
@@ -356,20 +375,23 @@ export class Copy implements CopyControl {
   }
 
   async #activate(grant: ActivationGrant): Promise<void> {
-    if (grant.epoch < this.#files.epochSeen || this.#state === 'failed' || this.#state === 'stopped') {
-      throw new Problem(
-        'CannotActivate',
-        `Cannot activate this copy under epoch ${grant.epoch}: ${this.#failure ?? 'it has seen a higher epoch'}.`,
-      );
-    }
+    if (grant.epoch < this.#files.epochSeen || this.#state === 'failed' || this.#state === 'stopped')
+      throw this.#cannotActivate(grant);
     checkReads(this.#options.formats, grant.formatLevel);
     await this.#endServing('it is activated again');
     await this.#stopFollowing('this copy becomes active');
+    // The follower may have been cutting the log.
+    if (!this.#files.isOpen) throw this.#cannotActivate(grant);
     const gap = await enterEpoch(this.#files, grant, this.#options);
     this.history.activated(grant);
     await this.#role.start(grant, gap, () => {
       this.#state = 'active';
     });
+  }
+
+  #cannotActivate({ epoch }: ActivationGrant): Problem {
+    const reason = this.#failure ?? 'it has seen a higher epoch';
+    return new Problem('CannotActivate', `Cannot activate this copy under epoch ${epoch}: ${reason}.`);
   }
 
   async #endServing(reason: string): Promise<void> {

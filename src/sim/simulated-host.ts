@@ -320,11 +320,11 @@ export class SimulatedHost {
   }
 
   /** A loss of power, during which one bit flips in any log file, below what is known to be durable. */
-  rotLog(wanted?: string): boolean {
+  rotLog(wanted?: string, atByte?: number): boolean {
     const { random, story, logBounds } = this.#options;
     this.losePower();
     const checkedFiles = logBounds?.checkedLogFiles ?? replicationLimits.checkedLogFiles;
-    const rotten = this.home.rotLog({ random, wanted, checkedFiles });
+    const rotten = this.home.rotLog({ random, wanted, atByte, checkedFiles });
     if (rotten === undefined) return false;
     this.losses.logs += 1;
     story.tell(this.name, `a bit of ${rotten.name} turns over at byte ${rotten.position}`);

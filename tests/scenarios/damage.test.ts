@@ -1,6 +1,7 @@
 /** A disk that gives back something else than it was given: the copy is made whole from the other one, by itself. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { closedName, LOG_HEADER_BYTES } from '../../src/log/log-file.ts';
 import { logBounds } from '../../src/replication/maintenance/log-retention.ts';
 import { backupOf, restoreCopy } from '../../src/sim/faults/recovery-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
@@ -8,6 +9,8 @@ import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
 
 const SMALL_FILES = { fileSizeBytes: 12_288 };
+/** A start can notice a damaged header even in a file whose records it does not read. */
+const FIRST_RECORD = LOG_HEADER_BYTES;
 
 /** `rounds`: a database survives a loss of power once it was carried over, which takes some commits. */
 async function fill(stage: Stage, rounds = 4): Promise<void> {
@@ -47,7 +50,7 @@ test('guarantee: A damaged log record is never replicated or applied: it lies in
       const { active, passive, cluster } = stage;
       const wasTold = (what: string): boolean => cluster.story.lines.some((line) => line.includes(what));
       passive.loseCopyDisk();
-      assert.ok(active.rotLog('E0000000002.log'));
+      assert.ok(active.rotLog('E0000000002.log', FIRST_RECORD));
       active.start();
       await stage.becomes('it serves again', () => active.serving !== undefined, 20_000);
       assert.ok(!wasTold('the log is damaged'), 'the start has not read that file');
@@ -58,6 +61,33 @@ test('guarantee: A damaged log record is never replicated or applied: it lies in
     { ...SMALL_FILES, logBounds: { ...logBounds, checkedLogFiles: 2 } },
   );
 });
+
+for (const [where, roundsBefore] of [
+  ['its first file', 0],
+  ['a later file', 4],
+] as const) {
+  test(`cutting a tail off a log uncovers damage in ${where}: the copy is repaired without a restart`, async () => {
+    await scenario(
+      async (stage) => {
+        const { active, passive, cluster } = stage;
+        await fill(stage, roundsBefore);
+        const generation = active.copy.view().generation;
+        while (active.copy.view().generation === generation) await stage.deliver(1);
+        await stage.sleep(60_000);
+        stage.cut(active.name, passive.name);
+        while (active.copy.view().generation < generation + 4) await stage.deliver(1);
+        assert.ok(active.rotLog(closedName(generation), FIRST_RECORD));
+        await stage.servesOn(passive, 10_000);
+        active.start();
+        await stage.sleep(3_000);
+        assert.ok(!cluster.story.lines.some((line) => line.includes('is damaged')), 'the start has not read that file');
+        stage.heal();
+        await isWholeAgain(stage, active);
+      },
+      { ...SMALL_FILES, mode: 'async', logBounds: { ...logBounds, checkedLogFiles: 2 } },
+    );
+  });
+}
 
 test('the passive log loses records while the active copy is paused: that wakes, goes on serving and gives them back', async () => {
   await scenario(async (stage) => {

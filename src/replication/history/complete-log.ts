@@ -73,6 +73,7 @@ async function catchUpWith(peer: PeerHistory, request: ComparisonRequest, option
       : provesLack(peer, files);
   if (!isAhead()) return;
   await options.stopFollowing();
+  if (!files.isOpen) throw new Problem('NotPassive', 'Cannot fetch its log: the log of this copy cannot be opened.');
   if (files.generation > 0) await files.log.durable(files.endLsn);
   const commonLsn = await peer.commonLsn(files.log);
   const place = await files.log.reader.find(commonLsn);

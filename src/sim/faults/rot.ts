@@ -14,7 +14,8 @@ export interface RottenFile {
 
 export interface Rot {
   readonly random: Random;
-  readonly wanted: string | undefined;
+  readonly wanted?: string | undefined;
+  readonly atByte?: number | undefined;
   /** The newest closed files, which every start checks. */
   readonly checkedFiles: number;
 }
@@ -23,14 +24,14 @@ export interface Rot {
 export function rotFile(
   disk: SimulatedDisk,
   folder: string,
-  { random, wanted, checkedFiles }: Rot,
+  { random, wanted, atByte, checkedFiles }: Rot,
 ): RottenFile | undefined {
   const names = disk.list(folder).filter((name) => /^E00([0-9a-f]{8})?\.log$/.test(name));
   const name = wanted ?? names[random.below(Math.max(1, names.length))];
   if (name === undefined) return undefined;
   const path = `${folder}/${name}`;
   const bytes = Buffer.from(disk.read(path, 0, disk.size(path) ?? 0));
-  const position = random.below(provenBytes(bytes));
+  const position = atByte ?? random.below(provenBytes(bytes));
   const generation = closedGeneration(name) ?? Number.POSITIVE_INFINITY;
   const isOld = generation < Math.max(...readLog(disk, folder).files.keys()) - checkedFiles;
   disk.flipBit(path, position);
