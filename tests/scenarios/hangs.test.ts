@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { replicationLimits } from '../../src/replication/limits.ts';
 import { freezeDisk, stopProcess } from '../../src/sim/faults/hang-faults.ts';
+import { altered, type BugPorts } from '../../src/sim/planted-bugs/planted-bug.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { sharedStorage } from '../../src/sim/seed-world.ts';
 
@@ -68,6 +69,44 @@ test('case 21: the disk of the passive copy hangs: mail waits for it once, and n
     passive.disk.release();
   });
 });
+
+/** The log's writer stops on the disk for which `isHeld` is true. All other file calls go on. */
+function withHeldLog(isHeld: (disk: unknown) => boolean): BugPorts {
+  return {
+    wrapStorage: (storage, disk) =>
+      altered(storage, {
+        openDevice: () => {
+          const device = storage.openDevice();
+          const never = Promise.withResolvers<void>().promise;
+          return altered(device, { append: (...write) => (isHeld(disk) ? never : device.append(...write)) });
+        },
+      }),
+  };
+}
+
+for (const role of ['active', 'passive'] as const) {
+  test(`case 21: only the log of the ${role} copy hangs: it connects again, and no further commit waits for it`, async () => {
+    let heldDisk: unknown;
+    const story = async (stage: Stage): Promise<void> => {
+      const { cluster, [role]: hung } = stage;
+      const other = hung === stage.active ? stage.passive : stage.active;
+      await stage.deliver(1);
+      heldDisk = hung.disk;
+      stage.startMail();
+      await stage.inSync([other], LIMIT_MS);
+      await stage.servesOn(other, 1_000);
+      for (let round = 0; round < 10; round++) {
+        await stage.sleep(500);
+        const startMs = cluster.time.nowMs;
+        await stage.deliver(1);
+        assert.ok(cluster.time.nowMs - startMs < 500, `a delivery took ${cluster.time.nowMs - startMs} ms`);
+      }
+      heldDisk = undefined;
+      hung.kill();
+    };
+    await scenario(story, { ports: withHeldLog((disk) => disk === heldDisk) });
+  });
+}
 
 test('case 21: the target of a move hangs before it serves: it gives the group up again', async () => {
   await scenario(async (stage) => {
