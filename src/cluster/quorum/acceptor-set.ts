@@ -36,6 +36,7 @@ import {
   majorityOf,
   noteArrivals,
   stepTowards,
+  type VoteChange,
   type VoteSet,
 } from '../register/vote-set.ts';
 import { type Acceptor, type AcceptorReply, type AskAcceptor, acceptorFrom } from '../votes/acceptor.ts';
@@ -228,7 +229,7 @@ export class AcceptorSet implements Register {
     const invitations = await this.#invite(newcomers, renewed?.incarnation ?? present.incarnation);
     const change = { present, places, invitations };
     const outcome = await askRegister(this.#present.register, (document) => document && decideVotes(document, change));
-    const decided = outcome.kind === 'changed' ? outcome.document.votes : undefined;
+    const decided = outcome.kind === 'changed' ? outcome.document.votes : this.#learnedResultOf(change);
     if (decided === undefined || Object.entries(invitations).some(([name, text]) => decided.awaited[name] !== text)) {
       throw temporaryProblem(
         'VotesChanged',
@@ -236,6 +237,16 @@ export class AcceptorSet implements Register {
       );
     }
     await this.#complete(decided, false);
+  }
+
+  /**
+   * Another host may find the change on one vote and carry it out, while this one still retries. The votes then refuse
+   * the retry, and report the new set.
+   */
+  #learnedResultOf({ present, places }: VoteChange): VoteSet | undefined {
+    const { set } = this.#present;
+    const isResult = set.incarnation === present.incarnation + 1 && areSamePlaces(set.places, places);
+    return isResult && isWhole(set) ? set : undefined;
   }
 
   /** Checked before anything is decided, because afterwards even going back needs that majority. */
