@@ -57,7 +57,7 @@ function skipNextAsyncHook(): void {
 }
 
 fc.configureGlobal({ seed: SEED });
-if (group.isCpuOnly) skipNextAsyncHook();
+skipNextAsyncHook();
 const events = run({ files, isolation: 'none', timeout: timeoutMs });
 // A hook, because events are delivered only after the next test has begun.
 events.once('test:enqueue', () => beforeEach((t) => switchTo(relative('.', t.filePath ?? current.file))));
