@@ -36,10 +36,13 @@ async function overtakenChange(reached: number, meanwhile: (other: AcceptorSet) 
       logger: silentLogger,
     });
   const slow = open('slow', formed.slice(reached));
-  await clock.until(slow.change(applying('first'), { timeoutMs: 1_000 }));
+  await slow.change(applying('first'), { timeoutMs: 1_000 });
   const changed = slow.changePlaces(slow.places.with(2, placeOf({ name: 'spare' })));
-  await clock.until(held.promise.then(() => meanwhile(open('other', []))));
-  await clock.run(100);
+  await held.promise;
+  const overtaken = meanwhile(open('other', []));
+  // Less than the timeout of the held requests.
+  for (let step = 0; step < 50; step++) await clock.run(10);
+  await overtaken;
   released.resolve();
   await clock.until(changed);
   return slow.places[2]?.name ?? '';
