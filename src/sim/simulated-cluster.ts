@@ -223,10 +223,11 @@ export class SimulatedCluster {
     this.#checkers.push(...checkers);
   }
 
-  registerWentBack(newCheckers: () => readonly Checker[]): void {
+  /** `forgetsSkip`: the abandoned history had an unverified start, whose skip the next one repeats. */
+  registerWentBack(newCheckers: () => readonly Checker[], forgetsSkip = false): void {
     this.register.forget();
     const kept = this.#checkers.filter((checker) => checker.registerWentBack !== undefined);
-    for (const checker of kept) checker.registerWentBack?.();
+    for (const checker of kept) checker.registerWentBack?.(forgetsSkip);
     this.#checkers = newCheckers().map((fresh) => kept.find(({ name }) => name === fresh.name) ?? fresh);
   }
 

@@ -194,6 +194,25 @@ test('case 25: the passive node and the witness are reverted and start first: th
     await stage.becomes('it is settled', () => groupOf(stage).unverified === undefined, TAKEOVER_MS);
   }));
 
+test('case 25: the abandoned history had skipped ahead too: its UIDs are reused until the fork changes the UIDVALIDITY', () =>
+  scenario(async (stage) => {
+    const { active, passive } = stage;
+    const before = await revertMajority(stage, [active], async () => {
+      for (const host of [active, passive]) host.losePower();
+      active.start();
+      await stage.deliver(2);
+      passive.start();
+      await stage.inSync([active, passive], TAKEOVER_MS);
+    });
+    active.start();
+    await stage.deliver();
+    assert.equal((await uidsOf(stage))[3], before.messages[3]?.uid);
+    passive.start();
+    await hasMessages(stage, 6);
+    assert.deepEqual(forksOf(stage), [[passive.name, 'copy']]);
+    assert((await stage.look()).uidValidity > before.uidValidity);
+  }));
+
 test('case 25: the log no longer reaches back to the fork: its mail is merged from the database, and the packs are kept', () =>
   scenario(async (stage) => {
     const { active, passive } = stage;

@@ -26,7 +26,9 @@ interface Found {
 export class AcknowledgedIsThere implements Checker {
   readonly name = 'acknowledged is there';
   readonly #cluster: SimulatedCluster;
-  readonly #uids = new Map<string, string>();
+  #uids = new Map<string, string>();
+  /** Shown in a history whose skip was forgotten. They may be reused until the fork changes the UIDVALIDITY (C17). */
+  #abandonedUids: readonly ReadonlyMap<string, string>[] = [];
   #seen = 0;
   #hasEnded = false;
   /** What was acknowledged before may have been lost since. */
@@ -57,13 +59,14 @@ export class AcknowledgedIsThere implements Checker {
     this.#compare(`${host.name} at the start of epoch ${serving.epoch}`, serving.store);
   }
 
-  registerWentBack(): void {
+  registerWentBack(forgetsSkip: boolean): void {
     this.#servedEpoch = 0;
     this.#isReverted = this.#cluster.isLossAccepted;
-    if (!this.#isReverted) return;
-    // No machine can know which UIDs were used after the snapshot.
-    this.#uids.clear();
-    this.#seen = this.#cluster.history.seen.length;
+    if (!this.#isReverted && !forgetsSkip) return;
+    // No reverted machine can know which UIDs were used after the snapshot.
+    this.#noteSightings();
+    this.#abandonedUids = this.#isReverted ? [] : [...this.#abandonedUids, this.#uids];
+    this.#uids = new Map();
   }
 
   sampled(): void {
@@ -159,17 +162,21 @@ export class AcknowledgedIsThere implements Checker {
     }
   }
 
-  #compareUids(where: string, folders: readonly SeenFolder[]): void {
+  #noteSightings(): void {
     const { seen } = this.#cluster.history;
     for (; this.#seen < seen.length; this.#seen++) {
       const sighting = seen[this.#seen];
       if (sighting !== undefined)
         this.#note('a client', sighting.folder, sighting.uidValidity, sighting.uid, sighting.sha256);
     }
+  }
+
+  #compareUids(where: string, folders: readonly SeenFolder[]): void {
+    this.#noteSightings();
+    const shown = [this.#uids, ...(this.#hasEnded ? this.#abandonedUids : [])];
     for (const { name, uidValidity, messages } of folders) {
       for (const { uid, sha256 } of messages) {
-        const known = this.#uids.get(`${name}:${uidValidity}:${uid}`);
-        if (known !== undefined && known !== sha256)
+        if (shown.some((uids) => (uids.get(`${name}:${uidValidity}:${uid}`) ?? sha256) !== sha256))
           throw new Violation('M2', `${where}: UID ${uid} of ${name} was shown for another message`);
       }
     }

@@ -30,7 +30,7 @@ export interface Checker {
   /** A vote has stored another state than the one it had. */
   voted?(before: AcceptorState, after: AcceptorState): void;
   /** A majority of the votes was rolled back. A checker without this method is replaced by a new one. */
-  registerWentBack?(): void;
+  registerWentBack?(forgetsSkip: boolean): void;
   /** From time to time, while anything may happen. */
   sampled?(): void;
   /** After the faults are over, everything has healed and come to rest. */

@@ -4,6 +4,7 @@
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { type Random, SeededRandom } from '../../base/random.ts';
+import { UNVERIFIED_EPOCH_SKIP } from '../../cluster/limits.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { allCheckers } from '../checkers/all.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
@@ -29,12 +30,14 @@ export function snapshotMachine(cluster: SimulatedCluster, host: SimulatedHost):
 /** The same for the share and several machines, which then form a majority with an earlier register. */
 export function snapshotMajority(cluster: SimulatedCluster, hosts: readonly SimulatedHost[]): () => void {
   const reverts = [...hosts.map((host) => snapshotMachine(cluster, host)), snapshotVote(cluster, cluster.share)];
+  const epoch = cluster.group?.epoch ?? 0;
   return () => {
+    const forgetsSkip = (cluster.group?.epoch ?? 0) > epoch + UNVERIFIED_EPOCH_SKIP;
     for (const host of cluster.hosts) host.losePower();
     for (const revert of reverts) revert();
     // Without a surviving copy only an archive can prove anything.
     if (hosts.length === cluster.hosts.length) cluster.isLossAccepted = true;
-    cluster.registerWentBack(() => allCheckers(cluster));
+    cluster.registerWentBack(() => allCheckers(cluster), forgetsSkip);
   };
 }
 
