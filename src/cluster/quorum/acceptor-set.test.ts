@@ -27,7 +27,7 @@ async function overtakenChange(reached: number, meanwhile: (other: AcceptorSet) 
             held.resolve();
             await released.promise;
           }
-          return await vote.ask(request);
+          return vote.ask(request);
         },
       }),
       proposer,
