@@ -376,12 +376,13 @@ export class Copy implements CopyControl {
 
   async #activate(grant: ActivationGrant): Promise<void> {
     if (grant.epoch < this.#files.epochSeen || this.#state === 'failed' || this.#state === 'stopped')
-      throw this.#cannotActivate(grant);
+      throw this.#cannotActivate(grant, 'it has seen a higher epoch');
     checkReads(this.#options.formats, grant.formatLevel);
     await this.#endServing('it is activated again');
     await this.#stopFollowing('this copy becomes active');
-    // The follower may have been cutting the log.
-    if (!this.#files.isOpen) throw this.#cannotActivate(grant);
+    // The grant rests on an earlier view. Since then, a cut may have uncovered damage and shortened the log.
+    // A sole copy, as on shared storage, follows no other and so cuts nothing.
+    if (grant.copies.length > 1 && !this.#files.isComplete) throw this.#cannotActivate(grant, 'its log is incomplete');
     const gap = await enterEpoch(this.#files, grant, this.#options);
     this.history.activated(grant);
     await this.#role.start(grant, gap, () => {
@@ -389,9 +390,8 @@ export class Copy implements CopyControl {
     });
   }
 
-  #cannotActivate({ epoch }: ActivationGrant): Problem {
-    const reason = this.#failure ?? 'it has seen a higher epoch';
-    return new Problem('CannotActivate', `Cannot activate this copy under epoch ${epoch}: ${reason}.`);
+  #cannotActivate({ epoch }: ActivationGrant, reason: string): Problem {
+    return new Problem('CannotActivate', `Cannot activate this copy under epoch ${epoch}: ${this.#failure ?? reason}.`);
   }
 
   async #endServing(reason: string): Promise<void> {

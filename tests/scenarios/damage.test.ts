@@ -1,6 +1,7 @@
 /** A disk that gives back something else than it was given: the copy is made whole from the other one, by itself. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { closedName, LOG_HEADER_BYTES } from '../../src/log/log-file.ts';
 import { logBounds } from '../../src/replication/maintenance/log-retention.ts';
 import { backupOf, restoreCopy } from '../../src/sim/faults/recovery-faults.ts';
@@ -88,6 +89,21 @@ for (const [where, roundsBefore] of [
     );
   });
 }
+
+test('a grant arrives after damage has shortened the log: the copy refuses it', async () => {
+  await scenario(async (stage) => {
+    await fill(stage);
+    const { active, passive, cluster } = stage;
+    stage.cut(active.name, passive.name);
+    assert.ok(passive.rotLog('E0000000002.log', FIRST_RECORD));
+    passive.start();
+    await stage.becomes('it is open', () => passive.liveView?.state === 'passive', 5_000);
+    const { epoch, copies, mode } = cluster.group ?? assert.fail('no storage group');
+    const grant = { epoch: epoch + 1, copies, mode, inSync: [passive.name], lossy: null, previousActive: active.name };
+    await assert.rejects(passive.copy.activate({ ...grant, formatLevel: HIGHEST_LEVEL }), /its log is incomplete/);
+    await passive.copy.stepDown(grant.epoch, 'it was not activated');
+  }, SMALL_FILES);
+});
 
 test('the passive log loses records while the active copy is paused: that wakes, goes on serving and gives them back', async () => {
   await scenario(async (stage) => {
