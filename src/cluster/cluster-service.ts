@@ -244,7 +244,12 @@ export class ClusterService implements CopyRequests {
   async giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestResult> {
     const resource = this.#resourceOf(storageGroup);
     if (resource === undefined) return 'unknown';
-    if (resource.active?.epoch === epoch) resource.active = undefined;
+    if (resource.active?.epoch === epoch) {
+      // On shared storage the process must end too. Otherwise the next owner would have to fence this machine.
+      if (member(this.#peeked?.document.storageGroups ?? {}, storageGroup)?.sharedStorage)
+        return await this.#steppingDown.giveUpFailed(resource, epoch, reason);
+      resource.active = undefined;
+    }
     return await this.#steppingDown.giveUp(resource, epoch, reason);
   }
 

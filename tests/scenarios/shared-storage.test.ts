@@ -273,3 +273,18 @@ test('shared storage: a cut heals while the owner is being switched off: it is s
     { nodes: nodeNames(3), sharedStorage: { fence: 'works' } },
   );
 });
+
+test('shared storage: the copy gives up after a long time without a lease: it closes the files, and needs no fence', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, cluster } = stage;
+      await stage.deliver();
+      stage.cut(active.name, ...nodes.filter((name) => name !== active.name));
+      stage.startLoad();
+      const hasStopped = (): boolean => cluster.story.lines.some((line) => line.includes('this copy stops serving'));
+      await stage.becomes('the copy gives up', hasStopped, 60_000);
+      await stage.becomes('its files are closed', () => active.processes.copy?.isAlive !== true, 5_000);
+    },
+    { nodes, sharedStorage: { fence: 'fails' } },
+  );
+});
