@@ -3,17 +3,25 @@
  * dialog. Each result is checked with a command or a mail client. DNS and the remote mail server are the test's own.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { csvRows } from '../../src/admin/recipients/csv/csv-rows.ts';
-import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { DnsServer } from '../../src/integrations/mailauth/testing/dns-server.ts';
 import { ClusterCosts } from '../support/cluster-costs.ts';
 import { costsOfPages } from '../support/console-costs.ts';
-import { barriers, type Hands, keyboardOn, mouseOn, openBrowser, withPageText } from '../support/console-page.ts';
+import { keyboardOn, mouseOn, openBrowser } from '../support/console-page.ts';
+import {
+  columnIn,
+  consoleUrl,
+  doJob,
+  exported,
+  follow,
+  type Job,
+  leave,
+  settled,
+  withConsole,
+} from '../support/console-walk.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { runHoldfast } from '../support/program.ts';
 import { skipWithout } from '../support/skip-without.ts';
@@ -46,62 +54,10 @@ after(async () => {
   dns.stop();
 });
 
-const consoleAt = (place: string): string => `http://127.0.0.1:${demo.description.ports.api}/#${place}`;
+const consoleAt = (place: string): string => consoleUrl(demo, place);
+const atConsole = (t: TestContext, story: (page: Page) => Promise<void>, options?: BrowserContextOptions) =>
+  withConsole(t, { demo, browser }, story, options);
 const one = async (command: string, parameters = {}) => (await demo.cmdlet(command, parameters))[0] ?? assert.fail();
-
-/** Fails on a script error and on anything that the content security policy refuses. */
-async function atConsole(t: TestContext, story: (page: Page) => Promise<void>, options?: BrowserContextOptions) {
-  const page = await browser.newPage({ permissions: ['clipboard-read', 'clipboard-write'], ...options });
-  t.after(() => page.close());
-  page.setDefaultTimeout(HANG_LIMIT_MS);
-  const faults: string[] = [];
-  page.on('pageerror', (error) => faults.push(error.message));
-  page.on('console', (message) => /Security Policy|Trusted/.test(message.text()) && faults.push(message.text()));
-  await page.goto(consoleAt(`login/${readFileSync(join(demo.folder, 'admin', 'token'), 'utf8').trim()}`));
-  await page.getByRole('heading', { name: 'Machines' }).waitFor();
-  await withPageText(page, () => story(page));
-  assert.deepEqual(faults, []);
-  assert.doesNotMatch(await page.title(), /^1$/);
-}
-
-async function settled(page: Page): Promise<void> {
-  await page.getByRole('heading', { level: 1 }).waitFor();
-  await page
-    .getByText(/^(Loading|Checking)…$/)
-    .first()
-    .waitFor({ state: 'detached' });
-  assert.deepEqual(await barriers(page), []);
-}
-
-interface Job {
-  readonly button: string | RegExp;
-  readonly typed?: Readonly<Record<string, string>>;
-  /** As the dialog must show it. */
-  readonly line: string;
-  readonly done: string;
-}
-
-async function doJob(page: Page, hands: Hands, { button, typed = {}, line, done }: Job): Promise<void> {
-  await hands.press(page.getByRole('button', { name: button, exact: true }));
-  const dialog = page.getByRole('dialog');
-  for (const [label, text] of Object.entries(typed)) await hands.type(dialog.getByLabel(label, { exact: true }), text);
-  await dialog.getByText(`holdfast ${line}`, { exact: true }).waitFor();
-  assert.deepEqual(await barriers(page), []);
-  await hands.press(dialog.locator('[type=submit]'));
-  await page.getByRole('status').getByText(done).waitFor();
-}
-
-async function follow(page: Page, hands: Hands, ...links: readonly string[]): Promise<void> {
-  for (const name of links) await leave(page, () => hands.press(page.getByRole('link', { name, exact: true }).first()));
-}
-
-/** Resolves when the next page has replaced this one and has loaded. */
-async function leave(page: Page, go: () => Promise<unknown>): Promise<void> {
-  const heading = await page.getByRole('heading', { level: 1 }).elementHandle();
-  await go();
-  await heading?.waitForElementState('hidden');
-  await settled(page);
-}
 
 /** Resolves with whether the message was accepted. */
 async function submit(user: string, password: string, recipient: string, subject = 'hello'): Promise<boolean> {
@@ -112,17 +68,6 @@ async function submit(user: string, password: string, recipient: string, subject
   const [outcome] = await client.send({ sender: user, recipients: [recipient] }, message);
   client.close();
   return outcome === 'acknowledged';
-}
-
-async function exported(page: Page): Promise<string> {
-  const download = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Export' }).click();
-  return readFileSync(await (await download).path(), 'utf8');
-}
-
-function columnIn(csv: string, name: string): readonly (string | undefined)[] {
-  const [head, ...rows] = csvRows(csv.replace(/^\ufeff/, ''), ',');
-  return rows.map(({ cells }) => cells[head?.cells.indexOf(name) ?? -1]);
 }
 
 test('console: daily jobs by mouse: each takes at most three clicks from the overview', { skip }, async (t) => {
