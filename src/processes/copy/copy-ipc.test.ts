@@ -9,8 +9,6 @@ import type { Channel } from '../../base/wire/network.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
 import { type ControlledCopy, type ControlledMaintenance, RemoteCopy, ServiceLink } from './copy-ipc.ts';
 
-/** Asked for nothing in these stories. */
-const requests = {} as CopyRequests;
 const maintenance = { report: () => null, compare: async () => [] } as unknown as ControlledMaintenance;
 
 /** The parts of a copy that these stories ask. */
@@ -33,7 +31,7 @@ function copyThatNotes(commands: string[]): ControlledCopy {
   } as unknown as ControlledCopy;
 }
 
-async function pipe(lost: string[] = [], back: string[] = []): Promise<{ remote: RemoteCopy; link: ServiceLink }> {
+async function pipe(lost: string[] = [], back: string[] = [], requests = {} as CopyRequests) {
   const network = new MemoryNetwork();
   const clock = new ManualClock();
   const accepted: Channel[] = [];
@@ -90,4 +88,17 @@ test('copy pipe: a copy that is still opening: no order is lost', async () => {
   link.connect(copyThatNotes(commands), maintenance, () => ['hub1']);
   await suspended;
   assert.deepEqual(commands, ['suspend null']);
+});
+
+test('copy pipe: a hint is published between two status reports: the service never sees a log that ends before it', async () => {
+  const seen: number[] = [];
+  const publishHint = async () => void seen.push(remote.view().durableLsn);
+  const { remote, link } = await pipe([], [], { publishHint } as unknown as CopyRequests);
+  const view = { state: 'passive', durableLsn: 0 };
+  link.connect(Object.assign(copyThatNotes([]), { view: () => view }), maintenance, () => []);
+  for (const lsn of [1, 1, 7]) {
+    view.durableLsn = lsn;
+    await link.publishHint('g', 1, { lsn, generation: 1 });
+  }
+  assert.deepEqual(seen, [1, 1, 7]);
 });

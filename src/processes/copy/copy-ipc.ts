@@ -300,11 +300,11 @@ export class ServiceLink implements CopyRequests {
   readonly #turns = new TurnWatch(() => this.#schedule?.onTurn());
   #schedule: StatusSchedule | undefined;
   #lastView = '';
+  #reportedLsn = 0;
   #frontEnds: () => readonly string[] = () => [];
 
   readonly requestShrink = this.#service.question('requestShrink', REQUEST_MS);
   readonly requestGrow = this.#service.question('requestGrow', REQUEST_MS);
-  readonly publishHint = this.#service.question('publishHint', REQUEST_MS);
   readonly giveUpLease = this.#service.question('giveUpLease', REQUEST_MS);
   readonly nudge = this.#service.notice('nudge');
 
@@ -329,6 +329,12 @@ export class ServiceLink implements CopyRequests {
     });
   }
 
+  /** The status goes first: a log that ends before the register's hint is reported as a loss of data. */
+  readonly publishHint: CopyRequests['publishHint'] = (storageGroup, epoch, hint) => {
+    if (hint.lsn > this.#reportedLsn) this.sendView();
+    return this.#service.question('publishHint', REQUEST_MS)(storageGroup, epoch, hint);
+  };
+
   sendView(): void {
     const { copy, maintenance } = this.#end.open ?? {};
     const news: CopyStatusUpdate = {
@@ -342,6 +348,7 @@ export class ServiceLink implements CopyRequests {
     const text = JSON.stringify(news);
     if (text === this.#lastView) return;
     this.#lastView = text;
+    this.#reportedLsn = news.view.durableLsn;
     this.#service.notice('news')(news);
   }
 }
