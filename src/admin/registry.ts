@@ -22,6 +22,7 @@ import { nearestNames } from './nearest-names.ts';
 import { parametersOf, trimValues } from './parameters.ts';
 import type { Permission } from './permissions.ts';
 import { isAllowed } from './permissions.ts';
+import * as policyCommands from './policy/commands.ts';
 import * as peopleCommands from './recipients/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
 import { noteNamedRecipients } from './security/audited-recipients.ts';
@@ -77,6 +78,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(domainCommands),
   ...Object.values(internetCommands),
   ...Object.values(mailflowCommands),
+  ...Object.values<Command>(policyCommands),
   ...Object.values(storageCommands),
   ...Object.values(archiveCommands),
   ...Object.values(clusterCommands),

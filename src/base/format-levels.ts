@@ -212,6 +212,8 @@ export const neededLevel = {
   // [Alert settings](docs/operations/monitoring.md#built-in-alerts) in the register. Below: `Set-AlertSettings` is
   // refused. Use `alerts` in `holdfast.yaml`.
   alerts: 8,
+  // The [mail policy](docs/internals/mail-policy.md) in the organisation's settings. Below: its commands refuse changes.
+  mailPolicy: 8,
   // Schema 19: [compressed messages](docs/operations/storage-maintenance.md#compression) in log and packs. Below:
   // mail is stored uncompressed, and `Optimize-StorageGroupCopy -Compress` and `Get-CompressionStatus`
   // are refused.

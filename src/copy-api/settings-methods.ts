@@ -77,6 +77,8 @@ export type StoredCertificate = Checked<typeof certificateSchema>;
 /** It names a file. */
 const certificateId = v.pipe(domain, v.regex(/^[\w-][\w.-]*$/));
 
+const policyName = v.pipe(text(500), v.regex(/^policy\/[a-z-]+(@[^\s@#]+#[^\s@#]*)?$/));
+
 const since6 = { ...byCommands, level: 6 };
 const since7 = { ...byNodes, level: 7, timeoutMs: 10_000 };
 
@@ -119,6 +121,21 @@ export const settingsMethods = {
   setCertificate: defineMethod('set-certificate', {
     ...since7,
     request: v.strictObject({ id: certificateId, certificate: v.nullable(certificateSchema) }),
+  }),
+  /** One part of the mail policy, or all. */
+  policy: defineMethod('mail-policy', {
+    ...byCommands,
+    level: 8,
+    timeoutMs: 10_000,
+    request: v.strictObject({ name: v.optional(policyName) }),
+    response: versioned,
+  }),
+  /** Null removes the part. `over`: its digest as it was read, or empty if it was not set. */
+  setPolicy: defineMethod('set-mail-policy', {
+    ...byCommands,
+    level: 8,
+    request: v.strictObject({ name: policyName, value: v.nullable(v.string()), over: text(200) }),
+    response: version,
   }),
 
   version: defineMethod('settings-version', { ...byCommands, level: 7, response: version }),

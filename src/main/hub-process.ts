@@ -46,6 +46,7 @@ import {
 import { CommitModeCache, type ModeFile } from '../transport/commit-mode-cache.ts';
 import { type Hub, type HubListener, type HubOptions, startHub } from '../transport/hub.ts';
 import { spamFilterLimits } from '../transport/limits.ts';
+import type { PolicySource } from '../transport/policy/policy-cache.ts';
 import { openQueueLog } from '../transport/queue/queue-log.ts';
 import { RspamdFilter } from '../transport/reception/rspamd-filter.ts';
 import { SmtpSender } from '../transport/sending/smtp-sender.ts';
@@ -82,6 +83,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     formatLevel: () => written().level,
     connections: () => ({ ...defaultSmtpConnections, ...settings().connections }),
     directoryCache: new FileDirectoryCache(hostFiles.recipients(dataFolder)),
+    policySource: policySourceOf(dataFolder),
     listeners: listenersOf(clients),
     hostName: config.host,
     greetsAs: () => (parts.internet().fqdn === '' ? config.host : publicNameOf(parts)),
@@ -119,6 +121,8 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHand
   traffic.hub = () => hub.status();
   const watch = parts.watchCertificate((renewed) => hub.showCertificate(renewed));
   logger.info({ ports: hub.ports }, 'the hub takes mail');
+  // Fetched before the first message, so that it is on disk if the storage groups fail.
+  void hub.policy();
   const scrub = scrubOf(queues, logger);
   endWithService(logger, {
     stop: async () => {
@@ -137,7 +141,9 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHand
       hub.setOtherHubs(otherHubs(config));
     },
     onAddresses: (addresses) => further.listenAt(addresses),
-    onSettings: () => watch.lookNow(),
+    onSettings: async () => {
+      await Promise.all([watch.lookNow(), hub.policy()]);
+    },
     report: own.report,
     read: parts.read,
     lastLogins: (addresses) => lastLogins.of(addresses),
@@ -145,6 +151,13 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHand
     openSessions: (guid) => parts.sessions.of(guid),
     probe: (recentMs) => queues.probe(recentMs),
   });
+}
+
+function policySourceOf(dataFolder: string): PolicySource {
+  return {
+    published: localSettings(hostFiles.publishedPolicy(dataFolder), {}, machineClock),
+    file: new FileDirectoryCache(hostFiles.mailPolicy(dataFolder)),
+  };
 }
 
 function senderOf(parts: RoleParts, worker: AuthenticationWorker): SmtpSender {

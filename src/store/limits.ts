@@ -66,6 +66,10 @@ export const MAX_OUTGOING_MESSAGES = 100_000;
 export const MAX_OUTGOING_BYTES = 4 * GIB;
 /** Send connectors, held queues, and two keys and a certificate for each of 500 domains. */
 export const MAX_SENDING_SETTINGS = 2_000;
+/** One part of the mail policy, as JSON. */
+export const MAX_POLICY_PART_BYTES = MIB;
+/** The parts of all domains together. The organisation's own do not count, so customers cannot crowd them out. */
+export const MAX_DOMAIN_POLICY_BYTES = 16 * MIB;
 
 /** Runs of removed UIDs that a folder remembers: beyond `max`, the oldest go until `kept` are left. */
 export const TOMBSTONE_RUNS = { max: 2_000, kept: 1_000 };

@@ -14,6 +14,7 @@ import type {
   MailboxLimits,
   MailboxQuota,
 } from './mailbox-state.ts';
+import { PolicyRows } from './policy-rows.ts';
 import { GrantedRights } from './sharing/granted-rights.ts';
 
 const DELETED_ITEM = wholeRow('retained');
@@ -49,11 +50,13 @@ const SQL = {
 
 export class MailboxStateQueries {
   readonly granted: GrantedRights;
+  readonly policy: PolicyRows;
   readonly #rows: CheckedRows;
   readonly #sql: Prepared<typeof SQL>;
 
   constructor(database: Database) {
     this.granted = new GrantedRights(database);
+    this.policy = new PolicyRows(database);
     this.#rows = database.rows;
     this.#sql = database.prepareAll(SQL);
   }

@@ -26,6 +26,8 @@ import type { TransportSettings } from '../settings/transport-settings.ts';
 import { noSendingLimits } from '../settings/transport-settings.ts';
 import { DeliveryClient } from './delivery/delivery-client.ts';
 import { deliveryClientLimits, queueLimits } from './limits.ts';
+import { type MailPolicy, noPolicy } from './policy/mail-policy.ts';
+import { PolicyCache, type PolicySource } from './policy/policy-cache.ts';
 import { HubShadows, type HubsOptions } from './queue/hub-shadows.ts';
 import { OwedReports } from './queue/owed-reports.ts';
 import { type CommitMode, DeliveryQueue, type QueueStatus } from './queue/queue.ts';
@@ -59,6 +61,8 @@ export interface HubStorageGroup {
 export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders' | 'cache'> {
   readonly storageGroups: readonly HubStorageGroup[];
   readonly directoryCache: DirectoryCache;
+  /** Absent: there is no mail policy. */
+  readonly policySource?: PolicySource;
   readonly random: Random;
   /** Sends mail to other domains. Absent: this hub sends none. */
   readonly outgoing?: OutgoingTransport;
@@ -108,6 +112,7 @@ export class HubCore {
   readonly #acceptance: Acceptance;
   readonly #shadows: HubShadows | undefined;
   readonly #common: SharedParts;
+  readonly #policy: PolicyCache | undefined;
 
   /** Rejects when a queue cannot be read. */
   static async open(options: HubCoreOptions): Promise<HubCore> {
@@ -138,6 +143,7 @@ export class HubCore {
     this.#directory = directory;
     this.#shadows = hubs && new HubShadows({ ...hubs, clock, logger });
     const finders = () => [...this.#pipelines.values()].map(({ finder }) => finder);
+    this.#policy = options.policySource && new PolicyCache({ ...options.policySource, finders, logger });
     const limits = () => options.settings?.().sendingLimits ?? noSendingLimits;
     const clearance = new Clearance({ finders, limits });
     this.#common = { queues: new Map(), shadows: this.#shadows, reports, sendingOn, departures, clearance, relay };
@@ -146,6 +152,11 @@ export class HubCore {
     const refusalOf: AcceptanceOptions['refusalOf'] = (message, delivery) =>
       refusalOfSubmission(message, delivery, rules);
     this.#acceptance = new Acceptance({ routes, ids: new DeliveryIds(clock, random), refusalOf, clock, logger });
+  }
+
+  /** Undefined if a mail policy exists but cannot be obtained now. */
+  policy(): Promise<MailPolicy | undefined> {
+    return this.#policy?.current() ?? Promise.resolve(noPolicy);
   }
 
   /** `mayRelay`: the sender has logged in. */

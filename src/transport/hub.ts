@@ -39,7 +39,7 @@ export interface HubOptions extends HubCoreOptions {
   readonly limits?: HubCoreOptions['limits'] & Partial<typeof receptionLimits>;
 }
 
-export interface Hub extends Pick<HubCore, 'addStorageGroup' | 'removeStorageGroup'> {
+export interface Hub extends Pick<HubCore, 'addStorageGroup' | 'removeStorageGroup' | 'policy'> {
   /** Ports as bound, in the order of `listeners`. */
   readonly ports: readonly number[];
   /** In the same order. They take clients from other sockets too, as connections. */
@@ -75,6 +75,7 @@ export async function startHub(options: HubOptions): Promise<Hub> {
       close,
       showCertificate,
       status: () => core.status(),
+      policy: () => core.policy(),
       setOtherHubs: (others) => core.setOtherHubs(others),
       addStorageGroup: (group) => core.addStorageGroup(group),
       removeStorageGroup: (storageGroup) => core.removeStorageGroup(storageGroup),
@@ -112,6 +113,7 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
         returnRoute: (recipient) => core.returnRoute(recipient),
         mayRedirect: () => core.knowsOrigins,
         clientAt,
+        policy: () => core.policy(),
         accept,
       }),
   );

@@ -63,6 +63,7 @@ export const replies = {
     unfiltered: reply(451, '4.7.0 The spam filter does not answer, try again later'),
     unscanned: reply(451, '4.7.0 The message cannot be scanned for viruses now, try again later'),
   },
+  policyUnavailable: reply(451, '4.3.5 The mail policy is not available, try again later'),
   /** No recipient has the message, and some of the errors are temporary. */
   mixed: reply(451, '4.3.0 Not all recipients were reached, try again later'),
   unclean: reply(550, '5.6.11 Bare CR, bare LF or NUL in the message'),

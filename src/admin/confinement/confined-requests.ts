@@ -22,6 +22,7 @@ import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { senderMethods } from '../../copy-api/sender-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
+import { parsePolicySettingName, policySettingName } from '../../mail/policy/policy-part.ts';
 import type { Claim } from '../../store/recipients/address-claims.ts';
 import { hostMethods } from '../host-methods.ts';
 import { addedTimes, currentDomainIds, domainsWithIds, isOfPresentOwner } from '../hosting/domain-owners.ts';
@@ -35,6 +36,7 @@ import {
 } from '../hosting/domain-view.ts';
 import { trackingMethods } from '../mailflow/tracking-methods.ts';
 import { findStorageGroup } from '../objects.ts';
+import { publishPolicy } from '../policy/stored-policy.ts';
 import { openSessionsMethod } from '../recipients/access/session-methods.ts';
 import { lastLoginsMethod } from '../recipients/login-methods.ts';
 import { connectRemoved } from '../recipients/removed-mailboxes.ts';
@@ -201,6 +203,24 @@ const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
   await ask(changeMailbox, { ...change, parts });
 });
 
+/** Refuses the parts of the organisation, of other domains and of a domain's previous owner. */
+async function mustBeOwnPolicy({ whole, domains }: DomainView, name = ''): Promise<void> {
+  const { part, domain = '' } = parsePolicySettingName(name);
+  if (!domains.includes(domain) || name !== policySettingName(part, domain, (await whole.register()).domainIds))
+    throw notForDomains('Cannot continue the command');
+}
+
+const policyRules: readonly Rule[] = [
+  rule(settingsMethods.policy, async (request, ask, view) => {
+    await mustBeOwnPolicy(view, request.name);
+    return await ask(settingsMethods.policy, request);
+  }),
+  rule(settingsMethods.setPolicy, async (request, _ask, view) => {
+    await mustBeOwnPolicy(view, request.name);
+    return await publishPolicy(view.whole, request);
+  }),
+];
+
 const { queues, queuesOfSenders, messages, change } = outgoingMethods;
 
 /** Selects the mail that the caller's users have submitted since the domains were added. */
@@ -211,6 +231,7 @@ async function ownMail({ whole, domains }: DomainView) {
 const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ...listRules,
   ...sharedRules,
+  ...policyRules,
   changeRule,
   ownAddressOnly(recipients.createMailbox),
   ownAddressOnly(recipients.createSharedMailbox),

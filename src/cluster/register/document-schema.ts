@@ -297,7 +297,7 @@ const documentSchema = v.pipe(
     transport: optional(transport),
     internet: optional(internet),
     alerts: optional(alerts),
-    organisation: optional(fields({ home: name, version: count, stamp: comment })),
+    organisation: optional(fields({ home: name, version: count, stamp: comment, policy: optional(comment) })),
     archive: optional(archive),
     restored: optional(fields({ family: name, epoch, archive: optional(archive) })),
     clusterAddresses: optional(fields(movingAddresses)),

@@ -23,10 +23,19 @@ export function servedFromHome(document: RegisterDocument): readonly string[] {
 export function publishVersion(
   document: RegisterDocument,
   { version, stamp }: SettingsVersion,
+  policy?: string,
 ): RegisterDocument | undefined {
   const present = organisationOf(document);
   if (version <= present.version) return undefined;
-  return { ...document, version: document.version + 1, organisation: { ...present, version, stamp } };
+  const organisation = { home: present.home, version, stamp, ...(policy !== undefined && { policy }) };
+  return { ...document, version: document.version + 1, organisation };
+}
+
+/** What a hub needs to find the current mail policy (transport/policy/policy-cache.ts). */
+export function publishedPolicy({ organisation, domainIds = {} }: RegisterDocument) {
+  return organisation?.policy === undefined
+    ? {}
+    : { digest: organisation.policy, version: organisation.version, domainIds };
 }
 
 export function moveHome(document: RegisterDocument, home: string): RegisterDocument | undefined {

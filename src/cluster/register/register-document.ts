@@ -231,6 +231,8 @@ export interface OrganisationRecord {
   readonly version: number;
   /** Tells two changes apart that got one version, before and after a loss. */
   readonly stamp: string;
+  /** The digest of the mail policy in that version. Absent: there is none. From format level 8 on. */
+  readonly policy?: string;
 }
 
 /** The origin of a cluster that `restore-cluster` has made (restored-record.ts). */

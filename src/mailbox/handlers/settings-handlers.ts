@@ -90,11 +90,22 @@ export const settingsHandlers: readonly CopyHandler[] = [
     return { ...outbox.settings.version(), certificates: Object.fromEntries(entries) };
   }),
   committed(settingsMethods.setCertificate, (store, { id, certificate }) => set(store, CERTIFICATE + id, certificate)),
+  committed(settingsMethods.policy, ({ outbox: { settings } }, { name }) => ({
+    ...settings.version(),
+    settings: settings.policy(name),
+  })),
+  committed(settingsMethods.setPolicy, async ({ outbox: { settings } }, { name, value, over }) => {
+    await settings.setPolicy(name, value, over);
+    return settings.version();
+  }),
 
   committed(settingsMethods.version, ({ outbox }) => outbox.settings.version()),
   committed(settingsMethods.versioned, ({ outbox }) => ({
     ...outbox.settings.version(),
-    settings: outbox.settings.all().map(({ name, value }) => ({ name, value: value.toString('utf8') })),
+    settings: [
+      ...outbox.settings.all().map(({ name, value }) => ({ name, value: value.toString('utf8') })),
+      ...outbox.settings.policy(),
+    ],
   })),
   committed(settingsMethods.replace, ({ outbox }, { settings, over, ...version }) => {
     const stored = settings.map(({ name, value }) => ({ name, value: Buffer.from(value) }));

@@ -43,6 +43,8 @@ export class MemoryOutbox implements Outbox {
   }
 
   readonly settings: Outbox['settings'] = {
+    policy: () => [],
+    setPolicy: () => Promise.reject(new Error('This outbox stores no mail policy')),
     all: () => [...this.#settings].map(([name, value]) => ({ name, value })),
     version: () => ({ version: 0, stamp: '' }),
     set: async (name, value) => void (value === null ? this.#settings.delete(name) : this.#settings.set(name, value)),

@@ -66,6 +66,10 @@ export const hostFiles = {
   uploads: (dataFolder: string, storageGroup: string) => join(dataFolder, 'uploads', storageGroup),
   /** The addresses that a hub knows, for when no copy can be asked. */
   recipients: (dataFolder: string) => join(dataFolder, 'recipients'),
+  /** Which mail policy the register names. */
+  publishedPolicy: (dataFolder: string) => join(dataFolder, 'published-policy.json'),
+  /** The mail policy that a hub last fetched, for when no copy can be asked. */
+  mailPolicy: (dataFolder: string) => join(dataFolder, 'mail-policy.json'),
   /** The recipient of mail for postmaster, if one was set. */
   postmaster: (dataFolder: string) => join(dataFolder, 'postmaster'),
   /** What administrators set for all hubs. */

@@ -13,6 +13,7 @@ import { messageOf } from '../../base/problem.ts';
 import { administratorsOf } from '../../cluster/register/administrators.ts';
 import { configuredPostmaster } from '../../cluster/register/configuration-changes.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import { publishedPolicy } from '../../cluster/register/organisation.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { PostmasterSetting } from '../../directory/configured-postmaster.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
@@ -65,7 +66,13 @@ export class LocalSettingsWriter {
     const formatLevel = { level: formatLevelOf(document) };
     const settings = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, archive, domainLimits };
     // `domainAdministrators` precedes `administrators`, so that a restriction to domains applies from the first write.
-    const notes = { ...settings, alertSettings: document.alerts ?? {}, domainAdministrators, administrators };
+    const notes = {
+      ...settings,
+      publishedPolicy: publishedPolicy(document),
+      alertSettings: document.alerts ?? {},
+      domainAdministrators,
+      administrators,
+    };
     for (const name of Object.keys(notes) as (keyof typeof notes)[]) {
       const [path, text] = [hostFiles[name](dataFolder), `${JSON.stringify(notes[name])}\n`];
       if (text !== readText(path)) await replaceFileOnPool(path, text);

@@ -22,6 +22,7 @@ import {
 } from '../../cluster/register/organisation.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { policyDigest } from '../../mail/policy/policy-part.ts';
 import { mergeSettings } from './merge-settings.ts';
 
 const RETRY_MS = 500;
@@ -106,7 +107,7 @@ export class OrganisationSync {
     const replaced = chosen === undefined ? [] : await this.#spread(chosen, lacking, versions, notes);
     const isAnywhere = lacking.length - replaced.length < versions.size;
     if (chosen !== undefined && isAnywhere && chosen.version > organisationOf(document).version)
-      await this.#options.changeRegister((current) => publishVersion(current, chosen));
+      await this.#options.changeRegister((current) => publishVersion(current, chosen, policyDigest(chosen.settings)));
     return { notes, behind: [...silent, ...lacking.filter((name) => !replaced.includes(name))] };
   }
 

@@ -40,6 +40,10 @@ export class OwnersRows {
     return this.#database.rows.all('annotation', this.#between(), mailboxId, `${word} `, `${word}!`).map(rowOf);
   }
 
+  ofMailbox(mailboxId: number): OwnersRow[] {
+    return this.#database.rows.all('annotation', this.#between(), mailboxId, '', '\u{10ffff}').map(rowOf);
+  }
+
   /** The rows of all mailboxes. Without `name`, the rows of all names. */
   all(name?: string): OwnersRow[] {
     return this.#database.rows.all('annotation', this.#all(), name ?? null).map(rowOf);

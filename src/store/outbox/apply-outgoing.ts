@@ -1,5 +1,6 @@
 /** Applies the records about outgoing mail, which is stored like other messages (outbox.ts). Only apply.ts calls it. */
 import type { StatementSync } from 'node:sqlite';
+import { POLICY_PREFIX } from '../../mail/policy/policy-part.ts';
 import type { Database } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_OUTBOX } from '../database/schema.ts';
@@ -7,12 +8,14 @@ import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import { ALL_MAILBOXES, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import type { MessageWriter } from '../messages/apply-messages.ts';
+import { PolicyRows } from '../policy-rows.ts';
 import type { Queries } from '../queries.ts';
 
 export class OutgoingWriter {
   readonly #database: Database;
   readonly #queries: Queries;
   readonly #messages: MessageWriter;
+  readonly #policy: PolicyRows;
   readonly #countOutbox: StatementSync;
   readonly #set: StatementSync;
   readonly #forget: StatementSync;
@@ -21,6 +24,7 @@ export class OutgoingWriter {
     this.#queries = queries;
     this.#database = database;
     this.#messages = messages;
+    this.#policy = new PolicyRows(database);
     this.#countOutbox = database.prepare(`INSERT OR IGNORE INTO mailbox_usage VALUES (${ALL_MAILBOXES}, 0, 0)`);
     this.#set = database.prepare('INSERT OR REPLACE INTO annotation VALUES (?, ?, ?, ?, ?)');
     this.#forget = database.prepare(
@@ -50,7 +54,8 @@ export class OutgoingWriter {
 
   sendingSet({ name, value }: FactOf<'SendingSet'>): void {
     const place = [ALL_MAILBOXES, WHOLE_MAILBOX, SHARED, name] as const;
-    if (value === null) this.#forget.run(...place);
+    if (name.startsWith(POLICY_PREFIX)) this.#policy.set(name, value);
+    else if (value === null) this.#forget.run(...place);
     else this.#set.run(...place, value);
   }
 }

@@ -5,9 +5,11 @@
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
+import { type PolicySetting, parsePolicySettingName, policyDigest } from '../../mail/policy/policy-part.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { FactOf } from '../facts.ts';
-import { MAX_SENDING_SETTINGS } from '../limits.ts';
+import { MAX_DOMAIN_POLICY_BYTES, MAX_POLICY_PART_BYTES, MAX_SENDING_SETTINGS } from '../limits.ts';
 import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 
@@ -17,7 +19,12 @@ export interface SettingsVersion {
 }
 
 export interface OrganisationSettings {
+  /** Without the mail policy, which can be large. */
   all(): readonly Annotation[];
+  /** The parts of the mail policy: all, or the one with this name. */
+  policy(name?: string): readonly PolicySetting[];
+  /** `over`: the digest of the part as it was read. Problem('SettingsChanged' | 'PolicyTooLarge') */
+  setPolicy(name: string, value: string | null, over: string): Promise<void>;
   version(): SettingsVersion;
   /** Null takes it away. Problem('FormatLevelTooLow' | 'TooManySettings') */
   set(name: string, value: Buffer | null): Promise<void>;
@@ -41,6 +48,29 @@ export class StoredOrganisationSettings implements OrganisationSettings {
     return settingsOf(this.#port.state()).filter(({ name }) => name !== VERSION_SETTING);
   }
 
+  policy(wanted?: string): readonly PolicySetting[] {
+    const rows = this.#port.state().mailboxState.policy;
+    const parts = wanted === undefined ? rows.all() : [rows.get(wanted) ?? []].flat();
+    return parts.map(({ name, value }) => ({ name, value: value.toString() }));
+  }
+
+  setPolicy(name: string, json: string | null, over: string): Promise<void> {
+    return this.#port.change((state) => {
+      if (state.formatLevel < neededLevel.mailPolicy)
+        throw temporaryProblem(
+          'FormatLevelTooLow',
+          'Cannot change the mail policy: the storage group does not write the new format level yet. Try again.',
+        );
+      const stored = this.policy(name);
+      if ((stored[0]?.value ?? null) === json) return;
+      if ((policyDigest(stored) ?? '') !== over) throw changedMeanwhile();
+      const value = json === null ? null : Buffer.from(json);
+      if (value !== null) mustFitPolicy(state, { name, value });
+      // One record each, and the version first, as in planSetting.
+      this.#port.record([nextVersion(state, this.version()), { type: 'SendingSet', name, value }]);
+    });
+  }
+
   version(): SettingsVersion {
     return versionAmong(settingsOf(this.#port.state()));
   }
@@ -54,11 +84,11 @@ export class StoredOrganisationSettings implements OrganisationSettings {
 
   /** Here the version goes last: a part of the settings must not pass for all of them. */
   replace(settings: readonly Annotation[], version: SettingsVersion, over: string): Promise<void> {
-    return this.#port.change(() => {
+    return this.#port.change(({ mailboxState }) => {
       const { stamp } = this.version();
       if (stamp === version.stamp) return;
       if (stamp !== over) throw changedMeanwhile();
-      const known = new Map(this.all().map(({ name, value }) => [name, value]));
+      const known = new Map([...this.all(), ...mailboxState.policy.all()].map(({ name, value }) => [name, value]));
       const wanted = new Set(settings.map(({ name }) => name));
       const gone = [...known.keys()].filter((name) => !wanted.has(name)).map((name) => ({ name, value: null }));
       const changed = settings.filter(({ name, value }) => known.get(name)?.equals(value) !== true);
@@ -79,15 +109,31 @@ export function settingsOf({ mailboxState }: PlanContext): readonly Annotation[]
  * it goes first. Problem('TooManySettings')
  */
 export function planSetting(state: PlanContext, name: string, value: Buffer | null): readonly FactOf<'SendingSet'>[] {
-  const { formatLevel, wallMs, tally } = state;
   const all = settingsOf(state);
   const known = all.filter((each) => each.name !== VERSION_SETTING);
   const before = known.find((each) => each.name === name);
   if (value === null ? before === undefined : before?.value.equals(value)) return [];
   if (before === undefined && known.length >= MAX_SENDING_SETTINGS) throw tooManySettings();
-  const next = { version: versionAmong(all).version + 1, stamp: `${wallMs}/${tally.appliedLsn}` };
-  const versions = formatLevel < neededLevel.organisation ? [] : [versionSet(next)];
+  const versions = state.formatLevel < neededLevel.organisation ? [] : [nextVersion(state, versionAmong(all))];
   return [...versions, { type: 'SendingSet', name, value }];
+}
+
+function nextVersion({ wallMs, tally }: PlanContext, { version }: SettingsVersion): FactOf<'SendingSet'> {
+  return versionSet({ version: version + 1, stamp: `${wallMs}/${tally.appliedLsn}` });
+}
+
+function mustFitPolicy({ mailboxState }: PlanContext, part: Annotation): void {
+  const tooLarge = (what: string, maxBytes: number): Problem =>
+    new Problem(
+      'PolicyTooLarge',
+      `Cannot change the mail policy: ${what} would exceed ${maxBytes / MIB} MB. Remove some entries first.`,
+    );
+  if (part.value.length > MAX_POLICY_PART_BYTES) throw tooLarge('this part of it', MAX_POLICY_PART_BYTES);
+  const isOfDomain = ({ name }: Annotation): boolean => parsePolicySettingName(name).domain !== undefined;
+  if (!isOfDomain(part)) return;
+  const others = mailboxState.policy.all().filter((each) => isOfDomain(each) && each.name !== part.name);
+  if (others.reduce((sum, { value }) => sum + value.length, part.value.length) > MAX_DOMAIN_POLICY_BYTES)
+    throw tooLarge('the policies of all domains', MAX_DOMAIN_POLICY_BYTES);
 }
 
 function versionAmong(settings: readonly Annotation[]): SettingsVersion {

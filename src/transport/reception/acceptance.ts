@@ -16,6 +16,7 @@ import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
+import type { MailPolicy } from '../policy/mail-policy.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 import type { DeliveryIds } from './delivery-id.ts';
@@ -31,6 +32,8 @@ export interface IncomingMessage extends HeldMessage {
   readonly sender: string;
   readonly recipients: readonly AcceptedRecipient[];
   readonly trace: string;
+  /** Absent: there is none. */
+  readonly policy?: MailPolicy;
   /** Absent: now. */
   readonly acceptedMs?: number;
   /** The length of the fields that the hub prepended. Retry detection ignores them. */

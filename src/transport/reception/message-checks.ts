@@ -40,7 +40,7 @@ export function isOwnLmtp(options: CheckOptions, { remoteAddress }: SMTPServerSe
 export async function checkAndAccept(
   options: CheckOptions,
   session: SMTPServerSession,
-  { recipients, rcpts, hasLostAccount, outcome }: SessionState,
+  { recipients, rcpts, hasLostAccount, outcome, policy }: SessionState,
   message: WholeMessage,
 ): Promise<{ verdict: Verdict } & Partial<Reception>> {
   const toAll = (reply: Reply): Verdict => ({ kind: 'answer', replies: recipients.map(() => reply) });
@@ -75,7 +75,17 @@ export async function checkAndAccept(
   });
   // In LMTP too, one reply covers all members of a group.
   const hasOneReply = options.kind !== 'lmtp' || recipients.length > rcpts.length;
-  const incoming = { login, sender, recipients, rest: message.rest, hasOneReply, trace, acceptedMs, ...content };
+  const incoming = {
+    login,
+    sender,
+    recipients,
+    rest: message.rest,
+    hasOneReply,
+    trace,
+    acceptedMs,
+    policy,
+    ...content,
+  };
   return { verdict: await options.accept(incoming), bytes: content.bytes, trace, acceptedMs, results, spam };
 }
 

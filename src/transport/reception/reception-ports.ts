@@ -1,6 +1,7 @@
 /** The interfaces through which an SMTP listener uses the rest of the hub: recipients, logins and acceptance. */
 import type { CurrentAddresses } from '../../directory/login/own-addresses.ts';
 import type { RecipientLookup } from '../../directory/recipients.ts';
+import type { MailPolicy } from '../policy/mail-policy.ts';
 import type { replies } from '../replies.ts';
 import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
 import type { KnownClient } from './known-clients.ts';
@@ -24,6 +25,8 @@ export interface ReceptionPorts {
   mayRedirect(): boolean;
   /** Changes in place. */
   readonly acceptedDomains: readonly string[];
+  /** Resolves with undefined if the mail policy cannot be obtained now. Absent: there is none. */
+  readonly policy?: () => Promise<MailPolicy | undefined>;
   clientAt(address: string): KnownClient;
   accept(message: IncomingMessage): Promise<Verdict>;
   /** Absent: senders are not authenticated. */

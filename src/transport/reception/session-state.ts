@@ -1,5 +1,6 @@
 /** The state of a client session: what the library's session object holds, and what the listener adds. */
 import type { SMTPServerSession } from 'smtp-server';
+import type { MailPolicy } from '../policy/mail-policy.ts';
 import type { AcceptedRecipient } from './acceptance.ts';
 import type { Login, LoginOutcome } from './reception-ports.ts';
 
@@ -15,6 +16,8 @@ export function declaredBytes({ envelope: { mailFrom } }: SMTPServerSession): nu
 
 export interface SessionState {
   failedLogins: number;
+  /** As of MAIL FROM, so that one version applies to the whole transaction. */
+  policy: MailPolicy;
   outcome?: LoginOutcome;
   /** The connection is closing; a client that goes on sending gets nothing through. */
   hasLostAccount?: true;

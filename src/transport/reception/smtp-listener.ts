@@ -22,6 +22,7 @@ import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import type { ReceptionLimits } from '../limits.ts';
+import { noPolicy } from '../policy/mail-policy.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { AcceptedRecipient, Verdict } from './acceptance.ts';
 import { type CheckOptions, checkAndAccept, isOwnLmtp } from './message-checks.ts';
@@ -130,7 +131,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   }
 
   override onConnect(session: SMTPServerSession, callback: Callback): void {
-    this.#states.set(session, { failedLogins: 0, recipients: [], rcpts: [] });
+    this.#states.set(session, { failedLogins: 0, policy: noPolicy, recipients: [], rcpts: [] });
     const { kind, allowPlaintextLogin } = this.#ports;
     // AUTH is disabled before TLS: refusing a plaintext password afterwards would be too late.
     if (kind === 'submission' && !allowPlaintextLogin) session.disabledCommands = [...NEVER, 'AUTH'];
@@ -205,14 +206,26 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const state = this.#stateOf(session);
     state.recipients = [];
     state.rcpts = [];
-    if (this.#ports.kind !== 'submission') return callback();
-    const login = loginOf(session);
-    if (login === undefined) return callback(errorOf(replies.loginFirst));
-    if (sender.address !== '' && !sender.address.includes('@')) sender.address += `@${domainOf(login.address)}`;
-    refusalOfSender(this.#ports, login, state.outcome, sender.address).then(
+    this.#checkSender(sender, session, state).then(
       (refusal) => callback(refusal === undefined ? null : errorOf(refusal)),
       (error: unknown) => this.#fail(error, callback),
     );
+  }
+
+  /** Returns a reply if the transaction may not begin. */
+  async #checkSender(
+    sender: SMTPServerAddress,
+    session: SMTPServerSession,
+    state: SessionState,
+  ): Promise<Reply | undefined> {
+    const policy = await (this.#ports.policy?.() ?? noPolicy);
+    if (policy === undefined) return replies.policyUnavailable;
+    state.policy = policy;
+    if (this.#ports.kind !== 'submission') return undefined;
+    const login = loginOf(session);
+    if (login === undefined) return replies.loginFirst;
+    if (sender.address !== '' && !sender.address.includes('@')) sender.address += `@${domainOf(login.address)}`;
+    return await refusalOfSender(this.#ports, login, state.outcome, sender.address);
   }
 
   override onRcptTo(recipient: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {

@@ -12,6 +12,7 @@ import { GroupPage, GroupsPage } from './pages/groups.tsx';
 import { HistoryPage } from './pages/history.tsx';
 import { InternetPage } from './pages/internet.tsx';
 import { ConnectorsPage, QueuePage, QueuesPage, SpamPage } from './pages/mail-flow.tsx';
+import { MailPolicyPage } from './pages/mail-policy.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 import { CopiesPage, StorageGroupPage, StoragePage } from './pages/storage.tsx';
 import { TrackingPage } from './pages/tracking.tsx';
@@ -32,6 +33,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   tracking: [TrackingPage],
   queues: [QueuesPage, QueuePage],
   connectors: [ConnectorsPage],
+  policy: [MailPolicyPage],
   spam: [SpamPage],
   storage: [StoragePage, StorageGroupPage],
   copies: [CopiesPage],
@@ -56,6 +58,7 @@ const menu: MenuSections = {
     ['tracking', 'Message tracking', 'search'],
     ['queues', 'Queues', 'tray'],
     ['connectors', 'Connectors', 'send'],
+    ['policy', 'Mail policy', 'check'],
     ['spam', 'Spam', 'shield'],
   ],
   Cluster: [
@@ -81,6 +84,7 @@ const forDomains = new Set([
   'domains',
   'tracking',
   'queues',
+  'policy',
   'audit',
   'commands',
   'account',

@@ -3,14 +3,17 @@
  * and the host's orders run the real move and the real restore, without their threads and files.
  */
 import type { CopyReport } from '../../../src/admin/context.ts';
+import { hostMethods } from '../../../src/admin/host-methods.ts';
 import { FakeCluster, passiveView } from '../../../src/admin/testing/fake-cluster.ts';
 import { transferMethods } from '../../../src/admin/transfer-methods.ts';
 import { present } from '../../../src/base/assert.ts';
 import { type Clock, sleep } from '../../../src/base/clock.ts';
+import { silentLogger } from '../../../src/base/logger.ts';
 import { Problem, temporaryProblem } from '../../../src/base/problem.ts';
 import { call, type Method, type Peer, type RequestOf } from '../../../src/base/wire/method.ts';
 import { formatRange } from '../../../src/cluster/register/format-level.ts';
 import type { CopyFinder } from '../../../src/copy-api/copy-finder.ts';
+import { OrganisationSync } from '../../../src/service/organisation/organisation-sync.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
 import { MailboxMove, type MoveJob, type MovePort } from '../../../src/transfer/mailbox-moves.ts';
 import { restoreMailbox } from '../../../src/transfer/restore/restore-mailbox.ts';
@@ -72,7 +75,13 @@ export class Cluster extends FakeCluster {
   override answerHost(host: string, method: string, body: object): Promise<unknown> {
     if (method === transferMethods.moveMailbox.name) return this.#move(body as MoveJob);
     if (method === transferMethods.restoreMailbox.name) return this.#restore(body as RestoreOrder);
+    if (method === hostMethods.settleOrganisation.name) return this.#settleOrganisation(host);
     return super.answerHost(host, method, body);
+  }
+
+  #settleOrganisation(host: string): Promise<unknown> {
+    const ports = { ask: this.askActiveCopy.bind(this), changeRegister: this.changeRegister.bind(this) };
+    return new OrganisationSync({ ...ports, host, clock: this.#clock, logger: silentLogger }).settle(this.document());
   }
 
   #activeCopy(storageGroup: string): Peer {

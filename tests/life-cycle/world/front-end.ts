@@ -4,6 +4,7 @@ import type { Clock } from '../../../src/base/clock.ts';
 import { silentLogger as logger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { openMemoryFile } from '../../../src/base/testing/memory-file.ts';
+import { publishedPolicy } from '../../../src/cluster/register/organisation.ts';
 import { Authenticator, type LoginResult } from '../../../src/directory/login/authentication.ts';
 import { PasswordCheck } from '../../../src/directory/login/password-check.ts';
 import { MemoryDisk } from '../../../src/log/testing/memory-disk.ts';
@@ -52,6 +53,10 @@ export class FrontEnd {
       storageGroups: await Promise.all(STORAGE_GROUPS.map((name) => this.#wayTo(name))),
       acceptedDomains: CUSTOMERS,
       directoryCache: { load: async () => undefined, save: async () => undefined },
+      policySource: {
+        published: () => publishedPolicy(this.#cluster.document()),
+        file: { load: async () => undefined, save: async () => undefined },
+      },
       outgoing: { send: async (job) => this.#answer(job), close: () => undefined },
       returnKey: Buffer.alloc(32, 1),
       openFile: openMemoryFile,
