@@ -10,6 +10,8 @@ import { MAX_MAILBOX_LEVELS, MAX_MAILBOX_NAME_BYTES } from './limits.ts';
 
 export const HIERARCHY_SEPARATOR = '/';
 export const INBOX = 'INBOX';
+/** In the mailbox of the spam quarantine: the folder that has the held messages. */
+export const QUARANTINE_FOLDER = 'Spam Quarantine';
 
 /** The namespace of other users' folders (RFC 2342). */
 export const OTHER_USERS = 'Other Users';

@@ -15,7 +15,13 @@ export function trackDelivery(
   trackOutcomes(track, delivery, [...destinations.map(arrivalAt), ...outcomes]);
 }
 
-const KINDS = { filed: 'DELIVER', onward: 'REDIRECT', dropped: 'DISCARD', note: 'RULE' } as const;
+const KINDS = {
+  filed: 'DELIVER',
+  onward: 'REDIRECT',
+  dropped: 'DISCARD',
+  note: 'RULE',
+  quarantined: 'QUARANTINE',
+} as const;
 
 function arrivalAt({ address: recipient, kind, folder, via, detail }: Destination): RecipientOutcome {
   return {

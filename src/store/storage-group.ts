@@ -10,6 +10,7 @@ import { type Logger, silentLogger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { normaliseMailboxName } from '../mail/mailbox-name.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
+import { envelopeIn } from '../mail/quarantine/envelope.ts';
 import type { UidSet } from '../mail/uid-set.ts';
 import { LargeMessages, type PieceSizes } from './bodies/large-messages.ts';
 import type { Packs } from './bodies/packs.ts';
@@ -80,6 +81,7 @@ import { refuseExpected } from './recipients/address-claims.ts';
 import { type Recipients, StoredRecipients } from './recipients/recipients.ts';
 import { StoredDeletedItems } from './retention/deleted-items.ts';
 import { StoredScripts } from './rules/scripts.ts';
+import { deliverToQuarantine } from './spam-quarantine/plan-quarantine.ts';
 
 export interface StorageGroupOptions {
   readonly database: Database;
@@ -348,6 +350,8 @@ export class StorageGroup implements MailStore {
   }
 
   deliver(delivery: Delivery, how?: DeliveryOptions): Promise<readonly DeliveryResult[]> {
+    const envelope = envelopeIn(delivery.trace);
+    if (envelope !== undefined) return deliverToQuarantine(this.#port, delivery, envelope, how);
     return new Deliverer({ port: this.#port, scripts: this.scripts, store: this }, delivery, how).deliver();
   }
 

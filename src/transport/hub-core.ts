@@ -28,6 +28,7 @@ import { DeliveryClient } from './delivery/delivery-client.ts';
 import { deliveryClientLimits, queueLimits } from './limits.ts';
 import { type MailPolicy, noPolicy } from './policy/mail-policy.ts';
 import { PolicyCache, type PolicySource } from './policy/policy-cache.ts';
+import { QuarantineRouter } from './quarantine/quarantine-router.ts';
 import { HubShadows, type HubsOptions } from './queue/hub-shadows.ts';
 import { OwedReports } from './queue/owed-reports.ts';
 import { type CommitMode, DeliveryQueue, type QueueStatus } from './queue/queue.ts';
@@ -151,7 +152,15 @@ export class HubCore {
     const rules = { finders, limits, knowsGuids, isOurs: (address: string) => sendingOn.isOurs(address) };
     const refusalOf: AcceptanceOptions['refusalOf'] = (message, delivery) =>
       refusalOfSubmission(message, delivery, rules);
-    this.#acceptance = new Acceptance({ routes, ids: new DeliveryIds(clock, random), refusalOf, clock, logger });
+    const quarantine = new QuarantineRouter({ directory, routes });
+    this.#acceptance = new Acceptance({
+      routes,
+      quarantine,
+      ids: new DeliveryIds(clock, random),
+      refusalOf,
+      clock,
+      logger,
+    });
   }
 
   /** Undefined if a mail policy exists but cannot be obtained now. */

@@ -10,6 +10,7 @@ export const trackingKinds = [
   'RECEIVE',
   'REJECT',
   'QUEUE',
+  'QUARANTINE',
   'DELIVER',
   'DUPLICATE',
   'REDIRECT',

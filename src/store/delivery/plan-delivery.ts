@@ -66,7 +66,7 @@ export interface Destination {
   /** The recipient as the envelope has it. */
   readonly via: string;
   /** `onward`: to another storage group or domain. `note`: what a script did, or could not do. */
-  readonly kind: 'filed' | 'onward' | 'dropped' | 'note';
+  readonly kind: 'filed' | 'onward' | 'dropped' | 'note' | 'quarantined';
   readonly folder?: string;
   readonly detail?: string;
 }
@@ -253,7 +253,11 @@ function refusalBy(shares: readonly Share[]): string | undefined {
 }
 
 /** A moved mailbox has taken its earlier deliveries along. The hub is told where to send the others. */
-function withoutMailbox({ queries }: PlanContext, recipient: string, served: ReadonlySet<number>): DeliveryResult {
+export function withoutMailbox(
+  { queries }: PlanContext,
+  recipient: string,
+  served: ReadonlySet<number>,
+): DeliveryResult {
   const [address, guid] = [addressIn(recipient), guidIn(recipient)];
   const departure = guid === undefined ? queries.recipients.departureOf(address) : departureByGuid(queries, guid);
   if ((guid === undefined || departure !== undefined) && queries.recipients.isExpected(address))

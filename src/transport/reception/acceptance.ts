@@ -10,20 +10,20 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { eachPiece, type Pieces, piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
-import type { RecipientMailbox } from '../../directory/recipients.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
 import type { MailPolicy } from '../policy/mail-policy.ts';
+import type { MarkedRecipient, PartRoute, QuarantineRouter } from '../quarantine/quarantine-router.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 import type { DeliveryIds } from './delivery-id.ts';
 import type { HeldMessage } from './received-bytes.ts';
 
 /** With `isOutgoing`, the storage group is the one whose outbox takes the message: usually the sender's. */
-export type AcceptedRecipient = RecipientMailbox;
+export type AcceptedRecipient = MarkedRecipient;
 
 export interface IncomingMessage extends HeldMessage {
   readonly login?:
@@ -52,6 +52,7 @@ export interface AcceptanceOptions {
   /** The current routes, by storage group. */
   readonly routes: ReadonlyMap<string, Route>;
   readonly ids: DeliveryIds;
+  readonly quarantine?: Pick<QuarantineRouter, 'divert'>;
   /** Returns a reply if the submitting account may not send. It gets the delivery id, so that a retry counts once. */
   readonly refusalOf?: (message: IncomingMessage, delivery: Delivery) => Promise<Reply | undefined>;
   readonly clock: Clock;
@@ -114,7 +115,16 @@ export class Acceptance {
   async #take(message: IncomingMessage, whole: Delivery): Promise<RecipientReplies | undefined> {
     const refusal = message.login && (await this.#options.refusalOf?.(message, whole));
     if (refusal !== undefined) return new Map(whole.recipients.map((address) => [address, refusal]));
-    const parts = this.#partsOf(message.recipients, whole);
+    const held = this.#options.quarantine?.divert(message.recipients, whole, message.policy);
+    const parts: readonly Part<PartRoute>[] = held?.parts.length
+      ? [
+          ...held.parts,
+          ...this.#partsOf(held.others, {
+            ...whole,
+            recipients: [...new Set(held.others.map(({ address }) => address))],
+          }),
+        ]
+      : this.#partsOf(message.recipients, whole);
     const { routes } = this.#options;
     const [only] = parts;
     const responses =
@@ -180,7 +190,7 @@ function outgoingOf(whole: Delivery): Delivery {
  * message for the recipients that have it. So the hub replies with success and queues it for the others.
  */
 async function queueForRefused(
-  parts: readonly Part<Route>[],
+  parts: readonly Part<PartRoute>[],
   responses: RecipientReplies,
   deliveryId: Buffer,
 ): Promise<RecipientReplies | undefined> {

@@ -75,10 +75,12 @@ export async function checkAndAccept(
   });
   // In LMTP too, one reply covers all members of a group.
   const hasOneReply = options.kind !== 'lmtp' || recipients.length > rcpts.length;
+  const quarantine = judged.kind === 'judged' ? judged.quarantine : undefined;
+  const marked = quarantine === undefined ? recipients : recipients.map((each) => ({ ...each, quarantine }));
   const incoming = {
     login,
     sender,
-    recipients,
+    recipients: marked,
     rest: message.rest,
     hasOneReply,
     trace,

@@ -9,6 +9,7 @@ import { type Pieces, piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
 import { MINUTE_MS } from '../../base/units.ts';
 import type { HttpPost } from '../../base/wire/http-post.ts';
+import type { QuarantineCause } from '../../mail/quarantine/envelope.ts';
 import { printSpamStatus } from '../../mail/transit/spam-status.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 import { spamFilterLimits } from '../limits.ts';
@@ -167,8 +168,14 @@ export class RspamdFilter implements SpamFilter {
     const reply = replyTo(result, found);
     if (reply !== undefined) return { kind: 'stopped', reply };
     const status = printSpamStatus({ isSpam: result !== 'clean', score, required });
-    return { kind: 'judged', status, subject: action === 'rewrite subject' ? found.subject : undefined };
+    const subject = action === 'rewrite subject' ? found.subject : undefined;
+    return { kind: 'judged', status, subject, ...(result !== 'clean' && { quarantine: causeOf(found, result) }) };
   }
+}
+
+function causeOf({ virus, score }: Finding, result: SpamResult): QuarantineCause {
+  if (virus !== undefined) return { type: 'Malware', reason: virus };
+  return { type: result === 'quarantined' ? 'HighConfSpam' : 'Spam', reason: `score ${score.toFixed(1)}` };
 }
 
 /** A scanner's finding has no action and no points until an administrator gives it some. It is not for an inbox. */

@@ -1,10 +1,17 @@
 /** The port for the spam filter, which judges mail from outside. */
+
+import type { QuarantineCause } from '../../mail/quarantine/envelope.ts';
 import type { Reply } from '../replies.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
 
 export type SpamVerdict =
   /** `status`: as in mail/transit/spam-status.ts. `subject`: in place of the one that it has. */
-  | { readonly kind: 'judged'; readonly status: string; readonly subject?: string | undefined }
+  | {
+      readonly kind: 'judged';
+      readonly status: string;
+      readonly subject?: string | undefined;
+      readonly quarantine?: QuarantineCause;
+    }
   /** The message is not delivered. The reply rejects it, defers it or pretends success. */
   | { readonly kind: 'stopped'; readonly reply: Reply }
   /** There is no filter, or it does not answer. */

@@ -8,6 +8,7 @@ export const events: Readonly<Record<string, readonly [title: string, level?: Le
   RECEIVE: ['Received'],
   REJECT: ['Rejected', 'bad'],
   QUEUE: ['Queued', 'weak'],
+  QUARANTINE: ['In the spam quarantine', 'weak'],
   DELIVER: ['Delivered', 'good'],
   DUPLICATE: ['Duplicate'],
   REDIRECT: ['Forwarded'],
