@@ -7,7 +7,7 @@ import { isMainThread, parentPort, workerData } from 'node:worker_threads';
 import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
 import { ImapClient } from '../tests/support/imap-client.ts';
 import { LineSocket } from '../tests/support/line-socket.ts';
-import type { SmtpClient } from '../tests/support/smtp-client.ts';
+import { SmtpClient } from '../tests/support/smtp-client.ts';
 import type { DemoCluster } from './demo-cluster.ts';
 import { fillFolder } from './imap-mail.ts';
 import { Prose } from './prose.ts';
@@ -28,6 +28,8 @@ const SESSIONS = 100;
 const SORTED_MESSAGES = 100_000;
 /** Indexing them takes longer than is watched. */
 const IMPORT = { messages: 16_000, sizeBytes: 5_000, watchedMs: 15_000 };
+/** The variable makes a trial run short. Each mailbox gets `messages`, of which one is deleted. */
+const SEARCHED = { mailboxes: Number(process.env['HOLDFAST_MAILBOXES'] ?? 20_000), messages: 5, batch: 100 };
 const HUB_SESSIONS = 50;
 const ANSWER_TIMEOUT_MS = 60_000;
 const LARGEST_BYTES = 50_000_000;
@@ -294,6 +296,29 @@ async function guesses({ address, ports, user }: Place, begin: () => void): Prom
   for (const socket of sockets) socket.destroy();
 }
 
+/** A search of the text, which reads every message, and then a deletion by subject. */
+async function searchesMailboxes({ folder, address, ports }: Place, begin: () => void): Promise<void> {
+  const admin = new AdminClient(findCluster(folder));
+  const lmtp = new SmtpClient({ address, port: ports['lmtp'] ?? 0, protocol: 'lmtp' });
+  const users = Array.from({ length: SEARCHED.mailboxes }, (_, index) => `searched${index}@example.test`);
+  await admin.run({ command: 'New-Mailbox', parameters: { FromCsv: ['EmailAddress', ...users].join('\n') } });
+  const text = textOf(4_000);
+  for (let first = 0; first < users.length; first += SEARCHED.batch) {
+    const envelope = { sender: 'bench@bench.test', recipients: users.slice(first, first + SEARCHED.batch) };
+    for (let number = 0; number < SEARCHED.messages; number++)
+      await lmtp.send(envelope, Buffer.from(`Subject: offer ${number}\r\n\r\n${text}voucher${number}\r\n`));
+  }
+  lmtp.close();
+  begin();
+  for (const [total, parameters] of [
+    ['TotalItems', { Text: 'voucher0' }],
+    ['TotalDeleted', { Subject: 'offer 0', DeleteContent: true }],
+  ] as const) {
+    const [row] = (await admin.run({ command: 'Search-Mailbox', parameters })).rows;
+    if (row?.[total] !== users.length) throw new Error(`The search is incomplete: ${JSON.stringify(row)}`);
+  }
+}
+
 const words = Array.from({ length: 75 }, (_, index) => `NOT TEXT "word${index}"`);
 const numbers = Array.from({ length: PARTS }, (_, index) => index + 1);
 const headers = numbers.map((number) => `BODY.PEEK[HEADER.FIELDS (Subject X-${number})]`);
@@ -330,6 +355,7 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   '150 wrong logins': guesses,
   'a Sieve script that uses all its time, on 8 mails': slowScript,
   'the content indexes catch up with an import': importsMail,
+  [`Search-Mailbox finds and deletes in ${SEARCHED.mailboxes.toLocaleString('en')} mailboxes`]: searchesMailboxes,
 };
 
 if (!isMainThread && parentPort !== null) {

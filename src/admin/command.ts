@@ -29,6 +29,8 @@ export interface Example {
 export interface Change {
   /** Whether the shell asks for confirmation at a terminal, as Exchange does before it interrupts or deletes. */
   readonly asks: boolean;
+  /** If set, it asks only when this switch is given. */
+  readonly asksOnlyWith?: string | undefined;
   /** The text for -WhatIf and the confirmation, such as `Suspend replication of mbx01\First Storage Group`. */
   readonly describe: (parameters: Readonly<Record<string, unknown>>) => string;
   /**
@@ -42,6 +44,7 @@ export interface Change {
 
 interface ChangeDeclaration<P> {
   readonly asks: boolean;
+  readonly asksOnlyWith?: keyof P & string;
   readonly describe: (parameters: P) => string;
   readonly consequence?: (context: AdminContext, parameters: P) => Promise<string>;
 }
@@ -157,11 +160,12 @@ export function declareCommand<Shape extends z.ZodRawShape>(declaration: Command
 }
 
 function untypedChange<P>(
-  { asks, describe, consequence }: ChangeDeclaration<P>,
+  { asks, asksOnlyWith, describe, consequence }: ChangeDeclaration<P>,
   typed: (values: Readonly<Record<string, unknown>>) => P,
 ): Change {
   return {
     asks,
+    asksOnlyWith,
     describe: (values) => describe(typed(values)),
     consequence: consequence && ((context, values) => consequence(context, typed(values))),
   };

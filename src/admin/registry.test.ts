@@ -237,6 +237,7 @@ test('Get-Command: patterns: stars stand for anything, in any case', async () =>
     'New-Mailbox',
     'Remove-Mailbox',
     'Restore-Mailbox',
+    'Search-Mailbox',
     'Set-Mailbox',
   ]);
   assert.deepEqual(await names('get-*storagegroup*'), ['Get-StorageGroup', 'Get-StorageGroupCopyStatus']);

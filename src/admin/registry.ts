@@ -25,6 +25,7 @@ import { isAllowed } from './permissions.ts';
 import * as policyCommands from './policy/commands.ts';
 import * as peopleCommands from './recipients/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
+import { searchMailbox } from './search/commands/search-mailbox.ts';
 import { noteNamedRecipients } from './security/audited-recipients.ts';
 import * as securityCommands from './security/commands.ts';
 import * as storageCommands from './storage/commands.ts';
@@ -87,6 +88,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(alertCommands),
   getCommand,
   getHelp,
+  searchMailbox,
   testReplicationHealth,
 ]);
 

@@ -1,4 +1,4 @@
-/** The period and result size parameters that the tracking log and audit log searches share. */
+/** The parameters that the searches of logs, queues and mailboxes share. */
 
 import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
@@ -32,6 +32,17 @@ export function periodOf(start: string | undefined, end: string | undefined): { 
   };
   if ((period.startMs ?? -Infinity) <= (period.endMs ?? Infinity)) return period;
   throw new Problem('ParameterInvalid', 'Cannot search: the period ends before it starts. Swap the two times.');
+}
+
+/** For mail/search/sender-filter.ts. A name or a wildcard is refused, because it would silently match nothing. */
+export function senderOrDomain(description: string) {
+  return lineOfText(adminLimits.addressCharacters)
+    .refine(
+      (text) => /^(?:[^\s@<>,;*]*@|(?=.*\.))[^\s@<>,;*]+$/.test(text),
+      'one address or domain is expected, such as anna@example.org or example.org',
+    )
+    .describe(description)
+    .optional();
 }
 
 export const logResultSize = resultSize(

@@ -26,6 +26,7 @@ export interface AssemblyOptions extends Omit<CopyOptions, 'copies' | 'returnMai
   readonly gate: Gate;
   readonly site?: CopyServiceOptions['site'];
   readonly track?: CopyServiceOptions['track'];
+  readonly searchReader?: CopyServiceOptions['searchReader'];
   readonly sessions: Sessions;
   /** Takes the channel of another copy that requests a replacement for a damaged body. */
   readonly acceptRepair: (channel: Channel) => void;

@@ -214,6 +214,9 @@ export const neededLevel = {
   alerts: 8,
   // The [mail policy](docs/internals/mail-policy.md) in the organisation's settings. Below: its commands refuse changes.
   mailPolicy: 8,
+  // Requests that [search mailboxes](docs/guide/search-and-delete.md), and select queued mail by sender. Below:
+  // `Search-Mailbox`, `Get-Message -Sender` and `Remove-Message -Sender` are refused.
+  mailboxSearch: 8,
   // Schema 19: [compressed messages](docs/operations/storage-maintenance.md#compression) in log and packs. Below:
   // mail is stored uncompressed, and `Optimize-StorageGroupCopy -Compress` and `Get-CompressionStatus`
   // are refused.

@@ -156,3 +156,18 @@ export const knownLoginLimits = {
 
 /** How often a channel to a copy is asked for a sign of life, and tried again when it is lost. */
 export type ChannelPace = Pick<typeof directoryLimits, 'reconnectMaxMs' | 'pingIntervalMs' | 'pingTimeoutMs'>;
+
+/** The bounds of Search-Mailbox in a copy. A page ends with the first of the `page` limits that it reaches. */
+export const searchLimits = {
+  criterionCharacters: 1_000,
+  pageMailboxes: 250,
+  pageMatches: 250,
+  pageMs: 500,
+  rowsPerRead: 128,
+  /** Of a subject or sender in a result. */
+  shownCharacters: 200,
+  /** Up to this size, a message is read on the serving thread, and a folder without the content index. */
+  smallBytes: 64 * KIB,
+  pieceBytes: 256 * KIB,
+  timeoutMs: 30_000,
+} as const;

@@ -21,7 +21,14 @@ const ids = list(count, limits.maxHeldMessages);
 /** Only mail that was submitted with a login in these domains. From format level 7 on. */
 const senders = v.optional(domainList);
 /** Both null: everything. */
-const selection = { domain: v.nullable(domain), messageId: v.nullable(messageId), senders, addedMs: addedTimesSchema };
+const selection = {
+  domain: v.nullable(domain),
+  messageId: v.nullable(messageId),
+  /** Sent from format level 8 on. */
+  from: v.optional(text(1_024)),
+  senders,
+  addedMs: addedTimesSchema,
+};
 const queues = v.array(
   v.object({
     domain: v.string(),

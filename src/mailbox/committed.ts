@@ -9,6 +9,7 @@ import type { Track } from '../mail/transit/tracking.ts';
 import type { Mailbox, MailStore } from '../store/mail-store.ts';
 import type { ChangeSource } from '../store/notices/notice-text.ts';
 import type { OutgoingWork } from './outbox/outgoing-work.ts';
+import type { SearchTurns } from './search/search-turns.ts';
 
 /** The part of the store that the handlers use. */
 export type CopyStore = Pick<
@@ -23,6 +24,7 @@ export type CopyStore = Pick<
   | 'departing'
   | 'arriving'
   | 'imported'
+  | 'discovery'
   | 'formatLevel'
   | 'mailboxById'
   | 'mailboxByAddress'
@@ -53,6 +55,7 @@ export interface Served {
   /** Only administrators send changes, unless the request is wrapped for the owner (owner-handlers.ts). */
   readonly source: ChangeSource;
   readonly track: Track;
+  readonly searchTurns: SearchTurns;
   readonly site?: MailSite | undefined;
 }
 

@@ -21,6 +21,7 @@ import { readAnnouncement } from '../mail/transit/large-delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import { noTracking, type Track } from '../mail/transit/tracking.ts';
 import type { Destination } from '../store/delivery/plan-delivery.ts';
+import type { SearchReader } from './account/large-message-search.ts';
 import { type CopyHandler, type CopyStore, committed, type Served } from './committed.ts';
 import { accessHandlers } from './handlers/access-handlers.ts';
 import { reviewHandlers } from './handlers/access-review-handlers.ts';
@@ -38,10 +39,12 @@ import { placementHandlers } from './handlers/placement-handlers.ts';
 import { pinnedHandler, recipientHandlers } from './handlers/recipient-handlers.ts';
 import { referenceHandlers } from './handlers/reference-handlers.ts';
 import { ruleHandlers } from './handlers/rule-handlers.ts';
+import { searchHandlers } from './handlers/search-handlers.ts';
 import { settingsHandlers } from './handlers/settings-handlers.ts';
 import { LoginRelay } from './login-relay.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
 import { renewalHandler, returnHandler } from './returned-mail.ts';
+import { SearchTurns } from './search/search-turns.ts';
 import { trackDelivery } from './tracked-mail.ts';
 
 export interface CopyServiceOptions {
@@ -51,6 +54,7 @@ export interface CopyServiceOptions {
   readonly logger: Logger;
   readonly gate: Gate;
   readonly track?: Track | undefined;
+  readonly searchReader?: SearchReader | undefined;
   /** Read at each use. */
   readonly site?: MailSite | undefined;
 }
@@ -72,6 +76,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   ...mergeHandlers,
   ...importHandlers,
   exportHandler,
+  ...searchHandlers,
   returnHandler,
   renewalHandler,
   ...moveHandlers,
@@ -96,6 +101,7 @@ export class CopyService {
   readonly #services = new WeakSet<Rpc>();
   readonly #claims: PlacementClaims;
   readonly #logins: LoginRelay;
+  readonly #searchTurns: SearchTurns;
   #store: CopyStore | undefined;
   #outgoing: OutgoingWork | undefined;
   #state: CopyState;
@@ -104,6 +110,7 @@ export class CopyService {
     this.#options = options;
     this.#claims = new PlacementClaims(options.clock);
     this.#logins = new LoginRelay(options);
+    this.#searchTurns = new SearchTurns(options.clock, options.searchReader);
     const { storageGroup, host } = options;
     this.#state = { storageGroup, host, active: false, epoch: 0, lossy: false, mode: 'sync' };
   }
@@ -192,7 +199,7 @@ export class CopyService {
     }
     const outgoing = (): OutgoingWork => (this.#outgoing ??= new OutgoingWork({ store, ...this.#options }));
     const { site, track = noTracking } = this.#options;
-    return { store, caller, source: 'administrator', outgoing, site, track };
+    return { store, caller, source: 'administrator', outgoing, site, track, searchTurns: this.#searchTurns };
   }
 
   /** Free space is no promise, so that response does not wait for a commit. A refusal does. */

@@ -5,9 +5,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { allSessions } from '../access/all-sessions.ts';
-import type { CopySessions } from '../access/sessions/copy-sessions.ts';
 import { type SpamController, SpamTrainer } from '../access/spam-trainer.ts';
-import { AssembledCopy } from '../assembly/assembled-copy.ts';
+import { AssembledCopy, type AssemblyOptions } from '../assembly/assembled-copy.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import { silenceReasons } from '../base/wire/network.ts';
@@ -84,7 +83,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
       domainAdministrators: localSettings(hostFiles.domainAdministrators(args.dataFolder), {}, machineClock),
     },
     track: tracking.track,
-    sessions: openSessions(args, link, settings, logger),
+    ...openSessions(args, link, settings, logger),
     acceptRepair: (channel) => maintenance.accept(channel),
     onServing: () => link.sendView(),
     onFatal: (error) => stop(messageOf(error)),
@@ -163,13 +162,14 @@ function openSessions(
   link: ServiceLink,
   settings: () => TransportSettings,
   logger: Logger,
-): CopySessions {
+): Pick<AssemblyOptions, 'sessions' | 'searchReader'> {
   const openFile = tempFilesIn(hostFiles.uploads(dataFolder, storageGroup));
   const searchReader = new ThreadSearchReader(machineClock, logger).search;
   const teacher = new SpamTrainer({ controller: spamControllerOf(dataFolder, settings), post: httpPost, logger });
   link.lessons = () => teacher.counts();
   const domainAdministrators = localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock);
-  return allSessions({ clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, domainAdministrators });
+  const parts = { clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, domainAdministrators };
+  return { sessions: allSessions(parts), searchReader };
 }
 
 function spamControllerOf(dataFolder: string, settings: () => TransportSettings): () => SpamController | undefined {

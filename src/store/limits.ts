@@ -17,6 +17,9 @@ export const CHANGE_SLICE_MESSAGES = 500;
 /** Deleted items that one record brings back: each is looked up by itself. */
 export const RESTORE_SLICE_MESSAGES = 100;
 
+/** Index entries that Search-Mailbox reads in one step, to find the folders with deleted items. */
+export const DISCOVERY_INDEX_ROWS = 2_000;
+
 /** Deleted items that one look for expired ones forgets. */
 export const PURGED_AT_ONCE = 500;
 

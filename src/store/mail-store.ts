@@ -16,6 +16,7 @@ import type { MailSite } from '../mail/transit/site.ts';
 import type { UidSet } from '../mail/uid-set.ts';
 import type { MailboxData } from './data/mailbox-data.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
+import type { Discovery } from './discovery/discovery.ts';
 import type { ImportedMail } from './imported/imported-mail.ts';
 import type { FolderMatches, TextQuery } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-state.ts';
@@ -149,6 +150,8 @@ export interface MailStore {
   readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
   /** The UIDs and POP3 ids of mail that was imported from another server. */
   readonly imported: ImportedMail;
+  /** Administrators' searches. */
+  readonly discovery: Discovery;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   /** Cached reads, for commands that cover whole folders. */

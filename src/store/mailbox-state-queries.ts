@@ -160,7 +160,7 @@ export class MailboxStateQueries {
   }
 }
 
-function deletedItemOf(row: Row): DeletedItem {
+export function deletedItemOf(row: Row): DeletedItem {
   return {
     folderId: Number(row[0]),
     uid: Number(row[1]),

@@ -25,6 +25,7 @@ import { planMigrations } from './database/migrations.ts';
 import { Deliverer } from './delivery/deliver.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
 import { planReturn } from './delivery/plan-return.ts';
+import { Discovery } from './discovery/discovery.ts';
 import type { Fact } from './facts.ts';
 import { ImportedMail } from './imported/imported-mail.ts';
 import type { ContentIndex, FolderMatches, TextQuery } from './index/content-index.ts';
@@ -105,6 +106,7 @@ export class StorageGroup implements MailStore {
   readonly recentMarks: RecentMarks;
   readonly messageIdentities: MessageIdentities;
   readonly imported: ImportedMail;
+  readonly discovery: Discovery;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
@@ -163,6 +165,7 @@ export class StorageGroup implements MailStore {
     this.recentMarks = new RecentMarks(port);
     this.messageIdentities = new MessageIdentities(port, packs);
     this.imported = new ImportedMail(port);
+    this.discovery = new Discovery(port, database, this);
     this.departing = new DepartingMailboxes(port, packs, this.recentMarks);
     this.arriving = new ArrivingMailboxes(port, this.recipients.claims);
     this.outbox = new StoredOutbox(port, (bodyId) => {

@@ -9,11 +9,13 @@ import { commandsUnderWay } from './failover-features/commands-under-way.ts';
 import type { Feature, Phases } from './failover-features/feature.ts';
 import { outgoing } from './failover-features/outgoing.ts';
 import { rules } from './failover-features/rules.ts';
+import { search } from './failover-features/search.ts';
 
 /** They are prepared in this order and verified in reverse, so the busiest feature belongs at the end. */
 const features: Readonly<Record<string, Feature>> = {
   'alerts: a host that was down during a change of the settings catches up': alerts,
   'audit: changes outlive their host, which is named while it is down and catches up later': audit,
+  'search: a deletion in all mailboxes waits for the new active copy': search,
   'outgoing: killed between DATA and the reply: delivered once, and a refusal is reported': outgoing,
   'rules: each message is filed, redirected and answered once': rules,
   'IMAP: each command in progress is applied once and answered': commandsUnderWay,

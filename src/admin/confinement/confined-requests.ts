@@ -19,6 +19,7 @@ import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { reviewMethods } from '../../copy-api/review-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
+import { searchMethods } from '../../copy-api/search-methods.ts';
 import { senderMethods } from '../../copy-api/sender-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
@@ -261,6 +262,9 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ownScriptsOnly(ruleMethods.setScript),
   ownScriptsOnly(ruleMethods.removeScript),
   withDomains(recipients.forwardMailbox),
+  withDomains(searchMethods.list),
+  withDomains(searchMethods.find),
+  withDomains(searchMethods.remove),
   withDomains(reviewMethods.grants),
   withDomains(reviewMethods.revoke),
   withDomains(reviewMethods.externalForwardings),

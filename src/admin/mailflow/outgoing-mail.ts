@@ -1,6 +1,9 @@
 /** Lists and changes the queued mail for other domains, by requests to the active copies. */
+
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { type HoldReason, senderMethods } from '../../copy-api/sender-methods.ts';
@@ -45,6 +48,14 @@ export async function listQueues(context: AdminContext): Promise<readonly Queue[
 export interface MessageSelection {
   readonly domain: string | null;
   readonly messageId: string | null;
+  readonly from?: string;
+}
+
+/** The part of a selection for -Sender. */
+export async function bySender(context: AdminContext, from: string | undefined): Promise<{ from?: string }> {
+  if (from === undefined) return {};
+  mustWriteLevel(await context.register(), neededLevel.mailboxSearch, 'Cannot select messages by sender');
+  return { from };
 }
 
 /** The oldest first. */
@@ -71,21 +82,23 @@ export async function placeOfMessage(context: AdminContext, messageId: string): 
   throw silent[0]?.problem ?? messageNotFound(messageId);
 }
 
-/** Problem('QueueNotFound' | 'MessageNotFound') when there is nothing that was meant. */
+/** Returns their number. Problem('QueueNotFound' | 'MessageNotFound') when there is nothing that was meant. */
 export async function changeMessages(
   context: AdminContext,
   selection: MessageSelection,
   action: 'retry' | 'remove' | 'return',
-): Promise<void> {
+): Promise<number> {
   const ask = asking(context, outgoingMethods.change, { ...selection, action });
   const { answers, silent } = await askEach(storageGroupsOf(await context.register()), ask);
   if (silent[0] !== undefined && (selection.messageId === null || answers.every(({ changed }) => changed === 0)))
     throw silent[0].problem;
-  if (answers.some(({ changed }) => changed > 0)) return;
+  const total = answers.reduce((sum, { changed }) => sum + changed, 0);
+  if (total > 0) return total;
   const { domain, messageId } = selection;
   if (messageId !== null) throw messageNotFound(messageId);
   if (domain !== null)
     throw new Problem('QueueNotFound', `Cannot find queue ${quoted(domain)}: no mail is queued for it. See Get-Queue.`);
+  return 0;
 }
 
 export async function holdQueue(context: AdminContext, domain: string, isHeld: boolean): Promise<void> {

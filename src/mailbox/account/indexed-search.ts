@@ -35,7 +35,11 @@ export class IndexedSearch {
   }
 
   /** Undefined when there is nothing to ask, or nobody to answer. */
-  static async ask(store: MailQueries, folderId: number, key: SearchKey): Promise<IndexedSearch | undefined> {
+  static async ask(
+    store: Pick<MailQueries, 'searchTexts'>,
+    folderId: number,
+    key: SearchKey,
+  ): Promise<IndexedSearch | undefined> {
     const keys = contentKeys(key).filter((each) => 'text' in each);
     if (keys.length === 0) return undefined;
     const response = await store.searchTexts(folderId, keys.map(questionOf));

@@ -15,6 +15,7 @@ import type { Outbox } from '../../store/outbox/outbox.ts';
 export interface OutgoingStep {
   /** As in the logs. */
   readonly messageId: string;
+  readonly sender: string;
   /** The time of the next attempt; never if only a report remains. */
   readonly dueMs: number;
   /** The time of the next report to the sender. */
@@ -76,6 +77,7 @@ export class OutgoingIndex {
     const pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(0, (attemptMs ?? 0) - wallMs));
     this.#place(id, {
       messageId: message.id,
+      sender: message.sender,
       dueMs: attemptMs === undefined ? NEVER : Math.max(nowMs + pauseMs, freeFromMs(id)),
       reportMs: reportMs === undefined ? NEVER : nowMs + Math.max(0, reportMs - wallMs),
       sizeBytes: message.sizeBytes,

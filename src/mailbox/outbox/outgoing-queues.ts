@@ -9,6 +9,7 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import type { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { type AddedTimes, domainsAt, isInDomains } from '../../mail/domains.ts';
+import { senderFilter } from '../../mail/search/sender-filter.ts';
 import { afterAttempt, domainOf, nextStepMs, type OutgoingMessage, retriedAt } from '../../mail/transit/outgoing.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import type { MailStore } from '../../store/mail-store.ts';
@@ -23,6 +24,8 @@ const HELD = 'held/';
 export interface Selection {
   readonly domain: string | null;
   readonly messageId: string | null;
+  /** The envelope sender, or its domain. */
+  readonly from?: string | undefined;
   /**
    * Only mail that users of these domains have submitted, or their rules have queued. An envelope sender can be forged,
    * and the mail of groups and forwardings would reveal where other users' mail goes.
@@ -139,7 +142,8 @@ export class OutgoingQueues {
     next: (message: OutgoingMessage, id: number) => OutgoingMessage | undefined,
   ): Promise<number> {
     const ids = await this.#select(selection);
-    for (const id of ids) {
+    for (const [index, id] of ids.entries()) {
+      if (index > 0 && index % directoryLimits.describedATurn === 0) await sleep(this.#clock, 0);
       await this.#outbox.change(id, (message) => {
         const changed = next(message, id);
         return changed === undefined || nextStepMs(changed) === undefined ? undefined : changed;
@@ -149,8 +153,10 @@ export class OutgoingQueues {
     return ids.length;
   }
 
-  async #select({ domain, messageId, ...own }: Selection): Promise<readonly number[]> {
+  async #select({ domain, messageId, from, ...own }: Selection): Promise<readonly number[]> {
+    const isSender = from === undefined ? () => true : senderFilter(from);
     const isMeant = (step: OutgoingStep): boolean =>
+      isSender(step.sender) &&
       (domain === null || step.domains.includes(canonicalDomain(domain))) &&
       (messageId === null || step.messageId === messageId.toLowerCase());
     return (await this.#stepsOf(own)).filter(([, step]) => isMeant(step)).map(([id]) => id);

@@ -10,6 +10,7 @@ import { type ChannelPace, directoryLimits } from '../../copy-api/limits.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { CopyStore } from '../committed.ts';
 import { CopyService } from '../copy-service.ts';
+import { searchHere } from './search-here.ts';
 
 export const STORAGE_GROUP = 'First Storage Group';
 export const HOSTS = ['node1', 'node2'] as const;
@@ -69,6 +70,7 @@ export class Copies {
       clock: this.#clock,
       logger: silentLogger,
       gate: () => undefined,
+      searchReader: searchHere,
       site,
     });
     const accept = (channel: Channel): void =>

@@ -7,12 +7,15 @@ import { noTracking } from '../../mail/transit/tracking.ts';
 import type { CopyStore } from '../committed.ts';
 import { copyHandlers } from '../copy-service.ts';
 import { OutgoingWork } from '../outbox/outgoing-work.ts';
+import { SearchTurns } from '../search/search-turns.ts';
+import { searchHere } from './search-here.ts';
 
 export function handlersOver(store: CopyStore): Readonly<Record<string, RpcHandler>> {
   const outgoing = () => new OutgoingWork({ store, clock: realClock, logger: silentLogger, host: 'node1' });
+  const searchTurns = new SearchTurns(realClock, searchHere);
   return handlersOf(
     copyHandlers,
     () => undefined,
-    (caller) => ({ store, caller, source: 'administrator' as const, track: noTracking, outgoing }),
+    (caller) => ({ store, caller, source: 'administrator' as const, track: noTracking, outgoing, searchTurns }),
   );
 }

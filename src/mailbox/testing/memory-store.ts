@@ -140,6 +140,10 @@ export class MemoryStore implements CopyStore {
     throw noFolders();
   }
 
+  get discovery(): never {
+    throw noFolders();
+  }
+
   get imported(): never {
     throw noFolders();
   }

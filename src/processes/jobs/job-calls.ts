@@ -3,6 +3,7 @@
  * the program was replaced without a restart, the job process is newer than its service, so keep changes compatible.
  */
 import type { hostMethods } from '../../admin/host-methods.ts';
+import type { exportSearchMethod } from '../../admin/search/search-order.ts';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
@@ -22,6 +23,7 @@ export interface Jobs {
   readonly restoreMailbox: JobFor<Transfers['restoreMailbox'], RecoveryJob>;
   readonly moveMailbox: JobFor<Transfers['moveMailbox']>;
   readonly exportMessage: JobFor<Transfers['exportMessage']>;
+  readonly exportSearch: JobFor<typeof exportSearchMethod>;
   readonly runDrill: JobFor<typeof hostMethods.runDrill>;
   /** Deleting many files would fill the service's thread pool, on which its vote is synced. */
   readonly removeFolder: Job<string, void>;

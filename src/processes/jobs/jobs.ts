@@ -5,6 +5,7 @@ import type { HostConfig } from '../../platform/config/config.ts';
 import { runMove } from '../../transfer/mailbox-moves.ts';
 import { type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
 import { exportMessage } from './export-message.ts';
+import { exportSearch } from './export-search.ts';
 import type { Jobs, ServiceNotices, ServiceRequests } from './job-calls.ts';
 import { runDrill } from './run-drill.ts';
 
@@ -39,6 +40,7 @@ export function jobsWith(ready: Promise<JobParts>): Jobs {
     }),
     moveMailbox: job(runMove),
     exportMessage: job(exportMessage),
+    exportSearch: job(exportSearch),
     runDrill: job(({ config }, request, onProgress) => runDrill(config, request, onProgress)),
     removeFolder: job((_parts, path) => removeFolder(path)),
   };

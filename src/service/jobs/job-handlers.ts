@@ -1,6 +1,7 @@
 /** The requests that a host's service passes to its job process. */
 import { resolve } from 'node:path';
 import { hostMethods } from '../../admin/host-methods.ts';
+import { exportSearchMethod } from '../../admin/search/search-order.ts';
 import { transferMethods } from '../../admin/transfer-methods.ts';
 import { isProblem } from '../../base/problem.ts';
 import { handler } from '../../base/wire/method.ts';
@@ -38,6 +39,13 @@ export function jobHandlers(parts: Parts): readonly RequestHandler[] {
       jobs.run('exportMessage', request, {
         action: 'export the message',
         advice: `Delete ${request.path} if it was created, and run the command again`,
+      }),
+    ),
+    handler(exportSearchMethod, (request, { onProgress }: Call) =>
+      jobs.run('exportSearch', request, {
+        action: 'export the matches',
+        advice: `Run the command again: it replaces ${resolve(request.path)}.unfinished`,
+        onProgress,
       }),
     ),
     handler(hostMethods.runDrill, (request, { onProgress }: Call) =>

@@ -71,6 +71,7 @@ class Organisation {
       track: noTracking,
       outgoing: assert.fail as () => never,
       source: 'administrator' as const,
+      searchTurns: undefined as never,
     };
     const response = await settingsHandlers.find((each) => each.method === method)?.carryOut(request, served);
     if (this.fails()) throw away;

@@ -95,6 +95,16 @@ test('shell: a question at a terminal: no means that nothing is done, -Force and
   await assert.rejects(shell([...move, '-Confirm']), { code: 'CannotAsk' });
 });
 
+test('shell: Search-Mailbox at a terminal: only a deletion is confirmed', async () => {
+  const no = async (question: string) => {
+    assert.equal(question, 'Delete the messages that match Subject "invoice" in all mailboxes? [y/N] ');
+    return false;
+  };
+  const search = ['Search-Mailbox', '-Subject', 'invoice', '-Data', root];
+  await assert.rejects(shell(search, no), { code: 'ClusterNotFound' });
+  assert.equal((await shell([...search, '-DeleteContent'], no)).error, 'Nothing was done.\n');
+});
+
 test('shell: what cannot be understood: the nearest is named', async () => {
   await assert.rejects(shell(['dmeo']), { code: 'CommandUnknown', message: /Did you mean demo\?/ });
   await assert.rejects(shell(['Get-Mailbx']), /Did you mean Get-Mailbox/);

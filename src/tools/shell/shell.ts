@@ -116,7 +116,8 @@ async function declined(command: Command, given: ParsedArguments, streams: Shell
   const { change } = command;
   const { WhatIf: whatIf, Force: force } = given.parameters;
   if (change === undefined || whatIf === true || force === true) return false;
-  const wanted = given.confirm ?? (change.asks && streams.ask !== undefined);
+  const asks = change.asks && (change.asksOnlyWith === undefined || given.parameters[change.asksOnlyWith] === true);
+  const wanted = given.confirm ?? (asks && streams.ask !== undefined);
   if (!wanted) return false;
   if (streams.ask === undefined) {
     throw new Problem('CannotAsk', `Cannot run ${command.name}: -Confirm needs a terminal. Leave it out.`);

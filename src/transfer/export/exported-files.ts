@@ -16,7 +16,7 @@ export function writeExportedFiles(target: string, files: readonly ExportedFile[
 }
 
 /** Users choose these names, so none may lead out of its directory. A changed name gets a mark to stay unique. */
-function fileName(name: string): string {
+export function fileName(name: string): string {
   const plain = name.replace(/^\.|[/\\\p{Cc}]/gu, '_');
   if (plain === name && Buffer.byteLength(name) <= MAX_NAME_BYTES) return name;
   const ending = extname(plain).slice(0, 16);

@@ -16,6 +16,7 @@ const keywords: readonly (readonly [command: RegExp, words: string])[] = [
   [/DistributionGroup/, 'mailing list'],
   [/SendConnector$/, 'relay smarthost outbound outgoing'],
   [/MessageTrackingLog$/, 'trace delivery bounce'],
+  [/^Search-Mailbox$/, 'phishing malware recall purge remove ediscovery'],
   [/DnsRecord$|^Test-Domain$/, 'mx spf dkim dmarc'],
   [/Certificate$/, "tls ssl let's encrypt"],
   [/^Move-ClusteredMailboxServer$/, 'switchover failover'],

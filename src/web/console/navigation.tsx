@@ -13,6 +13,7 @@ import { HistoryPage } from './pages/history.tsx';
 import { InternetPage } from './pages/internet.tsx';
 import { ConnectorsPage, QueuePage, QueuesPage, SpamPage } from './pages/mail-flow.tsx';
 import { MailPolicyPage } from './pages/mail-policy.tsx';
+import { MailSearchPage } from './pages/mail-search.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 import { CopiesPage, StorageGroupPage, StoragePage } from './pages/storage.tsx';
 import { TrackingPage } from './pages/tracking.tsx';
@@ -31,6 +32,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   groups: [GroupsPage, GroupPage],
   domains: [DomainsPage, DomainPage],
   tracking: [TrackingPage],
+  search: [MailSearchPage],
   queues: [QueuesPage, QueuePage],
   connectors: [ConnectorsPage],
   policy: [MailPolicyPage],
@@ -56,6 +58,7 @@ const menu: MenuSections = {
   ],
   'Mail flow': [
     ['tracking', 'Message tracking', 'search'],
+    ['search', 'Find and delete', 'mail'],
     ['queues', 'Queues', 'tray'],
     ['connectors', 'Connectors', 'send'],
     ['policy', 'Mail policy', 'check'],
@@ -83,6 +86,7 @@ const forDomains = new Set([
   'groups',
   'domains',
   'tracking',
+  'search',
   'queues',
   'policy',
   'audit',

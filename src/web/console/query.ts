@@ -22,12 +22,13 @@ export interface QueryOptions {
   readonly everyMs?: number;
   /** Does not run. */
   readonly isOff?: boolean;
+  readonly onProgress?: (line: string) => void;
 }
 
 export function useQuery(
   command: string,
   parameters: Given = {},
-  { everyMs, isOff = false }: QueryOptions = {},
+  { everyMs, isOff = false, onProgress }: QueryOptions = {},
 ): Query {
   const { server, pageLoad } = useSession();
   const [round, setRound] = useState(0);
@@ -42,7 +43,7 @@ export function useQuery(
     const { signal } = ending;
     const shared = sharedLoad(last.current, { pageLoad, round });
     last.current = { pageLoad, round };
-    server.run(command, parameters, { signal, pageLoad: shared }).then(
+    server.run(command, parameters, { signal, pageLoad: shared, ...(onProgress && { onProgress }) }).then(
       (answer) => signal.aborted || setResult({ run, answer }),
       (error: unknown) => signal.aborted || setResult({ run, fault: errorMessageOf(error) }),
     );

@@ -4,9 +4,10 @@ import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { resultSize } from '../../schemas.ts';
+import { senderOrDomain } from '../../search-parameters.ts';
 import { askFirst } from '../../truncated-list.ts';
 import { messageIdentity, queueIdentity } from '../mailflow-parameters.ts';
-import { listMessages, messageColumns, messageNotFound, messageRow } from '../outgoing-mail.ts';
+import { bySender, listMessages, messageColumns, messageNotFound, messageRow } from '../outgoing-mail.ts';
 
 export const getMessage = declareCommand({
   name: 'Get-Message',
@@ -16,8 +17,10 @@ export const getMessage = declareCommand({
     z.strictObject({
       Identity: messageIdentity.optional(),
       Queue: queueIdentity.describe('Only mail for this domain.').optional(),
+      Sender: senderOrDomain('Only mail from this envelope sender, or from this domain.'),
       ResultSize: resultSize('The maximum number of messages.', adminLimits.maxRecoverableItems),
     }),
+  aliases: { From: 'Sender' },
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
   columns: messageColumns,
@@ -25,8 +28,9 @@ export const getMessage = declareCommand({
   examples: [
     { line: 'Get-Message -Queue example.org -Format List', what: 'Shows the details of the mail for one domain.' },
   ],
-  handler: async (context, { Identity: messageId = null, Queue: domain = null, ResultSize: limit }) => {
-    const ask = (count: number) => listMessages(context, { messageId, domain }, count);
+  handler: async (context, { Identity: messageId = null, Queue: domain = null, Sender: sender, ResultSize: limit }) => {
+    const selection = { messageId, domain, ...(await bySender(context, sender)) };
+    const ask = (count: number) => listMessages(context, selection, count);
     const messages = await askFirst(context, ask, { what: 'messages', limit });
     if (messageId !== null && messages.length === 0) throw messageNotFound(messageId);
     return messages.map(messageRow);

@@ -1,29 +1,51 @@
-/** Remove-Message: deletes a queued outgoing message. */
+/** Remove-Message: deletes a queued outgoing message, or all those of a sender. */
 import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
+import { senderOrDomain } from '../../search-parameters.ts';
 import { messageIdentity } from '../mailflow-parameters.ts';
-import { changeMessages } from '../outgoing-mail.ts';
+import { bySender, changeMessages } from '../outgoing-mail.ts';
 
 export const removeMessage = declareCommand({
   name: 'Remove-Message',
-  synopsis: 'Deletes an outgoing message from the queue.',
+  synopsis: 'Deletes outgoing messages from the queue, by id or by sender.',
   description:
     'Cancels delivery to all remaining recipients, and sends the sender a bounce (NDR). A message that is being sent right now may still arrive.',
   parameters: () =>
     z.strictObject({
-      Identity: messageIdentity,
+      Identity: messageIdentity.optional(),
+      Sender: senderOrDomain('Deletes all queued mail from this envelope sender, or from this domain.'),
       WithNDR: z.boolean().default(true).describe('Whether the sender gets a bounce (NDR).'),
     }),
+  aliases: { From: 'Sender' },
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
-  change: { asks: true, describe: ({ Identity: identity }) => `Remove message ${identity}` },
+  change: { asks: true, describe: ({ Identity: identity, Sender: sender }) => `Remove ${selected(identity, sender)}` },
+  columns: [{ name: 'Removed', type: 'number', description: 'With -Sender: how many messages were deleted.' }],
   examples: [
     {
       line: 'Remove-Message 0123456789abcdef0123456789abcdef -WithNDR:false',
       what: 'Deletes it without a bounce.',
     },
+    {
+      line: 'Remove-Message -Sender anna@example.test -WithNDR:false',
+      what: 'Deletes the spam that a compromised account has queued.',
+    },
   ],
-  handler: async (context, { Identity: messageId, WithNDR: isReturned }) => {
-    await changeMessages(context, { domain: null, messageId }, isReturned ? 'return' : 'remove');
+  handler: async (context, { Identity: messageId, Sender: sender, WithNDR: isReturned }) => {
+    mustSelect(messageId ?? sender);
+    const selection = { domain: null, messageId: messageId ?? null, ...(await bySender(context, sender)) };
+    const removed = await changeMessages(context, selection, isReturned ? 'return' : 'remove');
+    return sender === undefined ? [] : [{ Removed: removed }];
   },
 });
+
+function selected(messageId: string | undefined, sender: string | undefined): string {
+  mustSelect(messageId ?? sender);
+  return messageId === undefined ? `all queued messages from ${sender}` : `message ${messageId}`;
+}
+
+function mustSelect(selector: string | undefined): void {
+  if (selector === undefined)
+    throw new Problem('ParameterInvalid', 'Cannot remove messages: none is selected. Give -Identity or -Sender.');
+}

@@ -25,6 +25,7 @@ export function QueuesPage() {
     <>
       <PageHead title="Queues" about="Mail that is waiting for delivery, by destination.">
         <TaskButton task={tasks.retryQueue()} />
+        <TaskButton task={tasks.deleteBySender()} />
         <RefreshButton />
       </PageHead>
       <List

@@ -48,7 +48,7 @@ export function useLogSearch({ command, fields, period }: LogSpec, place: Route)
 }
 
 /** The fields hold the browser's local time. A time that cannot be read is left for the server to reject. */
-function inUtc(typed: Typed, names: readonly string[]): Given {
+export function inUtc(typed: Typed, names: readonly string[]): Given {
   return Object.fromEntries(
     names.flatMap((name) => {
       const text = typed[name] ?? '';

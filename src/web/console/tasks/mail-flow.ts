@@ -49,6 +49,17 @@ export const deleteMessage = (message: Row): Task => ({
   done: 'Message deleted.',
 });
 
+export const deleteBySender = (): Task => ({
+  label: 'Delete by sender',
+  intro:
+    'Deletes all outgoing mail that is queued from one address or domain, such as the spam of a compromised account.',
+  command: 'Remove-Message',
+  fields: [{ name: 'Sender', isRequired: true }, { name: 'WithNDR' }],
+  submit: 'Delete',
+  isDestructive: true,
+  done: (row) => `Messages deleted: ${Number(row['Removed'])}.`,
+});
+
 const connectorFields: readonly FieldSpec[] = [
   { name: 'AddressSpaces', help: '* for all domains, or a list such as example.org, *.example.net.', isRequired: true },
   { name: 'SmartHosts', help: 'As host:port. Leave it empty to deliver directly by MX lookup.', cleared: 'none' },

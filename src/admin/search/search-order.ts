@@ -1,0 +1,52 @@
+/** A search and its result as plain data, because one that exports runs in a host's job process. */
+import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
+import { type Checked, defineMethod } from '../../base/wire/method.ts';
+import { count } from '../../base/wire/schemas.ts';
+import { criteriaSchema } from '../../copy-api/search-methods.ts';
+import { longCall } from '../host-methods.ts';
+
+const [text, texts] = [v.string(), v.array(v.string())];
+
+const order = v.object({
+  storageGroups: texts,
+  /** Absent: all mailboxes. */
+  only: v.optional(v.object({ guid: text, storageGroup: text })),
+  criteria: criteriaSchema,
+  deletes: v.boolean(),
+  maxRows: count,
+});
+export type SearchOrder = Checked<typeof order>;
+
+const mailboxResult = v.object({
+  guid: text,
+  address: text,
+  storageGroup: text,
+  isRemoved: v.boolean(),
+  found: count,
+  sizeBytes: count,
+  /** Matches that are deleted items, including those that this search has deleted. */
+  recoverable: count,
+  deleted: count,
+  folders: texts,
+  senders: texts,
+  subjects: texts,
+  error: v.nullable(text),
+});
+export type MailboxResult = v.InferOutput<typeof mailboxResult>;
+
+const result = v.object({
+  /** Those with an error come first, so that `maxRows` does not hide them. */
+  mailboxes: v.array(mailboxResult),
+  total: v.object({ searched: count, rows: count, found: count, deleted: count }),
+  failedGroups: v.array(v.object({ storageGroup: text, reason: text })),
+});
+export type SearchResult = Checked<typeof result>;
+
+/** `path` must be new or an empty folder. */
+export const exportSearchMethod = defineMethod('export-search', {
+  ...longCall,
+  level: neededLevel.mailboxSearch,
+  request: v.object({ order, path: text }),
+  response: result,
+});

@@ -1,0 +1,86 @@
+/** The requests of Search-Mailbox. A copy keeps no state between them, and each may be repeated after a failover. */
+import * as v from 'valibot';
+import { neededLevel } from '../base/format-levels.ts';
+import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';
+import { count, list, text } from '../base/wire/schemas.ts';
+import { byCommands, byNodes, mailboxGuid as guid } from './copy-protocol.ts';
+import { searchLimits as limits } from './limits.ts';
+
+const criterion = v.optional(v.pipe(text(limits.criterionCharacters), v.minLength(1)));
+
+/** A message must meet all that are given. */
+export const criteriaSchema = v.strictObject({
+  from: criterion,
+  subject: criterion,
+  messageId: criterion,
+  text: criterion,
+  startMs: v.optional(v.number()),
+  endMs: v.optional(v.number()),
+});
+export type Criteria = Checked<typeof criteriaSchema>;
+
+/** The folders of a mailbox that remain to be searched, and the position in the first. */
+const cursor = v.nullable(v.strictObject({ folderIds: v.array(count), afterUid: count }));
+export type Cursor = Checked<typeof cursor>;
+
+const match = v.object({
+  folderId: count,
+  folderName: v.string(),
+  uid: count,
+  sizeBytes: count,
+  isDeleted: v.boolean(),
+  from: v.string(),
+  subject: v.string(),
+});
+export type Match = Checked<typeof match>;
+
+/** The storage group to ask instead, because of a move. */
+const elsewhere = v.optional(v.string());
+
+const mailboxMatches = v.object({
+  guid,
+  address: v.string(),
+  isRemoved: v.boolean(),
+  elsewhere,
+  matches: v.array(match),
+  unreadable: count,
+});
+export type MailboxMatches = Checked<typeof mailboxMatches>;
+
+/** Hides the mailboxes of other domains, and all removed ones. */
+const domains = v.optional(v.array(v.string()));
+const searching = { ...byCommands, timeoutMs: limits.timeoutMs, level: neededLevel.mailboxSearch };
+
+export const searchMethods = {
+  /** Includes mailboxes that have moved away, which the list of their new storage group may have missed. */
+  list: defineMethod('search-list', {
+    ...searching,
+    request: v.strictObject({ afterId: count, domains }),
+    response: v.object({ mailboxes: v.array(v.object({ guid, elsewhere })), nextId: v.nullable(count) }),
+  }),
+  /** `finished` counts the leading `guids` that are done. A cursor belongs to the first mailbox that is not. */
+  find: defineMethod('search-find', {
+    ...searching,
+    request: v.strictObject({ guids: list(guid, limits.pageMailboxes), cursor, criteria: criteriaSchema, domains }),
+    response: v.object({ mailboxes: v.array(mailboxMatches), finished: count, cursor }),
+  }),
+  /** The response has an entry for each of `folders`. */
+  remove: defineMethod('search-remove', {
+    ...searching,
+    request: v.strictObject({
+      folders: list(
+        v.strictObject({ guid, folderId: count, uids: list(count, limits.pageMatches) }),
+        limits.pageMatches,
+      ),
+      domains,
+    }),
+    response: v.array(v.object({ deleted: count, hasNoRetention: v.boolean(), elsewhere })),
+  }),
+  /** A piece of a message or deleted item. */
+  read: defineMethod('search-read', {
+    ...searching,
+    callers: byNodes.callers,
+    request: v.strictObject({ guid, folderId: count, uid: count, start: count }),
+    response: BYTES,
+  }),
+};

@@ -1,0 +1,94 @@
+/** One page of a search through mailboxes, bounded in time and size. Its cursor is valid on every copy. */
+import { runInTurns } from '../../base/async/turns.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
+import { searchLimits as limits } from '../../copy-api/limits.ts';
+import type { Cursor, MailboxMatches, Match, searchMethods } from '../../copy-api/search-methods.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import type { Discovery, Item, SearchedMailbox } from '../../store/discovery/discovery.ts';
+import { ItemMatcher } from './item-matcher.ts';
+import type { SearchTurns } from './search-turns.ts';
+
+type FindRequest = RequestOf<typeof searchMethods.find>;
+
+interface Found {
+  readonly matches: Match[];
+  unreadable: number;
+}
+
+/** A removed mailbox may belong to the domain's previous owner. */
+export function isVisible(mailbox: SearchedMailbox, domains: readonly string[] | undefined): boolean {
+  if (domains === undefined) return true;
+  return isInDomains(domains, mailbox.address) && (!mailbox.isRemoved || mailbox.elsewhere !== undefined);
+}
+
+export class SearchPage {
+  readonly #discovery: Discovery;
+  readonly #request: FindRequest;
+  readonly #step: () => Promise<void>;
+  readonly #matcher: ItemMatcher;
+  readonly #isFull: () => boolean;
+  #matches = 0;
+
+  constructor(discovery: Discovery, turns: SearchTurns, request: FindRequest) {
+    this.#discovery = discovery;
+    this.#request = request;
+    this.#step = turns.begin(discovery);
+    this.#matcher = new ItemMatcher({ discovery, step: this.#step, reader: turns.reader }, request.criteria);
+    const endMs = turns.clock.monotonicMs() + limits.pageMs;
+    this.#isFull = () => this.#matches >= limits.pageMatches || turns.clock.monotonicMs() >= endMs;
+  }
+
+  async find(): Promise<ResponseOf<typeof searchMethods.find>> {
+    const { guids, domains } = this.#request;
+    const mailboxes: MailboxMatches[] = [];
+    for (const [finished, guid] of guids.entries()) {
+      await this.#step();
+      const mailbox = this.#discovery.mailbox(guid);
+      if (mailbox === undefined || !isVisible(mailbox, domains)) continue;
+      const { id, address, isRemoved, elsewhere } = mailbox;
+      const found: Found = { matches: [], unreadable: 0 };
+      const start = finished === 0 ? this.#request.cursor : null;
+      const cursor = elsewhere === undefined ? await this.#searchMailbox(id, start, found) : null;
+      if (elsewhere !== undefined || found.matches.length + found.unreadable > 0)
+        mailboxes.push({ guid, address, isRemoved, elsewhere, ...found });
+      if (cursor !== null) return { mailboxes, finished, cursor };
+    }
+    return { mailboxes, finished: guids.length, cursor: null };
+  }
+
+  async #searchMailbox(mailboxId: number, start: Cursor, found: Found): Promise<Cursor> {
+    const folderIds = start?.folderIds ?? (await runInTurns(this.#discovery.folderIds(mailboxId), this.#step));
+    for (const [index, folderId] of folderIds.entries()) {
+      await this.#matcher.enter(this.#discovery.folder(mailboxId, folderId));
+      for (const item of this.#items(mailboxId, folderId, index === 0 ? (start?.afterUid ?? 0) : 0)) {
+        await this.#test(item, found);
+        if (this.#isFull()) return { folderIds: folderIds.slice(index), afterUid: item.uid };
+        await this.#step();
+      }
+    }
+    return null;
+  }
+
+  *#items(mailboxId: number, folderId: number, afterUid: number): Generator<Item> {
+    for (let after: number | undefined = afterUid; after !== undefined; ) {
+      const items = this.#discovery.items(mailboxId, folderId, after, limits.rowsPerRead);
+      yield* items;
+      after = items[limits.rowsPerRead - 1]?.uid;
+    }
+  }
+
+  async #test(item: Item, found: Found): Promise<void> {
+    try {
+      const match = await this.#matcher.match(item);
+      if (match === undefined) return;
+      found.matches.push(match);
+      this.#matches += 1;
+    } catch (error) {
+      // The item has been purged since its row was read.
+      if (isProblem(error, 'BodyNotFound')) return;
+      if (!isProblem(error, 'BodyDamaged') && !isProblem(error, 'SearchFailed')) throw error;
+      found.unreadable += 1;
+    }
+  }
+}

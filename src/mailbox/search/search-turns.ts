@@ -1,0 +1,34 @@
+/** Shares the serving thread. However many administrators' searches run, they use the time of one busy session. */
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Discovery } from '../../store/discovery/discovery.ts';
+import type { SearchReader } from '../account/large-message-search.ts';
+import { accountLimits } from '../account/limits.ts';
+import { SessionScheduler } from '../account/session-scheduler.ts';
+import { TimeSlice } from '../account/time-slice.ts';
+
+/** Searches queue as one user, under an id that no mailbox has. */
+export const SEARCH_USER_ID = 0;
+
+export class SearchTurns {
+  readonly clock: Clock;
+  /** Without one, large messages are read on the serving thread. */
+  readonly reader: SearchReader | undefined;
+  readonly #scheduler: SessionScheduler;
+
+  constructor(clock: Clock, reader?: SearchReader) {
+    this.clock = clock;
+    this.reader = reader;
+    this.#scheduler = new SessionScheduler({ clock, sliceMs: accountLimits.sliceMs, yieldTurn: () => sleep(clock, 0) });
+  }
+
+  /** Returns the function that one request calls between small steps of work. It throws Problem('NotActive'). */
+  begin(discovery: Discovery): () => Promise<void> {
+    const slice = new TimeSlice(this.clock, this.#scheduler, SEARCH_USER_ID);
+    slice.begin();
+    return async () => {
+      if (!slice.isOver()) return;
+      await slice.step();
+      await discovery.mustBeActive();
+    };
+  }
+}

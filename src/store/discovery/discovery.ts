@@ -1,0 +1,120 @@
+/**
+ * The store's part of Search-Mailbox. A deleted item keeps its folder id and UID, so one cursor covers messages and
+ * deleted items, and a message that is deleted during a search is seen exactly once.
+ */
+import type { Steps } from '../../base/async/turns.ts';
+import { MAX_UID } from '../../mail/limits.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import type { Database } from '../database/database.ts';
+import { wholeRow } from '../database/row-sum.ts';
+import { runsOf } from '../database/uid-ranges.ts';
+import { DISCOVERY_INDEX_ROWS } from '../limits.ts';
+import type { Folder, Mailbox, MailStore } from '../mail-store.ts';
+import type { DeletedItem } from '../mailbox-state.ts';
+import { deletedItemOf } from '../mailbox-state-queries.ts';
+import { planRemoval } from '../messages/plan-messages.ts';
+import type { StoredMessages } from '../messages/stored-messages.ts';
+import { isRemoved, mailboxOf } from '../recipients/mailbox-rows.ts';
+
+export interface SearchedMailbox extends Mailbox {
+  readonly isRemoved: boolean;
+  /** The storage group to which it has moved, or from which it has not yet fully arrived. */
+  readonly elsewhere: string | undefined;
+}
+
+export interface Item extends Omit<DeletedItem, 'removedMs'> {
+  readonly isDeleted: boolean;
+}
+
+const MAILBOXES = `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id > ? ORDER BY id LIMIT +?`;
+/** The plus sign keeps SQLite on the primary key. */
+const DELETED_ITEMS = `SELECT ${wholeRow('retained')} FROM retained
+  WHERE +mailbox = ? AND folder = ? AND uid > ? ORDER BY uid LIMIT +?`;
+const FOLDERS_OF_DELETED = `SELECT max(removed_ms), folder FROM (SELECT removed_ms, folder FROM retained
+  WHERE mailbox = ? AND (removed_ms, folder) > (?, ?) ORDER BY removed_ms, folder LIMIT ${DISCOVERY_INDEX_ROWS})
+  GROUP BY folder ORDER BY 1, 2`;
+
+export class Discovery {
+  readonly stored: StoredMessages;
+  readonly searchTexts: MailStore['searchTexts'];
+  readonly #port: ChangePort;
+  readonly #rows: Database['rows'];
+  readonly #sql: Readonly<Record<'mailboxes' | 'items' | 'folders', ReturnType<Database['prepareLater']>>>;
+
+  constructor(port: ChangePort, database: Database, store: Pick<Discovery, 'stored' | 'searchTexts'>) {
+    this.stored = store.stored;
+    this.searchTexts = (folderId, queries) => store.searchTexts(folderId, queries);
+    this.#port = port;
+    this.#rows = database.rows;
+    this.#sql = {
+      mailboxes: database.prepareLater(MAILBOXES),
+      items: database.prepareLater(DELETED_ITEMS),
+      folders: database.prepareLater(FOLDERS_OF_DELETED),
+    };
+  }
+
+  /** Call this after every wait, because the database may have been closed. Problem('NotActive') */
+  mustBeActive(): Promise<void> {
+    return this.#port.change(() => undefined);
+  }
+
+  /** Includes groups, and mailboxes that were removed or have moved. */
+  mailboxes(afterId: number, limit: number): readonly SearchedMailbox[] {
+    const rows = this.#rows.all('mailbox', this.#sql.mailboxes(), afterId, limit);
+    return rows.map((row) => this.#located(mailboxOf(row), isRemoved(row)));
+  }
+
+  mailbox(guid: string): SearchedMailbox | undefined {
+    const found = this.#port.state().queries.mailboxByGuid(guid);
+    return found && this.#located(found.mailbox, found.isRemoved);
+  }
+
+  folder(mailboxId: number, folderId: number): Folder | undefined {
+    const folder = this.#port.state().queries.folderById(folderId);
+    return folder?.mailboxId === mailboxId ? folder : undefined;
+  }
+
+  /** The folders with messages or deleted items, including folders that no longer exist. */
+  *folderIds(mailboxId: number): Steps<number[]> {
+    const folders = this.#port.state().queries.folders(mailboxId);
+    const ids = new Set(folders.filter(({ messageCount }) => messageCount > 0).map(({ id }) => id));
+    for (let after: readonly number[] | undefined = [Number.MIN_SAFE_INTEGER, 0]; after !== undefined; ) {
+      const rows = this.#sql.folders().all(mailboxId, ...after) as unknown as readonly (readonly [number, number])[];
+      for (const [, folderId] of rows) ids.add(folderId);
+      after = rows.at(-1);
+      yield;
+    }
+    return [...ids];
+  }
+
+  /** Ordered by UID. */
+  items(mailboxId: number, folderId: number, afterUid: number, limit: number): readonly Item[] {
+    const deleted = this.#rows.all('retained', this.#sql.items(), mailboxId, folderId, afterUid, limit);
+    const items: Item[] = deleted.map((row) => ({ ...deletedItemOf(row), isDeleted: true }));
+    const folder = this.folder(mailboxId, folderId);
+    if (folder === undefined) return items;
+    for (const row of this.#port.state().queries.messages(folderId, afterUid + 1, MAX_UID, limit))
+      items.push({ ...row, folderId, folderName: folder.name, isDeleted: false });
+    return items.sort((one, other) => one.uid - other.uid).slice(0, limit);
+  }
+
+  /**
+   * Makes deleted items of the messages with these ascending UIDs, unless the mailbox would not keep them. `deleted`
+   * counts those that are deleted items afterwards, so a request that is repeated after a failover has the same result.
+   */
+  remove(mailboxId: number, folderId: number, uids: readonly number[]) {
+    return this.#port.change((state) => {
+      const folder = state.queries.mailboxById(mailboxId) && this.folder(mailboxId, folderId);
+      const present = uids.filter((uid) => state.queries.message(folderId, uid) !== undefined);
+      const fact = folder && present.length > 0 ? planRemoval(state, folder, runsOf(present)) : undefined;
+      if (fact?.type === 'MessagesRetained') this.#port.record([fact]);
+      const deleted = uids.filter((uid) => state.mailboxState.deletedItem(mailboxId, folderId, uid) !== undefined);
+      return { deleted: deleted.length, hasNoRetention: fact?.type === 'MessagesExpunged' };
+    });
+  }
+
+  #located(mailbox: Mailbox, wasRemoved: boolean): SearchedMailbox {
+    const elsewhere = wasRemoved ? this.#port.state().queries.recipients.moveOf(mailbox.id).storageGroup : undefined;
+    return { ...mailbox, isRemoved: wasRemoved, elsewhere };
+  }
+}
