@@ -23,6 +23,8 @@ const history = Array.from({ length: 60 }, (_, minute) => minute).reduce((known,
   const [isTaken, wave] = [minute === 41, Math.sin(minute / 7) + Math.sin(minute / 2.3) / 3];
   const reading = {
     messages: 42 + 14 * wave,
+    sent: 11 + 4 * wave,
+    rejected: 6 - 2 * wave,
     replyMs: isTaken ? 190 : 11 + wave,
     commitMs: isTaken ? 21 : 4 + wave / 2,
     waiting: isTaken ? 23 : 0,

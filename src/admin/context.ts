@@ -149,6 +149,9 @@ export interface FrontEndTraffic {
   readonly logins: Readonly<Record<'right' | 'wrong' | 'unavailable', number>>;
   /** By the reply to the sender. `unanswered` messages got none, so the sender retries. */
   readonly messages: Readonly<Record<'accepted' | 'deferred' | 'refused' | 'unanswered', number>>;
+  /** Transfers that another server accepted, and permanent refusals at any SMTP command. Earlier versions omit both. */
+  readonly sent?: number;
+  readonly rejected?: number;
   /** A cumulative histogram of the time from a message's last byte to its reply. */
   readonly replyTimes: {
     readonly upTo: readonly (readonly [seconds: number, count: number])[];

@@ -33,6 +33,8 @@ const knownHistory: History = Array.from({ length: 55 }, (_, minute) => minute)
   .reduce((known, minute) => {
     const reading = {
       messages: minute,
+      sent: minute / 2,
+      rejected: minute % 5,
       replyMs: 12.5,
       commitMs: 4.5,
       waiting: 0,

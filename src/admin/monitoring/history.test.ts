@@ -19,6 +19,8 @@ import {
 const START_MS = Date.UTC(2026, 0, 1);
 const reading: Reading = {
   messages: 6,
+  sent: 2,
+  rejected: 1,
   replyMs: 10,
   commitMs: 4,
   waiting: 0,
@@ -67,8 +69,8 @@ test('history: readings: what hubs counted since the last picture, also when one
   });
   const reader = new OverviewSampler();
   assert.equal(reader.read(seen(0, { hub1: 100, hub2: 50 })).messages, null);
-  const { messages, replyMs, waiting } = reader.read(seen(2, { hub1: 110, hub2: 4 }));
-  assert.deepEqual([messages, waiting], [7, 4]);
+  const { messages, sent, rejected, replyMs, waiting } = reader.read(seen(2, { hub1: 110, hub2: 4 }));
+  assert.deepEqual([messages, sent, rejected, waiting], [7, 3.5, 14, 4]);
   assert.ok(Math.abs((replyMs ?? 0) - 20) < 1e-9);
   assert.equal(reader.read(seen(3, { hub1: 110, hub2: 4 })).messages, 0);
 });
@@ -79,6 +81,8 @@ function trafficOf(accepted: number) {
     sessions: 0,
     logins: { right: 0, wrong: 0, unavailable: 0 },
     messages: { accepted, ...none },
+    sent: accepted / 2,
+    rejected: accepted * 2,
     replyTimes: { upTo: [], sumSeconds: accepted / 50 },
     queues: [{ storageGroup: 'First', messages: 2, bytes: 1, dumpsterMessages: 0, dumpsterBytes: 0 }],
   };

@@ -14,6 +14,8 @@ import type { ClusterOverview } from './cluster-overview.ts';
 const measures = {
   /** A minute, by all hubs. */
   messages: 'mean',
+  sent: 'mean',
+  rejected: 'mean',
   /** From the last byte of a message to its reply. */
   replyMs: 'mean',
   /** Until a change is on every disk that counts. */
@@ -48,7 +50,9 @@ const pointSchema = v.object({
   values: v.object({
     messages: value,
     replyMs: value,
-    /** This, outgoing mail and free memory: not in the file of an earlier version. */
+    /** The optional ones are not in the file of an earlier version. */
+    sent: v.optional(value, null),
+    rejected: v.optional(value, null),
     commitMs: v.optional(value, null),
     waiting: value,
     outgoing: v.optional(value, null),
@@ -132,6 +136,8 @@ function joined({ values, count }: HistoryPoint, reading: Reading): Reading {
 /** What the front ends have counted since their processes began. */
 interface Counted {
   readonly messages: number;
+  readonly sent: number;
+  readonly rejected: number;
   readonly replies: number;
   readonly replySeconds: number;
 }
@@ -157,8 +163,12 @@ export class OverviewSampler {
     const traffic = picture.hosts.flatMap(({ doors: frontEnds }) =>
       frontEnds.flatMap((frontEnd) => frontEnd.traffic ?? []),
     );
+    const perMinute = (name: keyof Counted): number | null =>
+      grown.length === 0 || minutes <= 0 ? null : sum(grown.map((each) => each[name])) / minutes;
     return {
-      messages: grown.length === 0 || minutes <= 0 ? null : sum(grown.map((each) => each.messages)) / minutes,
+      messages: perMinute('messages'),
+      sent: perMinute('sent'),
+      rejected: perMinute('rejected'),
       replyMs: replies === 0 ? null : (1_000 * sum(grown.map((each) => each.replySeconds))) / replies,
       commitMs: this.#readCommits(picture),
       waiting:
@@ -199,9 +209,11 @@ function countedIn({ hosts }: ClusterOverview): ReadonlyMap<string, Counted> {
     hosts.flatMap(({ name, doors: frontEnds }) => {
       const traffic = frontEnds.find(({ role }) => role === 'hub')?.traffic;
       if (traffic === undefined || traffic === null) return [];
-      const { messages, replyTimes } = traffic;
+      const { messages, replyTimes, sent = 0, rejected = messages.refused } = traffic;
       const counted = {
         messages: messages.accepted,
+        sent,
+        rejected,
         replies: sum(Object.values(messages)),
         replySeconds: replyTimes.sumSeconds,
       };
@@ -212,9 +224,17 @@ function countedIn({ hosts }: ClusterOverview): ReadonlyMap<string, Counted> {
 
 /** A restarted process counts from zero. */
 function increase(before: Counted, now: Counted): Counted {
-  if (now.replies < before.replies) return now;
+  if (
+    now.replies < before.replies ||
+    now.messages < before.messages ||
+    now.sent < before.sent ||
+    now.rejected < before.rejected
+  )
+    return now;
   return {
     messages: now.messages - before.messages,
+    sent: now.sent - before.sent,
+    rejected: now.rejected - before.rejected,
     replies: now.replies - before.replies,
     replySeconds: now.replySeconds - before.replySeconds,
   };

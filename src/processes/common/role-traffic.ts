@@ -1,6 +1,7 @@
 /** A front end's traffic counters for monitoring. Their size does not depend on the traffic. */
 import type { FrontEndTraffic } from '../../admin/context.ts';
 import type { LoginResult } from '../../directory/login/authentication.ts';
+import type { Track } from '../../mail/transit/tracking.ts';
 import type { HubStatus } from '../../transport/hub-core.ts';
 import type { Verdict } from '../../transport/reception/acceptance.ts';
 
@@ -17,6 +18,8 @@ export class RoleTraffic {
   /** The number of replies within each bound of `REPLY_SECONDS`. */
   readonly #replies = REPLY_SECONDS.map(() => 0);
   #sumSeconds = 0;
+  #sent = 0;
+  #rejected = 0;
 
   loggedIn(outcome: LoginResult['outcome']): void {
     this.#logins[outcome === 'ok' ? 'right' : outcome] += 1;
@@ -29,12 +32,26 @@ export class RoleTraffic {
     for (const [index, bound] of REPLY_SECONDS.entries()) if (seconds <= bound) this.#replies[index]! += 1;
   }
 
+  sent(): void {
+    this.#sent += 1;
+  }
+
+  /** Most mail is rejected before DATA, which `answered` never sees. The events exist even while tracking is off. */
+  countingRejections(track: Track): Track {
+    return (event) => {
+      if (event.kind === 'REJECT') this.#rejected += 1;
+      track(event);
+    };
+  }
+
   report(): FrontEndTraffic {
     const { queues, otherHubs } = this.hub();
     return {
       sessions: this.sessions(),
       logins: { ...this.#logins },
       messages: { ...this.#messages },
+      sent: this.#sent,
+      rejected: this.#rejected,
       replyTimes: {
         upTo: REPLY_SECONDS.map((bound, index) => [bound, this.#replies[index] ?? 0] as const),
         sumSeconds: this.#sumSeconds,

@@ -41,6 +41,7 @@ test('shell: Get-Command and Get-Help: answered without a cluster', async () => 
       'New-Mailbox',
       'Remove-Mailbox',
       'Restore-Mailbox',
+      'Search-Mailbox',
       'Set-Mailbox',
     ],
   );

@@ -33,6 +33,8 @@ export interface SmtpSenderOptions extends SessionOptions {
   readonly lookUpAddresses?: AddressLookup;
   /** The hubs share the connections that a smarthost allows. Absent: this sender has them all. */
   readonly rank?: () => HubRank;
+  /** Called once for each job that was delivered to at least one recipient. */
+  readonly onSent?: () => void;
   readonly logger: Logger;
 }
 
@@ -74,7 +76,9 @@ export class SmtpSender implements OutgoingTransport {
       }
       return turn;
     };
-    return tryServers(exchangers.targets, { recipients: job.recipients, ask, onSettled: job.onSettled });
+    const results = await tryServers(exchangers.targets, { recipients: job.recipients, ask, onSettled: job.onSettled });
+    if (results.some(({ outcome }) => outcome === 'delivered')) this.#options.onSent?.();
+    return results;
   }
 
   tryAgain(): void {

@@ -18,7 +18,17 @@ const periods: Readonly<Record<Period, { readonly title: string; readonly length
     month: { title: 'Last month', lengthMs: 30 * 86_400_000, gapMs: 18_000_000 },
   };
 
-const plots: Readonly<Record<Measure, { readonly title: string; readonly show: (value: number) => string }>> = {
+type PlotSpecs = Readonly<
+  Partial<Record<Measure, { readonly title: string; readonly show: (value: number) => string }>>
+>;
+
+const mailPlots: PlotSpecs = {
+  messages: { title: 'Received', show: count },
+  sent: { title: 'Sent to other servers', show: count },
+  rejected: { title: 'Rejected', show: count },
+};
+
+const performancePlots: PlotSpecs = {
   messages: { title: 'Messages per minute', show: count },
   replyMs: { title: 'SMTP response time', show: (value) => `${count(value)} ms` },
   commitMs: { title: 'Commit time', show: (value) => `${count(value)} ms` },
@@ -45,12 +55,16 @@ export function HistoryPage({ picture }: PageProps) {
           columns={['Time', 'Event', 'From', 'To', 'LongestSendMs', 'LongestReadMs', 'Lost', 'Error']}
         />
       </Panel>
-      <Plots />
+      <Plots heading="Performance" plots={performancePlots} />
     </>
   );
 }
 
-function Plots() {
+export function MailPlots() {
+  return <Plots heading="Mail per minute" plots={mailPlots} />;
+}
+
+function Plots({ heading, plots }: { heading: string; plots: PlotSpecs }) {
   const { server } = useSession();
   const [period, setPeriod] = useState<Period>('hour');
   const [points, setPoints] = useState<readonly HistoryPoint[]>();
@@ -74,7 +88,7 @@ function Plots() {
     };
   }, [server, period, isSeen]);
   return (
-    <Panel title="Performance">
+    <Panel title={heading}>
       <fieldset class="periods inset">
         <legend class="unseen">Period</legend>
         {Object.entries(periods).map(([name, { title }]) => (

@@ -12,6 +12,7 @@ import { mayRun, useSession } from '../session.ts';
 import { addToGroup } from '../tasks/groups.ts';
 import { addAlias, changeQuota, forwardMail, lockUser, newUser, resetPassword } from '../tasks/users.ts';
 import { AddMachine } from './add-machine.tsx';
+import { MailPlots } from './history.tsx';
 import { isLarge, Machines } from './machines.tsx';
 import { Setup } from './setup.tsx';
 import { storageGroupsIn } from './users.tsx';
@@ -39,6 +40,7 @@ export function OverviewPage({ picture, happenings }: PageProps) {
               <Happenings happenings={happenings} />
             </div>
           </div>
+          <MailPlots />
         </>
       )}
     </>
