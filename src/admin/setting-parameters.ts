@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
-import { DAY_MS } from '../base/units.ts';
+import { DAY_MS, HOUR_MS } from '../base/units.ts';
 import { isAddressOrNetwork } from '../base/wire/address-set.ts';
 import { formatLevelOf, mustWriteLevel } from '../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
@@ -66,6 +66,16 @@ function limit(parse: (text: string) => number | undefined, print: (value: numbe
   });
 }
 
+/** Refuses 0, which could mean "never" as well as "at once". */
+function parseAge(text: string): number | undefined {
+  const ageMs = durationOf(text) ?? 0;
+  return ageMs >= HOUR_MS && ageMs <= MAX_DAYS * DAY_MS ? ageMs : undefined;
+}
+
+function printAge(ageMs: number): string {
+  return ageMs % DAY_MS === 0 ? `${ageMs / DAY_MS}d` : printDuration(ageMs);
+}
+
 function listOf(isItem: (text: string) => boolean, wanted: string) {
   return form<readonly string[], readonly string[]>({
     column: 'list',
@@ -105,6 +115,7 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
   duration: quantity(durationOf, printDuration, 'a time such as 12h is expected'),
   sizeLimit: limit(parseSize, printSize, 'a size such as 900MB'),
   countLimit: limit((text) => (/^\d{1,12}$/.test(text) ? Number(text) : undefined), String, 'a number'),
+  ageLimit: limit(parseAge, printAge, `a number of days up to ${MAX_DAYS}, a time of at least 1h`),
   days: form<string, number>({
     column: 'number',
     parameter: () =>

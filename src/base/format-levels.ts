@@ -221,6 +221,9 @@ export const neededLevel = {
   // mail is stored uncompressed, and `Optimize-StorageGroupCopy -Compress` and `Get-CompressionStatus`
   // are refused.
   compression: 8,
+  // Schema 20: [age limits, litigation hold](docs/guide/retention-and-hold.md) and [erasure](docs/guide/erasure.md).
+  // Below: their parameters are refused.
+  retention: 8,
 };
 
 /** This version of the software writes at any level up to it. */

@@ -38,6 +38,7 @@ import { ownerHandler } from './handlers/owner-handlers.ts';
 import { placementHandlers } from './handlers/placement-handlers.ts';
 import { pinnedHandler, recipientHandlers } from './handlers/recipient-handlers.ts';
 import { referenceHandlers } from './handlers/reference-handlers.ts';
+import { retentionHandlers } from './handlers/retention-handlers.ts';
 import { ruleHandlers } from './handlers/rule-handlers.ts';
 import { searchHandlers } from './handlers/search-handlers.ts';
 import { settingsHandlers } from './handlers/settings-handlers.ts';
@@ -71,6 +72,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   ...reviewHandlers,
   ...ruleHandlers,
   ...deletedItemHandlers,
+  ...retentionHandlers,
   ownerHandler([...recipientHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
   pinnedHandler([...recipientHandlers, ...groupHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
   ...mergeHandlers,

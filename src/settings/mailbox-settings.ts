@@ -2,6 +2,27 @@
 import { FIRST_LEVEL, neededLevel } from '../base/format-levels.ts';
 import type { Settings } from './setting.ts';
 
+const ageLimit = { kind: 'ageLimit', level: neededLevel.retention } as const;
+
+/** A storage group has them too, for the mailboxes that have none of their own (Set-MailboxDatabase). */
+export const ageLimitSettings = {
+  trashAgeLimitMs: {
+    ...ageLimit,
+    name: 'AgeLimitForTrash',
+    description: 'Days in Trash after which a message expires and becomes a deleted item; or unlimited, or default.',
+  },
+  junkAgeLimitMs: {
+    ...ageLimit,
+    name: 'AgeLimitForJunk',
+    description: 'Days in Junk after which a message expires; or unlimited, or default.',
+  },
+  mailAgeLimitMs: {
+    ...ageLimit,
+    name: 'AgeLimitForAllMail',
+    description: 'Days in any one folder after which a message expires; or unlimited, or default.',
+  },
+} as const satisfies Settings;
+
 /** Each is a row of the table `mailbox_setting`, and is read with `queries.settings.of(mailboxId)`. */
 export const mailboxSettings = {
   recipientsPerHour: {
@@ -15,6 +36,15 @@ export const mailboxSettings = {
     kind: 'countLimit',
     level: neededLevel.mailboxSettings,
     description: 'The maximum number of external recipients per day; default: as in Set-TransportConfig.',
+  },
+  ...ageLimitSettings,
+  isOnHold: {
+    name: 'LitigationHoldEnabled',
+    kind: 'truth',
+    level: neededLevel.retention,
+    byDefault: false,
+    description:
+      'Whether all deleted mail is kept and the mailbox cannot be removed. Only a Server Administrator can change it.',
   },
   externalRedirect: {
     name: 'ExternalRedirect',

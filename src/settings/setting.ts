@@ -22,6 +22,8 @@ interface Stored {
   countLimit: number;
   sizeLimit: number;
   days: number;
+  /** Milliseconds. It may be written `default` or `unlimited`. */
+  ageLimit: number;
   /** '' is written `none`. */
   url: string;
   /** The same for people, so it may have a path. */

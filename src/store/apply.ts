@@ -77,6 +77,8 @@ export class Applier {
       MessagePiece: (fact) => coming.add(fact),
       CommandNoted: (fact, lsn) => recordCommand(queries.commands, database.tally, fact, lsn),
       TimePassed: (fact, lsn) => retained.timePassed(fact, lsn),
+      MessagesAged: (fact, lsn) => queries.ages.aged(fact, lsn),
+      MailboxErased: (fact, lsn) => queries.former.erased(fact, lsn),
       AnnotationsSet: (fact) =>
         isRecipientAnnotation(fact) ? queries.recipients.note(fact) : settings.annotationsSet(fact),
       SentCounted: (fact) => queries.sentCounts.counted(fact),
@@ -200,7 +202,7 @@ function recipientHandlers(writer: RecipientWriter): Pick<Handlers, RecipientFac
   return {
     MailboxNamed: (fact) => writer.named(fact),
     MailboxRemoved: (fact, lsn) => writer.removed(fact, lsn),
-    MailboxPurged: (fact) => writer.purged(fact),
+    MailboxPurged: (fact, lsn) => writer.purged(fact, lsn),
     TakersSet: (fact) => writer.recipientsSet(fact),
     GroupCreated: (fact) => writer.groupCreated(fact),
   };

@@ -40,6 +40,8 @@ const pairs = fc.array(
   { maxLength: 8 },
 );
 const sixteenBytes = fc.uint8Array({ minLength: 16, maxLength: 16 }).map((array) => Buffer.from(array));
+const ageMarks = fc.array(fc.record({ lastUid: uid, ageMs: id }));
+const guid = fc.stringMatching(/^[0-9a-f]{32}$/);
 const address = fc.record({ address: text, key: text });
 const target = { mailboxId: id, folderId: id, uid, recipient: text };
 const head = fc.record({ bodyId: id, fields: bytes });
@@ -59,7 +61,7 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
   MailboxCreated: fc.record({
     type: type('MailboxCreated'),
     id,
-    guid: fc.stringMatching(/^[0-9a-f]{32}$/),
+    guid,
     address: text,
     addressKey: text,
     displayName: text,
@@ -156,7 +158,7 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
   RightsGranted: fc.record({
     type: type('RightsGranted'),
     folderId: id,
-    guid: fc.stringMatching(/^[0-9a-f]{32}$/),
+    guid,
     address: fc.string(),
     rights: fc.string(),
   }),
@@ -233,14 +235,7 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
   }),
   PasskeyRemoved: fc.record({ type: type('PasskeyRemoved'), mailboxId: id, id: fc.string() }),
   IdentityBound: fc.record({ type: type('IdentityBound'), mailboxId: id, identity: fc.option(fc.uuid()) }),
-  GroupCreated: fc.record({
-    type: type('GroupCreated'),
-    id,
-    guid: fc.stringMatching(/^[0-9a-f]{32}$/),
-    address,
-    displayName: text,
-    createdMs: id,
-  }),
+  GroupCreated: fc.record({ type: type('GroupCreated'), id, guid, address, displayName: text, createdMs: id }),
   FolderContinued: fc.record({ type: type('FolderContinued'), folderId: id, uidNext: fc.nat({ max: MAX_UID }) }),
   ItemsArrived: fc.record({
     type: type('ItemsArrived'),
@@ -332,6 +327,8 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
       { maxLength: 8 },
     ),
   }),
+  MessagesAged: fc.record({ type: type('MessagesAged'), folderId: id, marks: ageMarks }),
+  MailboxErased: fc.record({ type: type('MailboxErased'), mailboxId: id, guid, erasedMs: id }),
   SchemaMigrated: fc.record({ type: type('SchemaMigrated'), version: id }),
 };
 
@@ -421,6 +418,8 @@ test('facts: numbers of kinds: never change', () => {
     ['FolderRestarted', 181],
     ['FolderImported', 182],
     ['MessagesImported', 183],
+    ['MessagesAged', 220],
+    ['MailboxErased', 221],
     ['SchemaMigrated', 90],
   ]);
 });

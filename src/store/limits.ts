@@ -23,6 +23,11 @@ export const DISCOVERY_INDEX_ROWS = 2_000;
 /** Deleted items that one look for expired ones forgets. */
 export const PURGED_AT_ONCE = 500;
 
+/** Age limits are checked once in `intervalMs`. A step runs with each database commit, and yields between turns. */
+export const EXPIRY = { intervalMs: HOUR_MS, checksPerTurn: 20, checksPerStep: 1_000, messagesPerStep: 2_000 };
+/** The slices of an erased mailbox that are deleted before the response, and then with each database commit. */
+export const ERASED_SLICES_PER_STEP = 20;
+
 /** How long deleted items can be got back, unless something else is set. */
 export const DELETED_ITEM_RETENTION_MS = 14 * DAY_MS;
 

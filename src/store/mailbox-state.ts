@@ -5,6 +5,7 @@
 import type { InternalChange, InternalSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import type { ChangeOf, ValuesOf } from '../settings/setting.ts';
 import type { Folder } from './mail-store.ts';
+import type { Erasure } from './retention/erasure.ts';
 
 /** Null selects the storage group's default, or for mailbox 0 the built-in one. UNLIMITED means no limit. */
 export interface MailboxLimits {
@@ -60,8 +61,11 @@ export interface DeletedItems {
   timePassed(passedMs: number): Promise<void>;
   /** The sum of the time recorded by `timePassed`. */
   servedMs(): number;
-  /** Purges a bounded number of expired items. Returns how many: 0 when none was due. */
+  /** Takes a bounded step of erasures, age limits and the purge of deleted items. Returns how much it removed. */
   purgeExpired(): Promise<number>;
+  /** `purgeExpired` has unfinished work, even if its last step removed nothing. */
+  readonly hasBacklog: boolean;
+  readonly erasure: Pick<Erasure, 'presenceOf' | 'list' | 'erase'>;
 }
 
 /** Addresses the annotations of a folder or, with folder 0, of the whole mailbox. */

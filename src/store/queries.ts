@@ -28,6 +28,8 @@ import { IdentityRows } from './recipients/identity-rows.ts';
 import { inUse, isRemoved, MailboxRows, mailboxOf } from './recipients/mailbox-rows.ts';
 import type { RemovedMailbox } from './recipients/recipients.ts';
 import { SentCounts } from './recipients/sent-counts.ts';
+import { FormerMailboxes } from './retention/former-mailboxes.ts';
+import { MessageAges } from './retention/message-ages.ts';
 import { type RowsBySchema, rowsBySchema } from './rows-by-schema.ts';
 import { RuleRows } from './rules/rule-rows.ts';
 
@@ -91,6 +93,8 @@ export class Queries {
   readonly addressChanges: AddressChanges = new AddressChanges(this);
   readonly messageIdentities: IdentityTable;
   readonly saveDates: SaveDates;
+  readonly ages: MessageAges;
+  readonly former: FormerMailboxes;
   readonly imported: ImportedRows;
   readonly #database: Database;
   readonly #rowsBySchema: () => RowsBySchema;
@@ -108,6 +112,8 @@ export class Queries {
     this.sentCounts = new SentCounts(database);
     this.messageIdentities = new IdentityTable(database);
     this.saveDates = new SaveDates(database);
+    this.ages = new MessageAges(database);
+    this.former = new FormerMailboxes(database);
     this.imported = new ImportedRows(database);
     this.#rows = database.rows;
     this.#rowsBySchema = rowsBySchema(database);
@@ -161,10 +167,12 @@ export class Queries {
     return optional(this.#rows.get('mailbox', this.#sql.mailboxById, id), mailboxOf);
   }
 
+  /** Without those that are being erased. */
   removedMailboxes(): RemovedMailbox[] {
+    const erasing = new Set(this.former.erasingIds());
     return this.recipients.removals().flatMap(({ mailboxId, removedMs }) => {
       const row = this.#rows.get('mailbox', this.#sql.mailboxById, mailboxId);
-      return row === undefined ? [] : { ...mailboxOf(row), removedMs };
+      return row === undefined || erasing.has(mailboxId) ? [] : { ...mailboxOf(row), removedMs };
     });
   }
 

@@ -8,6 +8,9 @@ import { isProblem } from '../../base/problem.ts';
 import type { DeletedItems } from '../../store/mailbox-state.ts';
 import { replicationLimits } from '../limits.ts';
 
+type Purged = Pick<DeletedItems, 'timePassed' | 'servedMs' | 'purgeExpired'> &
+  Partial<Pick<DeletedItems, 'hasBacklog'>>;
+
 export class DeletedItemPurge {
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -29,9 +32,9 @@ export class DeletedItemPurge {
   }
 
   /** What the journal does not admit just now is done the next time. Problem('NotActive') */
-  async run(deletedItems: Pick<DeletedItems, 'timePassed' | 'servedMs' | 'purgeExpired'>): Promise<void> {
+  async run(deletedItems: Purged): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs < this.#dueMs) return;
+    if (nowMs < this.#dueMs && !deletedItems.hasBacklog) return;
     try {
       await this.#count(deletedItems, nowMs);
       this.#servedMs = deletedItems.servedMs();

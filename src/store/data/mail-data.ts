@@ -77,6 +77,26 @@ export const importedFolders: DataKind = {
   ...ONLY_MOVED,
 };
 
+/** Each storage group counts its own time, so the ages travel as durations. */
+export const messageAges: DataKind = {
+  name: 'ages of messages',
+  tables: { age_mark: { with: 'folder' } },
+  move: {
+    folder: part({
+      fields: { ages: v.optional(v.array(v.strictObject({ lastUid: count, ageMs: count }))) },
+      level: neededLevel.retention,
+      isSentLast: true,
+      read: ({ queries, mailboxState }, { id }: FolderPlace) => {
+        const folder = queries.folderById(id);
+        return folder?.messageCount ? { ages: queries.ages.summary(folder, mailboxState.periods()) } : {};
+      },
+      plan: (_state, { id: folderId }, { ages: marks = [] }) =>
+        marks.length === 0 ? [] : [{ type: 'MessagesAged', folderId, marks }],
+    }),
+  },
+  ...ONLY_MOVED,
+};
+
 export const deletedItems: DataKind = {
   name: 'deleted items',
   tables: { retained: { with: 'message' } },

@@ -71,7 +71,13 @@ async function fill(world: World): Promise<Mailbox> {
 }
 
 /** Tables that a user's mailbox with forwarding to another domain does not use. Each has tests of its own. */
-const NOT_FILLED: readonly Table[] = ['distribution_group', 'shared_mailbox', 'recipient', 'message_identity'];
+const NOT_FILLED: readonly Table[] = [
+  'distribution_group',
+  'shared_mailbox',
+  'recipient',
+  'message_identity',
+  'age_mark',
+];
 /** Columns and tables whose values hold within one storage group. */
 const LOCAL = ['checksum', 'mailbox.id', 'annotation.folder', 'imported_folder.folder', 'folder_right'];
 

@@ -27,6 +27,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   scriptData.scriptMarks,
   mailData.mail,
   mailData.importedFolders,
+  mailData.messageAges,
   mailData.deletedItems,
   mailData.deliveryIds,
   mailData.subscriptions,
@@ -37,8 +38,8 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   accountData.names,
 ];
 
-/** The tables that hold nothing of any one mailbox. */
-export const STORAGE_GROUP_TABLES: readonly Table[] = ['meta', 'pack', 'outgoing_state', 'command'];
+/** The tables that hold no data of any existing mailbox. */
+export const STORAGE_GROUP_TABLES: readonly Table[] = ['meta', 'pack', 'outgoing_state', 'command', 'former_mailbox'];
 
 /** The rows that MailboxPurged deletes: those whose `column` holds the mailbox's id. */
 export const PURGED_ROWS = MAILBOX_DATA.flatMap(({ tables }) =>

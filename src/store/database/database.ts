@@ -58,6 +58,11 @@ export interface Tally {
   commandLsn: number;
   /** Bodies up to this id have been processed by message-identities.ts. */
   identifiedBodyId: number;
+  /** The record that deleted the last rows of the latest erased mailbox (retention/erasure.ts); 0 without one. */
+  erasedLsn: number;
+  /** The `erasedLsn` for which this copy has wiped its packs, and the unused bytes of its database. */
+  wipedPacksLsn: number;
+  wipedPagesLsn: number;
 }
 
 const EMPTY: Tally = {
@@ -84,6 +89,9 @@ const EMPTY: Tally = {
   commandHalfCount: 0,
   commandLsn: 0,
   identifiedBodyId: 0,
+  erasedLsn: 0,
+  wipedPacksLsn: 0,
+  wipedPagesLsn: 0,
 };
 
 /** A database that the first release wrote has none of them. */
@@ -102,6 +110,9 @@ const LATER: ReadonlySet<string> = new Set([
   'commandHalfCount',
   'commandLsn',
   'identifiedBodyId',
+  'erasedLsn',
+  'wipedPacksLsn',
+  'wipedPagesLsn',
 ]);
 
 export interface DatabaseOptions {

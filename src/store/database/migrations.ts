@@ -51,6 +51,8 @@ export const MIGRATED_TABLES = {
   granted_right: table('folder guid', 'address rights'),
   imported_folder: table('mailbox old_validity name', 'folder own_validity is_shown'),
   imported_message: table('folder uid', 'flags keywords uid_kind uidl'),
+  age_mark: table('folder last_uid', 'lsn age_ms'),
+  former_mailbox: table('id', 'guid erased_ms purged_lsn'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -234,6 +236,18 @@ CREATE TRIGGER imported_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM imp
 `,
   },
   { version: SCHEMA_VERSION_WITH_FRAMES, level: neededLevel.compression, tables: [], sql: '' },
+  {
+    version: 20,
+    level: neededLevel.retention,
+    tables: ['age_mark', 'former_mailbox'],
+    sql: `
+${created('age_mark', 'folder INTEGER, last_uid INTEGER, lsn INTEGER NOT NULL, age_ms INTEGER NOT NULL')}
+CREATE TRIGGER aged_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM age_mark WHERE folder = old.id; END;
+${created('former_mailbox', 'id INTEGER, guid TEXT NOT NULL, erased_ms INTEGER, purged_lsn INTEGER')}
+CREATE INDEX former_mailbox_guid ON former_mailbox (guid);
+CREATE INDEX former_mailbox_erasing ON former_mailbox (id) WHERE purged_lsn IS NULL;
+`,
+  },
 ];
 
 const VERSIONS = new Map(MIGRATIONS.flatMap(({ version, tables }) => tables.map((name) => [name, version] as const)));

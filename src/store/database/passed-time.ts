@@ -65,6 +65,13 @@ export function agedLsn(periods: readonly Period[], ageMs: number): number {
   return within === undefined ? 0 : (periods[within.length]?.endLsn ?? 0);
 }
 
+/** At least this much time has passed since the record `lsn`. */
+export function timeSince(periods: readonly Period[], lsn: number): number {
+  const since = periods.filter(({ endLsn }) => endLsn >= lsn);
+  // The record may be from the very end of the oldest of these.
+  return since.slice(0, -1).reduce((sum, { passedMs }) => sum + passedMs, 0);
+}
+
 /** The newest ones that add up to `ageMs`. */
 function periodsWithin(periods: readonly Period[], ageMs: number): readonly Period[] | undefined {
   let passedMs = 0;

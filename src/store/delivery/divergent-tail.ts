@@ -211,6 +211,7 @@ export class DivergentTail {
 
   #noteNames(fact: Fact): void {
     if (fact.type === 'MailboxCreated') this.#mailboxes.add(fact.id, { guid: fact.guid, address: fact.address });
+    if (fact.type === 'MailboxErased') this.#mailboxes.noteErased(fact.mailboxId);
     if (fact.type === 'GroupCreated') this.#mailboxes.add(fact.id, { guid: fact.guid, ...fact.address });
     if (fact.type === 'MailboxCreated' || fact.type === 'FoldersCreated') {
       const mailboxId = fact.type === 'MailboxCreated' ? fact.id : fact.mailboxId;
@@ -260,7 +261,7 @@ export class DivergentTail {
    * may have deleted the message long ago.
    */
   stateOf(message: TailMessage, queries: Queries): TailMessageState {
-    if (message.isRemoved) return { state: 'removed' };
+    if (message.isRemoved || this.#isErased(message, queries)) return { state: 'removed' };
     const wanted =
       message.folderId === undefined ? this.#recipientsAsked(message, queries) : this.#placeAsked(message, queries);
     if (wanted === undefined || 'state' in wanted) return wanted ?? { state: 'there' };
@@ -269,10 +270,19 @@ export class DivergentTail {
     return isForgotten ? { state: 'too-old' } : { state: 'missing', ...wanted };
   }
 
+  #isErased({ folderId, targets }: TailMessage, queries: Queries): boolean {
+    if (folderId === undefined) return targets.every(({ mailboxId }) => this.#mailboxes.isErased(mailboxId, queries));
+    const named = this.#namedFolders.get(folderId);
+    if (named !== undefined) return queries.former.isErased(named.guid);
+    const folder = this.#madeFolders.get(folderId) ?? queries.folderById(folderId);
+    return folder !== undefined && this.#mailboxes.isErased(folder.mailboxId, queries);
+  }
+
   /** Undefined if all recipients have the message. */
   #recipientsAsked({ deliveryId, acceptedMs, targets }: TailMessage, queries: Queries): Asked | undefined {
     const served = mailboxesServed(queries.delivery(deliveryId), acceptedMs);
-    const missing = targets.filter((target) => !served.has(this.#mailboxes.ownerOf(target, queries)?.id ?? -1));
+    const wanted = targets.filter(({ mailboxId }) => !this.#mailboxes.isErased(mailboxId, queries));
+    const missing = wanted.filter((target) => !served.has(this.#mailboxes.ownerOf(target, queries)?.id ?? -1));
     const recipients = new Set(missing.flatMap((target) => this.#mailboxes.recipientFor(target, queries) ?? []));
     return missing.length === 0 ? undefined : { recipients: [...recipients], place: undefined };
   }
@@ -323,6 +333,7 @@ const SILENT_TYPES = [
   'SchemaMigrated',
   'MessagesIdentified',
   'MessagesSaved',
+  'MessagesAged',
   'SentCounted',
   'MarksSet',
   'UidValidityRenewed',
@@ -409,6 +420,8 @@ function describe(fact: OtherFact): string {
       return 'the mailbox was removed';
     case 'MailboxPurged':
       return 'a removed mailbox was deleted for good';
+    case 'MailboxErased':
+      return `mailbox ${fact.guid} was erased: run Remove-Mailbox -Permanent again`;
     case 'IdentityBound':
       return `the mailbox was ${fact.identity === null ? 'unlinked from its' : 'linked to a'} directory user`;
     case 'TakersSet':

@@ -27,6 +27,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'MarksSet',
   'MessagesIdentified',
   'MessagesSaved',
+  'MessagesAged',
   'MessagesImported',
   'OutgoingAccepted',
   'OutgoingChanged',

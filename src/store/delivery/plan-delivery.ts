@@ -94,7 +94,8 @@ export function planDelivery(state: PlanContext, delivery: Delivery, fateOf: Fat
   const withHeads = state.formatLevel >= deliveredWithHeads.level;
   const { results: checks, spam } = state.formatLevel >= neededLevel.findings ? found : NO_FINDINGS;
   const isJunk = saysSpam(spam ?? '');
-  const results = recipients.map((recipient) => {
+  const results = recipients.map((recipient): DeliveryResult => {
+    if (served.size > 0 && wasErased(state, recipient, served, acceptedMs)) return { recipient, outcome: 'duplicate' };
     const address = addressIn(recipient);
     const name = names.get(address) ?? address;
     const about = { sender, recipient: name, received, results: checks, spam };
@@ -103,6 +104,25 @@ export function planDelivery(state: PlanContext, delivery: Delivery, fateOf: Fat
     return planRecipient(state, { recipient, name, fields, sizeBytes, isJunk, hops, fateOf }, served, audience);
   });
   return { facts: audience.facts(state, delivery), results, destinations: audience.destinations };
+}
+
+/**
+ * Whether a repeated delivery had reached this recipient's mailbox before that was erased. A refusal would keep the
+ * message in the hub's queue and quote it in a bounce, and a plain address may have a new owner.
+ */
+function wasErased(
+  { queries }: PlanContext,
+  recipient: string,
+  served: ReadonlySet<number>,
+  acceptedMs: number,
+): boolean {
+  const guid = guidIn(recipient);
+  if (guid !== undefined)
+    return queries.former.withGuid(guid).some(({ id, erasedMs }) => erasedMs !== null && served.has(id));
+  const owner = mailboxFor(queries, recipient);
+  return (
+    owner !== undefined && owner.createdMs > acceptedMs && served.values().some((id) => queries.former.isErased(id))
+  );
 }
 
 interface Incoming {

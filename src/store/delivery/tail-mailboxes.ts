@@ -12,11 +12,21 @@ type Made = Pick<Mailbox, 'guid' | 'address'>;
 
 export class TailMailboxes {
   readonly #made = new Map<number, Made>();
+  readonly #erasedIds = new Set<number>();
   #firstMadeId = Number.POSITIVE_INFINITY;
 
   add(mailboxId: number, made: Made): void {
     this.#made.set(mailboxId, made);
     this.#firstMadeId = Math.min(this.#firstMadeId, mailboxId);
+  }
+
+  noteErased(mailboxId: number): void {
+    this.#erasedIds.add(mailboxId);
+  }
+
+  /** Whether the tail or the surviving history has erased it. */
+  isErased(mailboxId: number, queries: Queries): boolean {
+    return this.#erasedIds.has(mailboxId) || queries.former.isErased(this.#made.get(mailboxId)?.guid ?? mailboxId);
   }
 
   made(mailboxId: number): Made | undefined {

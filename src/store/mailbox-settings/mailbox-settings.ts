@@ -10,6 +10,7 @@ import type {
   MailboxQuota,
   MailboxSettings,
 } from '../mailbox-state.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { quotaOf } from '../messages/quota.ts';
 import {
   activeRights,
@@ -35,7 +36,7 @@ export class StoredSettings implements MailboxSettings {
 
   set(mailboxId: number, change: object): Promise<void> {
     return this.#port.change((state) => {
-      quotaOf(state, mailboxId); // Problem('MailboxNotFound')
+      if (mailboxId !== ALL_MAILBOXES) quotaOf(state, mailboxId); // Problem('MailboxNotFound')
       const facts = planMailboxSettings(state, mailboxId, { ...this.of(mailboxId), ...change });
       if (facts.length > 0) this.#port.record(facts);
     });

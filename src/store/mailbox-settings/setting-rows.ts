@@ -27,6 +27,7 @@ function valuesOf(settings: object): FactOf<'SettingsSet'>['values'] {
 export class SettingRows {
   readonly #database: Database;
   readonly #ofMailbox: () => StatementSync;
+  readonly #next: () => StatementSync;
   readonly #insert: () => StatementSync;
   readonly #forget: () => StatementSync;
 
@@ -34,6 +35,9 @@ export class SettingRows {
     this.#database = database;
     this.#ofMailbox = database.prepareLater(
       `SELECT ${wholeRow('mailbox_setting')} FROM mailbox_setting WHERE mailbox = ?`,
+    );
+    this.#next = database.prepareLater(
+      'SELECT min(mailbox) FROM mailbox_setting WHERE mailbox > ? AND name IN (SELECT value FROM json_each(?))',
     );
     this.#insert = database.prepareLater('INSERT INTO mailbox_setting VALUES (?, ?, ?)');
     this.#forget = database.prepareLater('DELETE FROM mailbox_setting WHERE mailbox = ?');
@@ -43,6 +47,17 @@ export class SettingRows {
     if (!this.#database.has('mailbox_setting')) return {};
     const rows = this.#database.rows.all('mailbox_setting', this.#ofMailbox(), mailboxId);
     return Object.fromEntries(rows.map(([, name, json]) => [name, JSON.parse(String(json))]));
+  }
+
+  /** Under a litigation hold no message leaves the mailbox's deleted items, and the mailbox stays in use. */
+  isOnHold(mailboxId: number): boolean {
+    return this.of(mailboxId).isOnHold === true;
+  }
+
+  /** The id of the next mailbox that has one of these settings. */
+  nextWithAny(names: readonly string[], afterId: number): number | undefined {
+    if (!this.#database.has('mailbox_setting')) return undefined;
+    return (this.#next().get(afterId, JSON.stringify(names))?.[0] as number | null) ?? undefined;
   }
 
   /** For apply.ts, the only writer. */

@@ -2,11 +2,12 @@
 import { UidSet } from '../../mail/uid-set.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { endsOf, existingRuns } from '../database/existing-uids.ts';
+import { runsOf } from '../database/uid-ranges.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { CopyOptions, CopyResult } from '../mail-store.ts';
 import { type IdempotencyKey, knownResponse, planCommandRecord, uidsOf } from './command-history.ts';
 import { folderOrProblem, type PlanContext } from './plan-folders.ts';
-import { checkCopy, planCopiedFlags, planCopy } from './plan-messages.ts';
+import { checkCopy, planCopiedFlags, planCopy, planRemoval } from './plan-messages.ts';
 import { planSaved } from './save-dates.ts';
 
 type CopyType = 'MessagesCopied' | 'MessagesMoved';
@@ -59,7 +60,11 @@ function copySlice(
   const folders = foldersOf(state, request);
   // Another session may have removed some of the messages in the meantime.
   const uids = UidSet.of(slice).select(queries.uidsBetween(request.folderId, ...endsOf([slice])));
-  const fact = planCopy(state, type, { ...folders, uids });
+  const { source, target } = folders;
+  // A mailbox on hold keeps what is moved to another one, as a deleted item.
+  const isHeld =
+    type === 'MessagesMoved' && source.mailboxId !== target.mailboxId && queries.settings.isOnHold(source.mailboxId);
+  const fact = planCopy(state, isHeld ? 'MessagesCopied' : type, { ...folders, uids });
   if (fact === undefined) return [];
   const flags = planCopiedFlags(queries, { ...folders, uids }, keeps);
   const note = planCommandRecord(state, once, { uidValidity: folders.target.uidValidity, pairs: fact.pairs });
@@ -68,6 +73,7 @@ function copySlice(
     fact,
     ...(flags === undefined ? [] : [flags]),
     ...planSaved(state, folders.target, uids.length),
+    ...(isHeld ? [planRemoval(state, source, runsOf(uids))] : []),
   ]);
   return fact.pairs;
 }

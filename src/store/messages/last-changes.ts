@@ -77,6 +77,7 @@ export class LastChanges {
       case 'SentCounted':
       case 'MarksSet':
       case 'MessagesIdentified':
+      case 'MessagesAged':
         return [];
       default:
         return [undefined];

@@ -55,13 +55,13 @@ export function planAppend(
   return { type: 'MessagesMerged', folderId: folder.id, messages: merged };
 }
 
-/** Expunged messages become deleted items, unless the mailbox's retention is 0. */
+/** Expunged messages become deleted items, unless the mailbox's retention is 0 and it is not on hold. */
 export function planRemoval(
   state: PlanContext,
   folder: Folder,
   ranges: readonly UidRange[],
 ): FactOf<'MessagesRetained'> | FactOf<'MessagesExpunged'> {
-  if (quotaOf(state, folder.mailboxId).retentionMs === 0) {
+  if (quotaOf(state, folder.mailboxId).retentionMs === 0 && !state.queries.settings.isOnHold(folder.mailboxId)) {
     return { type: 'MessagesExpunged', folderId: folder.id, ranges };
   }
   return { type: 'MessagesRetained', folderId: folder.id, ranges, removedMs: state.wallMs };

@@ -177,6 +177,8 @@ export class ArrivingMailboxes {
   /** One step towards it; true when nothing is left to do. */
   #isReady(state: PlanContext, mailbox: MovedMailbox, from: string): boolean {
     const { guid, folders } = mailbox;
+    if (state.queries.former.isErased(guid))
+      throw new Problem('MailboxNotFound', `Cannot move ${mailbox.address}: it has been erased in that storage group.`);
     const known = state.queries.mailboxByGuid(guid);
     if (known === undefined) {
       this.#port.record(this.#beginning(state, mailbox, from));

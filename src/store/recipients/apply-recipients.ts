@@ -47,8 +47,10 @@ export class RecipientWriter {
     return this.#folderIds(mailboxId).map((folderId) => ({ type: 'deleted', folderId, lsn }));
   }
 
-  purged({ mailboxId }: FactOf<'MailboxPurged'>): void {
+  purged({ mailboxId }: FactOf<'MailboxPurged'>, lsn: number): void {
     if (this.#folderIds(mailboxId).length > 0) throw impossible(`mailbox ${mailboxId} has folders`);
+    const guid = this.#queries.mailboxEvenIfRemoved(mailboxId)?.guid;
+    if (!this.#queries.recipients.isGroup(mailboxId)) this.#queries.former.purged(mailboxId, guid, lsn);
     this.#queries.recipients.forget(mailboxId);
     const tables = tablesAt(this.#database.schemaVersion);
     for (const { table, column } of this.#purged)

@@ -16,17 +16,12 @@ import { type AddressClaims, StoredClaims } from './address-claims.ts';
 import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
 import { type MailboxAccess, StoredAccess } from './mailbox-access.ts';
-import {
-  isLockedByOperator,
-  limitedAddresses,
-  planEndOfSessions,
-  planSending,
-  type SendingVerdict,
-} from './plan-account.ts';
+import { isLockedByOperator, limitedAddresses, planSending, type SendingVerdict } from './plan-account.ts';
 import { type MailboxChange, planChange } from './plan-change.ts';
 import { planReturnOfMailbox } from './plan-names.ts';
 import { planForwarding, planGroup, planMembers, settledRecipients } from './plan-recipients.ts';
-import { MOVED_TO, recipientAnnotation, sendersAnnotation } from './recipient-annotations.ts';
+import { planMailboxRemoval } from './plan-removal.ts';
+import { sendersAnnotation } from './recipient-annotations.ts';
 import { type References, StoredReferences } from './references.ts';
 import { type SenderAccounts, senderAccounts } from './sender-accounts.ts';
 
@@ -233,16 +228,7 @@ export class StoredRecipients implements Recipients {
   }
 
   remove(mailboxId: number): Promise<void> {
-    return this.#port.change((state) => {
-      mailboxOrProblem(state, mailboxId);
-      const hasLeft = state.queries.recipients.moveOf(mailboxId).storageGroup !== undefined;
-      this.#port.record([
-        ...planEndOfSessions(state, mailboxId),
-        { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
-        // One that had left and was connected again would look as if it were on its way.
-        ...(hasLeft ? [recipientAnnotation(mailboxId, { [MOVED_TO]: null })] : []),
-      ]);
-    });
+    return this.#port.change((state) => void this.#port.record(planMailboxRemoval(state, mailboxId)));
   }
 
   removed(): readonly RemovedMailbox[] {

@@ -17,15 +17,25 @@ import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { type PlanContext, planFolder, validName } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
+import { Erasure } from './erasure.ts';
+import { Expiry } from './expiry.ts';
 import { planEndOfMailbox, planPurge, planRestore } from './plan-retention.ts';
 
 export class StoredDeletedItems implements DeletedItems {
+  readonly erasure: Erasure;
+  readonly #expiry: Expiry;
   readonly #port: ChangePort;
   readonly #queries: MailboxStateQueries;
 
   constructor(port: ChangePort, queries: MailboxStateQueries) {
     this.#port = port;
     this.#queries = queries;
+    this.erasure = new Erasure(port);
+    this.#expiry = new Expiry(port);
+  }
+
+  get hasBacklog(): boolean {
+    return this.erasure.isRunning || this.#expiry.isRunning;
   }
 
   list(mailboxId: number, limit: number): readonly DeletedItem[] {
@@ -68,10 +78,15 @@ export class StoredDeletedItems implements DeletedItems {
   }
 
   async purgeExpired(): Promise<number> {
-    let purged = 0;
     // A period that ended meanwhile would be missing: the task that counts the time also calls this, never
     // concurrently.
     const periods = this.#queries.periods();
+    const removed = (await this.erasure.step()) + (await this.#expiry.step(periods, this.servedMs()));
+    return this.hasBacklog ? removed : removed + (await this.#purgeDeleted(periods));
+  }
+
+  async #purgeDeleted(periods: readonly Period[]): Promise<number> {
+    let purged = 0;
     for (let looked = 1, id = this.#queries.nextWithDeletedItems(0); id !== undefined; looked++) {
       const mailboxId = id;
       if (looked % MAILBOXES_PER_TURN === 0) await this.#port.yieldTurn();
@@ -97,7 +112,7 @@ export class StoredDeletedItems implements DeletedItems {
 
   #purge(state: PlanContext, periods: readonly Period[], mailboxId: number, limit: number): number {
     // Those of a removed mailbox go with it.
-    if (state.queries.mailboxById(mailboxId) === undefined) return 0;
+    if (state.queries.mailboxById(mailboxId) === undefined || state.queries.settings.isOnHold(mailboxId)) return 0;
     const recent = datesWithin(periods, state.tally, quotaOf(state, mailboxId).retentionMs);
     if (recent === undefined) return 0;
     const expired = this.#queries.expiredItems(mailboxId, recent, limit);

@@ -1,13 +1,15 @@
 /** The records about deleted items and the time that ages them. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import { id, uid } from '../database/fact-fields.ts';
+import { guid, id, uid } from '../database/fact-fields.ts';
 import { uidRanges } from '../database/uid-ranges.ts';
 
 /** Deleted items by where they were: a folder's id and a UID in it are given out once and for ever. */
 const folderRanges = b.struct({ folderId: id, ranges: uidRanges });
 const restoredMessage = b.struct({ folderId: id, uid, targetUid: uid });
+const ageMark = b.struct({ lastUid: uid, ageMs: b.varint });
 
+export type AgeMark = b.ValueOf<typeof ageMark>;
 export type FolderRanges = b.ValueOf<typeof folderRanges>;
 export type RestoredMessage = b.ValueOf<typeof restoredMessage>;
 
@@ -22,4 +24,8 @@ export const retentionKinds = {
    * `agedLsn` have expired; 0 while none has.
    */
   TimePassed: { kind: 21, level: neededLevel.passedTime, fields: { passedMs: b.varint, agedLsn: b.varint } },
+  /** The messages up to each `lastUid` have been in the folder for at least `ageMs` (message-ages.ts). */
+  MessagesAged: { kind: 220, level: neededLevel.retention, fields: { folderId: id, marks: b.list(ageMark) } },
+  /** Starts an erasure (erasure.ts). `mailboxId` is a removed mailbox, or 0 if that has been purged already. */
+  MailboxErased: { kind: 221, level: neededLevel.retention, fields: { mailboxId: id, guid, erasedMs: b.varint } },
 };

@@ -5,7 +5,7 @@ import { Problem } from '../../../base/problem.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../../copy-api/mailbox-change.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
-import { limitSettings, mailboxSettings } from '../../../settings/mailbox-settings.ts';
+import { ageLimitSettings, limitSettings, mailboxSettings } from '../../../settings/mailbox-settings.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { warnOfNewCustomer } from '../../hosting/domain-owners.ts';
@@ -59,8 +59,16 @@ export const setMailbox = declareCommand({
       ),
     }),
   permission: 'Recipient Administrator',
+  serverOnlyUse: (given) => (given['LitigationHoldEnabled'] === undefined ? undefined : 'change a litigation hold'),
   confinedTo: 'domains',
-  unboundOnly: ['RetainDeletedItemsFor', 'ExternalRecipientsPerHour', 'ExternalRecipientsPerDay', 'ExternalRedirect'],
+  unboundOnly: [
+    'RetainDeletedItemsFor',
+    'ExternalRecipientsPerHour',
+    'ExternalRecipientsPerDay',
+    'ExternalRedirect',
+    'LitigationHoldEnabled',
+    ...Object.values(ageLimitSettings).map((setting) => setting.name),
+  ],
   prepare: bindPostmaster,
   change: { asks: false, describe: ({ Identity: identity }) => `Change the settings of mailbox ${identity}` },
   examples: [
@@ -89,6 +97,7 @@ export const setMailbox = declareCommand({
       line: 'Set-Mailbox anna@example.test -AccountDisabled:true',
       what: 'Locks her account; she still receives mail.',
     },
+    { line: 'Set-Mailbox anna@example.test -AgeLimitForTrash 30', what: 'Deletes mail after 30 days in Trash.' },
     { line: 'Set-Mailbox info@example.test -Type Shared', what: 'Converts it to a shared mailbox.' },
     { line: 'Set-Mailbox anna@example.test -Password secret', what: "Resets Anna's password." },
   ],

@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { setProvisioning } from '../../../cluster/placement/placement-changes.ts';
-import { limitSettings } from '../../../settings/mailbox-settings.ts';
+import { retentionMethods } from '../../../copy-api/retention-methods.ts';
+import { ageLimitSettings, limitSettings } from '../../../settings/mailbox-settings.ts';
 import { provisioningSettings } from '../../../settings/provisioning-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { findStorageGroup } from '../../objects.ts';
@@ -24,11 +25,12 @@ export const setMailboxDatabase = declareCommand({
   name: 'Set-MailboxDatabase',
   synopsis: "Sets a storage group's default quotas and retention, and how it takes new mailboxes.",
   description:
-    'Sets the quotas and deleted item retention for those mailboxes of a storage group that have none of their own (Set-Mailbox). The change is replicated to every copy through the log. Omitted settings are unchanged; default resets a setting to no quota, or 14 days. The targets and -IsExcludedFromProvisioning only steer the automatic placement of new mailboxes.',
+    'Sets the quotas, age limits and deleted item retention for those mailboxes of a storage group that have none of their own (Set-Mailbox). The change is replicated to every copy through the log. Omitted settings are unchanged; default resets a setting to no limit, or 14 days. The targets and -IsExcludedFromProvisioning only steer the automatic placement of new mailboxes.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
       ...settingParameters(defaults),
+      ...settingParameters(ageLimitSettings),
       ...settingParameters(provisioningSettings),
     }),
   permission: 'Server Administrator',
@@ -54,9 +56,12 @@ export const setMailboxDatabase = declareCommand({
         'ParameterInvalid',
         `${cannot}: a target must be above 0. To stop automatic placement, use -IsExcludedFromProvisioning:true.`,
       );
+    const wantedAges = givenSettings(ageLimitSettings, given);
+    const ages = allowedSettings(document, ageLimitSettings, wantedAges, `Cannot set age limits for ${group.identity}`);
     // The register's part needs no active copy.
-    if (Object.keys(limits).length > 0 || Object.keys(wanted).length === 0)
+    if (Object.keys(limits).length > 0 || Object.keys({ ...wanted, ...wantedAges }).length === 0)
       await setLimits(context, group, { address: null, limits });
+    if (Object.keys(ages).length > 0) await context.askActiveCopy(group.name, retentionMethods.setAgeLimits, ages);
     if (Object.keys(provisioning).length > 0)
       await context.changeRegister((current) => setProvisioning(current, group.name, provisioning));
   },

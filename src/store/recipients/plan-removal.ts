@@ -1,0 +1,26 @@
+/** Plans taking a mailbox out of use. */
+import { Problem } from '../../base/problem.ts';
+import type { Fact } from '../facts.ts';
+import { mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
+import { planEndOfSessions } from './plan-account.ts';
+import { MOVED_TO, recipientAnnotation } from './recipient-annotations.ts';
+
+/**
+ * A mailbox on hold stays in use, which also keeps its domain and its storage group from being removed.
+ * Problem('MailboxNotFound' | 'MailboxOnHold')
+ */
+export function planMailboxRemoval(state: PlanContext, mailboxId: number): Fact[] {
+  const { address } = mailboxOrProblem(state, mailboxId);
+  if (state.queries.settings.isOnHold(mailboxId))
+    throw new Problem(
+      'MailboxOnHold',
+      `Cannot remove ${address}: it is on litigation hold. Lock it with Set-Mailbox -AccountDisabled:true, or ask a Server Administrator to lift the hold.`,
+    );
+  const hasLeft = state.queries.recipients.moveOf(mailboxId).storageGroup !== undefined;
+  return [
+    ...planEndOfSessions(state, mailboxId),
+    { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
+    // One that had left and was connected again would look as if it were on its way.
+    ...(hasLeft ? [recipientAnnotation(mailboxId, { [MOVED_TO]: null })] : []),
+  ];
+}
