@@ -168,7 +168,17 @@ test('hosting: her console: every page of the menu and the first object on it: n
   const menu = await page.locator('nav a').allInnerTexts();
   assert.deepEqual(
     menu.map((title) => title.trim()),
-    ['Users', 'Groups', 'Domains', 'Message tracking', 'Queues', 'Audit log', 'Commands'],
+    [
+      'Users',
+      'Groups',
+      'Domains',
+      'Message tracking',
+      'Find and delete',
+      'Queues',
+      'Mail policy',
+      'Audit log',
+      'Commands',
+    ],
   );
   const pages = {
     [`mailboxes/${ANNA}`]: 'No other user may open this mailbox.',

@@ -356,7 +356,7 @@ test('console: storage: default limits, a copy that is suspended and resumed, a 
 
 const places = `overview mailboxes mailboxes/user1@example.test deleted groups groups/everyone@example.test domains
   domains/example.test tracking queues connectors spam storage storage/${encodeURIComponent(STORAGE_GROUP)} copies
-  history internet audit administrators commands`.split(/\s+/);
+  search history internet audit administrators commands`.split(/\s+/);
 /** Every button but those that change nothing in the cluster. */
 const CHANGING = /^(?!(Copy.*|Export|Refresh|Hide|Apply filter|Previous|Next)$)/;
 

@@ -8,6 +8,7 @@ import { execute } from '../../src/admin/registry.ts';
 import { MailboxSearch, type SearchPort } from '../../src/admin/search/mailbox-search.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
 import { Problem } from '../../src/base/problem.ts';
+import { DAY_MS } from '../../src/base/units.ts';
 import { searchLimits } from '../../src/copy-api/limits.ts';
 import { moveMethods } from '../../src/copy-api/move-methods.ts';
 import { searchMethods } from '../../src/copy-api/search-methods.ts';
@@ -127,6 +128,20 @@ test('mailbox search: deleted folders and removed mailboxes: the operator still 
   assert.deepEqual(await search(DELETE), [`${ANNA} 2 1 2`, `${BERT} 1 0 0`]);
   assert.deepEqual(await search({ Identity: BERT }), [`${BERT} 2 0 0`]);
   assert.deepEqual(await search({}, 'b.test'), []);
+});
+
+test('mailbox search: a hold without retention: deleted matches are still found after a purge', async (t) => {
+  const { world, at, search } = await setUp(t);
+  await world.execute(OPERATOR, 'Set-Mailbox', {
+    Identity: ANNA,
+    RetainDeletedItemsFor: '0',
+    LitigationHoldEnabled: true,
+  });
+  assert.deepEqual(await search({ ...DELETE, Identity: ANNA }), [`${ANNA} 1 1 1`]);
+  const { deletedItems } = at(ANNA).store;
+  for (const passedMs of [DAY_MS, DAY_MS]) await deletedItems.timePassed(passedMs);
+  await world.finish(deletedItems.purgeExpired());
+  assert.deepEqual(await search({ Identity: ANNA, Text: 'pay now' }), [`${ANNA} 1 0 1`]);
 });
 
 test('mailbox search: roles and customers: each reaches only what it may', async (t) => {

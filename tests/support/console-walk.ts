@@ -16,7 +16,7 @@ export function consoleUrl(demo: Demo, place: string): string {
   return `http://127.0.0.1:${demo.description.ports.api}/#${place}`;
 }
 
-/** Logs in with the cluster's token. Fails on a script error and on anything that the content security policy refuses. */
+/** Logs in with the token. Fails on a script error and on anything that the content security policy refuses. */
 export async function withConsole(
   t: TestContext,
   { demo, browser }: { readonly demo: Demo; readonly browser: Browser },

@@ -1,4 +1,4 @@
-/** Tests messages against the criteria of Search-Mailbox. It reads one only if its envelope and the index cannot decide. */
+/** Tests messages against the criteria of Search-Mailbox. It reads one only if envelope and index cannot decide. */
 import { runInTurns } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { searchLimits as limits } from '../../copy-api/limits.ts';

@@ -89,8 +89,10 @@ function Matches({ query }: { query: Query }) {
       {total > 0 && (
         <div class="tools">
           <strong role="status">{messages(total)} found</strong>
-          {mayRead && <TaskButton task={exportMatches(query.parameters)} />}
-          <TaskButton task={deleteMatches(query.parameters)} />
+          <div class="actions">
+            {mayRead && <TaskButton task={exportMatches(query.parameters)} />}
+            <TaskButton task={deleteMatches(query.parameters)} />
+          </div>
         </div>
       )}
       <Rows
