@@ -179,6 +179,9 @@ export const neededLevel = {
   // [Notices to the owner](docs/guide/self-service.md#notices-to-the-owner) of a new credential or forwarding. Below:
   // none is written.
   ownerNotices: 8,
+  // [Quota warnings, the minimum password length and protocols per user](docs/guide/account-policy.md). Below:
+  // `Set-OrganizationConfig` and `Set-CASMailbox` are refused.
+  accountPolicy: 8,
   // A login records its account's generation. Below: a session that is less than a second old can outlast a lock that
   // is lifted at once, and needs longer to end after a [revocation](docs/guide/mailbox-access.md#revoking).
   loginGenerations: 8,

@@ -19,12 +19,16 @@ const listing = {
 };
 
 /** `appPasswords`: their hashes. */
+/** Absent if all are allowed, as they are below format level 8. */
+const disabledProtocols = v.optional(v.array(v.string()));
+
 const account = v.object({
   /** An id can be given again after a loss or a restore. Absent: the copy is of an earlier version. */
   guid: v.optional(v.string()),
   phc: v.nullable(v.string()),
   generation: v.number(),
   appPasswords: v.optional(v.array(v.string())),
+  disabledProtocols,
 });
 
 export const mailMethods = {
@@ -83,6 +87,7 @@ export const mailMethods = {
               isOpen: v.boolean(),
               /** From format level 8 on. The session ends when the account has another one. */
               generation: v.optional(count),
+              disabledProtocols,
             }),
           ),
         }),

@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
 import { limitSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
+import { protocolSettings } from '../settings/protocol-settings.ts';
 import { storedEntries } from '../settings/setting.ts';
 import { byCommands } from './copy-protocol.ts';
 import { domainIds, domainList, roomSchema } from './domain-methods.ts';
@@ -33,7 +34,7 @@ const mailbox = v.object({
   /** `guid`: of a target in another storage group; `to` is then its last known address. */
   forwarding: v.nullish(v.object({ to: v.string(), keepsCopy: v.boolean(), guid: v.optional(v.string()) })),
   /** Those that were set. */
-  settings: v.optional(v.object(storedEntries(mailboxSettings))),
+  settings: v.optional(v.object(storedEntries({ ...mailboxSettings, ...protocolSettings }))),
   /** Absent: its account is open. */
   lockedMs: v.optional(v.number()),
   /** A domain administrator cannot lift its lock. From format level 8 on. */
@@ -171,6 +172,10 @@ export const recipientMethods = {
   setSettings: defineMethod('set-mailbox-settings', {
     ...since7,
     request: v.strictObject({ address, settings: v.strictObject(storedEntries(mailboxSettings)) }),
+  }),
+  setProtocols: defineMethod('set-mailbox-protocols', {
+    ...since8,
+    request: v.strictObject({ guid: text(64), address, settings: v.strictObject(storedEntries(protocolSettings)) }),
   }),
 
   /** `senders`: GUIDs of those who may send as this mailbox. */

@@ -41,6 +41,7 @@ import { CopyMaintenance } from '../processes/copy/maintenance/copy-maintenance.
 import { ThreadSearchReader } from '../processes/copy/search-reader.ts';
 import { belongsTo, gateBy } from '../service/security/host-callers.ts';
 import { TrackingWriter } from '../service/tracking/tracking-writer.ts';
+import { defaultAccountPolicy, quotaWarningPeriodMs } from '../settings/account-policy.ts';
 import { defaultTransportSettings, type TransportSettings } from '../settings/transport-settings.ts';
 import { recordFormats } from '../store/record-formats.ts';
 import { takeSnapshot } from '../store/snapshot.ts';
@@ -70,6 +71,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     ...(args.standby === undefined ? {} : { standby: args.standby }),
     storage: folder,
     archive: notedArchive(args.dataFolder, root),
+    quotaWarningPeriodMs: quotaWarningPeriod(args.dataFolder),
     requests: link,
     random: machineRandom,
     formats: { ...formatRange, ...recordFormats },
@@ -208,4 +210,9 @@ function stopOnSignal(fail: (reason: string) => void, steps: readonly (() => Pro
       (error: unknown) => fail(messageOf(error)),
     );
   });
+}
+
+function quotaWarningPeriod(dataFolder: string): () => number | undefined {
+  const policy = localSettings(hostFiles.accountPolicy(dataFolder), defaultAccountPolicy, machineClock);
+  return () => quotaWarningPeriodMs(policy());
 }

@@ -36,6 +36,7 @@ import { readDerivedKey } from '../service/security/heartbeat-key.ts';
 import { belongsTo } from '../service/security/host-callers.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
 import { defaultInternetSettings, type InternetSettings } from '../settings/internet-settings.ts';
+import type { LoginProtocol } from '../settings/protocol-settings.ts';
 
 export interface RoleParts {
   readonly config: HostConfig;
@@ -50,7 +51,7 @@ export interface RoleParts {
   readonly people: OrganisationDirectory;
   readonly authenticator: Authenticator;
   /** Wraps `authenticator` to count and record logins. `protocol` is the name that administrators see. */
-  readonly loginsBy: (protocol: string) => Logins;
+  readonly loginsBy: (protocol: LoginProtocol) => Logins;
   readonly traffic: RoleTraffic;
   /** The process's status report to the service. */
   readonly report: () => RoleReport;
@@ -129,7 +130,7 @@ function loginParts(authenticator: Authenticator, path: string, logger: Logger) 
   const lastLogins = new LastLogins({ path, clock: machineClock, logger });
   const sessions = new OpenSessions(authenticator, machineClock);
   const counts = { authenticator, traffic: new RoleTraffic(), lastLogins, sessions };
-  return { ...counts, loginsBy: (protocol: string) => countedLogins(counts, protocol) };
+  return { ...counts, loginsBy: (protocol: LoginProtocol) => countedLogins(counts, protocol) };
 }
 
 function internetParts(dataFolder: string, logger: Logger): Pick<RoleParts, 'internet' | 'proxied'> {

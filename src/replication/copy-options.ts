@@ -32,6 +32,8 @@ export interface CopyOptions {
   readonly pieceSizes?: PieceSizes;
   /** Returns undefined while the cluster has no archive. */
   readonly archive?: () => ArchiveSetup | undefined;
+  /** The time between two quota warnings to one mailbox. Returns undefined while they are off. */
+  readonly quotaWarningPeriodMs?: () => number | undefined;
   readonly storage: CopyStorage;
   readonly network: Network;
   readonly requests: CopyRequests;

@@ -105,6 +105,8 @@ export const MAX_PASSKEYS = 10;
 export const MAX_NOTICES_PER_DAY = 10;
 /** The changes that one notice lists. */
 export const MAX_NOTICE_LINES = 20;
+/** The search for full mailboxes takes one step a second, and pauses after the last mailbox or while it is off. */
+export const QUOTA_SCAN = { mailboxesPerStep: 128, warningsPerStep: 16, pauseMs: 5 * MINUTE_MS, offPauseMs: 15_000 };
 /** The name of an app password or a passkey. */
 export const MAX_DEVICE_NAME_CHARACTERS = 64;
 

@@ -3,6 +3,7 @@
  * The commit rule of MailStore applies: changes resolve when they are applied, and `settled` precedes any response.
  */
 import type { InternalChange, InternalSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
+import type { ProtocolSettings } from '../settings/protocol-settings.ts';
 import type { ChangeOf, ValuesOf } from '../settings/setting.ts';
 import type { Folder } from './mail-store.ts';
 import type { Erasure } from './retention/erasure.ts';
@@ -114,7 +115,7 @@ export const DELEGATE_RIGHTS = 'lrswipkxte';
 
 export interface MailboxSettings {
   /** Those of settings/mailbox-settings.ts that were set. */
-  of(mailboxId: number): Partial<ValuesOf<typeof mailboxSettings> & InternalSettings>;
+  of(mailboxId: number): Partial<ValuesOf<typeof mailboxSettings> & ProtocolSettings & InternalSettings>;
   /** Problem('MailboxNotFound' | 'FormatLevelTooLow') */
   set(mailboxId: number, change: ChangeOf<typeof mailboxSettings> & InternalChange): Promise<void>;
   /** The limits as they were set. Mailbox 0 has the storage group's defaults. */

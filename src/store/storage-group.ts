@@ -76,6 +76,7 @@ import { ArrivingMailboxes } from './moves/arriving-mailboxes.ts';
 import { DepartingMailboxes } from './moves/departing-mailboxes.ts';
 import type { ChangeSource } from './notices/notice-text.ts';
 import { withNotice } from './notices/plan-notice.ts';
+import { QuotaWarnings } from './notices/quota-warnings.ts';
 import { type Outbox, StoredOutbox } from './outbox/outbox.ts';
 import { Queries } from './queries.ts';
 import { refuseExpected } from './recipients/address-claims.ts';
@@ -104,6 +105,7 @@ export class StorageGroup implements MailStore {
   readonly data: MailboxData;
   readonly scripts: StoredScripts;
   readonly recentMarks: RecentMarks;
+  readonly quotaWarnings: QuotaWarnings;
   readonly messageIdentities: MessageIdentities;
   readonly imported: ImportedMail;
   readonly discovery: Discovery;
@@ -163,6 +165,7 @@ export class StorageGroup implements MailStore {
     this.data = new MailboxData(port);
     this.scripts = new StoredScripts(port);
     this.recentMarks = new RecentMarks(port);
+    this.quotaWarnings = new QuotaWarnings(port, clock);
     this.messageIdentities = new MessageIdentities(port, packs);
     this.imported = new ImportedMail(port);
     this.discovery = new Discovery(port, database, this);

@@ -89,6 +89,7 @@ export const replies = {
   onlyReports: reply(550, '5.7.1 This address accepts only delivery reports, from the null sender'),
   loginFirst: reply(530, '5.7.0 Log in first'),
   loginWrong: reply(535, '5.7.8 Wrong user or password'),
+  loginDisabled: reply(535, '5.7.1 SMTP submission is disabled for the account. Ask your administrator'),
   loginUnavailable: reply(454, '4.7.0 Logins cannot be checked now, try again later'),
   tooManyFromAddress: reply(421, '4.7.0 Too many connections from this address'),
   tooManyErrors: reply(421, '4.7.0 Too many errors'),

@@ -3,6 +3,7 @@
  * model says.
  */
 import type { Row } from '../../src/admin/command.ts';
+import type { LoginResult } from '../../src/directory/login/authentication.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
@@ -118,13 +119,26 @@ async function checkLogins(scene: Scene): Promise<void> {
 }
 
 async function checkLogin(scene: Scene, name: string, password: string, expected: Recipient | undefined) {
-  const account = scene.world.accountOf(await scene.world.frontEnd.logIn(name, password));
+  const login = await scene.world.frontEnd.logIn(name, password);
+  const account = scene.world.accountOf(login);
   const opened = account && ownerOf(scene, account, account.mailboxId);
+  if (expected !== undefined && opened === expected.label) checkProtocols(scene, name, login, expected);
   if (opened === expected?.label) return account;
   throw new Mismatch(
     'reads',
     `${name} with ${password} opens ${opened ?? 'nothing'}, not ${expected?.label ?? 'nothing'}`,
   );
+}
+
+/** A delegate needs the protocol on both mailboxes, except SMTP. */
+function checkProtocols({ world, model }: Scene, name: string, login: LoginResult, opened: Recipient): void {
+  const user = model.ownerOf(name.split('/')[0] ?? '');
+  const tried = [...new Set(model.recipients.flatMap(({ protocols }) => [...protocols.keys()]))];
+  const found = tried.filter((protocol) => world.frontEnd.admits(login, protocol));
+  const expected = tried.filter((protocol) =>
+    (protocol === 'SMTP' ? [user] : [user, opened]).every((each) => each?.protocols.get(protocol) !== false),
+  );
+  compare('reads', `The list of protocols that admit ${name}`, found, expected);
 }
 
 function ownerOf(scene: Scene, account: Account, mailboxId: number): string {

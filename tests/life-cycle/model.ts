@@ -2,6 +2,8 @@
  * What the manual promises about accounts, as plain data. A Recipient object is a GUID: every reference is to such an
  * object, so nothing here can follow an address to its next owner. An address is resolved once, by `find` or `ownerOf`.
  */
+
+import type { LoginProtocol } from '../../src/settings/protocol-settings.ts';
 import { FRIEND, OPERATOR } from './world/names.ts';
 
 export class Recipient {
@@ -20,6 +22,8 @@ export class Recipient {
   /** What opens it while it is live and not locked. */
   password: string | undefined;
   appPasswords: readonly string[] = [];
+  /** Whether each protocol is enabled, for those that were ever set. */
+  readonly protocols = new Map<LoginProtocol, boolean>();
   isShared = false;
   lockedBy: string | undefined;
   messageLimit: number | undefined;

@@ -173,7 +173,7 @@ export class ClientConnection {
   async #enter(result: LoginResult): Promise<void> {
     if (this.#closed) return;
     if (result.outcome !== 'ok') {
-      return this.#apply(this.#greeting.refused(result.outcome === 'wrong' ? 'wrong' : 'temporary'));
+      return this.#apply(this.#greeting.refused(result.outcome === 'unavailable' ? 'temporary' : result.outcome));
     }
     const finder = this.#options.finders.find((candidate) => candidate.storageGroup === result.storageGroup);
     const restMark = crypto.randomUUID().replaceAll('-', '');

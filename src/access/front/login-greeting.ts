@@ -14,7 +14,7 @@ import { decodeSasl, type PlainCredentials, parsePlain } from './sasl-plain.ts';
 type State = 'command' | 'sasl' | 'startTls' | 'authenticating' | 'done';
 
 /** Why a command is refused. `bad`: it is malformed, or not allowed in this state. */
-export type Refusal = 'bad' | 'wrong' | 'temporary' | 'mechanism' | 'needsTls';
+export type Refusal = 'bad' | 'wrong' | 'disabled' | 'temporary' | 'mechanism' | 'needsTls';
 
 /** Formats complete response lines in a protocol's syntax. */
 export interface LoginResponses {
@@ -39,6 +39,11 @@ export interface GreetingInput {
 /** A browser that a malicious page sent here (ALPACA) is disconnected without an echo of its input. */
 const HTTP_VERBS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS', 'PATCH', 'CONNECT', 'TRACE', 'PRI']);
 const SCRAM = 'SCRAM-SHA-256';
+const LOGIN_REFUSALS = {
+  wrong: 'Wrong user or password',
+  disabled: 'This protocol is disabled for the account. Ask your administrator',
+  temporary: 'Try again later',
+};
 
 export abstract class LoginGreeting implements Greeting {
   protected readonly limits: GreetingLimits;
@@ -91,12 +96,13 @@ export abstract class LoginGreeting implements Greeting {
     return this.#takeEffects();
   }
 
-  /** 'wrong' credentials count towards the limit that closes the connection; 'temporary' failures do not. */
-  refused(reason: 'wrong' | 'temporary'): readonly GreetingEffect[] {
+  /** All but 'temporary' failures count towards the limit that closes the connection. */
+  refused(reason: 'wrong' | 'disabled' | 'temporary'): readonly GreetingEffect[] {
     assert(this.#state === 'authenticating', 'No login is under way');
     this.#state = 'command';
-    this.#refuse(this.#tag, reason, reason === 'wrong' ? 'Wrong user or password' : 'Try again later');
-    if (reason === 'wrong' && ++this.#refusedLogins >= this.limits.refusedLogins) this.bye('Too many failed logins');
+    this.#refuse(this.#tag, reason, LOGIN_REFUSALS[reason]);
+    if (reason !== 'temporary' && ++this.#refusedLogins >= this.limits.refusedLogins)
+      this.bye('Too many failed logins');
     return this.#pump();
   }
 

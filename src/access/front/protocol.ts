@@ -40,7 +40,7 @@ export interface Greeting {
   greet(): readonly GreetingEffect[];
   feed(bytes: Buffer): readonly GreetingEffect[];
   tlsStarted(): readonly GreetingEffect[];
-  refused(reason: 'wrong' | 'temporary'): readonly GreetingEffect[];
+  refused(reason: 'wrong' | 'disabled' | 'temporary'): readonly GreetingEffect[];
   challenge(message: string): readonly GreetingEffect[];
   handOver(): LoginHandover;
 }

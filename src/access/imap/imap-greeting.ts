@@ -16,6 +16,7 @@ import { type Command, ImapSyntaxError } from './wire/token.ts';
 /** RFC 5530. */
 const codes: Readonly<Record<Exclude<Refusal, 'bad'>, string>> = {
   wrong: 'AUTHENTICATIONFAILED',
+  disabled: 'CONTACTADMIN',
   temporary: 'UNAVAILABLE',
   mechanism: 'CANNOT',
   needsTls: 'PRIVACYREQUIRED',

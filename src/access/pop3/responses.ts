@@ -28,6 +28,7 @@ const codes = {
   bad: undefined,
   mechanism: undefined,
   wrong: 'AUTH',
+  disabled: 'AUTH',
   needsTls: 'AUTH',
   temporary: 'SYS/TEMP',
 } as const satisfies Record<Refusal, unknown>;

@@ -245,6 +245,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   }),
   ownAddressOnly(recipients.unbindMailbox),
   ownAddressOnly(recipients.setLimits),
+  ownAddressOnly(recipients.setProtocols),
   ownAddressOnly(recipients.removeGroup),
   ownAddressOnly(mailMethods.credential),
   ownAddressOnly(messageMethods.deletedItems),

@@ -90,6 +90,7 @@ function confinedRegister(document: RegisterDocument, domains: readonly string[]
     ...(formatLevel !== undefined && { formatLevel }),
     ...(organisation && { organisation }),
     ...(imap && { imap }),
+    ...(document.accountPolicy && { accountPolicy: document.accountPolicy }),
     internet: { dnsServers: internet?.dnsServers ?? [] },
     clusteredMailboxServers: Object.fromEntries(servers),
     transport: { relayDomains: (document.transport?.relayDomains ?? []).filter((each) => domains.includes(each)) },

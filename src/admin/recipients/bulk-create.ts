@@ -30,7 +30,12 @@ import {
   mailboxesIn,
   mayLogIn,
 } from './mailboxes.ts';
-import { updatePasswords, warnOfOpenAccounts, withoutHashes } from './passwords/import-passwords.ts';
+import {
+  refuseShortPasswords,
+  updatePasswords,
+  warnOfOpenAccounts,
+  withoutHashes,
+} from './passwords/import-passwords.ts';
 import { type ListedUser, refuseUserList, type UserList } from './user-list.ts';
 
 /** Hashes of passwords take a processor each. */
@@ -55,6 +60,7 @@ export async function makeMailboxes(
   if (context.caller.domains !== undefined && people.some((person) => person.storageGroup !== undefined))
     refuseUserList(['your role may not choose storage groups, so remove the column StorageGroup']);
   const plans = await planOf(context, people, storageGroup);
+  await refuseShortPasswords(context, updatesPasswords ? plans : plans.filter(({ known }) => known === undefined));
   const needed = plans.filter(({ known, added }) => known === undefined || added.length > 0);
   const roomOf = await mustAllFit(
     context,

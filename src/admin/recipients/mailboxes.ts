@@ -10,9 +10,10 @@ import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { askEach } from '../each-storage-group.ts';
+import { askEach, listEach } from '../each-storage-group.ts';
 import { type CapacityField, domainCapacityFor } from '../hosting/domain-use.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { firstOf } from '../truncated-list.ts';
 import { firstMailboxes, mailboxesAmong } from './mailbox-lists.ts';
 
 export type ListedMailbox = ResponseOf<typeof recipientMethods.createMailbox> & {
@@ -90,6 +91,17 @@ export const mailboxesIn = listing(async (context, group) => (await firstMailbox
 export const mailboxNamesIn = listing(
   async (context, group) => (await firstMailboxes(context, group, { isBrief: true })).mailboxes,
 );
+
+/** No copy is asked for more than can be shown. */
+export async function firstInUse(context: AdminContext, groups: readonly StorageGroup[], limit: number) {
+  let total = 0;
+  const found = await listEach(context, groups, async (group) => {
+    const first = await firstMailboxes(context, group, { limit });
+    total += first.total;
+    return first.mailboxes.map((mailbox) => ({ group, mailbox }));
+  });
+  return firstOf(context, found, { what: 'mailboxes', limit }, total);
+}
 
 /** Those that `selectNamed` finds by one of the names, and maybe others. */
 export function mailboxesCalled(names: readonly string[]): ListIn<FoundMailbox> {

@@ -257,7 +257,7 @@ export class FakeCluster implements AdminContext {
     this.failoverTests = failoverTests;
     this.joining = joining;
     const described =
-      /^(accepted.*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|organisation|domain[A-Z].*)$/;
+      /^(acc(epted|ount).*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|organisation|domain[A-Z].*)$/;
     this.described = Object.fromEntries(Object.entries(changed).filter(([key, value]) => value && described.test(key)));
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');

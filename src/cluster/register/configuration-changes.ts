@@ -372,6 +372,10 @@ export function setSwitched(
   return { ...next(document), [protocol]: { ...document[protocol], ...settings } };
 }
 
+export function setAccountPolicy(document: RegisterDocument, settings: RegisterDocument['accountPolicy']): Changed {
+  return { ...next(document), accountPolicy: { ...document.accountPolicy, ...settings } };
+}
+
 export function setInternet(document: RegisterDocument, settings: NonNullable<RegisterDocument['internet']>): Changed {
   return { ...next(document), internet: { ...document.internet, ...settings } };
 }

@@ -4,6 +4,7 @@
  */
 import * as v from 'valibot';
 import { count, text } from '../../base/wire/schemas.ts';
+import { accountPolicySettings } from '../../settings/account-policy.ts';
 import { alertSettingLimits } from '../../settings/alert-settings.ts';
 import { imapSettings } from '../../settings/imap-settings.ts';
 import { internetSettings } from '../../settings/internet-settings.ts';
@@ -304,6 +305,7 @@ const documentSchema = v.pipe(
     imap: optional(fields(storedEntries(imapSettings))),
     pop: optional(fields(storedEntries(switchedSettings))),
     manageSieve: optional(fields(storedEntries(switchedSettings))),
+    accountPolicy: optional(fields(storedEntries(accountPolicySettings))),
     selfService: optional(fields(storedEntries(selfServiceSettings))),
     administrators: optional(named(administrator, MAX_ADMINISTRATORS)),
     domainAdministrators: optional(named(domainAdministrator, MAX_DOMAIN_ADMINISTRATORS)),

@@ -13,6 +13,7 @@
  */
 
 import { Problem } from '../../base/problem.ts';
+import type { AccountPolicy } from '../../settings/account-policy.ts';
 import type { AlertSettings } from '../../settings/alert-settings.ts';
 import type { LimitsByDomain } from '../../settings/domain-limits.ts';
 import type { imapSettings } from '../../settings/imap-settings.ts';
@@ -296,6 +297,8 @@ export interface RegisterDocument {
   readonly pop?: NonNullable<SwitchedProtocols['pop']>;
   readonly manageSieve?: NonNullable<SwitchedProtocols['manageSieve']>;
   readonly selfService?: NonNullable<SwitchedProtocols['selfService']>;
+  /** From format level 8 on. */
+  readonly accountPolicy?: Partial<AccountPolicy>;
   /** The public name and related settings. From format level 7 on. */
   readonly internet?: Partial<InternetSettings>;
   /** From format level 8 on. */

@@ -30,6 +30,10 @@ export interface HeldAccount {
   readonly appPassword?: string | undefined;
   /** For a delegate's session: the GUID of the user whose full access is watched. */
   readonly userGuid?: string | undefined;
+  /** As they were at the login. */
+  readonly disabledProtocols?: readonly string[] | undefined;
+  /** The session ends when this protocol is disabled for the account. */
+  readonly protocol?: string | undefined;
   /** Whether that directory still admits the user. Rejects with a Problem if it does not respond. */
   readonly isStillKnown?: (() => Promise<boolean>) | undefined;
 }
@@ -142,5 +146,6 @@ function questionAbout(sessions: readonly Session[]): AccountsRequest {
 function stillHolds(session: Session, account: AccountsResponse['accounts'][number] | undefined): boolean {
   if (!account || !isSamePassword(account.phc, session.phc) || account.generation !== session.generation) return false;
   if (session.guid !== undefined && account.guid !== undefined && account.guid !== session.guid) return false;
+  if (session.protocol !== undefined && account.disabledProtocols?.includes(session.protocol)) return false;
   return session.appPassword === undefined || account.appPasswords?.includes(session.appPassword) === true;
 }

@@ -17,6 +17,7 @@ import { call, type ResponseOf } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import type { LoginProtocol } from '../../settings/protocol-settings.ts';
 import { hashOfAppPassword } from '../../store/recipients/app-password-text.ts';
 import { askAboutAccounts } from '../account-requests.ts';
 import type { LimitedDomains } from '../domain-capacity.ts';
@@ -57,7 +58,8 @@ interface AcceptedLogin extends NamedMailbox {
   readonly appPassword?: string | undefined;
 }
 
-export type LoginResult = AcceptedLogin | { readonly outcome: 'wrong' | 'unavailable' };
+/** `disabled`: the credentials are right, but the protocol is turned off for the user or the mailbox. */
+export type LoginResult = AcceptedLogin | { readonly outcome: 'wrong' | 'unavailable' | 'disabled' };
 
 /** How people log in at a front end. */
 export interface Logins {
@@ -190,6 +192,21 @@ export class Authenticator {
     return release;
   }
 
+  /** The last step of every mechanism: refuses a disabled protocol, or else makes `watch` look out for it. */
+  forProtocol(login: LoginResult, protocol: LoginProtocol): LoginResult {
+    if (login.outcome !== 'ok') return login;
+    // A delegate submits mail in her own name, so the opened mailbox's SMTP setting does not apply.
+    const applies = ({ userGuid }: HeldAccount): boolean => protocol !== 'SMTP' || userGuid === undefined;
+    const accounts = this.heldBy(login).map((account) => (applies(account) ? { ...account, protocol } : account));
+    if (accounts.some((account) => applies(account) && account.disabledProtocols?.includes(protocol))) {
+      const { address: mailbox, delegate } = login;
+      this.#options.logger.warn({ user: delegate?.address ?? mailbox, mailbox, protocol }, 'login: protocol disabled');
+      return { outcome: 'disabled' };
+    }
+    this.#held.set(login, accounts);
+    return login;
+  }
+
   /** The user's own account, followed by that of the mailbox opened as a delegate, if any. */
   heldBy(login: LoginResult): readonly HeldAccount[] {
     return present(this.#held.get(login), 'Only a login that was accepted holds an account');
@@ -231,6 +248,7 @@ export class Authenticator {
       phc,
       isStillKnown,
       appPassword: appPassword?.hash,
+      disabledProtocols: person.access?.disabledProtocols,
     };
     const how = { outcome: 'ok', ...(appPassword && { appPassword: appPassword.name }) } as const;
     if (opened?.storageGroup === storageGroup && opened.mailboxId === mailboxId)
@@ -239,7 +257,8 @@ export class Authenticator {
       this.#options.logger.warn({ user: person.address, mailbox: opened?.address }, 'login: no access to that mailbox');
       return { outcome: 'wrong' };
     }
-    const access = { ...namesOf(opened), guid: opened.access.guid, phc: null, userGuid: person.access?.guid };
+    const { guid, disabledProtocols } = opened.access;
+    const access = { ...namesOf(opened), guid, disabledProtocols, phc: null, userGuid: person.access?.guid };
     return this.#hold({ ...how, ...namesOf(opened), delegate: namesOf(person) }, person, [own, access]);
   }
 

@@ -8,6 +8,7 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { isRehashOf } from '../../directory/login/imported-credential.ts';
 import { BEFORE_KEYS, joinCredential, splitCredential } from '../../directory/login-keys.ts';
+import { disabledProtocolsOf } from '../../settings/protocol-settings.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { type CopyHandler, type CopyStore, committed, type Served } from '../committed.ts';
 import { admitRenamed } from './domain-limit-handlers.ts';
@@ -77,7 +78,7 @@ export async function listAddresses({ recipients }: CopyStore, known: { readonly
 }
 
 /** Omits new fields that have their default value, because an earlier version could not decode them. */
-function credentialOf({ recipients, outbox }: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
+function credentialOf({ recipients, outbox, settings }: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
   const { id, guid, address, credential } = mailbox;
   const { generation, lockedMs } = recipients.account(id);
   const others = recipients.addressesOf(id);
@@ -87,6 +88,7 @@ function credentialOf({ recipients, outbox }: CopyStore, mailbox: Mailbox, userG
     appPasswords: recipients.access.appPasswords(id).map(({ name, hash }) => ({ name, hash })),
     isOpen: userGuid !== undefined && recipients.access.isDelegate(id, userGuid),
     ...(outbox.formatLevel >= neededLevel.loginGenerations && { generation }),
+    ...protocolsField(settings, id),
   };
   return {
     mailboxId: id,
@@ -98,13 +100,18 @@ function credentialOf({ recipients, outbox }: CopyStore, mailbox: Mailbox, userG
   };
 }
 
+function protocolsField(settings: CopyStore['settings'], mailboxId: number) {
+  const disabledProtocols = disabledProtocolsOf(settings.of(mailboxId));
+  return disabledProtocols.length > 0 && { disabledProtocols };
+}
+
 type OpenAccount = ResponseOf<typeof mailMethods.accounts>['accounts'][number];
 
 /** The owner's password and lock do not affect a delegate: the mailbox of a former user is locked. */
 function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string): OpenAccount {
   const mailbox = store.mailboxById(mailboxId);
   const isOpen = mailbox !== undefined && store.recipients.access.isDelegate(mailboxId, userGuid);
-  return isOpen ? { guid: mailbox.guid, phc: null, generation: 0 } : null;
+  return isOpen ? { guid: mailbox.guid, phc: null, generation: 0, ...protocolsField(store.settings, mailboxId) } : null;
 }
 
 /** Null if the mailbox allows no login: it is missing, locked or shared. */
@@ -115,7 +122,7 @@ export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
   // Omit the SCRAM keys, which a login may add without a change of password.
   const phc = mailbox.credential === null ? null : splitCredential(mailbox.credential).phc;
   const appPasswords = store.recipients.access.appPasswords(mailboxId).map(({ hash }) => hash);
-  return { guid: mailbox.guid, phc, generation, appPasswords };
+  return { guid: mailbox.guid, phc, generation, appPasswords, ...protocolsField(store.settings, mailboxId) };
 }
 
 /** Problem('Busy') for a mailbox that is being moved here, which must not be reported as unknown. */

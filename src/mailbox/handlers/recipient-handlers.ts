@@ -110,6 +110,9 @@ export const recipientHandlers: readonly CopyHandler[] = [
   committed(recipientMethods.setSettings, async (store, { address, settings }) => {
     await store.settings.set(mailboxAt(store, address).id, given(settings));
   }),
+  committed(recipientMethods.setProtocols, async (store, { guid, address, settings }) => {
+    await store.recipients.change(resolvedMailbox(store, guid, address).id, { settings: given(settings) });
+  }),
   committed(recipientMethods.limits, (store, { address }) => store.settings.limits(idOrAll(store, address))),
   committed(recipientMethods.setLimits, async (store, { address, limits, room }) => {
     if (address !== null && room !== undefined)

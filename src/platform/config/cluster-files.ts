@@ -78,6 +78,7 @@ export const hostFiles = {
   pop: (dataFolder: string) => join(dataFolder, 'pop.json'),
   manageSieve: (dataFolder: string) => join(dataFolder, 'managesieve.json'),
   selfService: (dataFolder: string) => join(dataFolder, 'self-service.json'),
+  accountPolicy: (dataFolder: string) => join(dataFolder, 'account-policy.json'),
   internet: (dataFolder: string) => join(dataFolder, 'internet.json'),
   /** ACME orders with their keys until the certificates are stored, and when failed ones are retried. */
   acmeOrders: (dataFolder: string) => join(dataFolder, 'acme-orders.json'),

@@ -1,6 +1,7 @@
 /** Counts a front end's logins for monitoring, and records them for the owners of the accounts. */
 import type { Authenticator, LoginRequest, LoginResult, Logins } from '../../directory/login/authentication.ts';
 import type { LoginExchange, LoginStep } from '../../directory/login/scram-logins.ts';
+import type { LoginProtocol } from '../../settings/protocol-settings.ts';
 import type { RoleTraffic } from '../common/role-traffic.ts';
 import type { LastLogins } from './last-logins.ts';
 import type { OpenSessions } from './open-sessions.ts';
@@ -31,16 +32,22 @@ export function countLogin(counts: LoginCounts, result: LoginResult, { from, ...
     lastLogins.note(address, from, { ...way, guid: opened?.guid, delegate: delegate.address });
 }
 
-export function countedLogins(counts: LoginCounts, protocol: string): Logins {
+/** The logins of one protocol. Users for whom it is disabled are refused. */
+export function countedLogins(counts: LoginCounts, protocol: LoginProtocol): Logins {
   const { authenticator } = counts;
-  const counted = <T extends LoginStep>(step: T, from: string): T => {
-    if (step.outcome !== 'challenge') countLogin(counts, step, { from, protocol });
-    return step;
+  const counted = (login: LoginResult, from: string): LoginResult => {
+    const result = authenticator.forProtocol(login, protocol);
+    countLogin(counts, result, { from, protocol });
+    return result;
   };
   const { scram } = authenticator;
   const begin = (remoteAddress: string): LoginExchange => {
     const exchange = scram.begin(remoteAddress);
-    return { next: async (message) => counted(await exchange.next(message), remoteAddress) };
+    const next = async (message: string): Promise<LoginStep> => {
+      const step = await exchange.next(message);
+      return step.outcome === 'challenge' ? step : counted(step, remoteAddress);
+    };
+    return { next };
   };
   const verify = async (request: LoginRequest): Promise<LoginResult> =>
     counted(await authenticator.verify(request), request.remoteAddress);

@@ -7,6 +7,7 @@ import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { machineClock, machineRandom } from '../../platform/process/machine.ts';
+import { defaultAccountPolicy } from '../../settings/account-policy.ts';
 import { defaultImapSettings } from '../../settings/imap-settings.ts';
 import { defaultSelfServiceSettings } from '../../settings/self-service-settings.ts';
 import { readPage } from '../../web/server/page-files.ts';
@@ -36,6 +37,7 @@ export function selfServiceParts(
     finders: groups.finders,
     keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
     credentialOf: (password) => loginCredential(password, imap().offersScram, machineRandom),
+    accountPolicy: localSettings(hostFiles.accountPolicy(dataFolder), defaultAccountPolicy, machineClock),
     onLogin: (result, way) => countLogin(parts, result, { ...way, protocol: 'Web' }),
     watch: (login, end) => parts.sessions.watch(login, end),
     recentLogins: (account) => {

@@ -5,6 +5,7 @@ import { manageSieveProtocol } from '../../access/managesieve/managesieve-greeti
 import { pop3Protocol } from '../../access/pop3/pop3-greeting.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { ClientPorts } from '../../platform/config/config.ts';
+import type { LoginProtocol } from '../../settings/protocol-settings.ts';
 import {
   defaultSwitchedSettings,
   protocolLabels,
@@ -15,7 +16,7 @@ import {
 import { localSettings } from '../common/local-settings.ts';
 
 interface SwitchedFrontsOptions extends Omit<FrontOptions, 'protocol' | 'listeners' | 'limits' | 'verify'> {
-  readonly loginsBy: (protocol: string) => FrontOptions['verify'];
+  readonly loginsBy: (protocol: LoginProtocol) => FrontOptions['verify'];
   readonly dataFolder: string;
   readonly clients: ClientPorts;
   readonly onChange: () => void;

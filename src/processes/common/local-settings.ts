@@ -63,13 +63,15 @@ export class LocalSettingsWriter {
     if (lines !== readText(postmaster, '\n')) await replaceFileOnPool(postmaster, lines);
     const { transport = {}, imap = {}, pop = {}, manageSieve = {}, internet = {}, administrators = {} } = document;
     const { selfService = {}, archive = {}, domainAdministrators = {}, domainLimits = {} } = document;
+    const { accountPolicy = {}, alerts: alertSettings = {} } = document;
     const formatLevel = { level: formatLevelOf(document) };
     const settings = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, archive, domainLimits };
     // `domainAdministrators` precedes `administrators`, so that a restriction to domains applies from the first write.
     const notes = {
       ...settings,
       publishedPolicy: publishedPolicy(document),
-      alertSettings: document.alerts ?? {},
+      accountPolicy,
+      alertSettings,
       domainAdministrators,
       administrators,
     };

@@ -22,7 +22,8 @@ export class RoleTraffic {
   #rejected = 0;
 
   loggedIn(outcome: LoginResult['outcome']): void {
-    this.#logins[outcome === 'ok' ? 'right' : outcome] += 1;
+    if (outcome === 'ok') this.#logins.right += 1;
+    else this.#logins[outcome === 'disabled' ? 'wrong' : outcome] += 1;
   }
 
   answered(verdict: Verdict, elapsedMs: number): void {

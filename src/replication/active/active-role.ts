@@ -126,12 +126,14 @@ export class ActiveRole {
     return true;
   }
 
-  /** Runs every second: migrates, purges, commits the database, publishes the hint and truncates the log. */
+  /** Runs every second: migrates, purges, warns of quotas, commits the database, publishes the hint and truncates the log. */
   async commitDatabase(serving: Serving, active: ActiveCopy): Promise<void> {
     const { files, truncateLog } = this.#parts;
+    const { quotaWarningPeriodMs } = this.#options;
     try {
       await migrate(serving.store, this.#options.onFatal);
       await this.#purge?.run(serving.store.deletedItems);
+      if (quotaWarningPeriodMs !== undefined) await serving.store.quotaWarnings.scan(quotaWarningPeriodMs);
       await files.commitMounted(serving.store);
       publishHint(this.#options, serving.epoch, { lsn: active.committedLsn, generation: files.generation });
       if ((await truncateLog()) > 0) active.logTruncated();

@@ -24,7 +24,7 @@ import type { Scripts } from '../rules/scripts.ts';
 import { accessChangesOf } from './access-changes.ts';
 import { type ChangeSource, printOwnerNotice } from './notice-text.ts';
 
-const BEYOND_QUOTA = { sizeBytes: Number.POSITIVE_INFINITY, messages: Number.POSITIVE_INFINITY };
+export const BEYOND_QUOTA = { sizeBytes: Number.POSITIVE_INFINITY, messages: Number.POSITIVE_INFINITY };
 
 /** `facts` change one mailbox. */
 export function withNotice(

@@ -12,6 +12,7 @@ const MAY_END_SESSIONS: ReadonlySet<FactType> = new Set([
   'MailboxRemoved',
   'FullAccessSet',
   'AppPasswordRemoved',
+  'SettingsSet',
 ] as const);
 
 export class AccountRows {

@@ -50,7 +50,7 @@ type LoginMailbox = LoginAccount & { readonly mailboxId: number };
 /** `delegate`: the user who logged in, if the login name also selected another user's mailbox. */
 export type LoginOutcome =
   | (LoginMailbox & { readonly outcome: 'ok'; readonly delegate?: LoginMailbox | undefined })
-  | { readonly outcome: 'wrong' | 'unavailable' };
+  | { readonly outcome: 'wrong' | 'unavailable' | 'disabled' };
 
 /** A challenge-response login. Its messages are not base64-encoded here. */
 export interface LoginExchange {

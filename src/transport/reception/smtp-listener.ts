@@ -184,7 +184,8 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     if (outcome.outcome === 'unavailable') return replies.loginUnavailable;
     const state = this.#stateOf(session);
     state.failedLogins += 1;
-    return state.failedLogins >= this.limits.maxFailedLogins ? replies.tooManyErrors : replies.loginWrong;
+    if (state.failedLogins >= this.limits.maxFailedLogins) return replies.tooManyErrors;
+    return outcome.outcome === 'disabled' ? replies.loginDisabled : replies.loginWrong;
   }
 
   #watchAccount(login: LoginOutcome, session: SMTPServerSession): void {

@@ -28,6 +28,11 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
     columns: ['Mail', 'From', 'Relay', 'RelayImplicitTls', 'RelayUser', 'Webhook', 'Command'],
   },
   'Set-Archive': { command: 'Get-Archive', columns: ['Keep', 'DrillInterval', 'Endpoint', 'Region', 'AccessKeyId'] },
+  'Set-CASMailbox': {
+    command: 'Get-CASMailbox',
+    chosenBy,
+    columns: ['ImapEnabled', 'PopEnabled', 'ManageSieveEnabled', 'SmtpClientAuthenticationDisabled'],
+  },
   'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
   'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },
   'Set-ClusterNode': { command: 'Get-ClusterNode', chosenBy, columns: ['Site', 'Rack'] },
@@ -83,6 +88,10 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
     command: 'Get-MailboxServer',
     chosenBy,
     columns: ['AutoDatabaseMountDial', 'ForcedDatabaseMountAfter', 'Failback', 'Postmaster'],
+  },
+  'Set-OrganizationConfig': {
+    command: 'Get-OrganizationConfig',
+    columns: ['MinPasswordLength', 'QuotaNotificationSchedule'],
   },
   'Set-SelfServiceSettings': {
     command: 'Get-SelfServiceSettings',

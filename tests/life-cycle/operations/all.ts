@@ -5,6 +5,7 @@ export { grantFullAccess, grantSendAs, revokeFullAccess, revokeSendAs } from './
 export { failOver, failOverWithWaitingMail, reconnect } from './failover.ts';
 export { invalidChange } from './invalid-change.ts';
 export { interruptedMove, move } from './move.ts';
+export { setProtocol } from './protocols.ts';
 export { purge, remove, undelete } from './remove.ts';
 export { addAlias, impersonate, removeAlias, rename } from './rename.ts';
 export { backUp, emptyInbox, restore } from './restore.ts';

@@ -10,6 +10,7 @@ import { PasswordCheck } from '../../../src/directory/login/password-check.ts';
 import { MemoryDisk } from '../../../src/log/testing/memory-disk.ts';
 import { TransactionLog } from '../../../src/log/transaction-log.ts';
 import type { AttemptResult } from '../../../src/mail/transit/outgoing.ts';
+import type { LoginProtocol } from '../../../src/settings/protocol-settings.ts';
 import { type HubOptions, makeListeners } from '../../../src/transport/hub.ts';
 import { HubCore, type HubStorageGroup } from '../../../src/transport/hub-core.ts';
 import { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
@@ -93,6 +94,10 @@ export class FrontEnd {
 
   logIn(user: string, password: string): Promise<LoginResult> {
     return this.#authenticator.verify({ user, password, remoteAddress: this.#newAddress() });
+  }
+
+  admits(login: LoginResult, protocol: LoginProtocol): boolean {
+    return this.#authenticator.forProtocol(login, protocol).outcome === 'ok';
   }
 
   /** Each client has its own, so that failed logins do not slow down later ones. */

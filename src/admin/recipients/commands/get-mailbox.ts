@@ -8,10 +8,9 @@ import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
 import { flag, name, resultSize, storageGroupIdentity } from '../../schemas.ts';
 import { firstOf } from '../../truncated-list.ts';
 import { redirectTargets } from '../access/external-forwardings.ts';
-import { firstMailboxes } from '../mailbox-lists.ts';
 import { removedMailboxesIn } from '../mailbox-requests.ts';
 import { mailboxColumns, mailboxRow } from '../mailbox-rows.ts';
-import { type FoundMailbox, mailboxesCalled, mailboxesIn, noMailbox, selectNamed } from '../mailboxes.ts';
+import { type FoundMailbox, firstInUse, mailboxesCalled, mailboxesIn, noMailbox, selectNamed } from '../mailboxes.ts';
 import { withCurrentForwarding } from '../references.ts';
 
 const userForwarding: Column = {
@@ -65,17 +64,6 @@ export const getMailbox = declareCommand({
     }));
   },
 });
-
-/** No copy is asked for more than can be shown. */
-async function firstInUse(context: AdminContext, groups: readonly StorageGroup[], limit: number) {
-  let total = 0;
-  const found = await listEach(context, groups, async (group) => {
-    const first = await firstMailboxes(context, group, { limit });
-    total += first.total;
-    return first.mailboxes.map((mailbox) => ({ group, mailbox }));
-  });
-  return firstOf(context, found, { what: 'mailboxes', limit }, total);
-}
 
 /** Without `identity`: all that are in use, or all that were removed. */
 async function named(

@@ -13,6 +13,7 @@ import { withAddresses } from '../claimed-addresses.ts';
 import { mailboxColumns, mailboxRow } from '../mailbox-rows.ts';
 import { createMailbox, createSharedMailbox } from '../mailboxes.ts';
 import { refuseHash } from '../passwords/listed-password.ts';
+import { refuseShortPassword } from '../passwords/minimum-length.ts';
 import { readPasswdFile } from '../passwords/passwd-file.ts';
 import { readUserList, type UserList } from '../user-list.ts';
 
@@ -85,6 +86,7 @@ export const newMailbox = declareCommand({
     if (address === undefined || parameters.DefaultScheme !== undefined || parameters.UpdatePasswords)
       throw oneOrMany();
     refuseHash(address, secret);
+    await refuseShortPassword(context, address, secret);
     if (parameters.Shared && secret !== undefined)
       throw new Problem('ParameterInvalid', `Cannot create ${address}: a shared mailbox has no password. Omit it.`);
     const group = await placeRecipient(

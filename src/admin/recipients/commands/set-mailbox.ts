@@ -19,6 +19,7 @@ import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
 import { confirmForwarding, recipientsNamed } from '../members-and-forwarding.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
 import { refuseHash } from '../passwords/listed-password.ts';
+import { refuseShortPassword } from '../passwords/minimum-length.ts';
 import { bindPostmaster } from '../postmaster.ts';
 import { endSendAs } from '../send-as-rights.ts';
 
@@ -159,6 +160,7 @@ async function accountParts(
     );
   if (type !== undefined) mustWriteLevel(document, neededLevel.mailboxAccess, `Cannot change the type of ${address}`);
   refuseHash(address, secret);
+  await refuseShortPassword(context, address, secret);
   const credential = secret === undefined ? null : await context.loginCredential(secret);
   return {
     ...(isLocked !== undefined && { [isLocked ? 'lock' : 'unlock']: { address, isLocked } }),

@@ -3,10 +3,12 @@ import { neededLevel } from '../../../base/format-levels.ts';
 import { abbreviatedList } from '../../../base/problem.ts';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
+import { passwordLength } from '../../../settings/account-policy.ts';
 import type { AdminContext } from '../../context.ts';
 import type { StorageGroup } from '../../objects.ts';
 import type { ListedMailbox } from '../mailboxes.ts';
-import type { ListedUser, UserList } from '../user-list.ts';
+import { type ListedUser, refuseUserList, type UserList } from '../user-list.ts';
+import { minPasswordLength } from './minimum-length.ts';
 
 interface Listed {
   readonly person: ListedUser;
@@ -24,6 +26,17 @@ export function withoutHashes(list: UserList): UserList {
   );
   const note = `no password is set for ${abbreviatedList(dropped, 3)}: hashes need format level ${neededLevel.importedHashes}. Run Set-ClusterVersion, then this command with -UpdatePasswords`;
   return { ...list, people, notes: [...list.notes, note] };
+}
+
+/** The length behind a hash is unknown, so only clear passwords are checked. Problem('ListInvalid') */
+export async function refuseShortPasswords(context: AdminContext, listed: readonly Listed[]): Promise<void> {
+  const minimum = await minPasswordLength(context);
+  const faults = listed.flatMap(({ person: { line, address, password } }) =>
+    typeof password === 'string' && passwordLength(password) < minimum
+      ? `line ${line}: the password of ${address} has fewer than ${minimum} characters`
+      : [],
+  );
+  refuseUserList(faults);
 }
 
 /** Warns of users who are locked only in the list. Their mailboxes exist, so the list does not change them. */

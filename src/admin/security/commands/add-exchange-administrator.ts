@@ -4,6 +4,7 @@ import { Problem } from '../../../base/problem.ts';
 import { addAdministrator, administratorCalled } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
 import { quoted } from '../../objects.ts';
+import { refuseShortPassword } from '../../recipients/passwords/minimum-length.ts';
 import {
   administratorDomains,
   administratorIdentity,
@@ -63,6 +64,7 @@ export const addExchangeAdministrator = declareCommand({
         `Cannot create the administrator ${quoted(identity)}: a password is required. ${next}.`,
       );
     }
+    await refuseShortPassword(context, identity, secret);
     const domains = await boundDomains(context, given);
     const record = {
       role: roleNamed[role],

@@ -4,6 +4,7 @@ import { Problem } from '../../../base/problem.ts';
 import { changeAdministrator } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
+import { refuseShortPassword } from '../../recipients/passwords/minimum-length.ts';
 import { password } from '../../schemas.ts';
 import { administratorIdentity, administratorPassword } from '../administrator-parameters.ts';
 import { changeAdministrators, findAdministrator } from '../administrators.ts';
@@ -45,6 +46,7 @@ export const setExchangeAdministratorPassword = declareCommand({
     const { identity, record } = findAdministrator(await context.register(), ownName(context, wanted));
     if (!(await context.isPassword(old, { name: identity, phc: record.credential })))
       throw new Problem('LoginRefused', 'Cannot set the password: the old one is wrong.');
+    await refuseShortPassword(context, identity, next);
     const credential = await context.hashPassword(next);
     const isSet = await changeAdministrators(context, (document) => {
       // Another command has changed the password meanwhile.

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { type AdministratorRecord, changeAdministrator } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
+import { refuseShortPassword } from '../../recipients/passwords/minimum-length.ts';
 import { flag, force } from '../../schemas.ts';
 import {
   administratorDomains,
@@ -59,6 +60,7 @@ export const setExchangeAdministrator = declareCommand({
         'Cannot run Set-ExchangeAdministrator: nothing was given. Give -Role, -Domains, -Password or -ForgetSecurityKeys.',
       );
     }
+    await refuseShortPassword(context, wanted, secret);
     const change: Partial<AdministratorRecord> = {
       ...(role === undefined ? {} : { role: roleNamed[role] }),
       ...(given === undefined ? {} : { domains: await boundDomains(context, given) }),

@@ -69,7 +69,7 @@ export const entrances = {
 };
 
 const mailActions = {
-  mailbox: action({}, async ({ mailbox, settings, site }) => {
+  mailbox: action({}, async ({ mailbox, settings, site, logins }) => {
     const { address, displayName, otherAddresses = [], forwarding, quota } = await mailbox.read(methods.mailbox, {});
     const { usedBytes = 0, usedMessages = 0, storageBytes = UNLIMITED, retentionMs = 0 } = quota ?? {};
     const { imap, imaps, submission, submissions, pop3s, sieve } = publicPorts(site.settings(), site.ports);
@@ -85,7 +85,7 @@ const mailActions = {
       quotaBytes: storageBytes === UNLIMITED ? null : storageBytes,
       retentionMs,
       hasOwnPassword: mailbox.owner.phc !== null,
-      leastPasswordCharacters: limits.leastPasswordCharacters,
+      leastPasswordCharacters: logins.minPasswordLength,
       passwordUrl: settings().passwordUrl,
       confirmsPassword: settings().confirmsPassword,
       /** '': the cluster has no public name. */

@@ -185,3 +185,12 @@ test('self-service: password confirmation: works for a user of a directory, and 
     await ask(session, 'add-app-password', { name: 'Phone', password: PASSWORD });
   }
 });
+
+test("self-service: new password: the organisation's minimum is shown and enforced, and the old one still works", async () => {
+  const { ask, enter, accountPolicy } = await pageWorld();
+  accountPolicy.minPasswordLength = 14;
+  const session = await enter(ANNA);
+  assert.equal((await ask(session, 'mailbox')).leastPasswordCharacters, 14);
+  await assert.rejects(ask(session, 'change-password', { current: PASSWORD, next: 'x'.repeat(13) }), /fewer than 14/);
+  await ask(session, 'change-password', { current: PASSWORD, next: 'x'.repeat(14) });
+});

@@ -12,6 +12,7 @@ import { HashScheduler } from '../../../directory/login/hash-scheduler.ts';
 import { findPasskeyOwner } from '../../../directory/login/passkey-owner.ts';
 import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
 import { OwnMailbox } from '../../../directory/own-mailbox.ts';
+import { type AccountPolicy, passwordLength } from '../../../settings/account-policy.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace, KeyChallenge } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
@@ -23,6 +24,7 @@ export interface UserLoginsOptions {
   readonly keys: SecurityKeys;
   /** What a mailbox keeps of a new password. */
   readonly credentialOf: (password: string) => Promise<string>;
+  readonly accountPolicy: () => AccountPolicy;
   /** Hears of each attempt. `passkey`: its name. */
   readonly onLogin: (result: LoginResult, way: { from: string; passkey?: string | undefined }) => void;
   readonly watch: Authenticator['watch'];
@@ -42,6 +44,11 @@ export class UserLogins {
   constructor(options: UserLoginsOptions, sessions: UserSessions) {
     this.#options = options;
     this.#sessions = sessions;
+  }
+
+  /** The organisation's minimum can only raise that of the page. */
+  get minPasswordLength(): number {
+    return Math.max(limits.leastPasswordCharacters, this.#options.accountPolicy().minPasswordLength);
   }
 
   async byPassword(given: { name: string; password: string }, { remoteAddress }: BrowserPlace): Promise<Entered> {
@@ -95,7 +102,8 @@ export class UserLogins {
   ): Promise<void> {
     const { mailbox } = person;
     const { credentialOf } = this.#options;
-    const fault = mailbox.owner.phc === null ? 'it is kept in your directory. Change it there' : passwordFault(next);
+    if (mailbox.owner.phc === null) throw notChanged('it is kept in your directory. Change it there');
+    const fault = passwordFault(next, this.minPasswordLength);
     if (fault !== undefined) throw notChanged(fault);
     if (!(await this.#isOwnPassword(person, current, place)))
       throw notChanged('the current password is wrong. Type it again');
@@ -153,9 +161,9 @@ function guidIn(response: object): string | undefined {
   return guid.length === 32 ? guid : undefined;
 }
 
-function passwordFault(password: string): string | undefined {
-  if (Array.from(password).length < limits.leastPasswordCharacters)
-    return `the new one has fewer than ${limits.leastPasswordCharacters} characters. Choose a longer one`;
+function passwordFault(password: string, minimum: number): string | undefined {
+  if (passwordLength(password) < minimum)
+    return `the new one has fewer than ${minimum} characters. Choose a longer one`;
   if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES) return 'the new one is too long. Choose a shorter one';
   const isPlain = password.isWellFormed() && !/\p{Cc}/u.test(password);
   return isPlain ? undefined : 'the new one has a character that mail programs cannot send. Choose another';

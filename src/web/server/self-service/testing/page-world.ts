@@ -5,6 +5,7 @@ import { silentLogger } from '../../../../base/logger.ts';
 import { SeededRandom } from '../../../../base/random.ts';
 import { loginCredential } from '../../../../directory/login/login-credential.ts';
 import { loginWorld, makeUser, PASSWORD } from '../../../../directory/testing/login-world.ts';
+import { defaultAccountPolicy } from '../../../../settings/account-policy.ts';
 import { defaultInternetSettings } from '../../../../settings/internet-settings.ts';
 import { SecurityKeys } from '../../security-keys.ts';
 import type { ActionName, InputOf, OutputOf } from '../actions.ts';
@@ -26,12 +27,14 @@ export async function pageWorld() {
   const settings = () => ({ ...defaultInternetSettings, fqdn: 'mail.example.test' });
   const site = { settings, acceptedDomains, ports, isServing: async () => true };
   const pageSettings = { isEnabled: true, passwordUrl: 'https://id.example.test/password', confirmsPassword: false };
+  const accountPolicy = { ...defaultAccountPolicy };
   const app = createSelfService(
     {
       authenticator,
       finders: groups.map(({ finder }) => finder),
       keys: new SecurityKeys({ acceptedDomains, clock, random }),
       credentialOf: (password) => loginCredential(password, false, random),
+      accountPolicy: () => accountPolicy,
       onLogin: () => undefined,
       watch: (login, end) => authenticator.watch(login, end),
       recentLogins: async () => hostLogins,
@@ -56,5 +59,5 @@ export async function pageWorld() {
   };
   const enter = async (name: string, password = PASSWORD) => (await ask('', 'log-in', { name, password })).session;
   const isOpen = async (session: string) => (await post(session, 'mailbox')).statusCode === 200;
-  return { ...world, app, site, pageSettings, anna, bo, logged, hostLogins, post, ask, enter, isOpen };
+  return { ...world, app, site, pageSettings, accountPolicy, anna, bo, logged, hostLogins, post, ask, enter, isOpen };
 }

@@ -1,0 +1,37 @@
+/** Set-CASMailbox: turns protocols on and off for one user. */
+import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
+import { protocolSettings } from '../../../settings/protocol-settings.ts';
+import { declareCommand } from '../../command.ts';
+import { mailboxIdentity } from '../../schemas.ts';
+import { givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
+import { findMailbox } from '../mailboxes.ts';
+
+export const setCasMailbox = declareCommand({
+  name: 'Set-CASMailbox',
+  synopsis: 'Turns IMAP, POP3, ManageSieve or SMTP submission on or off for a user.',
+  description:
+    "A disabled protocol refuses the user's logins with any kind of password, and its open sessions end within seconds. Delegates cannot log in to the mailbox with a disabled IMAP, POP3 or ManageSieve either. The mailbox still receives mail. Initially all protocols are allowed. Omitted settings are unchanged.",
+  parameters: () => z.strictObject({ Identity: mailboxIdentity, ...settingParameters(protocolSettings) }),
+  permission: 'Recipient Administrator',
+  confinedTo: 'domains',
+  change: { asks: false, describe: ({ Identity: identity }) => `Change the protocols of mailbox ${identity}` },
+  examples: [
+    { line: 'Set-CASMailbox anna@example.test -PopEnabled:false', what: "Refuses Anna's POP3 logins." },
+    {
+      line: 'Set-CASMailbox anna@example.test -SmtpClientAuthenticationDisabled:true',
+      what: 'Lets her read mail, but not submit any.',
+    },
+  ],
+  handler: async (context, { Identity: identity, ...given }) => {
+    const { group, mailbox } = await findMailbox(context, identity);
+    const { guid, address } = mailbox;
+    const cannot = `Cannot change the protocols of ${address}`;
+    const settings = givenSettings(protocolSettings, given);
+    if (Object.keys(settings).length === 0) throw nothingGiven(cannot, 'See Get-Help Set-CASMailbox');
+    mustWriteLevel(await context.register(), neededLevel.accountPolicy, cannot);
+    await context.askActiveCopy(group.name, recipientMethods.setProtocols, { guid, address, settings });
+  },
+});

@@ -1,0 +1,39 @@
+/** The settings for all accounts (Set-OrganizationConfig). They are stored in the register. */
+import { neededLevel } from '../base/format-levels.ts';
+import { DAY_MS } from '../base/units.ts';
+import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
+
+const level = neededLevel.accountPolicy;
+
+export const accountPolicySettings = {
+  minPasswordLength: {
+    name: 'MinPasswordLength',
+    kind: 'count',
+    level,
+    byDefault: 1,
+    least: 1,
+    most: 64,
+    description: 'The minimum number of characters in a new password. Existing passwords keep working.',
+  },
+  quotaNotifications: {
+    name: 'QuotaNotificationSchedule',
+    kind: 'word',
+    words: ['Never', 'Daily', 'Weekly'],
+    level,
+    byDefault: 'Never',
+    description: 'How often a full or nearly full mailbox gets a warning by mail.',
+  },
+} as const satisfies Settings;
+
+export type AccountPolicy = ValuesOf<typeof accountPolicySettings>;
+export const defaultAccountPolicy = defaultsOf(accountPolicySettings);
+
+/** Undefined while warnings are off. */
+export function quotaWarningPeriodMs({ quotaNotifications }: AccountPolicy): number | undefined {
+  return { Daily: DAY_MS, Weekly: 7 * DAY_MS }[quotaNotifications];
+}
+
+/** Counts code points, so an emoji or a letter with a combining accent is one character. */
+export function passwordLength(password: string): number {
+  return Array.from(password.normalize('NFC')).length;
+}
