@@ -71,7 +71,13 @@ async function rivalState(): Promise<string> {
     'Get-AcceptedDomain',
     'Get-SieveScript',
   ];
-  const ofBoss = ['Get-AppPassword', 'Get-ADPermission', 'Get-MailboxPermission', 'Get-MailboxAutoReplyConfiguration'];
+  const ofBoss = [
+    'Get-CASMailbox',
+    'Get-AppPassword',
+    'Get-ADPermission',
+    'Get-MailboxPermission',
+    'Get-MailboxAutoReplyConfiguration',
+  ];
   const asked: [string, Row][] = [
     ...lists.map((name): [string, Row] => [name, {}]),
     ...ofBoss.map((name): [string, Row] => [name, { Identity: BOSS }]),
@@ -107,6 +113,7 @@ function ownParameters(command: Command): Row {
   return {
     ...Object.fromEntries(needed.map((each) => [each.name, values[each.name]])),
     ...(name.includes('Sieve') && { Mailbox: ANNA }),
+    ...(name === 'Set-CASMailbox' && { PopEnabled: false }),
     ...(name === 'Set-SieveScript' && { Script: 'keep;' }),
     ...(/^Remove-(AppPassword|Passkey)$/.test(name) && { All: true }),
     ...(/^Set-(Mailbox|DistributionGroup)$/.test(name) && { DisplayName: 'Anna' }),

@@ -109,7 +109,7 @@ test('console: daily jobs by mouse: each takes at most three clicks from the ove
       assert.ok(mouse.clicks() <= 3, button);
     }
     await follow(page, mouseOn(), 'Users');
-    await page.getByRole('row', { name: /^anna anna@example.test .* of 2 GB .*\d:\d\d.* Locked$/ }).waitFor();
+    await page.getByRole('row', { name: / anna anna@example.test .* of 2 GB .*\d:\d\d.* Locked$/ }).waitFor();
   });
   const { EmailAddresses, ForwardingAddress, AccountDisabled } = await one('Get-Mailbox', { Identity: anna });
   assert.deepEqual([EmailAddresses, ForwardingAddress], [[anna, 'a@example.test'], 'user1@example.test']);
@@ -370,7 +370,11 @@ test('console: on a telephone in dark mode, as a view-only administrator: every 
       await leave(page, () => page.goto(consoleAt(place)));
       assert.deepEqual(await page.locator('.notice.bad').allTextContents(), []);
       assert.ok(await page.evaluate<boolean>('document.documentElement.scrollWidth <= 360'), `${place} is too wide`);
-      const buttons = await page.getByRole('main').getByRole('button', { name: CHANGING }).allTextContents();
+      const buttons = await page
+        .getByRole('main')
+        .getByRole('button', { name: CHANGING })
+        .and(page.locator(':not(.sort)'))
+        .allTextContents();
       assert.deepEqual([place, ...buttons], [place]);
       const forms = await page.locator('main a[href^="#commands/"]:not([href*="/Get-"])').allTextContents();
       assert.deepEqual(

@@ -7,6 +7,7 @@ export function commandLine(command: string, given: Given): string {
   const words = Object.entries(given).flatMap(([name, value]) => {
     if (value === true) return [`-${name}`];
     if (value === false) return [`-${name}:false`];
+    if (typeof value === 'number' && value >= 0) return [`-${name}`, String(value)];
     // The path of a webhook is its password.
     if (/password|secret/i.test(name) || (name === 'Webhook' && value !== 'none')) return [`-${name}`, '…'];
     const text = Array.isArray(value) ? value.join(',') : String(value);

@@ -18,7 +18,7 @@ import { OverviewPage } from './pages/overview.tsx';
 import { CopiesPage, StorageGroupPage, StoragePage } from './pages/storage.tsx';
 import { TrackingPage } from './pages/tracking.tsx';
 import { UserPage } from './pages/user.tsx';
-import { DeletedUsersPage, UsersPage } from './pages/users.tsx';
+import { AccountPolicyPage, DeletedUsersPage, UsersPage } from './pages/users.tsx';
 import type { PageProps } from './parts/page.tsx';
 import type { Route } from './route.ts';
 
@@ -28,6 +28,7 @@ type Page = FunctionComponent<PageProps>;
 const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   overview: [OverviewPage],
   mailboxes: [UsersPage, UserPage],
+  'account-policy': [AccountPolicyPage],
   deleted: [DeletedUsersPage],
   groups: [GroupsPage, GroupPage],
   domains: [DomainsPage, DomainPage],
@@ -83,6 +84,7 @@ const menu: MenuSections = {
 const forDomains = new Set([
   'mailboxes',
   'deleted',
+  'account-policy',
   'groups',
   'domains',
   'tracking',
@@ -106,7 +108,10 @@ export function pageAt({ page, detail }: Route, isBound: boolean): { readonly pa
   const found = Object.hasOwn(pages, page) ? pages[page] : undefined;
   if (found === undefined) return { page: 'overview', Page: OverviewPage };
   const [list, one = list] = found;
-  return { page: page === 'deleted' ? 'mailboxes' : page, Page: detail === '' ? list : one };
+  return {
+    page: page === 'deleted' || page === 'account-policy' ? 'mailboxes' : page,
+    Page: detail === '' ? list : one,
+  };
 }
 
 export function Navigation({ page, address, isBound }: { page: string; address: string; isBound: boolean }) {

@@ -54,7 +54,7 @@ export async function cautionsAbout(server: Server, task: Task, given: Given, ha
  * A page can stay open for days, and its address may be another recipient's by then. The command itself names the
  * address and not the GUID, so that its line in the dialog and in the audit log can be read.
  */
-export async function whyStale(server: Server, { recipient }: Task): Promise<string | undefined> {
+export async function whyStale(server: Server, { recipient }: Pick<Task, 'recipient'>): Promise<string | undefined> {
   if (recipient === undefined) return undefined;
   const { Identity: address, Guid: guid } = recipient.row;
   const { rows } = await server.run(recipient.command, { Identity: address });

@@ -1,26 +1,30 @@
-/** Get-MailboxStatistics: size, quota and last login of mailboxes, searched and paged. */
+/** Get-MailboxStatistics: size, quota and last login of mailboxes, filtered, sorted and paged. */
 
 import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { askEachHost, reachableWith } from '../../each-host.ts';
 import { listAll } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
-import { name, resultSize } from '../../schemas.ts';
+import { flag, name, resultSize } from '../../schemas.ts';
 import { firstOf } from '../../truncated-list.ts';
-import { type LastLogin, lastLoginsMethod, latestLogin } from '../login-methods.ts';
+import type { LastLogin } from '../login-methods.ts';
 import { mailboxColumns, mailboxRow } from '../mailbox-rows.ts';
+import { type FoundMailbox, findMailbox, mailboxesCalled, mailboxesIn, mailboxNamesIn } from '../mailboxes.ts';
+import { lastLogins } from '../statistics/last-logins.ts';
 import {
-  addressesOf,
-  type FoundMailbox,
-  findMailbox,
-  mailboxesCalled,
-  mailboxesIn,
-  mailboxNamesIn,
-} from '../mailboxes.ts';
+  applyView,
+  DEFAULT_INACTIVE_DAYS,
+  FILTERS,
+  needsDetails,
+  SORT_KEYS,
+  statusOf,
+} from '../statistics/list-view.ts';
+
+const MAX_INACTIVE_DAYS = 9_999;
 
 const shared = mailboxColumns.filter((column) =>
   /^(Identity|Name|PrimarySmtpAddress|StorageGroup|RecipientTypeDetails|AccountDisabled|TotalItemSize|ItemCount|Prohibit.*|Storage.*)$/.test(
@@ -32,11 +36,25 @@ export const getMailboxStatistics = declareCommand({
   name: 'Get-MailboxStatistics',
   synopsis: 'Shows the size, quota and last login of users.',
   description:
-    'Lists mailboxes by name. The last login is by any protocol on any reachable host; each host records its own.',
+    'Lists mailboxes, by name unless -SortBy is given. The filter and the order apply to all mailboxes, before -Skip and -ResultSize. The last login is by any protocol on any reachable host; each host records its own.',
   parameters: () =>
     z.strictObject({
       Identity: name('The address, alias, display name or GUID of one mailbox.').optional(),
       Anr: name('Only mailboxes that have all these words in their display name or addresses.').optional(),
+      Filter: z
+        .enum(FILTERS)
+        .describe(
+          "Full: full or nearly full. Locked. Forwarding: by an administrator or by the user's rules. Inactive: users without a recorded login within -InactiveDays, except newer ones.",
+        )
+        .optional(),
+      InactiveDays: z
+        .int()
+        .min(1)
+        .max(MAX_INACTIVE_DAYS)
+        .describe(`The number of days for -Filter Inactive; ${DEFAULT_INACTIVE_DAYS} by default.`)
+        .optional(),
+      SortBy: z.enum(SORT_KEYS).describe('The order; Name by default.').optional(),
+      Descending: flag('Reverses the order.'),
       Skip: z.int().min(0).max(adminLimits.maxResultSize).default(0).describe('How many mailboxes are skipped.'),
       ResultSize: resultSize('The maximum number of mailboxes.'),
     }),
@@ -59,22 +77,33 @@ export const getMailboxStatistics = declareCommand({
       description: "The name of the owner's app password, if one was used.",
     },
     { name: 'ResultCount', type: 'number', description: 'How many mailboxes match, regardless of paging.' },
+    ...mailboxColumns.filter((column) => column.name === 'Guid'),
+    { name: 'Status', type: 'text', description: 'Active, Shared, NearlyFull, Full or Locked: the last that applies.' },
   ],
   table: ['Name', 'PrimarySmtpAddress', 'ItemCount', 'TotalItemSize', 'ProhibitSendReceiveQuota', 'LastLogonTime'],
   examples: [
     { line: 'Get-MailboxStatistics', what: 'Lists the mailboxes with size and last login.' },
     { line: 'Get-MailboxStatistics -Anr berg -Skip 50 -ResultSize 50', what: 'Shows the second page of a search.' },
+    { line: 'Get-MailboxStatistics -SortBy TotalItemSize -Descending -ResultSize 10', what: 'Shows the ten largest.' },
+    { line: 'Get-MailboxStatistics -Filter Inactive -InactiveDays 180', what: 'Finds unused accounts.' },
   ],
-  handler: async (context, { Identity: identity, Anr: words = '', Skip: skip, ResultSize: limit }) => {
-    // A page of the console shows few. Of the others the names are enough, to find, sort and count them.
-    const isFew = identity === undefined && limit <= directoryLimits.describedATurn;
+  handler: async (context, { Identity: identity, Skip: skip, ResultSize: limit, ...view }) => {
+    if (view.InactiveDays !== undefined && view.Filter !== 'Inactive')
+      throw new Problem('ParameterInvalid', 'Cannot use -InactiveDays on its own. Add -Filter Inactive.');
+    // A page of the console shows few. Of the others the names are often enough, to find, sort and count them.
+    const isFew = identity === undefined && limit <= directoryLimits.describedATurn && !needsDetails(view);
     const list = isFew ? mailboxNamesIn : mailboxesIn;
     const all = identity === undefined ? await listAll(context, list) : [await findMailbox(context, identity)];
-    const found = sortedByName(all, folded(words).split(/\s+/));
+    const { found, logins: known } = await applyView(context, all, view, Date.now());
     const first = firstOf(context, found.slice(skip), { what: 'mailboxes', limit });
     const page = isFew ? await described(context, first) : first;
-    const logins = await lastLogins(context, page);
-    return page.map((each, index) => ({ ...rowOf(each, logins[index] ?? null), ResultCount: found.length }));
+    const logins = known ?? (await lastLogins(context, page));
+    return page.map((each) => ({
+      ...rowOf(each, logins.byGuid.get(each.mailbox.guid) ?? null),
+      ResultCount: found.length,
+      Guid: each.mailbox.guid,
+      Status: statusOf(each.mailbox),
+    }));
   },
 });
 
@@ -85,38 +114,6 @@ async function described(context: AdminContext, page: readonly FoundMailbox[]): 
   );
   const byGuid = new Map((await Promise.all(lists)).flat().map((found) => [found.mailbox.guid, found]));
   return page.flatMap(({ mailbox }) => byGuid.get(mailbox.guid) ?? []);
-}
-
-/** Müller is found by muller. */
-function folded(text: string): string {
-  return text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
-}
-
-function sortedByName(all: readonly FoundMailbox[], words: readonly string[]): readonly FoundMailbox[] {
-  return all
-    .map((found) => ({
-      found,
-      text: folded([found.mailbox.displayName, ...addressesOf(found.mailbox)].join(' ').trim()),
-    }))
-    .filter(({ text }) => words.every((word) => text.includes(word)))
-    .sort((one, other) => (one.text < other.text ? -1 : 1))
-    .map(({ found }) => found);
-}
-
-/** A login below format level 7 has only its address. One older than the mailbox is an earlier owner's. */
-async function lastLogins(context: AdminContext, page: readonly FoundMailbox[]): Promise<(LastLogin | null)[]> {
-  const namesOf = ({ mailbox }: FoundMailbox) => [mailbox.guid, ...addressesOf(mailbox)];
-  const names = page.flatMap(namesOf);
-  const asked = await reachableWith(context, ['hub', 'access'], 'the logins');
-  const responses = [...(await askEachHost(context, asked, lastLoginsMethod, names)).values()];
-  const byName = new Map(names.map((name, index) => [name, responses.flatMap((all) => all[index] ?? [])]));
-  return page.map((found) => {
-    const { guid, createdMs } = found.mailbox;
-    const logins = namesOf(found).flatMap((name) => byName.get(name) ?? []);
-    return latestLogin(
-      logins.filter((each) => (each.guid === undefined ? each.atMs >= createdMs : each.guid === guid)),
-    );
-  });
 }
 
 function rowOf({ group, mailbox }: FoundMailbox, login: LastLogin | null): Row {

@@ -23,6 +23,7 @@ import {
   deleteUser,
   editAutoReply,
   editLimits,
+  editProtocols,
   lockUser,
   recoverMail,
   renameUser,
@@ -61,6 +62,7 @@ export function UserPage({ detail }: PageProps) {
               </div>
               <div>
                 <SettingsPanel title="Limits" task={editLimits(user)} />
+                <Protocols user={user} />
                 <Memberships member={user} />
                 <Delegates mailbox={user} />
                 <Senders recipient={user} />
@@ -90,7 +92,7 @@ function Account({ user }: { user: Row }) {
         facts={{
           'Display name': textOf(user['DisplayName']),
           Type: isShared(user) ? 'Shared mailbox' : 'User mailbox',
-          Status: <UserStatus user={user} />,
+          Status: <UserStatus user={{ ...statistics, ...user }} />,
           ...(scheme !== '' && { Password: `Imported ${scheme} hash, until the first login` }),
           Size: statistics && <Usage user={statistics} />,
           Messages: textOf(user['ItemCount']),
@@ -110,6 +112,11 @@ function AutoReply({ user }: { user: Row }) {
   const script = textOf(current['OtherScript']);
   const before = script === '' ? {} : { "User's own script": script };
   return <SettingsPanel title="Automatic replies" task={editAutoReply(current)} before={before} />;
+}
+
+function Protocols({ user }: { user: Row }) {
+  const current = useQuery('Get-CASMailbox', { Identity: user['Identity'] }).answer?.rows[0];
+  return current === undefined ? null : <SettingsPanel title="Protocols" task={editProtocols(current)} />;
 }
 
 function Delegates({ mailbox }: { mailbox: Row }) {

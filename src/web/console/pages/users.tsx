@@ -1,22 +1,40 @@
-/** The list of users, searched and paged by the server, and the list of deleted ones. */
+/** The list of users, searched, filtered, sorted and paged by the server, the deleted ones, and the account policy. */
 import type { Row } from '../../../admin/command.ts';
 import { PageHead } from '../../parts/layout.tsx';
 import { binarySize } from '../../parts/sizes.ts';
 import { shownValue, textOf } from '../labels.ts';
 import { FormLink } from '../parts/advice.tsx';
 import { List, ServerList } from '../parts/list.tsx';
-import { type PageProps, RefreshButton, TaskButton } from '../parts/page.tsx';
+import { Loaded } from '../parts/notices.tsx';
+import { type PageProps, RefreshButton, SettingsPanel, TaskButton } from '../parts/page.tsx';
 import { Badge } from '../parts/status.tsx';
-import { linked } from '../parts/table.tsx';
+import { type ColumnSpec, linked } from '../parts/table.tsx';
+import { useQuery } from '../query.ts';
+import { mayRun, useSession } from '../session.ts';
 import { isShared, newSharedMailbox } from '../tasks/access.ts';
-import { importUsers, newUser, restoreUser } from '../tasks/users.ts';
+import { editAccountPolicy, importUsers, newUser, restoreUser } from '../tasks/users.ts';
+import { bulkActions } from '../users/bulk-actions.ts';
+import { useListView } from '../users/list-view.tsx';
+import { SelectionBar, selectionColumn, useSelection } from '../users/selection.tsx';
 
 export function storageGroupsIn(picture: PageProps['picture']): readonly string[] {
   return picture?.groups.map(({ identity }) => identity) ?? [];
 }
 
+const COLUMNS: readonly ColumnSpec[] = [
+  linked('Name', 'mailboxes'),
+  { name: 'PrimarySmtpAddress' },
+  { name: 'TotalItemSize', label: 'Size and quota', cell: (user) => <Usage user={user} /> },
+  { name: 'LastLogonTime', cell: lastLogin },
+  { name: 'Status', cell: (user) => <UserStatus user={user} /> },
+];
+
 export function UsersPage(props: PageProps) {
   const storageGroups = storageGroupsIn(props.picture);
+  const session = useSession();
+  const view = useListView(COLUMNS, props.query);
+  const selection = useSelection();
+  const actions = bulkActions(storageGroups).filter(({ command }) => mayRun(session, command));
   return (
     <>
       <PageHead title="Users">
@@ -26,6 +44,9 @@ export function UsersPage(props: PageProps) {
         <a class="button" href="#deleted">
           Deleted users
         </a>
+        <a class="button" href="#account-policy">
+          Account policy
+        </a>
         <FormLink command="Get-MailboxAccess" typed={{}}>
           External forwarding
         </FormLink>
@@ -34,14 +55,19 @@ export function UsersPage(props: PageProps) {
       <ServerList
         command="Get-MailboxStatistics"
         place={props}
-        empty="No users yet."
-        columns={[
-          linked('Name', 'mailboxes'),
-          'PrimarySmtpAddress',
-          { name: 'TotalItemSize', label: 'Size and quota', cell: (user) => <Usage user={user} /> },
-          { name: 'LastLogonTime', cell: lastLogin },
-          { name: 'AccountDisabled', label: 'Status', cell: (user) => <UserStatus user={user} /> },
-        ]}
+        view={view}
+        empty={view.filter === '' ? 'No users yet.' : 'No matches.'}
+        columns={actions.length > 0 ? [selectionColumn(selection), ...view.columns] : view.columns}
+        aboveRows={(matches) =>
+          actions.length > 0 && (
+            <SelectionBar
+              key={`${view.filter} ${matches.search}`}
+              selection={selection}
+              matches={matches}
+              actions={actions}
+            />
+          )
+        }
       />
     </>
   );
@@ -66,16 +92,17 @@ export function Usage({ user }: { user: Row }) {
     <span class="usage">
       {binarySize(used)} <span class="quiet">of {binarySize(quota)}</span>
       <span class="bar">
-        <span class={textOf(user['StorageLimitStatus'])} style={{ width: `${percent}%` }} />
+        <span class={textOf(user['Status'])} style={{ width: `${percent}%` }} />
       </span>
     </span>
   );
 }
 
+/** `user`: a row of Get-MailboxStatistics. */
 export function UserStatus({ user }: { user: Row }) {
   if (user['AccountDisabled'] === true) return <Badge level="bad" text="Locked" />;
-  if (user['StorageLimitStatus'] === 'MailboxDisabled') return <Badge level="bad" text="Mailbox full" />;
-  if (user['StorageLimitStatus'] === 'IssueWarning') return <Badge level="weak" text="Nearly full" />;
+  if (user['Status'] === 'Full') return <Badge level="bad" text="Mailbox full" />;
+  if (user['Status'] === 'NearlyFull') return <Badge level="weak" text="Nearly full" />;
   return <Badge level="good" text={isShared(user) ? 'Shared' : 'Active'} />;
 }
 
@@ -90,6 +117,18 @@ export function DeletedUsersPage() {
         columns={['Name', 'PrimarySmtpAddress', 'WhenSoftDeleted']}
         tasks={(user) => [restoreUser(user)]}
       />
+    </>
+  );
+}
+
+export function AccountPolicyPage() {
+  const query = useQuery('Get-OrganizationConfig');
+  return (
+    <>
+      <PageHead title="Account policy" parent={['#mailboxes', 'Users']} about="These settings apply to all domains." />
+      <Loaded query={query}>
+        {(policy) => <SettingsPanel title="Passwords and quota warnings" task={editAccountPolicy(policy)} />}
+      </Loaded>
     </>
   );
 }

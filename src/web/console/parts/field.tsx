@@ -1,5 +1,5 @@
 /** A parameter as a labelled input. Task dialogs, search forms and the forms of commands share it. */
-import { useId, useRef, useState } from 'preact/hooks';
+import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { KEY_BYTES, keyFileText } from '../archive-key.ts';
 import { download } from '../download.ts';
 import { labelOf, spaced, textOf } from '../labels.ts';
@@ -137,9 +137,7 @@ function FileInput({ common, property, onType }: InputProps) {
 /** A generated password is shown, because the administrator has to pass it on. */
 function Password({ common, name, generates, value, onType }: InputProps) {
   const [generated, setGenerated] = useState<string>();
-  const generate = (): void => {
-    const bytes = crypto.getRandomValues(new Uint8Array(PASSWORD_LENGTH));
-    const password = Array.from(bytes, (byte) => PASSWORD_ALPHABET[byte % PASSWORD_ALPHABET.length]).join('');
+  const use = (password: string): void => {
     setGenerated(password);
     onType(password);
   };
@@ -153,12 +151,26 @@ function Password({ common, name, generates, value, onType }: InputProps) {
         value={value}
         onInput={(event) => onType(event.currentTarget.value)}
       />
-      {generates && (
-        <button type="button" onClick={generate}>
-          Generate
-        </button>
-      )}
+      {generates && <GenerateButton shown={generated === value ? value : undefined} onGenerate={use} />}
     </div>
+  );
+}
+
+/** `shown`: the generated password in the field. It is replaced if the minimum length arrives after the click. */
+function GenerateButton({ shown, onGenerate }: { shown: string | undefined; onGenerate: (password: string) => void }) {
+  const minimum = useQuery('Get-OrganizationConfig').answer?.rows[0]?.['MinPasswordLength'];
+  const length = Math.max(PASSWORD_LENGTH, Number(minimum ?? 0));
+  const generate = (): void => {
+    const bytes = crypto.getRandomValues(new Uint8Array(length));
+    onGenerate(Array.from(bytes, (byte) => PASSWORD_ALPHABET[byte % PASSWORD_ALPHABET.length]).join(''));
+  };
+  useEffect(() => {
+    if (shown !== undefined && shown.length < length) generate();
+  }, [length]);
+  return (
+    <button type="button" onClick={generate}>
+      Generate
+    </button>
   );
 }
 

@@ -11,7 +11,7 @@ import { csvOf } from '../csv.ts';
 import { download } from '../download.ts';
 import { textOf } from '../labels.ts';
 import { type Query, type QueryOptions, useQuery, useSettled } from '../query.ts';
-import { addressOf, type Route } from '../route.ts';
+import { addressOf, type Route, type Typed } from '../route.ts';
 import { type CommandResult, errorMessageOf } from '../server.ts';
 import { commandCalled, useSession } from '../session.ts';
 import { Warnings } from './notices.tsx';
@@ -92,31 +92,59 @@ function includes(text: string, wanted: string): boolean {
   return text.toLowerCase().includes(wanted.trim().toLowerCase());
 }
 
+/** The rows that match the search and the filter, on all pages. */
+export interface Matches {
+  readonly search: string;
+  readonly total: number;
+  readonly isLoading: boolean;
+  readonly readAll: () => Promise<CommandResult>;
+}
+
+interface ServerListProps extends ListSpec {
+  readonly command: string;
+  readonly place: Route;
+  /** A filter and an order: as parameters, as part of the address, and their controls. */
+  readonly view?: { readonly parameters: Given; readonly query: Typed; readonly tools: ComponentChildren };
+  readonly aboveRows?: (matches: Matches) => ComponentChildren;
+}
+
 /** For a command with -Anr, -Skip and ResultCount. Search and page are kept in the address, for the Back button. */
-export function ServerList({ command, place, empty, ...table }: ListSpec & { command: string; place: Route }) {
+export function ServerList({ command, place, empty, view, aboveRows, ...table }: ServerListProps) {
   const { server } = useSession();
   const [typed, setTyped] = useState(place.query['search'] ?? '');
   const search = useSettled(typed.trim());
-  const [turned, setTurned] = useState({ search, page: Math.max(0, Math.trunc(Number(place.query['page'])) - 1 || 0) });
-  const page = turned.search === search ? turned.page : 0;
-  const filter = search === '' ? {} : { Anr: search };
+  const filter = { ...(search !== '' && { Anr: search }), ...view?.parameters };
+  const listKey = JSON.stringify(filter);
+  const readAll = () => server.run(command, { ...filter, ResultSize: EXPORT_ROWS });
+  const [turned, setTurned] = useState({
+    listKey,
+    page: Math.max(0, Math.trunc(Number(place.query['page'])) - 1 || 0),
+  });
+  const page = turned.listKey === listKey ? turned.page : 0;
   const query = useQuery(command, { ...filter, ...(page > 0 && { Skip: page * PAGE_ROWS }), ResultSize: PAGE_ROWS });
   const { answer, fault, isLoading } = query;
   const total = Number(answer?.rows[0]?.['ResultCount'] ?? 0);
   useEffect(() => {
-    if (!isLoading && answer?.rows.length === 0 && page > 0) setTurned({ search, page: 0 });
-  }, [answer]);
+    const isBeyondEnd = !isLoading && answer?.rows.length === 0 && page > 0;
+    if (isBeyondEnd || turned.listKey !== listKey) setTurned({ listKey, page: 0 });
+  }, [answer, listKey]);
   const remember = (): void =>
-    history.replaceState(null, '', addressOf(place.page, '', { search, page: page > 0 ? `${page + 1}` : '' }));
+    history.replaceState(
+      null,
+      '',
+      addressOf(place.page, '', { ...view?.query, search, page: page > 0 ? `${page + 1}` : '' }),
+    );
   return (
     // Written when a row is opened and not while typing, which could overwrite an address that has just changed.
     <div onClickCapture={({ target }) => target instanceof HTMLAnchorElement && remember()}>
       <ListPanel query={query}>
         <div class="tools">
           <Search text={typed} onType={setTyped} />
-          {answer && <Pager page={page} total={total} onTurn={(to) => setTurned({ search, page: to })} />}
-          <ExportButton command={command} read={() => server.run(command, { ...filter, ResultSize: EXPORT_ROWS })} />
+          {view?.tools}
+          {answer && <Pager page={page} total={total} onTurn={(to) => setTurned({ listKey, page: to })} />}
+          <ExportButton command={command} read={readAll} />
         </div>
+        {aboveRows?.({ search, total, isLoading, readAll })}
         <Fault text={fault} />
         {/* The pager already says that there are more rows. */}
         <Warnings lines={answer?.warnings?.filter((line) => !/-(ResultSize|Skip)\b/.test(line))} />

@@ -12,6 +12,10 @@ export interface ColumnSpec {
   readonly name: string;
   readonly label?: string;
   readonly cell?: (row: Row) => ComponentChildren;
+  /** Replaces the label in the table's head. */
+  readonly head?: (label: string, rows: readonly Row[]) => ComponentChildren;
+  /** Set on the column by which the rows are sorted. */
+  readonly order?: 'ascending' | 'descending' | undefined;
 }
 
 export interface TableSpec {
@@ -37,9 +41,9 @@ export function specsOf(columns: TableSpec['columns']): readonly ColumnSpec[] {
 /** `command`: the one that returned the rows. */
 export function Table({ command, rows, columns, tasks }: TableSpec & { command: string; rows: readonly Row[] }) {
   const types = commandCalled(useSession(), command)?.columns;
-  const shown = specsOf(columns).map(({ name, label = labelOf(name, command), cell }) => {
+  const shown = specsOf(columns).map(({ name, label = labelOf(name, command), cell, ...rest }) => {
     const type = types?.find((column) => column.name === name)?.type;
-    return { name, label, type, cell: cell ?? ((row: Row) => shownValue(row[name], type)) };
+    return { ...rest, name, label, type, cell: cell ?? ((row: Row) => shownValue(row[name], type)) };
   });
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard
@@ -47,9 +51,9 @@ export function Table({ command, rows, columns, tasks }: TableSpec & { command: 
       <table>
         <thead>
           <tr>
-            {shown.map(({ name, label, type }) => (
-              <th key={name} scope="col" class={type}>
-                {label}
+            {shown.map(({ name, label, type, head, order }) => (
+              <th key={name} scope="col" class={type} aria-sort={order}>
+                {head?.(label, rows) ?? label}
               </th>
             ))}
             {tasks && (

@@ -116,6 +116,44 @@ export const editLimits = (user: Row): Task => ({
   done: 'Limits saved.',
 });
 
+/** `current`: of Get-CASMailbox. */
+export const editProtocols = (current: Row): Task => ({
+  label: 'Edit',
+  title: 'Edit protocols',
+  intro: 'Open sessions of a disabled protocol end. The mailbox still receives mail.',
+  command: 'Set-CASMailbox',
+  ...onObject(current),
+  current,
+  fields: [
+    { name: 'ImapEnabled', label: 'Allow IMAP' },
+    { name: 'PopEnabled', label: 'Allow POP3' },
+    { name: 'ManageSieveEnabled', label: 'Allow ManageSieve' },
+    { name: 'SmtpClientAuthenticationDisabled', label: 'Refuse SMTP submission' },
+  ],
+  done: 'Protocols saved.',
+});
+
+export const editAccountPolicy = (current: Row): Task => ({
+  label: 'Edit',
+  title: 'Edit account policy',
+  command: 'Set-OrganizationConfig',
+  current,
+  fields: [
+    {
+      name: 'MinPasswordLength',
+      label: 'Minimum password length',
+      help: 'For new passwords. Administrators always need 12 characters, and the self-service page 8.',
+      cleared: '1',
+    },
+    {
+      name: 'QuotaNotificationSchedule',
+      label: 'Quota warnings by mail',
+      help: 'Sent above the warning quota or, without one, above 90% of the quota.',
+    },
+  ],
+  done: 'Account policy saved.',
+});
+
 export function forwardMail(user?: Row): Task {
   const help = `A user, a group or an external address.${user ? ' Clear the field to stop forwarding.' : ''}`;
   return {

@@ -1,0 +1,47 @@
+/** Collects the last login of each mailbox from the hosts, each of which records its own. */
+import { directoryLimits } from '../../../copy-api/limits.ts';
+import type { AdminContext } from '../../context.ts';
+import { askEachHost, reachableWith } from '../../each-host.ts';
+import { type LastLogin, lastLoginsMethod, latestLogin } from '../login-methods.ts';
+import { addressesOf, type FoundMailbox, type ListedMailbox } from '../mailboxes.ts';
+
+const ROLES = ['hub', 'access'];
+
+export interface LastLogins {
+  readonly byGuid: ReadonlyMap<string, LastLogin | null>;
+  /** The hosts that have answered for all of the mailboxes. */
+  readonly hosts: readonly string[];
+}
+
+/** Asks in batches, because a front end serves no client while it answers. A host that fails is not asked again. */
+export async function lastLogins(context: AdminContext, found: readonly FoundMailbox[]): Promise<LastLogins> {
+  const byGuid = new Map<string, LastLogin | null>();
+  let asked = await reachableWith(context, ROLES, 'the logins');
+  for (let from = 0; from < found.length; from += directoryLimits.mailboxesAPage) {
+    const batch = found.slice(from, from + directoryLimits.mailboxesAPage).map(({ mailbox }) => mailbox);
+    const names = batch.flatMap(namesOf);
+    const byHost = await askEachHost(context, asked, lastLoginsMethod, names);
+    asked = { ...asked, hosts: [...byHost.keys()] };
+    const responses = [...byHost.values()];
+    const byName = new Map(names.map((name, index) => [name, responses.flatMap((all) => all[index] ?? [])]));
+    for (const mailbox of batch) {
+      const logins = namesOf(mailbox).flatMap((name) => byName.get(name) ?? []);
+      byGuid.set(mailbox.guid, latestLogin(logins.filter((login) => isLoginOf(mailbox, login))));
+    }
+  }
+  return { byGuid, hosts: asked.hosts };
+}
+
+export async function lacksHost(context: AdminContext, { hosts }: LastLogins): Promise<boolean> {
+  const reports = await context.hostReports();
+  return reports.some(({ host, roles }) => !hosts.includes(host) && roles.some((role) => ROLES.includes(role)));
+}
+
+function namesOf(mailbox: ListedMailbox): readonly string[] {
+  return [mailbox.guid, ...addressesOf(mailbox)];
+}
+
+/** A login below format level 7 has only its address. One older than the mailbox is an earlier owner's. */
+function isLoginOf({ guid, createdMs }: ListedMailbox, login: LastLogin): boolean {
+  return login.guid === undefined ? login.atMs >= createdMs : login.guid === guid;
+}
