@@ -24,15 +24,23 @@ const windows1252 = new TextDecoder('windows-1252');
 /** `charset` as a message names it; undefined, us-ascii and unknown ones are guessed between UTF-8 and Windows-1252. */
 export function decodeCharset(bytes: Uint8Array, charset: string | undefined): string {
   const label = (charset ?? '').trim().toLowerCase();
-  if (label === '' || label === 'us-ascii' || label === 'ascii' || label.length > MAX_CHARSET_NAME_CHARACTERS) {
-    return decodeUnlabelled(bytes);
-  }
+  if (saysNothing(label)) return decodeUnlabelled(bytes);
   let decode = decoders.get(label);
   if (decode === undefined) {
     decode = findDecoder(label);
     if (decoders.size < MAX_KEPT_DECODERS) decoders.set(label, decode);
   }
   return decode(bytes);
+}
+
+/** False where `decodeCharset` guesses. */
+export function isKnownCharset(charset = ''): boolean {
+  const label = charset.trim().toLowerCase();
+  return !saysNothing(label) && findDecoder(label) !== decodeUnlabelled;
+}
+
+function saysNothing(label: string): boolean {
+  return label === '' || label === 'us-ascii' || label === 'ascii' || label.length > MAX_CHARSET_NAME_CHARACTERS;
 }
 
 /** Text whose charset nobody stated. */

@@ -1,0 +1,73 @@
+/** Applies the actions of transport rules that change a message: subject tags, header fields and disclaimers. */
+import { runInTurns, type Steps, type YieldTurn } from '../../base/async/turns.ts';
+import type { Pieces } from '../../base/pieces.ts';
+import { MAX_HEADER_BYTES, MAX_HEADER_TEXT_BYTES } from '../limits.ts';
+import { asEncodedWords, decodedWords, encodeWords } from '../message/encoded-word.ts';
+import { FieldNames } from '../message/field-names.ts';
+import { findFieldsInSteps, headerText } from '../message/header.ts';
+import { withDisclaimer } from './disclaimer.ts';
+import { disclaimerOf } from './disclaimer-text.ts';
+import type { Actions, TransportRule } from './rule.ts';
+import { spliced, withFields } from './splices.ts';
+
+const SUBJECT = new FieldNames(['subject']);
+/** What may precede a tag that counts as present: prefixes such as "Re:", and other tags. */
+const PREFIXES = /^(?:\p{L}{1,4} ?: ?|\[[^\]]{1,20}\] ?){0,6}$/u;
+const FOLD_FROM_BYTES = 200;
+
+export function changesMessage({ actions }: TransportRule): boolean {
+  return (actions.PrependSubject ?? actions.SetHeaderName ?? actions.ApplyHtmlDisclaimerText) !== undefined;
+}
+
+/**
+ * The first rule's tag and disclaimer come first, and its value for a header field wins. `headerEnd` is the length of
+ * the message's header. Problems as of Pieces.
+ */
+export async function editMessage(
+  message: Pieces,
+  headerEnd: number,
+  rules: readonly TransportRule[],
+  yieldTurn: YieldTurn,
+): Promise<Pieces> {
+  const all = rules.map(({ actions }) => actions);
+  const end = Math.min(headerEnd, MAX_HEADER_BYTES);
+  const bytes = await runInTurns(editHeader(await message.read(0, end), all), yieldTurn);
+  let edited = spliced(message, [{ start: 0, end, bytes }]);
+  const { Append = [], Prepend = [] } = Object.groupBy(all, (each) => each.ApplyHtmlDisclaimerLocation ?? 'Append');
+  for (const { ApplyHtmlDisclaimerText: text, ApplyHtmlDisclaimerLocation: place } of [...Append, ...Prepend.reverse()])
+    if (text !== undefined) edited = await withDisclaimer(edited, disclaimerOf(text, place === 'Prepend'), yieldTurn);
+  return edited;
+}
+
+function* editHeader(original: Buffer, all: readonly Actions[]): Steps<Buffer> {
+  const fields = new Map<string, string>();
+  for (const { SetHeaderName: name, SetHeaderValue: value = '' } of all)
+    if (name !== undefined && !fields.has(name.toLowerCase()))
+      fields.set(name.toLowerCase(), `${name}: ${encodeWords(value)}\r\n`);
+  const tags = new Set(all.flatMap(({ PrependSubject }) => PrependSubject ?? []));
+  const header = tags.size === 0 ? original : yield* withTags(original, [...tags]);
+  if (fields.size === 0) return header;
+  const removed = yield* findFieldsInSteps(header, new FieldNames(fields.keys()));
+  return withFields(header, removed, Buffer.from([...fields.values()].join('')));
+}
+
+/** Keeps the subject's own bytes, whose charset may be unknown. Further Subject fields go: readers might show them. */
+function* withTags(header: Buffer, tags: readonly string[]): Steps<Buffer> {
+  const fields = yield* findFieldsInSteps(header, SUBJECT);
+  const [field] = fields;
+  const written = field === undefined ? '' : headerText(header, field, MAX_HEADER_TEXT_BYTES);
+  const subject = decodedWords(written, () => undefined);
+  const isPresent = (tag: string): boolean => {
+    const at = `${subject} `.indexOf(`${tag} `);
+    return at !== -1 && PREFIXES.test(tags.reduce((rest, each) => rest.replace(`${each} `, ''), subject.slice(0, at)));
+  };
+  const text = tags.filter((tag) => !isPresent(tag)).join(' ');
+  if (text === '' && fields.length === 1) return header;
+  const value = header.toString('latin1', field?.valueStart ?? 0, field?.valueEnd ?? 0).replace(/^[ \t\r\n]+/, '');
+  const isPlain = encodeWords(text) === text && text.length < FOLD_FROM_BYTES;
+  // The space between two encoded words is not shown (RFC 2047 6.2).
+  const prefix = isPlain ? text : asEncodedWords(written.startsWith('=?') ? `${text} ` : text);
+  const separator = isPlain && value.length < FOLD_FROM_BYTES ? ' ' : '\r\n ';
+  const line = `Subject: ${[prefix, value].filter((each) => each !== '').join(separator)}\r\n`;
+  return withFields(header, fields, Buffer.from(line, 'latin1'));
+}

@@ -1,0 +1,189 @@
+/**
+ * Decides which transport rules apply to each recipient of a message. Every rule sees the message as it arrived, so no
+ * rule can trigger another. The hub and Test-TransportRule both use this.
+ */
+import type { Steps } from '../../base/async/turns.ts';
+import { FieldNames } from '../message/field-names.ts';
+import { findFieldsInSteps } from '../message/header.ts';
+import { addressIn, guidIn } from '../transit/recipient-reference.ts';
+import { type ContentTest, ContentTester, contentTestsOf, type RuledContent } from './content-tests.ts';
+import type { Conditions, TransportRule, UserScope } from './rule.ts';
+
+/** One address of a sender or recipient, in canonical form. */
+export interface Identity {
+  readonly address: string;
+  readonly domain: string;
+  readonly guid: string | undefined;
+}
+
+export interface Party {
+  readonly identities: readonly Identity[];
+  /** The accepted domains to which the party belongs. For a sender, only those that a login or its network proves. */
+  readonly domains: readonly string[];
+}
+
+export interface RuledMessage extends RuledContent {
+  readonly sender: Party;
+  readonly recipients: readonly Party[];
+  /** Undefined if that cannot be determined now. */
+  readonly isMember: (group: string, identity: Identity) => boolean | undefined;
+  readonly isSameCustomer: (domain: string, otherDomain: string) => boolean;
+}
+
+export interface MatchedRule extends TransportRule {
+  /** Undefined for a rule of the organisation. */
+  readonly domain: string | undefined;
+}
+
+type PartyTest = (party: Party, message: RuledMessage) => boolean | undefined;
+
+interface Tests {
+  readonly sender: readonly PartyTest[];
+  readonly recipient: readonly PartyTest[];
+  readonly content: readonly ContentTest[];
+}
+
+interface CompiledRule {
+  readonly rule: MatchedRule;
+  readonly required: Tests;
+  readonly excepted: Tests;
+}
+
+/** The enabled rules of the organisation or of one domain, prepared for many messages. */
+export interface RuleSet {
+  readonly domain: string | undefined;
+  readonly rules: readonly CompiledRule[];
+  readonly fields: FieldNames;
+  /** The groups whose members the rules ask for. */
+  readonly groups: readonly string[];
+}
+
+export function compileRules(all: readonly TransportRule[], domain: string | undefined): RuleSet {
+  const enabled = all.filter(({ isEnabled }) => isEnabled);
+  const rules = enabled.map((rule) => ({
+    rule: { ...rule, domain },
+    required: testsOf(rule.conditions, domain),
+    excepted: testsOf(rule.exceptions, domain),
+  }));
+  const content = rules.flatMap(({ required, excepted }) => [...required.content, ...excepted.content]);
+  const groups = enabled
+    .flatMap(({ conditions, exceptions }) => [conditions, exceptions])
+    .flatMap(({ FromMemberOf = [], SentToMemberOf = [] }) => [...FromMemberOf, ...SentToMemberOf]);
+  return { domain, rules, fields: new FieldNames(content.map(({ field }) => field)), groups: [...new Set(groups)] };
+}
+
+function testsOf(conditions: Conditions, owner: string | undefined): Tests {
+  const { FromScope, From, SenderDomainIs, FromMemberOf, MessageSizeOver } = conditions;
+  const { SentToScope, SentTo, RecipientDomainIs, SentToMemberOf } = conditions;
+  const size: PartyTest[] = MessageSizeOver === undefined ? [] : [(_, { sizeBytes }) => sizeBytes >= MessageSizeOver];
+  return {
+    sender: [...size, ...inScope(FromScope, owner), ...named(From), ...inDomain(SenderDomainIs), ...inGroup(FromMemberOf)],
+    recipient: [...inScope(SentToScope, owner), ...named(SentTo), ...inDomain(RecipientDomainIs), ...inGroup(SentToMemberOf)],
+    content: contentTestsOf(conditions),
+  };
+}
+
+function inScope(scope: UserScope | undefined, owner: string | undefined): PartyTest[] {
+  if (scope === undefined) return [];
+  return [
+    ({ domains }, { isSameCustomer }) =>
+      domains.some((domain) => owner === undefined || isSameCustomer(owner, domain)) === (scope === 'InOrganization'),
+  ];
+}
+
+function named(references: readonly string[] | undefined): PartyTest[] {
+  const isListed = references && identityTest(references);
+  return isListed === undefined ? [] : [({ identities }) => identities.some(isListed)];
+}
+
+/** Compares GUIDs where both sides have one, and otherwise addresses, which must be canonical. */
+export function identityTest(references: readonly string[]): (identity: Identity) => boolean {
+  const keys = new Set(references.map((each) => guidIn(each) ?? each));
+  const addresses = new Set(references.map(addressIn));
+  return ({ address, guid }) => (guid === undefined ? addresses.has(address) : keys.has(guid) || keys.has(address));
+}
+
+function inDomain(domains: readonly string[] | undefined): PartyTest[] {
+  if (domains === undefined) return [];
+  const suffixes = domains.map((domain) => `.${domain}`);
+  const isListed = ({ domain }: Identity) => domains.includes(domain) || suffixes.some((each) => domain.endsWith(each));
+  return [({ identities }) => identities.some(isListed)];
+}
+
+function inGroup(groups: readonly string[] | undefined): PartyTest[] {
+  if (groups === undefined) return [];
+  return [
+    ({ identities }, { isMember }) => {
+      const results = groups.flatMap((group) => identities.map((identity) => isMember(group, identity)));
+      return results.includes(true) || (results.includes(undefined) ? undefined : false);
+    },
+  ];
+}
+
+/** The owners whose rules concern a message, in the order in which they run. Undefined is the organisation. */
+export function ownersOf(sender: Party, recipients: readonly Party[]): readonly (string | undefined)[] {
+  return [undefined, ...new Set([sender, ...recipients].flatMap(({ domains }) => domains))];
+}
+
+/** About a millisecond of tests on recipients. */
+const TESTS_PER_TURN = 2_000;
+
+/**
+ * The rules that apply to each recipient, in order. A domain's rules apply to all recipients of its own users' mail,
+ * and otherwise only to its own recipients. Undefined if the result depends on a group that cannot be read.
+ */
+export function* matchRules(sets: readonly RuleSet[], message: RuledMessage): Steps<MatchedRule[][] | undefined> {
+  const all = message.recipients.map((party) => ({ party, matched: [] as MatchedRule[] }));
+  let tests = 0;
+  for (const { domain, rules, fields } of sets) {
+    const isForAll = domain === undefined || message.sender.domains.includes(domain);
+    const concerned = isForAll ? all : all.filter(({ party }) => party.domains.includes(domain));
+    const tester = new ContentTester(message, yield* findFieldsInSteps(message.bytes, fields));
+    for (const compiled of rules) {
+      const forSender = holds(compiled, 'sender', message.sender, message);
+      if (forSender === false || !(yield* holdsForContent(compiled, tester))) continue;
+      for (const { party, matched } of concerned) {
+        if (++tests % TESTS_PER_TURN === 0) yield;
+        const forRecipient = !endsRules(matched.at(-1), domain) && holds(compiled, 'recipient', party, message);
+        if (forRecipient === false) continue;
+        if (forRecipient === undefined || forSender === undefined) return undefined;
+        matched.push(compiled.rule);
+      }
+    }
+  }
+  return all.map(({ matched }) => matched);
+}
+
+/** StopRuleProcessing ends only its owner's rules: a sender must not switch off those of the recipient's domain. */
+function endsRules(last: MatchedRule | undefined, domain: string | undefined): boolean {
+  const { RejectMessageReasonText, StopRuleProcessing = false } = last?.actions ?? {};
+  return RejectMessageReasonText !== undefined || (StopRuleProcessing && last?.domain === domain);
+}
+
+function holds(
+  { required, excepted }: CompiledRule,
+  side: 'sender' | 'recipient',
+  party: Party,
+  message: RuledMessage,
+): boolean | undefined {
+  let isKnown = true;
+  for (const test of required[side]) {
+    const result = test(party, message);
+    if (result === false) return false;
+    isKnown &&= result !== undefined;
+  }
+  for (const test of excepted[side]) {
+    const result = test(party, message);
+    if (result === true) return false;
+    isKnown &&= result !== undefined;
+  }
+  return isKnown || undefined;
+}
+
+/** A message that is too complex to test matches the rules that stop mail, and no others. */
+function* holdsForContent({ rule, required, excepted }: CompiledRule, tester: ContentTester): Steps<boolean> {
+  const stopsMail = rule.actions.RejectMessageReasonText !== undefined || rule.actions.Quarantine === true;
+  for (const test of required.content) if (!((yield* tester.passes(test)) ?? stopsMail)) return false;
+  for (const test of excepted.content) if ((yield* tester.passes(test)) ?? !stopsMail) return false;
+  return true;
+}
