@@ -30,6 +30,7 @@ import { noteNamedRecipients } from './security/audited-recipients.ts';
 import * as securityCommands from './security/commands.ts';
 import * as storageCommands from './storage/commands.ts';
 import { suggestCommands } from './suggest-commands.ts';
+import * as transportRuleCommands from './transport-rules/commands.ts';
 import { isUnanswered, withNextStep } from './unreachable-errors.ts';
 
 const MAX_NAME_CHARACTERS = 80;
@@ -80,6 +81,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(internetCommands),
   ...Object.values(mailflowCommands),
   ...Object.values<Command>(policyCommands),
+  ...Object.values<Command>(transportRuleCommands),
   ...Object.values(storageCommands),
   ...Object.values(archiveCommands),
   ...Object.values(clusterCommands),

@@ -46,6 +46,7 @@ import { InternalRelay } from './reception/internal-relay.ts';
 import type { LoginAccount } from './reception/reception-ports.ts';
 import { refusalOfSubmission } from './reception/sending-limit.ts';
 import { Route } from './route.ts';
+import { RulePlanner } from './rules/rule-planner.ts';
 import { Clearance } from './sending/clearance.ts';
 import { Departures } from './sending/departures.ts';
 import { InternalForwarder } from './sending/internal-forwarder.ts';
@@ -156,6 +157,15 @@ export class HubCore {
     this.#acceptance = new Acceptance({
       routes,
       quarantine,
+      rules: new RulePlanner({
+        ...options,
+        directory,
+        finders,
+        bounceFor: (delivery, refusals) => reports.bounceFor(delivery, refusals),
+        owesMuchTo: ({ storageGroup, address }) =>
+          this.#pipelines.get(storageGroup)?.queue.owesMuchTo(address) === true,
+        isRelayed: (address) => relay.shares(address),
+      }),
       ids: new DeliveryIds(clock, random),
       refusalOf,
       clock,

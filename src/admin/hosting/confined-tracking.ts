@@ -7,6 +7,7 @@ import { canonicalAddress } from '../../mail/address.ts';
 import { type AddedTimes, domainsAt, isInDomains } from '../../mail/domains.ts';
 import { HIERARCHY_SEPARATOR, isOthers, OTHER_USERS } from '../../mail/mailbox-name.ts';
 import { acceptedMsOf, addressedTo, QUEUED_OUT, type TrackingEvent } from '../../mail/transit/tracking.ts';
+import { ruleDomainIn } from '../../mail/transport-rules/rule.ts';
 import { withoutOthers } from './domain-view.ts';
 
 const LEAVING: readonly TrackingEvent['kind'][] = ['SEND', 'DEFER', 'FAIL', 'DSN'];
@@ -15,6 +16,8 @@ const LEAVING: readonly TrackingEvent['kind'][] = ['SEND', 'DEFER', 'FAIL', 'DSN
 export function eventWithin<E extends TrackingEvent>(domains: readonly string[], event: E): E | undefined {
   const isOwn = (address = ''): boolean => isInDomains(domains, address);
   if (isOwn(event.login)) return event;
+  const ruleDomain = event.kind === 'RULE' ? ruleDomainIn(event.detail) : undefined;
+  if (ruleDomain !== undefined) return domains.includes(ruleDomain) ? event : undefined;
   const recipients = event.recipients.filter((recipient) => isOwn(recipient));
   if (recipients.length === 0) {
     const via = addressedTo(event) ?? '';

@@ -91,7 +91,7 @@ export function isOutside(context: AdminContext, identity: string): boolean {
   return !context.acceptedDomains.some((domain) => canonicalDomain(domain) === domainOf(identity));
 }
 
-async function refuseWithoutWay(context: AdminContext, outside: readonly string[]): Promise<void> {
+export async function refuseWithoutWay(context: AdminContext, outside: readonly string[]): Promise<void> {
   const connectors = outside.length === 0 ? [] : await listConnectors(context);
   const ways = connectors.map((connector) => ({ ...connector, password: null }));
   const closed = outside.find((address) => connectorFor(ways, domainOf(address)) === undefined);

@@ -4,7 +4,7 @@
  * postmaster, another form of the domain). One text, because it goes through hubs, queues and copies of every version,
  * and the first of them knew of a Received field only.
  */
-import { deliveryLimits } from './delivery.ts';
+import { type Delivery, deliveryLimits } from './delivery.ts';
 import { type Origin, origins } from './origin.ts';
 
 export interface DeliveryTrace {
@@ -27,6 +27,8 @@ export interface DeliveryTrace {
   readonly submitter?: string | undefined;
   /** For submitted mail, from format level 8 on: the mailbox or group that had the envelope sender's address then. */
   readonly senderGuid?: string | undefined;
+  /** For one of several versions of a message, from format level 8 on: `ID:ID`, its delivery id and the message's. */
+  readonly version?: string | undefined;
 }
 
 /** No mailbox is called so: an earlier version takes them for names of some that it never asks for. */
@@ -39,6 +41,7 @@ const REDIRECTS = /^redirects=(\d+)$/;
 /** A sender cannot forge this line: the Received value has no line break, and its other lines contain a tab. */
 const SUBMITTER = /^submitter=([0-9a-f]{32})$/;
 const SENDER = /^sender=([0-9a-f]{32})$/;
+const VERSION = /^version=([0-9a-f]{32}:[0-9a-f]{32})$/;
 
 const CONTROLS = /\p{Cc}/u;
 
@@ -50,6 +53,7 @@ export function encodeTrace(trace: DeliveryTrace): string {
   // Earlier versions look for the two lines above by position.
   if (submitter !== undefined) text += `\nsubmitter=${submitter}`;
   if (senderGuid !== undefined) text += `\nsender=${senderGuid}`;
+  if (trace.version !== undefined) text += `\nversion=${trace.version}`;
   if (results !== undefined && !CONTROLS.test(results)) text += `\n${RESULTS}\t${results}`;
   if (spam !== undefined && !CONTROLS.test(spam)) text += `\n${SPAM}\t${spam}`;
   for (const [mailbox, name] of names) {
@@ -63,6 +67,19 @@ export function encodeTrace(trace: DeliveryTrace): string {
 /** The trace of a bounce or an automatic reply. It keeps the submitter, so that its redirects count for her. */
 export function responseTrace({ submitter }: DeliveryTrace): string {
   return encodeTrace({ received: '', names: new Map(), submitter });
+}
+
+/**
+ * Transport rules can make several versions of a message. Queues need an id for each, but the store takes them all
+ * under the message's id, so that a mailbox which is named directly and through a group still gets only one.
+ */
+export function withSharedId(delivery: Delivery): Delivery {
+  if (!delivery.trace.includes('\nversion=')) return delivery;
+  const [own, shared = ''] = decodeTrace(delivery.trace).version?.split(':') ?? [];
+  // Later steps, such as a redirect, keep the trace and choose their own id.
+  return own === delivery.deliveryId.toString('hex')
+    ? { ...delivery, deliveryId: Buffer.from(shared, 'hex') }
+    : delivery;
 }
 
 /** False where a name may have been left out. */
@@ -84,6 +101,8 @@ export function decodeTrace(text: string): DeliveryTrace {
       const redirects = index === first ? REDIRECTS.exec(line)?.[1] : undefined;
       const submitter = index <= 3 ? SUBMITTER.exec(line)?.[1] : undefined;
       const senderGuid = SENDER.exec(line)?.[1];
+      const version = VERSION.exec(line)?.[1];
+      if (version !== undefined) trace.version = version;
       if (redirects !== undefined) trace.redirects = Number(redirects);
       if (submitter !== undefined) trace.submitter ??= submitter;
       if (senderGuid !== undefined) trace.senderGuid ??= senderGuid;

@@ -25,12 +25,19 @@ export function disclaimerOf(text: string, isPrepended: boolean): Disclaimer {
   const isHtml = TAG.test(text);
   const html = isHtml ? lines.join('\r\n') : lines.map((line) => line.replace(/[<>&]/g, reference)).join('<br>\r\n');
   const shown = isHtml ? shownHtmlText(text.replace(/\s+/g, ' ')).split(/\s*\n\s*/) : lines;
-  const plain = shown.map((line) => line.trimEnd()).join('\r\n').trim();
+  const plain = shown
+    .map((line) => line.trimEnd())
+    .join('\r\n')
+    .trim();
   return { plain, html: `<div>${html.replace(/[^\0-\x7f]/gu, reference)}</div>\r\n`, isPrepended };
 }
 
 /** Returns `content` itself if it has the disclaimer, and undefined if it cannot be changed without harm. */
-export function withDisclaimerText(content: TextContent, isHtml: boolean, disclaimer: Disclaimer): TextContent | undefined {
+export function withDisclaimerText(
+  content: TextContent,
+  isHtml: boolean,
+  disclaimer: Disclaimer,
+): TextContent | undefined {
   const { bytes, charset } = content;
   const text = decodeCharset(bytes, charset);
   if (hasDisclaimer(text, isHtml, disclaimer)) return content;

@@ -2,8 +2,9 @@
  * Adds a disclaimer to a message. It goes into each alternative of the text, and all other parts keep their bytes. If
  * there is no text that can be edited, the content is wrapped in a multipart with the disclaimer as a second part.
  */
-import { runInTurns, type YieldTurn } from '../../base/async/turns.ts';
+
 import { createHash } from 'node:crypto';
+import { runInTurns, type YieldTurn } from '../../base/async/turns.ts';
 import { eachPiece, type Pieces } from '../../base/pieces.ts';
 import { MAX_HEADER_BYTES } from '../limits.ts';
 import { decodeCharset } from '../message/charset.ts';
@@ -36,10 +37,10 @@ const CRLF = '\r\n';
 export async function withDisclaimer(message: Pieces, disclaimer: Disclaimer, yieldTurn: YieldTurn): Promise<Pieces> {
   const { root } = await parseMessageInTurns(message, yieldTurn);
   if (isSealed(root) || isSealedContent(root) || root.headerEnd > MAX_HEADER_BYTES) return message;
+  if (await hasInlinePgp(message, root)) return message;
   const parts = textPartsOf(root, disclaimer.isPrepended);
   const splices: Splice[] = [];
   let mustWrap = parts.length === 0 || parts.length > ruleLimits.editedParts;
-  if (await hasInlinePgp(message, root)) return message;
   for (const part of mustWrap ? [] : parts) {
     const edits = await editsOf(message, part, disclaimer, yieldTurn);
     mustWrap ||= edits === undefined;
@@ -90,7 +91,12 @@ async function contentOf(message: Pieces, { bodyStart, sizeBytes, encoding, para
 }
 
 /** Undefined if the part cannot be edited. */
-async function editsOf(message: Pieces, part: Part, disclaimer: Disclaimer, yieldTurn: YieldTurn): Promise<Splice[] | undefined> {
+async function editsOf(
+  message: Pieces,
+  part: Part,
+  disclaimer: Disclaimer,
+  yieldTurn: YieldTurn,
+): Promise<Splice[] | undefined> {
   const { headerStart: start, bodyStart, bodyEnd: end } = part;
   if (end - start > ruleLimits.editedPartBytes) return undefined;
   const whole = await message.read(start, end - start);
@@ -112,7 +118,9 @@ async function editsOf(message: Pieces, part: Part, disclaimer: Disclaimer, yiel
   const added = Buffer.from(fields.map(([name, value]) => `${name}: ${value}${CRLF}`).join(''));
   // An empty body shares its header's last line end with the next delimiter.
   const lineEnd = Buffer.from(part.sizeBytes === 0 ? CRLF : '');
-  return [{ start, end, bytes: Buffer.concat([withFields(header, removed, added), encoded(after.bytes, encoding), lineEnd]) }];
+  const bytes = Buffer.concat([withFields(header, removed, added), encoded(after.bytes, encoding), lineEnd]);
+  // Conversion can make a text nine times as large, and the message must still fit into a delivery.
+  return bytes.length > ruleLimits.editedPartBytes ? undefined : [{ start, end, bytes }];
 }
 
 function endsHeader(header: Buffer): boolean {
@@ -147,16 +155,31 @@ async function wrapped(message: Pieces, root: Part, disclaimer: Disclaimer, yiel
   const boundary = `${digest.digest('hex').slice(0, 32)}=_`;
   const lines = (...all: string[]): Buffer => Buffer.from(all.map((line) => line + CRLF).join(''));
   const type = `Content-Type: multipart/mixed; boundary="${boundary}"`;
-  const encoding = root.encoding === '8bit' || root.encoding === 'binary' ? [`Content-Transfer-Encoding: ${root.encoding}`] : [];
+  const encoding =
+    root.encoding === '8bit' || root.encoding === 'binary' ? [`Content-Transfer-Encoding: ${root.encoding}`] : [];
   const outer = withFields(header, fields, lines('MIME-Version: 1.0', type, ...encoding));
-  const inner = fields.filter(({ lowerName }) => MIME_FIELDS.has(lowerName)).map(({ start, end }) => header.subarray(start, end));
+  const inner = fields
+    .filter(({ lowerName }) => MIME_FIELDS.has(lowerName))
+    .map(({ start, end }) => header.subarray(start, end));
   const own = [
-    lines(`--${boundary}`, 'Content-Type: text/plain; charset=utf-8', 'Content-Transfer-Encoding: quoted-printable', ''),
+    lines(
+      `--${boundary}`,
+      'Content-Type: text/plain; charset=utf-8',
+      'Content-Transfer-Encoding: quoted-printable',
+      '',
+    ),
     encoded(lines(disclaimer.plain), 'quoted-printable'),
     lines(''),
   ];
   const [first, last] = disclaimer.isPrepended ? [own, []] : [[], own];
-  const opening = [outer, endsHeader(outer) ? lines() : lines(''), ...first, lines(`--${boundary}`), ...inner, lines('')];
+  const opening = [
+    outer,
+    endsHeader(outer) ? lines() : lines(''),
+    ...first,
+    lines(`--${boundary}`),
+    ...inner,
+    lines(''),
+  ];
   return spliced(message, [
     { start: 0, end: root.headerEnd, bytes: Buffer.concat(opening) },
     { start: sizeBytes, end: sizeBytes, bytes: Buffer.concat([lines(''), ...last, lines(`--${boundary}--`)]) },

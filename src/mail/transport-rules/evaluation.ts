@@ -3,8 +3,12 @@
  * rule can trigger another. The hub and Test-TransportRule both use this.
  */
 import type { Steps } from '../../base/async/turns.ts';
+import { canonicalAddress, formatAddress } from '../address.ts';
+import { MAX_AUTHORS } from '../limits.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findFieldsInSteps } from '../message/header.ts';
+import type { MessageStructure } from '../message/mime.ts';
+import { domainOf } from '../transit/outgoing.ts';
 import { addressIn, guidIn } from '../transit/recipient-reference.ts';
 import { type ContentTest, ContentTester, contentTestsOf, type RuledContent } from './content-tests.ts';
 import type { Conditions, TransportRule, UserScope } from './rule.ts';
@@ -14,6 +18,18 @@ export interface Identity {
   readonly address: string;
   readonly domain: string;
   readonly guid: string | undefined;
+}
+
+export function identityOf(address: string, guid: string | undefined): Identity {
+  return { address: canonicalAddress(address), domain: domainOf(address), guid };
+}
+
+/** The addresses in the From field. */
+export function authorsIn({ envelope }: MessageStructure): readonly string[] {
+  const authors = (envelope.from ?? []).slice(0, MAX_AUTHORS);
+  return authors.flatMap(({ mailbox, host }) =>
+    mailbox && host ? formatAddress({ localPart: mailbox, domain: host }) : [],
+  );
 }
 
 export interface Party {
@@ -30,11 +46,6 @@ export interface RuledMessage extends RuledContent {
   readonly isSameCustomer: (domain: string, otherDomain: string) => boolean;
 }
 
-export interface MatchedRule extends TransportRule {
-  /** Undefined for a rule of the organisation. */
-  readonly domain: string | undefined;
-}
-
 type PartyTest = (party: Party, message: RuledMessage) => boolean | undefined;
 
 interface Tests {
@@ -44,7 +55,7 @@ interface Tests {
 }
 
 interface CompiledRule {
-  readonly rule: MatchedRule;
+  readonly rule: TransportRule;
   readonly required: Tests;
   readonly excepted: Tests;
 }
@@ -58,10 +69,11 @@ export interface RuleSet {
   readonly groups: readonly string[];
 }
 
-export function compileRules(all: readonly TransportRule[], domain: string | undefined): RuleSet {
+export function compileRules(all: readonly TransportRule[]): RuleSet {
+  const domain = all[0]?.domain;
   const enabled = all.filter(({ isEnabled }) => isEnabled);
   const rules = enabled.map((rule) => ({
-    rule: { ...rule, domain },
+    rule,
     required: testsOf(rule.conditions, domain),
     excepted: testsOf(rule.exceptions, domain),
   }));
@@ -77,8 +89,19 @@ function testsOf(conditions: Conditions, owner: string | undefined): Tests {
   const { SentToScope, SentTo, RecipientDomainIs, SentToMemberOf } = conditions;
   const size: PartyTest[] = MessageSizeOver === undefined ? [] : [(_, { sizeBytes }) => sizeBytes >= MessageSizeOver];
   return {
-    sender: [...size, ...inScope(FromScope, owner), ...named(From), ...inDomain(SenderDomainIs), ...inGroup(FromMemberOf)],
-    recipient: [...inScope(SentToScope, owner), ...named(SentTo), ...inDomain(RecipientDomainIs), ...inGroup(SentToMemberOf)],
+    sender: [
+      ...size,
+      ...inScope(FromScope, owner),
+      ...named(From),
+      ...inDomain(SenderDomainIs),
+      ...inGroup(FromMemberOf),
+    ],
+    recipient: [
+      ...inScope(SentToScope, owner),
+      ...named(SentTo),
+      ...inDomain(RecipientDomainIs),
+      ...inGroup(SentToMemberOf),
+    ],
     content: contentTestsOf(conditions),
   };
 }
@@ -121,7 +144,10 @@ function inGroup(groups: readonly string[] | undefined): PartyTest[] {
 }
 
 /** The owners whose rules concern a message, in the order in which they run. Undefined is the organisation. */
-export function ownersOf(sender: Party, recipients: readonly Party[]): readonly (string | undefined)[] {
+export function ownersOf(
+  sender: Pick<Party, 'domains'>,
+  recipients: readonly Pick<Party, 'domains'>[],
+): readonly (string | undefined)[] {
   return [undefined, ...new Set([sender, ...recipients].flatMap(({ domains }) => domains))];
 }
 
@@ -132,8 +158,8 @@ const TESTS_PER_TURN = 2_000;
  * The rules that apply to each recipient, in order. A domain's rules apply to all recipients of its own users' mail,
  * and otherwise only to its own recipients. Undefined if the result depends on a group that cannot be read.
  */
-export function* matchRules(sets: readonly RuleSet[], message: RuledMessage): Steps<MatchedRule[][] | undefined> {
-  const all = message.recipients.map((party) => ({ party, matched: [] as MatchedRule[] }));
+export function* matchRules(sets: readonly RuleSet[], message: RuledMessage): Steps<TransportRule[][] | undefined> {
+  const all = message.recipients.map((party) => ({ party, matched: [] as TransportRule[] }));
   let tests = 0;
   for (const { domain, rules, fields } of sets) {
     const isForAll = domain === undefined || message.sender.domains.includes(domain);
@@ -155,7 +181,7 @@ export function* matchRules(sets: readonly RuleSet[], message: RuledMessage): St
 }
 
 /** StopRuleProcessing ends only its owner's rules: a sender must not switch off those of the recipient's domain. */
-function endsRules(last: MatchedRule | undefined, domain: string | undefined): boolean {
+function endsRules(last: TransportRule | undefined, domain: string | undefined): boolean {
   const { RejectMessageReasonText, StopRuleProcessing = false } = last?.actions ?? {};
   return RejectMessageReasonText !== undefined || (StopRuleProcessing && last?.domain === domain);
 }

@@ -1,5 +1,5 @@
 /** The limits of transport rules. Customers write them, and they run on the thread that receives everybody's mail. */
-import { MIB } from '../../base/units.ts';
+import { MIB, SECOND_MS } from '../../base/units.ts';
 
 export const ruleLimits = {
   /** For the organisation, and for each domain. */
@@ -9,8 +9,15 @@ export const ruleLimits = {
   values: 100,
   valueCharacters: 128,
   copyTargets: 10,
+  sampleRecipients: 20,
   disclaimerCharacters: 5_000,
   /** A message with a larger text, or with more alternatives, gets its disclaimer as a separate part. */
   editedPartBytes: MIB,
   editedParts: 4,
+  /** The memory for the edited versions and journal copies of one message. */
+  versionsBytes: 256 * MIB,
+  /** How long a hub uses the members of a group before it reads them again, and how soon after a failure. */
+  membersMs: 30 * SECOND_MS,
+  membersRetryMs: 5 * SECOND_MS,
+  cachedGroups: 1_000,
 };

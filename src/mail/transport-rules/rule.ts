@@ -4,6 +4,8 @@
  * owner.
  */
 
+import type { PolicyPart } from '../policy/policy-part.ts';
+
 type List = readonly string[];
 
 export const userScopes = ['InOrganization', 'NotInOrganization'] as const;
@@ -48,8 +50,26 @@ export interface TransportRule {
   /** Random and never shown, so that a sender cannot forge the mark of a journal copy. */
   readonly secret: string;
   readonly name: string;
+  /** Canonical. Absent for a rule of the organisation. */
+  readonly domain?: string | undefined;
   readonly isEnabled: boolean;
   readonly conditions: Conditions;
   readonly exceptions: Conditions;
   readonly actions: Actions;
+}
+
+/** In the order of their priority. */
+export const transportRules: PolicyPart<readonly TransportRule[]> = { name: 'transport-rules', empty: [] };
+
+export function ruleIdentity({ name, domain }: Pick<TransportRule, 'name' | 'domain'>): string {
+  return domain === undefined ? name : `${domain}\\${name}`;
+}
+
+export function trackingDetailOf(rule: TransportRule, effect: string): string {
+  return `transport rule "${ruleIdentity(rule)}": ${effect}`;
+}
+
+/** The domain of the rule that a tracking event names. A name has no backslash or quote. */
+export function ruleDomainIn(detail = ''): string | undefined {
+  return /^transport rule "([^"\\]+)\\/.exec(detail)?.[1];
 }

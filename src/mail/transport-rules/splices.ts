@@ -12,7 +12,10 @@ export interface Splice {
 export function spliced(message: Pieces, splices: readonly Splice[]): Pieces {
   if (splices.length === 0) return message;
   const ranges = [
-    ...splices.flatMap(({ start, bytes }, index) => [partOf(message, splices[index - 1]?.end ?? 0, start), piecesOf(bytes)]),
+    ...splices.flatMap(({ start, bytes }, index) => [
+      partOf(message, splices[index - 1]?.end ?? 0, start),
+      piecesOf(bytes),
+    ]),
     partOf(message, splices.at(-1)?.end ?? 0, message.sizeBytes),
   ];
   const read: Pieces['read'] = async (offset, length, memory) => {

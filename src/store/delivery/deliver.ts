@@ -11,6 +11,7 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import type { Filing } from '../../mail/sieve/actions.ts';
 import { type Answered, printFailureNotice } from '../../mail/sieve/replies.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
+import { withSharedId } from '../../mail/transit/delivery-trace.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { MAX_DELIVERY_PLANS } from '../limits.ts';
@@ -50,10 +51,10 @@ export class Deliverer {
 
   constructor(parts: DeliveryParts, delivery: Delivery, how: DeliveryOptions = {}) {
     this.#parts = parts;
-    this.#delivery = delivery;
+    this.#delivery = withSharedId(delivery);
     this.#how = how;
     this.#site = how.site ?? NO_SITE;
-    this.#scripts = new DeliveryScripts(parts.port, parts.scripts, delivery, this.#site);
+    this.#scripts = new DeliveryScripts(parts.port, parts.scripts, this.#delivery, this.#site);
   }
 
   async deliver(): Promise<readonly DeliveryResult[]> {

@@ -28,6 +28,7 @@ import {
   trackOutcomes,
 } from '../../mail/transit/tracking.ts';
 import type { InternalRelay } from '../reception/internal-relay.ts';
+import type { Reply } from '../replies.ts';
 import type { Route } from '../route.ts';
 import type { DeliveryQueue } from './queue.ts';
 import type { WaitingMessage } from './queued-message.ts';
@@ -72,6 +73,22 @@ export class OwedReports {
     if (!isTold) return;
     trackOutcomes(this.#options.track ?? noTracking, delivery, outcomesOf(report, isReported));
     await queue.onReported(deliveryId, report);
+  }
+
+  /** The bounce for recipients that were refused while the client got one success reply. Undefined if none is due. */
+  bounceFor(delivery: Delivery, refusals: ReadonlyMap<string, Reply>): Delivery | undefined {
+    const { deliveryId: messageId, acceptedMs, trace, sender } = delivery;
+    if (refusals.size === 0 || !departureOf(decodeTrace(trace), sender).isReported) return undefined;
+    const recipients = [...refusals].map(([address, reply]) => ({
+      address,
+      acceptedMs,
+      state: { kind: 'refused', reply } as const,
+    }));
+    return reportOn(
+      delivery,
+      { kind: 'failed', messageId, acceptedMs, times: defaultSendingTimes, recipients },
+      this.#options,
+    );
   }
 
   /** False: not now. */

@@ -1,6 +1,6 @@
 /**
  * Accepts one message: parses it, assigns its delivery id, hands it to the storage groups of its recipients, and
- * returns a reply for each. The bytes are stored unchanged; the Received field travels beside them in the trace.
+ * returns a reply for each. Only transport rules change the bytes; the Received field travels in the trace.
  */
 
 import { createHash } from 'node:crypto';
@@ -10,15 +10,17 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { eachPiece, type Pieces, piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
-import { parseMessageInTurns } from '../../mail/message/mime.ts';
+import { type MessageStructure, parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
-import type { MailPolicy } from '../policy/mail-policy.ts';
+import { type MailPolicy, noPolicy } from '../policy/mail-policy.ts';
 import type { MarkedRecipient, PartRoute, QuarantineRouter } from '../quarantine/quarantine-router.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
+import type { FollowUp, RulePlanner, Version } from '../rules/rule-planner.ts';
+import { withOwnId } from '../rules/versions.ts';
 import type { DeliveryIds } from './delivery-id.ts';
 import type { HeldMessage } from './received-bytes.ts';
 
@@ -53,13 +55,15 @@ export interface AcceptanceOptions {
   readonly routes: ReadonlyMap<string, Route>;
   readonly ids: DeliveryIds;
   readonly quarantine?: Pick<QuarantineRouter, 'divert'>;
+  readonly rules?: Pick<RulePlanner, 'plan'>;
   /** Returns a reply if the submitting account may not send. It gets the delivery id, so that a retry counts once. */
   readonly refusalOf?: (message: IncomingMessage, delivery: Delivery) => Promise<Reply | undefined>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-interface Findings extends Pick<Delivery, 'structure' | 'coming'> {
+interface Findings extends Pick<Delivery, 'coming'> {
+  readonly parsed: MessageStructure;
   /** Identifies the content: the message itself, or its digest if it is not in memory. */
   readonly content: Buffer;
 }
@@ -76,8 +80,9 @@ export class Acceptance {
     const found = await this.#parse(message);
     if (found === undefined) return { kind: 'answer', replies: message.recipients.map(() => replies.memory) };
     const { sender, trace, bytes } = message;
-    const { structure, coming, content } = found;
-    const recipients = [...new Set(message.recipients.map((recipient) => recipient.address))];
+    const { parsed, coming, content } = found;
+    const structure = encodeStructure(parsed);
+    const recipients = addressesOf(message.recipients);
     // A retry gets the same id whether or not the hub knew the GUIDs at the first attempt.
     const sending = { sender, recipients: recipients.map(addressIn), bytes: content };
     const { deliveryId, isRetry } = ids.idOf(sending);
@@ -85,7 +90,7 @@ export class Acceptance {
     const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
     let responses: RecipientReplies | undefined;
     try {
-      responses = await this.#take(message, whole);
+      responses = await this.#take(message, whole, parsed);
     } finally {
       const isAnswered = isRetry ? responses?.values().some(isSuccess) : responses !== undefined;
       if (isAnswered !== true) ids.onUnanswered(sending, deliveryId);
@@ -101,9 +106,9 @@ export class Acceptance {
     const yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
     try {
       const pieces = rest && piecesOf(bytes, rest);
-      const structure = encodeStructure(await parseMessageInTurns(pieces ?? bytes, yieldTurn));
-      if (pieces === undefined) return { structure, content: bytes.subarray(addedBytes) };
-      return { structure, ...(await sumsOf(pieces, addedBytes, yieldTurn)) };
+      const parsed = await parseMessageInTurns(pieces ?? bytes, yieldTurn);
+      if (pieces === undefined) return { parsed, content: bytes.subarray(addedBytes) };
+      return { parsed, ...(await sumsOf(pieces, addedBytes, yieldTurn)) };
     } catch (error) {
       if (!isProblem(error)) throw error;
       this.#options.logger.warn({ problem: error.code }, 'reception: a message cannot be read back from its file');
@@ -112,29 +117,57 @@ export class Acceptance {
   }
 
   /** Undefined if the outcome is unknown. */
-  async #take(message: IncomingMessage, whole: Delivery): Promise<RecipientReplies | undefined> {
-    const refusal = message.login && (await this.#options.refusalOf?.(message, whole));
-    if (refusal !== undefined) return new Map(whole.recipients.map((address) => [address, refusal]));
-    const held = this.#options.quarantine?.divert(message.recipients, whole, message.policy);
-    const parts: readonly Part<PartRoute>[] = held?.parts.length
-      ? [
-          ...held.parts,
-          ...this.#partsOf(held.others, {
-            ...whole,
-            recipients: [...new Set(held.others.map(({ address }) => address))],
-          }),
-        ]
-      : this.#partsOf(message.recipients, whole);
-    const { routes } = this.#options;
-    const [only] = parts;
-    const responses =
-      only !== undefined && parts.length === 1
-        ? await deliverPart(only, parts, routes)
-        : joined(await Promise.all(parts.map((part) => deliverPart(part, parts, routes))));
-    if (responses === undefined || responses.size === 1) return responses;
+  async #take(
+    message: IncomingMessage,
+    whole: Delivery,
+    parsed: MessageStructure,
+  ): Promise<RecipientReplies | undefined> {
+    const { recipients, login, policy = noPolicy } = message;
+    const arrival = { delivery: whole, parsed, login: login?.address, recipients, policy };
+    const plan = policy === noPolicy ? undefined : await this.#options.rules?.plan(arrival);
+    if (plan !== undefined && 'code' in plan) return toAll(whole, plan);
+    if (plan?.versions.length === 0) return plan.rejections;
+    const refusal = login && (await this.#options.refusalOf?.(message, whole));
+    if (refusal !== undefined) return toAll(whole, refusal);
+    const parts = (plan?.versions ?? [arrival]).flatMap((version) => this.#partsOfVersion(version, policy));
+    const delivered = await this.#deliver(parts);
+    if (delivered === undefined) return undefined;
+    const responses = plan?.rejections.size ? new Map([...delivered, ...plan.rejections]) : delivered;
     const successes = [...responses.values()].filter(isSuccess).length;
     const isMixed = successes > 0 && successes < responses.size;
-    return isMixed && message.hasOneReply ? queueForRefused(parts, responses, whole.deliveryId) : responses;
+    const final =
+      isMixed && message.hasOneReply ? await queueForRefused(parts, responses, whole.deliveryId) : responses;
+    if (final === undefined || !plan?.followUps.length) return final;
+    return (await Promise.all(plan.followUps.map((each) => this.#sendFollowUp(each, final)))).every(Boolean)
+      ? final
+      : undefined;
+  }
+
+  #deliver(parts: readonly Part<PartRoute>[]): Promise<RecipientReplies | undefined> {
+    const all = parts.map((part) => deliverPart(part, parts, this.#options.routes));
+    return all.length === 1 && all[0] !== undefined ? all[0] : Promise.all(all).then(joined);
+  }
+
+  /** False if it is due, but neither delivered nor queued. The client then gets no reply, and retries with this id. */
+  async #sendFollowUp({ delivery, recipients, about }: FollowUp, final: RecipientReplies): Promise<boolean> {
+    if (!about.some((address) => isSuccess(final.get(address) ?? replies.internal))) return true;
+    const parts = this.#partsOf(recipients, { ...delivery, recipients: addressesOf(recipients) });
+    const responses = await this.#deliver(parts);
+    return responses !== undefined && (await queueForRefused(parts, responses, delivery.deliveryId)) !== undefined;
+  }
+
+  /** The version's `delivery` still names all recipients of the message. */
+  #partsOfVersion({ recipients, delivery }: Version, policy: MailPolicy): readonly Part<PartRoute>[] {
+    const { parts: held = [], others = recipients } =
+      this.#options.quarantine?.divert(recipients, delivery, policy) ?? {};
+    const isForAll = recipients.length >= delivery.recipients.length;
+    if (isForAll && held.length === 0) return this.#partsOf(recipients, delivery);
+    const parts = this.#partsOf(others, { ...delivery, recipients: addressesOf(others) });
+    const apart = (part: Part<Route>) => ({
+      ...part,
+      delivery: withOwnId(part.delivery, 'version', !part.delivery.isOutgoing),
+    });
+    return [...held, ...(isForAll ? parts : parts.map(apart))];
   }
 
   /** One part for each storage group's mailboxes, and then one for each outbox. */
@@ -162,12 +195,20 @@ export class Acceptance {
   }
 }
 
+function addressesOf(recipients: readonly AcceptedRecipient[]): readonly string[] {
+  return [...new Set(recipients.map(({ address }) => address))];
+}
+
+function toAll({ recipients }: Delivery, reply: Reply): RecipientReplies {
+  return new Map(recipients.map((address) => [address, reply]));
+}
+
 /** Undefined if the outcome of any part is unknown. */
 function joined(all: readonly (RecipientReplies | undefined)[]): RecipientReplies | undefined {
   return all.every((each) => each !== undefined) ? new Map(all.flatMap((each) => [...each])) : undefined;
 }
 
-async function sumsOf(pieces: Pieces, addedBytes: number, yieldTurn: YieldTurn): Promise<Omit<Findings, 'structure'>> {
+async function sumsOf(pieces: Pieces, addedBytes: number, yieldTurn: YieldTurn): Promise<Omit<Findings, 'parsed'>> {
   const digest = createHash('sha256');
   let checksum = 0;
   let position = 0;

@@ -1,0 +1,43 @@
+/** Combines the rules that apply to one recipient. A rejection overrides every other action. */
+import { changesMessage } from './edits.ts';
+import type { Party, RuledMessage } from './evaluation.ts';
+import type { TransportRule } from './rule.ts';
+
+export interface RuleOutcome {
+  /** The rules that take effect. */
+  readonly rules: readonly TransportRule[];
+  /** The text of the SMTP reply. */
+  readonly rejection?: string;
+  readonly quarantinedBy?: TransportRule | undefined;
+  readonly edits: readonly TransportRule[];
+}
+
+const NOT_ALLOWED = 'A transport rule does not allow this message';
+
+export function outcomeOf(
+  rules: readonly TransportRule[],
+  { domains }: Party,
+  { isSameCustomer }: RuledMessage,
+): RuleOutcome {
+  // The recipient's administrator could read and release what the sender's administrator wants to hold.
+  const holdsForOthers = ({ actions, domain }: TransportRule): boolean =>
+    actions.Quarantine === true && domain !== undefined && domains.some((each) => !isSameCustomer(domain, each));
+  const rejecting = rules.find((rule) => rule.actions.RejectMessageReasonText !== undefined || holdsForOthers(rule));
+  if (rejecting !== undefined)
+    return { rules: [rejecting], rejection: rejecting.actions.RejectMessageReasonText ?? NOT_ALLOWED, edits: [] };
+  return { rules, quarantinedBy: rules.find(({ actions }) => actions.Quarantine), edits: rules.filter(changesMessage) };
+}
+
+/** For message tracking, which must not reveal a journal address to the recipient's administrator. */
+export function actionNamesOf({ actions }: TransportRule): readonly string[] {
+  const all = {
+    reject: actions.RejectMessageReasonText,
+    quarantine: actions.Quarantine,
+    copy: actions.BlindCopyTo,
+    'subject tag': actions.PrependSubject,
+    header: actions.SetHeaderName,
+    disclaimer: actions.ApplyHtmlDisclaimerText,
+    stop: actions.StopRuleProcessing,
+  };
+  return Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : name));
+}

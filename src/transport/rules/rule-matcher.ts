@@ -1,0 +1,111 @@
+/** Describes a received message's sender and recipients to the transport rules, and returns each recipient's outcome. */
+import { runInTurns } from '../../base/async/turns.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import type { RecipientDirectory, RecipientMailbox } from '../../directory/recipients.ts';
+import { areSeparated, type DomainAdministrators } from '../../mail/customers.ts';
+import type { MessageStructure } from '../../mail/message/mime.ts';
+import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
+import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { addressIn } from '../../mail/transit/recipient-reference.ts';
+import {
+  authorsIn,
+  compileRules,
+  identityOf,
+  matchRules,
+  ownersOf,
+  type RuledMessage,
+} from '../../mail/transport-rules/evaluation.ts';
+import { outcomeOf, type RuleOutcome } from '../../mail/transport-rules/outcome.ts';
+import { transportRules } from '../../mail/transport-rules/rule.ts';
+import type { MailPolicy } from '../policy/mail-policy.ts';
+import { GroupCache } from './group-cache.ts';
+
+export interface MatcherOptions {
+  readonly directory: Pick<RecipientDirectory, 'guidFor' | 'namesFor' | 'locateAll'>;
+  readonly finders: () => readonly CopyFinder[];
+  readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
+  readonly clock: Clock;
+}
+
+/** `name`: the address in RCPT. */
+export type NamedRecipient = RecipientMailbox & { readonly name?: string };
+
+export interface Arrival {
+  readonly delivery: Delivery;
+  readonly parsed: MessageStructure;
+  readonly login: string | undefined;
+  readonly recipients: readonly NamedRecipient[];
+  readonly policy: MailPolicy;
+}
+
+export interface RuledRecipient extends RuleOutcome {
+  readonly recipient: NamedRecipient;
+  /** All addresses in the envelope that led to it. */
+  readonly names: readonly string[];
+}
+
+export class RuleMatcher {
+  readonly #options: MatcherOptions;
+  readonly #groups: GroupCache;
+
+  constructor(options: MatcherOptions) {
+    this.#options = options;
+    this.#groups = new GroupCache(options.finders, options.clock);
+  }
+
+  /** Empty if no rule applies to any recipient. Undefined if the result depends on a group that cannot be read. */
+  async match(arrival: Arrival): Promise<readonly RuledRecipient[] | undefined> {
+    const { delivery, parsed, policy } = arrival;
+    const { clock, domainAdministrators } = this.#options;
+    const domains = this.#provenDomains(arrival);
+    const distinct = this.#distinct(arrival.recipients);
+    const sets = ownersOf({ domains }, distinct).flatMap(
+      (owner) => policy.compiled(transportRules, compileRules, owner) ?? [],
+    );
+    if (sets.length === 0) return [];
+    const recipients = distinct.map(({ recipient, names, domains }) => {
+      return { recipient, names, domains, identities: this.#identities([addressIn(recipient.address), ...names]) };
+    });
+    const message: RuledMessage = {
+      bytes: delivery.bytes,
+      sizeBytes: sizeOf(delivery),
+      root: parsed.root,
+      sender: { domains, identities: this.#identities([delivery.sender, arrival.login ?? '', ...authorsIn(parsed)]) },
+      recipients,
+      isMember: await this.#groups.membership(sets.flatMap(({ groups }) => groups)),
+      isSameCustomer: (one, other) => !areSeparated(domainAdministrators?.() ?? {}, one, other),
+    };
+    const matched = await runInTurns(matchRules(sets, message), () => sleep(clock, 0));
+    if (matched === undefined || matched.every(({ length }) => length === 0)) return matched && [];
+    return recipients.map((each, index) => ({
+      recipient: each.recipient,
+      names: each.names,
+      ...outcomeOf(matched[index] ?? [], each, message),
+    }));
+  }
+
+  /** Anybody can claim a sender address, so it counts only after a login or from a trusted device. */
+  #provenDomains({ login, delivery: { sender, trace } }: Arrival): readonly string[] {
+    if (login === undefined && decodeTrace(trace).origin !== 'neighbour') return [];
+    return [login ?? '', sender].filter((address) => this.#isOurs(address)).map(domainOf);
+  }
+
+  #distinct(all: readonly NamedRecipient[]) {
+    return [...Map.groupBy(all, ({ address }) => address)].map(([reference, same]) => {
+      const [address, recipient] = [addressIn(reference), same[0] as NamedRecipient];
+      const domains = !recipient.isOutgoing || this.#isOurs(address) ? [domainOf(address)] : [];
+      return { recipient, domains, names: same.map(({ name = address }) => name) };
+    });
+  }
+
+  #identities(addresses: readonly string[]) {
+    const distinct = [...new Set(addresses)].filter((address) => address.includes('@'));
+    return distinct.map((address) => identityOf(address, this.#options.directory.guidFor(address)));
+  }
+
+  #isOurs(address: string): boolean {
+    return this.#options.directory.namesFor(address).length > 0;
+  }
+}

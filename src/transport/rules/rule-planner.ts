@@ -1,0 +1,192 @@
+/**
+ * Turns the outcomes of transport rules into deliveries. Everything that can fail happens here, before the first
+ * delivery, so that the client can still be told to retry.
+ */
+import { sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import { listedMailbox } from '../../directory/locator.ts';
+import type { RecipientMailbox } from '../../directory/recipients.ts';
+import { canonicalAddress, parseAddress } from '../../mail/address.ts';
+import { type Delivery, REJECTED, sizeOf } from '../../mail/transit/delivery.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import { noTracking, type RecipientOutcome, type Track, trackOutcomes } from '../../mail/transit/tracking.ts';
+import { ruleLimits } from '../../mail/transport-rules/limits.ts';
+import { actionNamesOf } from '../../mail/transport-rules/outcome.ts';
+import { ruleIdentity, type TransportRule, trackingDetailOf } from '../../mail/transport-rules/rule.ts';
+import type { RecipientReplies } from '../delivery/recipient-replies.ts';
+import { deliveryClientLimits } from '../limits.ts';
+import type { MarkedRecipient } from '../quarantine/quarantine-router.ts';
+import { type Reply, refusalOf, replies } from '../replies.ts';
+import { type Arrival, type MatcherOptions, type RuledRecipient, RuleMatcher } from './rule-matcher.ts';
+import { editedVersion, journalCopy, journalMark, withOwnId } from './versions.ts';
+
+export interface PlannerOptions extends MatcherOptions {
+  readonly bounceFor: (delivery: Delivery, refusals: RecipientReplies) => Delivery | undefined;
+  /** Whether the hub's queue has reached its limit for this full mailbox. */
+  readonly owesMuchTo: (mailbox: RecipientMailbox) => boolean;
+  /** Whether another server may have this address of an accepted domain. */
+  readonly isRelayed: (address: string) => boolean;
+  readonly track?: Track | undefined;
+  readonly logger: Logger;
+}
+
+export interface Version {
+  readonly delivery: Delivery;
+  readonly recipients: readonly MarkedRecipient[];
+}
+
+/** A journal copy or a bounce. It is sent if the client gets a success reply for one of the recipients in `about`. */
+export interface FollowUp extends Version {
+  readonly about: readonly string[];
+}
+
+export interface RulePlan {
+  readonly versions: readonly Version[];
+  readonly rejections: RecipientReplies;
+  readonly followUps: readonly FollowUp[];
+}
+
+/** One reason for a copy to `target`. */
+interface Copying {
+  readonly target: string;
+  readonly rule: TransportRule;
+  readonly ruled: RuledRecipient;
+}
+
+export class RulePlanner {
+  readonly #options: PlannerOptions;
+  readonly #matcher: RuleMatcher;
+  readonly #yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
+
+  constructor(options: PlannerOptions) {
+    this.#options = options;
+    this.#matcher = new RuleMatcher(options);
+  }
+
+  /** Undefined if no rule applies. A reply defers the whole message. */
+  async plan(arrival: Arrival): Promise<RulePlan | Reply | undefined> {
+    const all = await this.#matcher.match(arrival);
+    if (all === undefined) return replies.rulesUndecided;
+    try {
+      return all.length === 0 ? undefined : await this.#planFor(arrival, all);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      this.#options.logger.warn(
+        { problem: error.code },
+        'transport rules: a message cannot be read back from its file',
+      );
+      return replies.memory;
+    }
+  }
+
+  async #planFor(arrival: Arrival, all: readonly RuledRecipient[]): Promise<RulePlan | Reply> {
+    const accepted = all.filter(({ rejection }) => rejection === undefined);
+    const alike = Map.groupBy(accepted, ({ edits }) => edits.map(({ secret }) => secret).join());
+    const { journals, marks } = journalsOf(arrival, accepted);
+    const eachBytes = Math.min(sizeOf(arrival.delivery), deliveryClientLimits.largeMessageBytes);
+    if ((alike.size + journals.size) * eachBytes > ruleLimits.versionsBytes) return replies.tooManyVersions;
+    const rejections = new Map<string, Reply>();
+    for (const { recipient, rejection: message } of all)
+      if (message !== undefined) rejections.set(recipient.address, refusalOf({ code: REJECTED, message }));
+    const followUps = accepted.length === 0 ? [] : await this.#bounce(arrival, rejections);
+    if (followUps === undefined) return replies.rulesUndecided;
+    for (const reasons of journals.values()) {
+      const copies = await this.#copy(arrival, reasons, marks);
+      if (copies === undefined) return replies.rulesUndecided;
+      followUps.push(...copies);
+    }
+    const versions: Version[] = [];
+    for (const same of alike.values()) {
+      if (versions.length > 0) await this.#yieldTurn();
+      const delivery = await editedVersion(arrival, same[0]?.edits ?? [], this.#yieldTurn);
+      versions.push({ delivery, recipients: same.map(marked) });
+    }
+    trackOutcomes(this.#options.track ?? noTracking, arrival.delivery, all.flatMap(eventsOf));
+    return { versions, rejections, followUps };
+  }
+
+  async #bounce(arrival: Arrival, rejections: RecipientReplies): Promise<FollowUp[] | undefined> {
+    const delivery = this.#options.bounceFor(arrival.delivery, rejections);
+    if (delivery === undefined) return [];
+    const recipients = await this.#locate(delivery.recipients[0] ?? '', arrival);
+    return recipients && [{ delivery, recipients, about: [...rejections.keys()] }];
+  }
+
+  /** A journal that cannot take its copy must not stop the mail, which may be for other customers too. */
+  async #copy(
+    arrival: Arrival,
+    reasons: readonly Copying[],
+    marks: ReadonlyMap<TransportRule, string>,
+  ): Promise<FollowUp[] | undefined> {
+    const { owesMuchTo, track = noTracking, logger } = this.#options;
+    const { target, rule, ruled } = reasons[0] as Copying;
+    const recipients = await this.#locate(target, arrival);
+    if (recipients === undefined) return undefined;
+    if (recipients.every(owesMuchTo)) {
+      const state = recipients.length === 0 ? 'no longer exists' : 'is full';
+      logger.warn({ rule: ruleIdentity(rule) }, `transport rules: a journal mailbox ${state}`);
+      trackOutcomes(track, arrival.delivery, ruleEvents(ruled, rule, `no copy, because the journal mailbox ${state}`));
+      return [];
+    }
+    const names = new Set(reasons.flatMap((each) => each.ruled.names));
+    // A mark switches its rule off for this message, so another customer's journal must not get it.
+    const owners = new Set(reasons.map((each) => each.rule.domain));
+    const own = [...marks].flatMap(([{ domain }, mark]) => (owners.has(domain) ? mark : []));
+    const copy = await journalCopy(arrival.delivery, names, own, this.#yieldTurn);
+    const delivery = withOwnId({ ...copy, recipients: [target] }, 'journal', guidIn(target) !== undefined);
+    return [{ delivery, recipients, about: reasons.map((each) => each.ruled.recipient.address) }];
+  }
+
+  /** Empty if there is no such recipient, and undefined if that is unknown. Mostly the address lists suffice. */
+  async #locate(address: string, { recipients: [first] }: Arrival): Promise<readonly RecipientMailbox[] | undefined> {
+    const { finders, directory, isRelayed } = this.#options;
+    const guid = guidIn(address);
+    const listed = guid === undefined ? undefined : listedMailbox(finders(), addressIn(address));
+    if (listed !== undefined && (listed.finder.addresses.guidOf(listed.address) ?? guid) === guid)
+      return [{ address, storageGroup: listed.finder.storageGroup }];
+    const [found] = await directory.locateAll([address]);
+    if (found === undefined || found.outcome === 'undecided' || first === undefined) return undefined;
+    if (found.outcome === 'known') return [found, ...(found.others ?? [])];
+    // An address literal would let senders probe the ports of internal machines.
+    const hasDomain = parseAddress(address)?.domain.startsWith('[') === false;
+    const leaves = hasDomain && (found.outcome === 'not-local' || isRelayed(address));
+    return leaves ? [{ address, storageGroup: first.storageGroup, isOutgoing: true }] : [];
+  }
+}
+
+/** One copy for each target, however many rules and recipients ask for it, unless it is a recipient itself. */
+function journalsOf(arrival: Arrival, accepted: readonly RuledRecipient[]) {
+  const keyOf = (reference: string): string => guidIn(reference) ?? canonicalAddress(reference);
+  const all = accepted.flatMap((ruled) =>
+    ruled.rules.flatMap((rule) => rule.actions.BlindCopyTo?.map((target): Copying => ({ target, rule, ruled })) ?? []),
+  );
+  const rules = [...new Set(all.map(({ rule }) => rule))];
+  const marks = new Map(rules.map((rule) => [rule, journalMark(rule, arrival)]));
+  const header = arrival.delivery.bytes.subarray(0, arrival.parsed.root.headerEnd);
+  const returned = new Set(rules.filter((rule) => header.includes(marks.get(rule) ?? '')));
+  const journals = Map.groupBy(
+    all.filter(({ rule }) => !returned.has(rule)),
+    ({ target }) => keyOf(target),
+  );
+  for (const { recipient } of accepted) journals.delete(keyOf(recipient.address));
+  return { journals, marks };
+}
+
+function marked({ recipient, quarantinedBy }: RuledRecipient): MarkedRecipient {
+  const { quarantine }: MarkedRecipient = recipient;
+  // The administrator who releases the message must still learn that it has a virus.
+  if (quarantinedBy === undefined || quarantine?.type === 'Malware') return recipient;
+  return { ...recipient, quarantine: { type: 'TransportRule', reason: ruleIdentity(quarantinedBy) } };
+}
+
+function eventsOf(ruled: RuledRecipient): readonly RecipientOutcome[] {
+  const { rules, rejection } = ruled;
+  return rules.flatMap((rule) =>
+    ruleEvents(ruled, rule, rejection === undefined ? actionNamesOf(rule).join(', ') : `rejected: ${rejection}`),
+  );
+}
+
+function ruleEvents({ names }: RuledRecipient, rule: TransportRule, effect: string): readonly RecipientOutcome[] {
+  return names.map((recipient) => ({ recipient, kind: 'RULE', detail: trackingDetailOf(rule, effect) }));
+}

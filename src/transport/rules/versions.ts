@@ -1,0 +1,83 @@
+/** Builds the deliveries that transport rules derive from a message: edited versions and journal copies. */
+import type { YieldTurn } from '../../base/async/turns.ts';
+import { sha256 } from '../../base/checksum.ts';
+import { type Pieces, piecesOf } from '../../base/pieces.ts';
+import { KIB } from '../../base/units.ts';
+import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
+import { parseMessageInTurns } from '../../mail/message/mime.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
+import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
+import { addressIn } from '../../mail/transit/recipient-reference.ts';
+import { printTraceHeader } from '../../mail/transit/trace-header.ts';
+import { editMessage } from '../../mail/transport-rules/edits.ts';
+import type { TransportRule } from '../../mail/transport-rules/rule.ts';
+import { deliveryClientLimits } from '../limits.ts';
+import type { Arrival } from './rule-matcher.ts';
+
+/** Problems as of Pieces. */
+export async function editedVersion(
+  { delivery, parsed }: Arrival,
+  edits: readonly TransportRule[],
+  yieldTurn: YieldTurn,
+): Promise<Delivery> {
+  if (edits.length === 0) return delivery;
+  return await withContent(
+    delivery,
+    await editMessage(contentOf(delivery), parsed.root.headerEnd, edits, yieldTurn),
+    yieldTurn,
+  );
+}
+
+/** Marks the copies that this rule makes of this message. A copy that comes back is not copied again. */
+export function journalMark({ secret }: TransportRule, { parsed }: Arrival): string {
+  return sha256(Buffer.from(`${secret} ${parsed.envelope.messageId}`)).toString('base64url', 0, 12);
+}
+
+/**
+ * The message as it arrived, with its envelope in front. It has the null sender and no submitter, so that no bounce,
+ * automatic reply or sending limit reveals the journal to the sender. Problems as of Pieces.
+ */
+export function journalCopy(
+  delivery: Delivery,
+  names: Iterable<string>,
+  marks: Iterable<string>,
+  yieldTurn: YieldTurn,
+): Promise<Delivery> {
+  const fields = [
+    { name: 'X-Journal-Id', value: [...marks].join(' ') },
+    { name: 'X-Envelope-From', value: `<${delivery.sender}>` },
+    { name: 'X-Envelope-To', value: [...names].map((name) => `<${name}>`).join(', ') },
+  ];
+  const { received, origin, results, spam } = decodeTrace(delivery.trace);
+  const trace = encodeTrace({ received, origin, results, spam, names: new Map() });
+  const content = piecesOf(printTraceHeader(fields, delivery.bytes), contentOf(delivery));
+  return withContent({ ...delivery, sender: '', trace }, content, yieldTurn);
+}
+
+/**
+ * Queues and outboxes take an id once, so each version needs its own. It follows from the recipients, and is therefore
+ * the same in a retry. With `isShared`, a mailbox takes only one of the message's versions (`withSharedId`).
+ */
+export function withOwnId(delivery: Delivery, purpose: string, isShared: boolean): Delivery {
+  const about = Buffer.from([purpose, ...delivery.recipients.map(addressIn).sort()].join('\n'));
+  const deliveryId = sha256(delivery.deliveryId, about).subarray(0, deliveryLimits.idBytes);
+  if (!isShared) return { ...delivery, deliveryId };
+  const version = `${deliveryId.toString('hex')}:${delivery.deliveryId.toString('hex')}`;
+  return { ...delivery, deliveryId, trace: encodeTrace({ ...decodeTrace(delivery.trace), version }) };
+}
+
+function contentOf({ bytes, coming }: Delivery): Pieces {
+  return coming ?? piecesOf(bytes);
+}
+
+/** Of a large message, only the header and a little more come into memory. */
+async function withContent(delivery: Delivery, content: Pieces, yieldTurn: YieldTurn): Promise<Delivery> {
+  const isLarge = content.sizeBytes >= deliveryClientLimits.largeMessageBytes;
+  const whole = isLarge ? undefined : await content.read(0, content.sizeBytes);
+  const parsed = await parseMessageInTurns(whole ?? content, yieldTurn);
+  const bytes = whole ?? (await content.read(0, Math.min(parsed.root.headerEnd, MAX_HEADER_BYTES) + KIB));
+  const coming = bytes.length < content.sizeBytes ? await asRemoteBytes(content, yieldTurn) : undefined;
+  return { ...delivery, bytes, coming, structure: encodeStructure(parsed) };
+}
