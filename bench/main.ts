@@ -81,6 +81,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'what a queue of 100,000 messages for other domains, half of them dead, costs other mail',
     run: async (options) => (await import('./outbox.ts')).benchOutbox(options),
   },
+  policy: {
+    what: 'messages/s without a mail policy, and with 50 transport rules and 10,000 list entries',
+    run: async (options) => (await import('./policy.ts')).benchPolicy(options),
+  },
   relay: {
     what: 'messages/s for other domains, submitted and sent on; beside Postfix where it is installed',
     run: async (options) => (await import('./relay.ts')).benchRelay(options),

@@ -71,6 +71,13 @@ test('dkimpy: mail of a login, of a named neighbour and our reports pass; that o
   const mended = await leaving(submitMail(demo, [HOME], 'Grüße', 0, 'Grüße '.repeat(400)));
   assert.doesNotMatch(mended.text, /[\x80-\xff]|[^\r\n]{999}/);
   assert.deepEqual(mended.verdicts, [true, true]);
+  const actions = { PrependSubject: '[Büro]', ApplyHtmlDisclaimerText: 'Müller AG' };
+  await demo.cmdlet('New-TransportRule', { Name: 'Footer', SentToScope: 'NotInOrganization', ...actions });
+  const edited = await leaving(submitMail(demo, [USER, HOME], 'x')).finally(() =>
+    demo.cmdlet('Remove-TransportRule', { Identity: 'Footer' }),
+  );
+  assert.match(edited.text, /hello\r\n\r\nM=C3=BCller AG\r\n/);
+  assert.deepEqual(edited.verdicts, [true, true]);
   assert.deepEqual((await leaving(bring(BANK, USER))).verdicts, []);
   const forwarded = await leaving(bring(BANK));
   assert.match(forwarded.sender, /^SRS0=.*@example\.test$/);

@@ -14,6 +14,7 @@ import * as cluster from '../../src/web/console/tasks/cluster.ts';
 import * as domains from '../../src/web/console/tasks/domains.ts';
 import * as groups from '../../src/web/console/tasks/groups.ts';
 import * as mailFlow from '../../src/web/console/tasks/mail-flow.ts';
+import * as transportRules from '../../src/web/console/tasks/transport-rules.ts';
 import * as users from '../../src/web/console/tasks/users.ts';
 
 test('console: settings: each Set- command has a Get- command with these parameters and columns', async () => {
@@ -49,8 +50,8 @@ test('console: settings: what changes by itself is no news; what was set, has co
 function allTasks(): readonly Task[] {
   // It can stand for a row, for a recipient and for a list of names.
   const anything = Object.assign(['a', 'b'], { Identity: 'a', command: 'Set-Mailbox', row: { Identity: 'a' } });
-  const makers = [alerts, archive, cluster, domains, groups, mailFlow, users].flatMap((module): unknown[] =>
-    Object.values(module),
+  const makers = [alerts, archive, cluster, domains, groups, mailFlow, transportRules, users].flatMap(
+    (module): unknown[] => Object.values(module),
   );
   const made = makers.flatMap((make): unknown[] => (typeof make === 'function' ? [make(anything, anything)] : []));
   const asking = [users.resetPassword, users.lockUser, users.forwardMail, users.addAlias, groups.addToGroup];
@@ -85,6 +86,7 @@ test('console: search among the commands: finds them by the words of the job, th
   const found = (text: string): string[] => searchCommands(commands, text).map(({ name }) => name);
   for (const [text, wanted] of [
     ['quota', 'Set-Mailbox'],
+    ['disclaimer', 'New-TransportRule'],
     ['Reset', 'Set-Mailbox'],
     ['spam', 'Set-TransportConfig'],
     ['user', 'Get-Mailbox'],

@@ -21,6 +21,11 @@ const value = () => lineOfText(ruleLimits.valueCharacters);
 const recipient = () => lineOfText(adminLimits.addressCharacters);
 const fieldName = () => value().regex(/^[!-9;-~]*$/, 'the name of a header field is expected, such as X-Mailer');
 
+/** Such a value removes a condition or an action. */
+export function isEmpty(text: string): boolean {
+  return text === '' || text === 'none';
+}
+
 function listOf(item: z.ZodString, most = ruleLimits.values) {
   return z
     .array(item)
@@ -73,7 +78,7 @@ const lists = {
     listOf(
       value()
         .toLowerCase()
-        .regex(/^(?:[\w.+*-]+\/[\w.+*-]+)?$/, 'a type is expected, such as application/pdf or video/*'),
+        .regex(/^(?:[\w.+*-]+\/[\w.+*-]+|none)?$/, 'a type is expected, such as application/pdf or video/*'),
     ),
 };
 
@@ -90,7 +95,7 @@ const schemas = {
       'a rule cannot set this field; use one such as X-Classification',
     ),
   size: () =>
-    value().refine((text) => text === '' || Number.isFinite(parseSize(text)), 'a size is expected, such as 10MB'),
+    value().refine((text) => isEmpty(text) || Number.isFinite(parseSize(text)), 'a size is expected, such as 10MB'),
   reason: () => lineOfText(MAX_REJECTION_CHARACTERS).regex(/^[ -~]*$/, 'an SMTP reply can have only ASCII characters'),
   disclaimer: () =>
     z

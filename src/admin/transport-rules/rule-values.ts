@@ -15,7 +15,7 @@ import { noMailbox } from '../recipients/mailboxes.ts';
 import { isOutside, recipientsAt, refuseWithoutWay } from '../recipients/members-and-forwarding.ts';
 import { currentRecipients } from '../recipients/references.ts';
 import { plainAddress } from '../text-forms.ts';
-import { type RuleField, ruleFields } from './rule-fields.ts';
+import { isEmpty, type RuleField, ruleFields } from './rule-fields.ts';
 
 const REMOVED = ' (removed)';
 const referenceFields = ruleFields.filter(({ kind }) => ['recipients', 'groups', 'targets'].includes(kind));
@@ -65,7 +65,7 @@ async function toStored(
   field: RuleField,
   value: Value,
 ): Promise<Value | undefined> {
-  if (value === false || String(value) === '' || (field.kind === 'scope' && value === 'Any')) return undefined;
+  if (value === false || isEmpty(String(value)) || (field.kind === 'scope' && value === 'Any')) return undefined;
   if (field.kind === 'size') return parseSize(String(value));
   if (!referenceFields.includes(field)) return value;
   // A form sends back the whole list, with the removed recipients as they were shown.

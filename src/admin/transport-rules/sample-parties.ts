@@ -12,6 +12,7 @@ import {
 } from '../../mail/transport-rules/evaluation.ts';
 import type { UserScope } from '../../mail/transport-rules/rule.ts';
 import type { AdminContext } from '../context.ts';
+import { customersOf } from '../hosting/domain-owners.ts';
 import { storageGroupsOf } from '../objects.ts';
 import { isOutside, recipientsAt } from '../recipients/members-and-forwarding.ts';
 
@@ -27,8 +28,11 @@ export async function partiesOf(
   parsed: MessageStructure,
 ) {
   const addresses = [...Recipients, Sender, ...authorsIn(parsed)];
-  const found = await recipientsAt(context, addresses);
-  const all = addresses.map((address, index) => identityOf(address, found[index]?.mailbox.guid));
+  const untagged = addresses.map((address) => address.replace(/(?<=.)\+[^@]*@/, '@'));
+  const found = await recipientsAt(context, [...addresses, ...untagged]);
+  const all = addresses.map((address, index) =>
+    identityOf(address, (found[index] ?? found[index + addresses.length])?.mailbox.guid),
+  );
   const domainsOf = (address: string) => (isOutside(context, address) ? [] : [domainOf(address)]);
   return {
     sender: {
@@ -57,6 +61,6 @@ export async function membershipIn(
 
 /** To a domain administrator, other customers look like external domains. */
 export async function customerTest(context: AdminContext): Promise<RuledMessage['isSameCustomer']> {
-  const { domainAdministrators = {} } = await context.register();
-  return (one, other) => !areSeparated(domainAdministrators, one, other);
+  const customers = customersOf(await context.register());
+  return (one, other) => !areSeparated(customers, one, other);
 }

@@ -9,7 +9,7 @@ export const setTransportRule = declareCommand({
   name: 'Set-TransportRule',
   synopsis: 'Changes a transport rule.',
   description:
-    'Omitted parameters stay as they are. An empty value removes a condition, exception or action, as do Any for a scope and false for a yes-or-no action.',
+    'Omitted parameters stay as they are. The value none removes a condition, exception or action, as do Any for a scope and false for a yes-or-no action.',
   parameters: () => z.strictObject({ Identity: ruleParameter, Name: ruleName.optional(), ...ruleParameters() }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',

@@ -17,6 +17,7 @@ const keywords: readonly (readonly [command: RegExp, words: string])[] = [
   [/^Set-ExchangeAdministrator/, 'reset password'],
   [/-TransportConfig$/, 'spam virus junk rspamd filter'],
   [/DistributionGroup/, 'mailing list'],
+  [/-TransportRule$/, 'disclaimer footer signature banner journal bcc block attachment tag external mail flow'],
   [/SendConnector$/, 'relay smarthost outbound outgoing'],
   [/MessageTrackingLog$/, 'trace delivery bounce'],
   [/^Search-Mailbox$/, 'phishing malware recall purge remove ediscovery'],

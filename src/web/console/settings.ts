@@ -3,6 +3,7 @@
  * command both times. Only settings are compared: sizes, states and the active copy change by themselves.
  */
 import { labelOf } from './labels.ts';
+import { actionFields, conditionFields } from './tasks/rule-fields.ts';
 
 type Rows = readonly Readonly<Record<string, unknown>>[];
 
@@ -126,6 +127,11 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
     chosenBy: ['Identity', 'StandbyMachine'],
     key: 'CCRTargetNode',
     columns: ['ReplayLagTime', 'TruncationLagTime'],
+  },
+  'Set-TransportRule': {
+    command: 'Get-TransportRule',
+    chosenBy,
+    columns: ['Priority', ...[...conditionFields, ...actionFields].map(({ name }) => name)],
   },
   'Set-TransportConfig': {
     command: 'Get-TransportConfig',

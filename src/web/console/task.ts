@@ -23,6 +23,8 @@ export interface FieldSpec {
   readonly suggests?: 'users' | 'groups';
   /** What is sent when the field is cleared, such as `none`. */
   readonly cleared?: string;
+  /** The title of a collapsible section. It starts open if one of its fields has a value. */
+  readonly section?: string;
   /** Offers a random password. */
   readonly generates?: boolean;
   /** `time` is shown in the browser's time zone; `lines` is edited in a text area, which keeps line breaks. */

@@ -10,13 +10,14 @@ import { PasswordCheck } from '../../../src/directory/login/password-check.ts';
 import { MemoryDisk } from '../../../src/log/testing/memory-disk.ts';
 import { TransactionLog } from '../../../src/log/transaction-log.ts';
 import type { AttemptResult } from '../../../src/mail/transit/outgoing.ts';
+import type { TrackingEvent } from '../../../src/mail/transit/tracking.ts';
 import type { LoginProtocol } from '../../../src/settings/protocol-settings.ts';
 import { type HubOptions, makeListeners } from '../../../src/transport/hub.ts';
 import { HubCore, type HubStorageGroup } from '../../../src/transport/hub-core.ts';
 import { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
 import type { OutgoingJob } from '../../../src/transport/sending/outgoing-sender.ts';
 import type { Cluster } from './cluster.ts';
-import { CUSTOMERS, PARTNER, STORAGE_GROUPS } from './names.ts';
+import { ADMINISTRATORS, CUSTOMERS, PARTNER, STORAGE_GROUPS } from './names.ts';
 import { replace, type Undo } from './replace.ts';
 import { SmtpClient } from './smtp-client.ts';
 
@@ -36,6 +37,7 @@ export class FrontEnd {
   partnerOutcome: AttemptResult['outcome'] = 'deferred';
   /** By external address: the messages that its server has accepted or refused for good. */
   readonly left = new Map<string, Buffer[]>();
+  readonly tracked: TrackingEvent[] = [];
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #random = new SeededRandom(3);
@@ -59,6 +61,8 @@ export class FrontEnd {
         file: { load: async () => undefined, save: async () => undefined },
       },
       outgoing: { send: async (job) => this.#answer(job), close: () => undefined },
+      domainAdministrators: () => ADMINISTRATORS,
+      track: (event) => this.tracked.push(event),
       returnKey: Buffer.alloc(32, 1),
       openFile: openMemoryFile,
       formatLevel: () => this.#cluster.formatLevel,

@@ -6,6 +6,7 @@ export const STORAGE_GROUPS: readonly string[] = [GROUP, SECOND];
 
 /** Each customer has one domain, and an administrator who is bound to it. */
 export const CUSTOMERS: readonly string[] = ['a.test', 'b.test'];
+export const ADMINISTRATORS = Object.fromEntries(CUSTOMERS.map((domain) => [domain, { domains: [domain] }]));
 export const OPERATOR = 'operator';
 
 export const ADDRESSES: readonly string[] = [

@@ -1,5 +1,7 @@
 /** An SMTP session that calls the real listener's handlers, as the library does for a socket. */
 import type { SMTPServerAddress, SMTPServerAuthentication, SMTPServerSession } from 'smtp-server';
+import type { Verdict } from '../../../src/transport/reception/acceptance.ts';
+import type { HeldMessage } from '../../../src/transport/reception/received-bytes.ts';
 import type { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
 
 export class SmtpClient {
@@ -29,6 +31,21 @@ export class SmtpClient {
     const mailFrom: SMTPServerAddress = { address, args: {} };
     Object.assign(this.#session.envelope, { mailFrom, rcptTo: [] });
     return new Promise((resolve) => this.#listener.onMailFrom(mailFrom, this.#session, (error) => resolve(!error)));
+  }
+
+  /** One transaction whose sender and recipients must all be accepted. */
+  async transmit(sender: string, addresses: readonly string[], content: HeldMessage): Promise<Verdict> {
+    if (!(await this.from(sender))) throw new Error(`${sender} is refused`);
+    for (const address of addresses) {
+      const recipient: SMTPServerAddress = { address, args: {} };
+      const refusal = await new Promise((resolve) => this.#listener.onRcptTo(recipient, this.#session, resolve));
+      if (refusal) throw refusal;
+      this.#session.envelope.rcptTo.push(recipient);
+    }
+    return await this.#listener.accept(
+      { kind: 'message', ...content, receivedCount: 0, isHeaderWithinLimits: true },
+      this.#session,
+    );
   }
 
   /** Whether the hub has accepted the message. */

@@ -11,7 +11,7 @@ import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
 import { Cluster } from './cluster.ts';
 import { FrontEnd } from './front-end.ts';
 import { HostedGroup } from './hosted-group.ts';
-import { CUSTOMERS, STORAGE_GROUPS } from './names.ts';
+import { ADMINISTRATORS, CUSTOMERS, STORAGE_GROUPS } from './names.ts';
 
 const TICK_MS = 100;
 const MAX_TICKS = 1_200;
@@ -31,7 +31,6 @@ const connector = {
   requiresTls: false,
   isEnabled: true,
 };
-const ADMINISTRATORS = Object.fromEntries(CUSTOMERS.map((domain) => [domain, { domains: [domain] }]));
 
 export class World {
   readonly clock = new ManualClock();

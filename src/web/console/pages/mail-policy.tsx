@@ -1,9 +1,12 @@
 /** The mail policy. Each section is a file in ../policy, and is shown if the administrator may run its command. */
 import type { FunctionComponent } from 'preact';
 import { PageHead } from '../../parts/layout.tsx';
+import { TransportRules } from '../policy/transport-rules.tsx';
 import { mayRun, useSession } from '../session.ts';
 
-const sections: readonly (readonly [command: string, Section: FunctionComponent])[] = [];
+const sections: readonly (readonly [command: string, Section: FunctionComponent])[] = [
+  ['Get-TransportRule', TransportRules],
+];
 
 export function MailPolicyPage() {
   const session = useSession();

@@ -2,6 +2,7 @@
  * The dialog that runs a task. It shows the equivalent shell command as the fields are filled in. Before it runs the
  * command it shows what needs a second look: possible data loss, or a setting that another administrator has changed.
  */
+import type { ComponentChild } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { CommandLine } from '../../parts/copy.tsx';
 import { BusyButton } from '../../parts/focus.tsx';
@@ -71,16 +72,18 @@ function TaskForm(props: DialogProps & { command: Command }) {
   return (
     <form class="task" onSubmit={submit}>
       {task.intro && <p>{task.intro}</p>}
-      {task.fields?.map((field) => (
-        <Field
-          key={field.name}
-          {...fieldOf(task, command, field, typed[field.name])}
-          onType={(value, fileName = '') => {
-            setTyped((now) => ({ ...now, [field.name]: value }));
-            setFileNames((now) => ({ ...now, [field.name]: fileName }));
-          }}
-        />
-      ))}
+      <Sections task={task}>
+        {(field) => (
+          <Field
+            key={field.name}
+            {...fieldOf(task, command, field, typed[field.name])}
+            onType={(value, fileName = '') => {
+              setTyped((now) => ({ ...now, [field.name]: value }));
+              setFileNames((now) => ({ ...now, [field.name]: fileName }));
+            }}
+          />
+        )}
+      </Sections>
       <div class="foot">
         <Warnings lines={cautions} />
         <Fault text={fault} />
@@ -96,6 +99,23 @@ function TaskForm(props: DialogProps & { command: Command }) {
         <CommandLine line={line} />
       </div>
     </form>
+  );
+}
+
+function Sections({ task, children: render }: { task: Task; children: (field: FieldSpec) => ComponentChild }) {
+  const { fields = [] } = task;
+  const inSection = (title?: string) => fields.filter(({ section }) => section === title);
+  const isSet = (field: FieldSpec): boolean => !['', 'false'].includes(currentText(task, field));
+  return (
+    <>
+      {inSection().map(render)}
+      {[...new Set(fields.flatMap(({ section }) => section ?? []))].map((title) => (
+        <details key={title} class="section" open={inSection(title).some(isSet)}>
+          <summary>{title}</summary>
+          {inSection(title).map(render)}
+        </details>
+      ))}
+    </>
   );
 }
 
