@@ -201,6 +201,9 @@ export const neededLevel = {
   // [Who set a lock](docs/guide/hosting-customers.md#locks-set-by-the-provider). Below: a domain administrator can
   // lift any lock.
   lockOwners: 8,
+  // A group's [accepted senders](docs/guide/distribution-groups.md#limit-who-may-send), and its rights on a mailbox.
+  // Below: both are refused.
+  groupRights: 8,
   // [Imported password hashes](docs/guide/imported-passwords.md). Below: `New-Mailbox -FromPasswdFile` is refused, and
   // a user with a hash in a CSV file gets no password.
   importedHashes: 8,

@@ -5,12 +5,14 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import type { ResponseOf } from '../base/wire/method.ts';
 import type { Network } from '../base/wire/network.ts';
 import type { Rpc, RpcHandler } from '../base/wire/rpc.ts';
 import { CopyPeer } from './copy-peer.ts';
 import { type CopyState, copyEndpoint } from './copy-protocol.ts';
 import { type ChannelPace, directoryLimits } from './limits.ts';
 import { MailboxList } from './mailbox-list.ts';
+import { senderGroupsMethod } from './reference-methods.ts';
 
 export interface ActiveCopy {
   readonly host: string;
@@ -42,6 +44,8 @@ export interface CopyFinderOptions {
 
 export class CopyFinder {
   readonly storageGroup: string;
+  /** Set by a hub, to respond to the copy's request for a sender's groups. */
+  senderGroups: ((members: readonly string[]) => Promise<ResponseOf<typeof senderGroupsMethod>>) | undefined;
   readonly #options: CopyFinderOptions;
   readonly #peers = new Map<string, CopyPeer>();
   readonly #listeners = new Set<(active: ActiveCopy | undefined) => void>();
@@ -120,7 +124,12 @@ export class CopyFinder {
       if (from === this.#active?.rpc) this.#addresses?.onChanged(body);
     };
     const onChange = (): void => this.#reconsider();
-    return new CopyPeer({ network, clock, logger, endpoint, pace, onLoginSeen, onAddresses, onChange });
+    const { name, request, response } = senderGroupsMethod;
+    const handlers = {
+      [name]: async (body: Buffer) =>
+        response.encode((await this.senderGroups?.(request.decode(body))) ?? { guids: [], isComplete: false }),
+    };
+    return new CopyPeer({ network, handlers, clock, logger, endpoint, pace, onLoginSeen, onAddresses, onChange });
   }
 
   #reconsider(): void {

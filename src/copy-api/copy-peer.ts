@@ -22,6 +22,8 @@ export interface CopyPeerOptions {
   readonly pace: ChannelPace;
   /** The state or the channel is another one than before. */
   readonly onChange: () => void;
+  /** For the copy's requests, on every channel. */
+  readonly handlers: Readonly<Record<string, RpcHandler>>;
   readonly onLoginSeen: (body: Buffer) => void;
   readonly onAddresses: (from: Rpc, body: Buffer) => void;
 }
@@ -52,7 +54,7 @@ export class CopyPeer {
   async openChannel(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc> {
     const { network, endpoint, clock } = this.#options;
     const channel = await network.connect(endpoint, directoryLimits.connectTimeoutMs);
-    const rpc = new Rpc(channel, { clock, handlers });
+    const rpc = new Rpc(channel, { clock, handlers: { ...this.#options.handlers, ...handlers } });
     channel.send(encodeHello({ service: MAIL_SERVICE }));
     return rpc;
   }
@@ -71,6 +73,7 @@ export class CopyPeer {
       if (this.#closed) return channel.close('no longer needed');
       const rpc: Rpc = new Rpc(channel, {
         clock,
+        handlers: this.#options.handlers,
         notices: {
           [copyNotices.state]: (body) => this.#onState(rpc, body),
           [copyNotices.takesEverything]: (body) => rpc === this.#rpc && this.takingEverything.add(body.toString()),

@@ -26,6 +26,10 @@ export const directoryLimits = {
   /** Addresses of one `resolve`. */
   maxAddressesPerRequest: 100,
   guidsAtOnce: 500,
+  /** Levels of nested groups through which a right or an accepted sender is found. */
+  maxMembershipRounds: 50,
+  /** Entries in each of a group's two lists of accepted senders. */
+  maxAcceptedSenders: 100,
   /** A page of references ends with the owner that reaches this many. */
   referencesAPage: 5_000,
   /** How often a hub asks again for a mailbox that is being moved, and for how long after it accepted the mail. */

@@ -24,6 +24,7 @@ const partMethods = {
   unlock: recipientMethods.lockAccount,
   limits: recipientMethods.setLimits,
   settings: recipientMethods.setSettings,
+  senders: recipientMethods.limitSenders,
   forwarding: recipientMethods.forwardMailbox,
   unbind: recipientMethods.unbindMailbox,
   names: recipientMethods.renameMailbox,

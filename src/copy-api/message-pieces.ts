@@ -4,7 +4,7 @@ import type { Rpc, RpcHandler } from '../base/wire/rpc.ts';
 import type { RemoteBytes } from '../mail/transit/delivery.ts';
 import { directoryLimits } from './limits.ts';
 
-/** A copy's only request. It goes to the host that announced a message on this channel. */
+/** The copy's request. It goes to the host that announced a message on this channel. */
 const MESSAGE_PIECE = 'message-piece';
 
 export function pieceQuestion(offset: number, length: number): Buffer {

@@ -46,7 +46,15 @@ const mailbox = v.object({
   /** Not told of a mailbox that was just made. */
   quota: v.optional(v.object({ ...limitsOf(v.number()), usedBytes: v.number(), usedMessages: v.number() })),
 });
-const group = v.object({ ...named, otherAddresses: v.array(v.string()), members: v.number() });
+const senderList = list(address, limits.maxAcceptedSenders);
+const group = v.object({
+  ...named,
+  requiresLogin: v.optional(v.boolean()),
+  acceptedSenders: v.optional(senderList),
+  acceptedGroups: v.optional(senderList),
+  otherAddresses: v.array(v.string()),
+  members: v.number(),
+});
 export const removedMailboxSchema = v.object({
   ...named,
   removedMs: v.number(),
@@ -187,6 +195,18 @@ export const recipientMethods = {
   setSenders: defineMethod('set-senders', { ...since6, request: v.strictObject({ address, senders: guids }) }),
 
   groups: defineMethod('groups', { ...since6, response: v.array(group) }),
+  /** Who may send to a group. An omitted setting is unchanged, and null removes one. */
+  limitSenders: defineMethod('limit-senders', {
+    ...since8,
+    request: v.strictObject({
+      address,
+      settings: v.strictObject({
+        requiresLogin: v.nullish(v.literal(true)),
+        acceptedSenders: v.nullish(senderList),
+        acceptedGroups: v.nullish(senderList),
+      }),
+    }),
+  }),
   /** For a member in another storage group, only the GUID and the last known address are available. */
   groupMembers: defineMethod('group-members', {
     ...since6,

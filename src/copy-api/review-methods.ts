@@ -46,6 +46,8 @@ const entrySchema = v.object({
   targetGuid: v.optional(v.string()),
   /** Whether the user may grant rights on one of the other mailbox's folders. */
   mayShare: v.optional(v.boolean()),
+  /** The address of the user's group that leads to the right. */
+  throughGroup: v.optional(v.string()),
   details: v.optional(v.string()),
   sinceMs: v.optional(count),
   /** Whether mail can leave the caller's domains this way. Absent if the entry sends no mail on. */

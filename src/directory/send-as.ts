@@ -3,6 +3,7 @@ import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
+import { findMembership } from './group-membership.ts';
 import { queryCandidates } from './locator.ts';
 
 export type SendAsResponse = 'allowed' | 'denied' | 'undecided';
@@ -24,10 +25,20 @@ export async function askForSendAs(
   for (const name of names) {
     const owners = await queryCandidates(finders, [name], (finder) => askOne(finder, name), Boolean);
     const owner = owners.find((each) => each);
-    if (owner) return user?.guid === owner.guid || owner.senders.includes(user?.guid ?? '') ? 'allowed' : 'denied';
+    if (owner) return user === null ? 'denied' : await rightOf(finders, user.guid, owner);
     if (owners.includes(undefined)) return 'undecided';
   }
   return 'denied';
+}
+
+async function rightOf(
+  finders: readonly CopyFinder[],
+  userGuid: string,
+  { guid, senders }: { readonly guid: string; readonly senders: readonly string[] },
+): Promise<SendAsResponse> {
+  if (userGuid === guid || senders.includes(userGuid)) return 'allowed';
+  const path = await findMembership(finders, [userGuid], senders);
+  return typeof path === 'string' ? path : 'allowed';
 }
 
 /** Null: it has no such mailbox. Undefined: nobody can say now. */

@@ -6,6 +6,7 @@ import { mailboxGuid } from '../copy-api/copy-protocol.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import type { Track } from '../mail/transit/tracking.ts';
+import type { GroupLookup } from '../store/delivery/group-senders.ts';
 import type { Mailbox, MailStore } from '../store/mail-store.ts';
 import type { ChangeSource } from '../store/notices/notice-text.ts';
 import type { OutgoingWork } from './outbox/outgoing-work.ts';
@@ -55,6 +56,8 @@ export interface Served {
   /** Only administrators send changes, unless the request is wrapped for the owner (owner-handlers.ts). */
   readonly source: ChangeSource;
   readonly track: Track;
+  /** Asks the calling hub. */
+  readonly senderGroups?: GroupLookup;
   readonly searchTurns: SearchTurns;
   readonly site?: MailSite | undefined;
 }

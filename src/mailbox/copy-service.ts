@@ -8,7 +8,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
-import { encodeBody, handler, handlersOf } from '../base/wire/method.ts';
+import { call, encodeBody, handler, handlersOf } from '../base/wire/method.ts';
 import type { Channel } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
 import { type CopyHello, type CopyState, copyNotices } from '../copy-api/copy-protocol.ts';
@@ -16,10 +16,12 @@ import { mailMethods } from '../copy-api/mail-methods.ts';
 import { piecesFrom } from '../copy-api/message-pieces.ts';
 import { PlacementClaims } from '../copy-api/placement-claims.ts';
 import { placementMethods } from '../copy-api/placement-methods.ts';
+import { senderGroupsMethod } from '../copy-api/reference-methods.ts';
 import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/transit/delivery.ts';
 import { readAnnouncement } from '../mail/transit/large-delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import { noTracking, type Track } from '../mail/transit/tracking.ts';
+import type { GroupLookup } from '../store/delivery/group-senders.ts';
 import type { Destination } from '../store/delivery/plan-delivery.ts';
 import type { SearchReader } from './account/large-message-search.ts';
 import { type CopyHandler, type CopyStore, committed, type Served } from './committed.ts';
@@ -141,11 +143,16 @@ export class CopyService {
       return listAddresses(store, known);
     });
     const claim = committed(placementMethods.claimPlaces, (_store, wishes) => this.#claims.claim(wishes));
+    const senderGroups: GroupLookup = (members) =>
+      call(rpc, senderGroupsMethod, members).catch((error: unknown) => {
+        if (!isProblem(error)) throw error;
+        return { guids: [], isComplete: false };
+      });
     const rpc: Rpc = new Rpc(channel, {
       clock,
       handlers: {
         ...handlersOf([...copyHandlers, announce, follow, claim, this.#room(() => rpc)], gate, (caller) =>
-          this.#served(caller),
+          this.#served(caller, senderGroups),
         ),
         // A passive copy responds to pings too.
         ...handlersOf([handler(mailMethods.ping, () => undefined)], gate, () => undefined),
@@ -192,7 +199,7 @@ export class CopyService {
   }
 
   /** Problem('NotActive') */
-  #served(caller: string): Served {
+  #served(caller: string, senderGroups: GroupLookup): Served {
     const store = this.#store;
     if (store === undefined) {
       const { storageGroup, host } = this.#options;
@@ -201,7 +208,16 @@ export class CopyService {
     }
     const outgoing = (): OutgoingWork => (this.#outgoing ??= new OutgoingWork({ store, ...this.#options }));
     const { site, track = noTracking } = this.#options;
-    return { store, caller, source: 'administrator', outgoing, site, track, searchTurns: this.#searchTurns };
+    return {
+      store,
+      caller,
+      source: 'administrator',
+      outgoing,
+      site,
+      track,
+      senderGroups,
+      searchTurns: this.#searchTurns,
+    };
   }
 
   /** Free space is no promise, so that response does not wait for a commit. A refusal does. */
@@ -217,7 +233,7 @@ export class CopyService {
   }
 }
 
-async function handleDelivery({ store, track, site }: Served, delivery: Delivery): Promise<Buffer> {
+async function handleDelivery({ store, track, site, senderGroups }: Served, delivery: Delivery): Promise<Buffer> {
   let destinations: readonly Destination[] = [];
   const onPlanned = (planned: readonly Destination[]): void => {
     destinations = planned;
@@ -225,7 +241,7 @@ async function handleDelivery({ store, track, site }: Served, delivery: Delivery
   try {
     const results = await (delivery.isOutgoing
       ? store.outbox.accept(delivery)
-      : store.deliver(delivery, { site, onPlanned }));
+      : store.deliver(delivery, { site, onPlanned, senderGroups }));
     await store.settled();
     trackDelivery(track, delivery, results, destinations);
     return encodeDeliveryResults(results);

@@ -61,6 +61,12 @@ export interface InternalSettings {
   readonly domainIds: Readonly<Record<string, string>>;
   /** A domain administrator has locked the account. Any other lock is the operator's. */
   readonly isLockedByCustomer: true;
+  /** Of a group: who may send to it. The lists hold references (mail/transit/recipient-reference.ts). */
+  readonly requiresLogin: true;
+  readonly acceptedSenders: readonly string[];
+  readonly acceptedGroups: readonly string[];
+  /** Of the spam quarantine's mailbox: how long it keeps a message. */
+  readonly quarantineAgeLimitMs: number;
 }
 export type InternalChange = { readonly [K in keyof InternalSettings]?: InternalSettings[K] | null };
 

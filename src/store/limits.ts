@@ -98,6 +98,8 @@ export const ADDRESS_CLAIM_MS = 2 * MINUTE_MS;
 export const MAX_ADDRESS_CLAIMS = 100_000;
 /** Users who have full access to one mailbox. */
 export const MAX_DELEGATES = 1_000;
+/** Users whose groups are remembered, while a group has full access to a mailbox. */
+export const CACHED_GRANTEES = 10_000;
 /** For each mailbox. */
 export const MAX_APP_PASSWORDS = 25;
 export const MAX_PASSKEYS = 10;

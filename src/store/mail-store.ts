@@ -15,6 +15,7 @@ import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import type { UidSet } from '../mail/uid-set.ts';
 import type { MailboxData } from './data/mailbox-data.ts';
+import type { GroupLookup } from './delivery/group-senders.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
 import type { Discovery } from './discovery/discovery.ts';
 import type { ImportedMail } from './imported/imported-mail.ts';
@@ -260,6 +261,8 @@ export interface MessagePlace {
 export interface DeliveryOptions {
   /** If absent, only each mailbox's own domain counts as local. */
   readonly site?: MailSite | undefined;
+  /** Finds the sender's groups in all storage groups, if a group accepts mail only from members. */
+  readonly senderGroups?: GroupLookup | undefined;
   /** Called with the message's destinations, before the delivery is committed. */
   readonly onPlanned?: (destinations: readonly Destination[]) => void;
 }

@@ -26,6 +26,7 @@ import { AccountRows } from './recipients/account-rows.ts';
 import { AddressChanges } from './recipients/address-changes.ts';
 import { IdentityRows } from './recipients/identity-rows.ts';
 import { inUse, isRemoved, MailboxRows, mailboxOf } from './recipients/mailbox-rows.ts';
+import { MembershipRows } from './recipients/membership-rows.ts';
 import type { RemovedMailbox } from './recipients/recipients.ts';
 import { SentCounts } from './recipients/sent-counts.ts';
 import { FormerMailboxes } from './retention/former-mailboxes.ts';
@@ -87,6 +88,7 @@ export class Queries {
   readonly mailboxRows: MailboxRows;
   readonly accounts: AccountRows;
   readonly access: AccessRows;
+  readonly memberships: MembershipRows;
   readonly settings: SettingRows;
   readonly sentCounts: SentCounts;
   readonly rules: RuleRows;
@@ -107,6 +109,7 @@ export class Queries {
     this.mailboxRows = new MailboxRows(database);
     this.accounts = new AccountRows(database);
     this.access = new AccessRows(database);
+    this.memberships = new MembershipRows(database, this);
     this.settings = new SettingRows(database);
     this.rules = new RuleRows(database);
     this.sentCounts = new SentCounts(database);

@@ -8,6 +8,7 @@ import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { OpenTempFile } from '../base/temp-file.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { membershipsOf } from '../directory/group-membership.ts';
 import { checkOutboundRoute } from '../directory/outbound-route.ts';
 import {
   type DirectoryCache,
@@ -148,7 +149,16 @@ export class HubCore {
     this.#policy = options.policySource && new PolicyCache({ ...options.policySource, finders, logger });
     const limits = () => options.settings?.().sendingLimits ?? noSendingLimits;
     const clearance = new Clearance({ finders, limits });
-    this.#common = { queues: new Map(), shadows: this.#shadows, reports, sendingOn, departures, clearance, relay };
+    this.#common = {
+      queues: new Map(),
+      shadows: this.#shadows,
+      reports,
+      sendingOn,
+      departures,
+      clearance,
+      relay,
+      finders,
+    };
     const knowsGuids = () => (options.formatLevel?.() ?? 0) >= neededLevel.senderAccounts;
     const rules = { finders, limits, knowsGuids, isOurs: (address: string) => sendingOn.isOurs(address) };
     const refusalOf: AcceptanceOptions['refusalOf'] = (message, delivery) =>
@@ -328,6 +338,7 @@ interface SharedParts {
   readonly departures: Departures;
   readonly clearance: Clearance;
   readonly relay: InternalRelay;
+  readonly finders: () => readonly CopyFinder[];
 }
 
 async function openPipeline(
@@ -335,10 +346,16 @@ async function openPipeline(
   options: HubCoreOptions,
   common: SharedParts,
 ): Promise<GroupPipeline> {
-  const { queues, shadows, reports, ...sending } = common;
+  const { queues, shadows, reports, finders, ...sending } = common;
   const { clock, onFatal, outgoing: transport, signer, openFile } = options;
   const { finder, log, mode } = group;
   const { storageGroup } = finder;
+  finder.senderGroups = async (members) => {
+    const all = finders();
+    const { paths, isComplete } = await membershipsOf(all, members);
+    // While the hub starts, its queues already deliver, and it does not list its storage groups yet.
+    return { guids: [...paths.keys()], isComplete: isComplete && all.includes(finder) };
+  };
   const logger = options.logger.child({ storageGroup });
   const queue = await DeliveryQueue.open({
     log,

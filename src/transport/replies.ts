@@ -33,6 +33,7 @@ export const replies = {
   refusals: {
     MailboxUnknown: reply(550, '5.1.1 No such mailbox here'),
     MailboxMoved: reply(451, '4.2.1 The mailbox is being moved, try again later'),
+    SenderUndecided: reply(451, '4.4.3 The sender cannot be checked against the group now, try again later'),
     MailboxFull: mailboxFull,
     MailboxTooSmall: mailboxTooSmall,
     /** Alone it would be taken. */

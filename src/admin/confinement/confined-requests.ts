@@ -110,6 +110,9 @@ const listRules: readonly Rule[] = [
     const page = await ask(referenceMethods.page, request);
     return { ...page, owners: ownAmong(view, page.owners) };
   }),
+  rule(referenceMethods.parents, async (members, ask, view) =>
+    ownAmong(view, await ask(referenceMethods.parents, members)),
+  ),
   // A loop may lead through another customer's mailbox.
   unshown(referenceMethods.targets),
   // The response has only GUIDs, which select among the caller's own groups.
@@ -247,6 +250,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ownAddressOnly(recipients.setLimits),
   ownAddressOnly(recipients.setProtocols),
   ownAddressOnly(recipients.removeGroup),
+  ownAddressOnly(recipients.limitSenders),
   ownAddressOnly(mailMethods.credential),
   ownAddressOnly(messageMethods.deletedItems),
   ownAddressOnly(messageMethods.restoreItems),

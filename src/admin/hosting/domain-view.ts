@@ -43,8 +43,8 @@ export async function ownRemoved<T extends Addressed>(view: DomainView, removed:
 }
 
 /**
- * The GUIDs of the caller's mailboxes, including removed ones. Problem('NotActive' | …) if a copy that may have one
- * does not respond.
+ * The GUIDs of the caller's groups and mailboxes, including removed ones. Problem('NotActive' | …) if a copy that may
+ * have one does not respond.
  */
 export async function ownGuids(view: DomainView, guids: readonly string[]): Promise<readonly string[]> {
   if (guids.length === 0) return [];
@@ -59,7 +59,8 @@ export async function ownGuids(view: DomainView, guids: readonly string[]): Prom
       const names = guids.slice(from, from + directoryLimits.describedATurn);
       found.push(...(await whole.askActiveCopy(name, recipientMethods.namedMailboxes, { names })));
     }
-    return found;
+    const isAll = guids.every((guid) => found.some((each) => each.guid === guid));
+    return isAll ? found : [...found, ...(await whole.askActiveCopy(name, recipientMethods.groups, undefined))];
   });
   const addresses = new Map(answers.flat().map(({ guid, address }) => [guid, address]));
   if (silent[0] !== undefined && !guids.every((guid) => addresses.has(guid))) throw silent[0].problem;

@@ -6,9 +6,9 @@ import { accessMethods } from '../../copy-api/access-methods.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { listAll } from '../each-storage-group.ts';
 import { lineOfText, name } from '../schemas.ts';
-import { type FoundMailbox, findMailbox, mailboxesCalled } from './mailboxes.ts';
+import { findGrantee, granteesWith } from './groups.ts';
+import { type FoundMailbox, findMailbox } from './mailboxes.ts';
 import { sendersOf } from './send-as-rights.ts';
 
 const FULL_ACCESS = 'FullAccess';
@@ -16,7 +16,7 @@ const FULL_ACCESS = 'FullAccess';
 export const openedMailbox = name('The mailbox that is opened: its mail address, local part, display name or GUID.');
 export const accessParameters = {
   Identity: openedMailbox,
-  User: name('Who opens it: a mailbox, by any of its names.'),
+  User: name('Who opens it: a user or a group, by any of its names.'),
   AccessRights: lineOfText(40)
     .regex(/^full ?access$/i, `the only right is ${FULL_ACCESS}`)
     .default(FULL_ACCESS)
@@ -25,10 +25,14 @@ export const accessParameters = {
 
 export const accessColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The mailbox that is opened.' },
-  { name: 'User', type: 'text', description: 'Who may open it; a GUID if that mailbox was removed.' },
+  { name: 'User', type: 'text', description: 'Who may open it; a GUID if that user or group was removed.' },
   { name: 'AccessRights', type: 'text', description: `The right: ${FULL_ACCESS}.` },
   { name: 'SendAs', type: 'boolean', description: 'Whether the user may also send from its addresses.' },
-  { name: 'LoginName', type: 'text', description: "The login name that opens it with the user's own password." },
+  {
+    name: 'LoginName',
+    type: 'text',
+    description: "The login name that opens it with the user's own password. MEMBER stands for a member's address.",
+  },
   {
     name: 'InFolderList',
     type: 'boolean',
@@ -47,7 +51,7 @@ export async function accessRows(context: AdminContext, identity: string): Promi
   const guids = await delegatesOf(context, opened);
   if (guids.length === 0) return [];
   const senders = await sendersOf(context, opened);
-  const all = new Map((await listAll(context, mailboxesCalled(guids))).map((found) => [found.mailbox.guid, found]));
+  const all = await granteesWith(context, guids);
   const rows = guids.map((guid) => rowOf(opened, all.get(guid) ?? guid, senders.includes(guid)));
   return rows.toSorted((one, other) => (String(one['User']) < String(other['User']) ? -1 : 1));
 }
@@ -57,7 +61,7 @@ export async function grantAccess(context: AdminContext, change: Change): Promis
   const cannot = `Cannot grant access to ${change.Identity}`;
   mustWriteLevel(await context.register(), neededLevel.mailboxAccess, cannot);
   const opened = await findOpened(context, change);
-  const user = await findMailbox(context, change.User);
+  const user = await findGrantee(context, change.User);
   const { guid, address, isShared } = user.mailbox;
   if (isShared === true)
     throw new Problem('ParameterInvalid', `${cannot}: no user can log in as ${address}, which is shared. Name a user.`);
@@ -76,7 +80,7 @@ export async function revokeAccess(
   const { address } = opened.mailbox;
   const [delegates, senders] = [await delegatesOf(context, opened), await sendersOf(context, opened)];
   // A removed user is known only by GUID.
-  const guid = delegates.includes(change.User) ? change.User : (await findMailbox(context, change.User)).mailbox.guid;
+  const guid = delegates.includes(change.User) ? change.User : (await findGrantee(context, change.User)).mailbox.guid;
   if (!delegates.includes(guid)) {
     const state = `${change.User} has no full access. See Get-MailboxPermission.`;
     throw new Problem('PermissionNotFound', `Cannot remove access to ${address}: ${state}`);
@@ -122,5 +126,6 @@ function rowOf({ group, mailbox: { address } }: FoundMailbox, user: FoundMailbox
   const row = { Identity: address, AccessRights: FULL_ACCESS, SendAs: maySend };
   if (typeof user === 'string') return { ...row, User: user, LoginName: null, InFolderList: false };
   const { address: own } = user.mailbox;
-  return { ...row, User: own, LoginName: `${own}/${address}`, InFolderList: user.group.name === group.name };
+  const login = 'members' in user.mailbox ? 'MEMBER' : own;
+  return { ...row, User: own, LoginName: `${login}/${address}`, InFolderList: user.group.name === group.name };
 }

@@ -1,17 +1,34 @@
 /** Finds groups in the active copies, and formats them as rows. */
 import { neededLevel } from '../../base/format-levels.ts';
-import { Problem } from '../../base/problem.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { ResponseOf } from '../../base/wire/method.ts';
+import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { referenceTo } from '../../mail/transit/recipient-reference.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import type { StorageGroup } from '../objects.ts';
-import { addressesOf, findOne, type ListedMailbox, listing, recipientColumns, recipientRow } from './mailboxes.ts';
+import { askEach, listAll } from '../each-storage-group.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import {
+  addressesOf,
+  type FoundMailbox,
+  findMailbox,
+  findOne,
+  type ListedMailbox,
+  listing,
+  mailboxesCalled,
+  noMailbox,
+  recipientColumns,
+  recipientRow,
+} from './mailboxes.ts';
 
 export interface FoundGroup {
   readonly group: StorageGroup;
-  readonly mailbox: ListedMailbox & { readonly members: number };
+  readonly mailbox: ListedMailbox &
+    Pick<
+      ResponseOf<typeof recipientMethods.groups>[number],
+      'members' | 'requiresLogin' | 'acceptedSenders' | 'acceptedGroups'
+    >;
 }
 
 export const groupsIn = listing<FoundGroup['mailbox']>((context, { name }) =>
@@ -37,6 +54,32 @@ export async function namesAsMember(context: AdminContext, mailbox: ListedMailbo
 /** By its address, alias, display name or GUID. Problem('GroupNotFound' | 'ParameterInvalid') */
 export function findGroup(context: AdminContext, identity: string): Promise<FoundGroup> {
   return findOne(context, identity, { word: 'group', listIn: groupsIn, notFound: noGroup });
+}
+
+/** By GUID: the users and groups that hold a right. Removed ones are missing. */
+export async function granteesWith(
+  context: AdminContext,
+  guids: readonly string[],
+): Promise<ReadonlyMap<string, FoundMailbox>> {
+  if (guids.length === 0) return new Map();
+  const users = await listAll(context, mailboxesCalled(guids));
+  const storageGroups = users.length < guids.length ? storageGroupsOf(await context.register()) : [];
+  const { answers } = await askEach(storageGroups, (group) => groupsIn(context, [group]));
+  const groups = answers.flat().filter(({ mailbox }) => guids.includes(mailbox.guid));
+  return new Map([...users, ...groups].map((found) => [found.mailbox.guid, found]));
+}
+
+/** A user or a group. A name that both have means the user. Problem('MailboxNotFound' | 'FormatLevelTooLow' | …) */
+export async function findGrantee(context: AdminContext, identity: string): Promise<FoundMailbox> {
+  try {
+    return await findMailbox(context, identity);
+  } catch (error) {
+    // A storage group that is offline does not hide a group in another one.
+    if (!isProblem(error) || error.code === 'ParameterInvalid') throw error;
+  }
+  const found = await findOne(context, identity, { word: 'group', listIn: groupsIn, notFound: noMailbox });
+  mustWriteLevel(await context.register(), neededLevel.groupRights, `Cannot change the rights of group ${identity}`);
+  return found;
 }
 
 export function noGroup(identity: string): Problem {

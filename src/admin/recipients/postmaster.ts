@@ -16,6 +16,7 @@ import { customersOf } from '../hosting/domain-owners.ts';
 import type { CheckResult } from '../monitoring/replication-checks.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { askDirectoryFrom, directorySettings } from './directory-requests.ts';
+import { granteesWith } from './groups.ts';
 import { type FoundMailbox, mailboxesCalled, mayLogIn, selectNamed } from './mailboxes.ts';
 
 /**
@@ -113,7 +114,7 @@ async function readers(
   return found;
 }
 
-/** One that still exists and is not locked. */
+/** One that still exists and is not locked, or a group with members. */
 async function hasDelegate(context: AdminContext, group: StorageGroup, address: string): Promise<boolean> {
   const document = await context.register();
   if (formatLevelOf(document) < neededLevel.mailboxAccess) return false;
@@ -122,6 +123,8 @@ async function hasDelegate(context: AdminContext, group: StorageGroup, address: 
     if (isProblem(error, 'MailboxNotFound')) return [];
     throw error;
   });
-  const delegates = guids.length === 0 ? [] : await mailboxesCalled(guids)(context, storageGroupsOf(document));
-  return delegates.some(({ mailbox }) => mailbox.lockedMs === undefined && mailbox.isShared !== true);
+  const delegates = (await granteesWith(context, guids)).values();
+  return delegates.some(({ mailbox }) =>
+    'members' in mailbox ? mailbox.members !== 0 : mailbox.lockedMs === undefined && mailbox.isShared !== true,
+  );
 }

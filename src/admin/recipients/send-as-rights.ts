@@ -3,17 +3,16 @@ import { Problem } from '../../base/problem.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { listAll } from '../each-storage-group.ts';
 import { lineOfText, name } from '../schemas.ts';
-import { groupsIn } from './groups.ts';
-import { type FoundMailbox, findMailbox, findOne, mailboxesCalled, noMailbox } from './mailboxes.ts';
+import { findGrantee, granteesWith, groupsIn } from './groups.ts';
+import { type FoundMailbox, findOne, mailboxesCalled, noMailbox } from './mailboxes.ts';
 
 const SEND_AS = 'Send As';
 
 export const permissionIdentity = name(
   'The mailbox or group to send as: its mail address, local part, display name or GUID.',
 );
-export const permissionUser = name('Who may send as it: a mailbox, by any of its names.');
+export const permissionUser = name('Who may send as it: a user or a group, by any of its names.');
 export const extendedRights = lineOfText(40)
   .regex(/^send[ -]?as$/i, `the only right is '${SEND_AS}'`)
   .default(SEND_AS)
@@ -40,8 +39,10 @@ export async function changeSenders(
   isAllowed: boolean,
 ): Promise<void> {
   const of = await findSender(context, identity);
-  const { guid, address } = (await findMailbox(context, user)).mailbox;
   const senders = await sendersOf(context, of);
+  // A removed user or group is known only by GUID.
+  const isListed = !isAllowed && senders.includes(user);
+  const { guid, address } = isListed ? { guid: user, address: user } : (await findGrantee(context, user)).mailbox;
   if (senders.includes(guid) === isAllowed) {
     const state = isAllowed ? `${address} may already send as it` : `${address} has no such right`;
     throw new Problem(
@@ -58,17 +59,17 @@ export async function changeSenders(
 
 export const permissionColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The owner of the address.' },
-  { name: 'User', type: 'text', description: 'Who may send as it; a GUID if that mailbox was removed.' },
+  { name: 'User', type: 'text', description: 'Who may send as it; a GUID if that user or group was removed.' },
   { name: 'ExtendedRights', type: 'text', description: `The right: ${SEND_AS}.` },
 ];
 
 export async function permissionRows(context: AdminContext, identity: string): Promise<readonly Row[]> {
   const of = await findSender(context, identity);
   const senders = await sendersOf(context, of);
-  const all = senders.length === 0 ? [] : await listAll(context, mailboxesCalled(senders));
+  const all = await granteesWith(context, senders);
   return senders.map((guid) => ({
     Identity: of.mailbox.address,
-    User: all.find(({ mailbox }) => mailbox.guid === guid)?.mailbox.address ?? guid,
+    User: all.get(guid)?.mailbox.address ?? guid,
     ExtendedRights: SEND_AS,
   }));
 }

@@ -28,7 +28,7 @@ export interface HeldAccount {
   readonly phc: string | null;
   /** The hash of the app password, if it was one. */
   readonly appPassword?: string | undefined;
-  /** For a delegate's session: the GUID of the user whose full access is watched. */
+  /** For a delegate's session: the GUID whose full access to the mailbox, or membership in the group, is watched. */
   readonly userGuid?: string | undefined;
   /** As they were at the login. */
   readonly disabledProtocols?: readonly string[] | undefined;

@@ -21,6 +21,7 @@ import type { LoginProtocol } from '../../settings/protocol-settings.ts';
 import { hashOfAppPassword } from '../../store/recipients/app-password-text.ts';
 import { askAboutAccounts } from '../account-requests.ts';
 import type { LimitedDomains } from '../domain-capacity.ts';
+import { findGroupAccess } from '../group-membership.ts';
 import { askAllGroups, type KnownGroups } from '../known-groups.ts';
 import { queryCandidates } from '../locator.ts';
 import { splitCredential } from '../login-keys.ts';
@@ -207,7 +208,7 @@ export class Authenticator {
     return login;
   }
 
-  /** The user's own account, followed by that of the mailbox opened as a delegate, if any. */
+  /** The user's own account, then any mailbox opened as a delegate, then the groups that give that access. */
   heldBy(login: LoginResult): readonly HeldAccount[] {
     return present(this.#held.get(login), 'Only a login that was accepted holds an account');
   }
@@ -253,13 +254,33 @@ export class Authenticator {
     const how = { outcome: 'ok', ...(appPassword && { appPassword: appPassword.name }) } as const;
     if (opened?.storageGroup === storageGroup && opened.mailboxId === mailboxId)
       return this.#hold({ ...how, ...namesOf(person) }, person, [own]);
-    if (opened?.access?.isOpen !== true) {
+    const path = await this.#accessPath(own.guid, opened);
+    if (path === 'undecided') return { outcome: 'unavailable' };
+    if (opened === undefined || path === 'denied') {
       this.#options.logger.warn({ user: person.address, mailbox: opened?.address }, 'login: no access to that mailbox');
       return { outcome: 'wrong' };
     }
-    const { guid, disabledProtocols } = opened.access;
-    const access = { ...namesOf(opened), guid, disabledProtocols, phc: null, userGuid: person.access?.guid };
-    return this.#hold({ ...how, ...namesOf(opened), delegate: namesOf(person) }, person, [own, access]);
+    const { disabledProtocols } = opened.access ?? {};
+    const access = { ...namesOf(opened), disabledProtocols, phc: null, userGuid: path.at(-1)?.guid ?? own.guid };
+    const memberships = path.map(({ id, member, ...group }) => ({
+      ...group,
+      mailboxId: id,
+      phc: null,
+      userGuid: member,
+    }));
+    return this.#hold({ ...how, ...namesOf(opened), delegate: namesOf(person) }, person, [own, access, ...memberships]);
+  }
+
+  /** Empty if the access was granted to the user, and not to a group. */
+  async #accessPath(
+    userGuid: string | undefined,
+    opened: LoginMailbox | undefined,
+  ): ReturnType<typeof findGroupAccess> {
+    if (userGuid === undefined || opened?.access === undefined) return 'denied';
+    const { storageGroup, access } = opened;
+    return access.isOpen
+      ? []
+      : await findGroupAccess(this.#options.finders, userGuid, { storageGroup, guid: access.guid });
   }
 
   #hold(login: AcceptedLogin, person: LoginMailbox, accounts: readonly HeldAccount[]): LoginResult {

@@ -49,6 +49,8 @@ export const MAILBOX_MOVED = 'MailboxMoved';
 /** The code of a refusal by a script. Its message is the script's reason: one line of ASCII, at most so long. */
 export const REJECTED = 'Rejected';
 export const MAX_REJECTION_CHARACTERS = 400;
+/** The message of that refusal when it comes from a group. */
+export const SENDER_NOT_ACCEPTED = 'The group does not accept mail from this sender';
 
 export const deliveryLimits = {
   idBytes: 16,

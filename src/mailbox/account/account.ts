@@ -232,7 +232,7 @@ export class Account {
   #hasFullAccess(mailboxId: number): boolean {
     this.#hasSeenOthers = true;
     const guid = this.#store.mailboxById(this.mailboxId)?.guid ?? '';
-    return !this.#isDelegate && this.#store.recipients.access.isDelegate(mailboxId, guid);
+    return !this.#isDelegate && this.#store.recipients.access.hasFullAccess(mailboxId, guid);
   }
 
   /** Only the owner may assign a special use. */

@@ -7,7 +7,7 @@ import { canonicalAddress } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
-import { type CopyHandler, type CopyStore, committed } from '../committed.ts';
+import { type CopyHandler, type CopyStore, committed, given } from '../committed.ts';
 import { shownNames } from './listed-mailboxes.ts';
 
 export const groupHandlers: readonly CopyHandler[] = [
@@ -20,7 +20,14 @@ export const groupHandlers: readonly CopyHandler[] = [
       for (const group of mailboxes) {
         const { here, elsewhere } = await membersOf(store, group.id);
         const members = here.length + elsewhere.length;
-        groups.push({ ...shownNames(group), otherAddresses: store.recipients.addressesOf(group.id), members });
+        const { requiresLogin, acceptedSenders, acceptedGroups } = store.settings.of(group.id);
+        const senders = { requiresLogin, acceptedSenders, acceptedGroups };
+        groups.push({
+          ...shownNames(group),
+          ...senders,
+          otherAddresses: store.recipients.addressesOf(group.id),
+          members,
+        });
       }
     }
     return groups;
@@ -62,6 +69,9 @@ export const groupHandlers: readonly CopyHandler[] = [
   committed(recipientMethods.changeMembers, async (store, { address, elsewhere = [], ...change }) => {
     await store.recipients.changeMembers(groupNamed(store, address).id, { ...change, elsewhere });
   }),
+  committed(recipientMethods.limitSenders, (store, { address, settings }) =>
+    store.settings.set(groupNamed(store, address).id, given(settings)),
+  ),
   committed(recipientMethods.removeGroup, async (store, { address }) => {
     await store.recipients.removeGroup(groupNamed(store, address).id);
   }),

@@ -40,13 +40,18 @@ export const mailHandlers: readonly CopyHandler[] = [
     // Without a source, the change sends the owner no notice.
     if (mailbox !== undefined && isRehashOf(mailbox.credential, phc)) await store.setCredential(mailbox.id, phc);
   }),
-  committed(mailMethods.accounts, (store, { mailboxIds, userGuids = [] }) => ({
-    version: store.recipients.accountsVersion(),
-    accounts: mailboxIds.map((id, index) => {
+  committed(mailMethods.accounts, (store, { mailboxIds, userGuids = [] }) => {
+    const { recipients } = store;
+    const members = userGuids.flatMap((guid, index) =>
+      guid && recipients.isGroup(mailboxIds[index] ?? 0) ? guid : [],
+    );
+    const parents = members.length === 0 ? [] : recipients.references.parents(members);
+    const accounts = mailboxIds.map((id, index) => {
       const userGuid = userGuids[index];
-      return typeof userGuid === 'string' ? openToDelegate(store, id, userGuid) : openAccount(store, id);
-    }),
-  })),
+      return typeof userGuid === 'string' ? openToDelegate(store, id, userGuid, parents) : openAccount(store, id);
+    });
+    return { version: recipients.accountsVersion(), accounts };
+  }),
   committed(mailMethods.countSent, async (store, { address, recipients, limits }) => {
     const mailbox = store.mailboxByAddress(address);
     if (mailbox !== undefined) return { verdict: await store.recipients.countSent(mailbox.id, recipients, limits) };
@@ -105,13 +110,19 @@ function protocolsField(settings: CopyStore['settings'], mailboxId: number) {
   return disabledProtocols.length > 0 && { disabledProtocols };
 }
 
+type Parents = ReturnType<CopyStore['recipients']['references']['parents']>;
 type OpenAccount = ResponseOf<typeof mailMethods.accounts>['accounts'][number];
 
 /** The owner's password and lock do not affect a delegate: the mailbox of a former user is locked. */
-function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string): OpenAccount {
+function openToDelegate(store: CopyStore, mailboxId: number, userGuid: string, parents: Parents): OpenAccount {
   const mailbox = store.mailboxById(mailboxId);
-  const isOpen = mailbox !== undefined && store.recipients.access.isDelegate(mailboxId, userGuid);
-  return isOpen ? { guid: mailbox.guid, phc: null, generation: 0, ...protocolsField(store.settings, mailboxId) } : null;
+  const { recipients } = store;
+  const isOpen = recipients.isGroup(mailboxId)
+    ? parents.some(({ member, group }) => member === userGuid && group.id === mailboxId)
+    : recipients.access.isDelegate(mailboxId, userGuid);
+  return mailbox !== undefined && isOpen
+    ? { guid: mailbox.guid, phc: null, generation: 0, ...protocolsField(store.settings, mailboxId) }
+    : null;
 }
 
 /** Null if the mailbox allows no login: it is missing, locked or shared. */

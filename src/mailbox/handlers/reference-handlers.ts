@@ -10,6 +10,15 @@ export const referenceHandlers: readonly CopyHandler[] = [
   committed(referenceMethods.targets, ({ recipients }, references) =>
     references.map((reference) => recipients.references.targets(reference) ?? null),
   ),
+  committed(referenceMethods.parents, ({ recipients }, members) =>
+    recipients.references
+      .parents(members)
+      .map(({ member, group: { id, guid, address } }) => ({ member, id, guid, address })),
+  ),
+  committed(referenceMethods.grantees, ({ recipients }, guid) => {
+    const mailbox = recipients.withGuid(guid);
+    return mailbox === undefined ? [] : recipients.access.delegates(mailbox.id);
+  }),
   committed(referenceMethods.page, ({ recipients }, { after }) =>
     recipients.references.page(after, directoryLimits.referencesAPage),
   ),

@@ -85,6 +85,7 @@ export class MemoryStore implements CopyStore {
       setShared: async () => undefined,
       delegates: () => [],
       isDelegate: () => false,
+      hasFullAccess: () => false,
       openTo: () => [],
       sendableBy: () => [],
       setDelegate: async () => undefined,
@@ -99,6 +100,7 @@ export class MemoryStore implements CopyStore {
     references: {
       find: () => undefined,
       targets: () => undefined,
+      parents: () => [],
       page: () => ({ owners: [], next: null }),
       migrate: async () => undefined,
     },

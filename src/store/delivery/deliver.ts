@@ -22,6 +22,7 @@ import { planActions, unruledFate } from '../rules/plan-actions.ts';
 import { ScriptFolders } from '../rules/script-folders.ts';
 import type { StoredScripts } from '../rules/scripts.ts';
 import { nameOfFolder } from '../sharing/other-users.ts';
+import { GroupSenders } from './group-senders.ts';
 import { type FateOf, planDelivery } from './plan-delivery.ts';
 
 const NO_SITE: MailSite = { acceptedDomains: [] };
@@ -44,6 +45,7 @@ export class Deliverer {
   readonly #how: DeliveryOptions;
   readonly #site: MailSite;
   readonly #scripts: DeliveryScripts;
+  readonly #senders: GroupSenders;
   /** By mailbox and name. */
   readonly #wantedFolders = new Map<string, Filing & { readonly mailboxId: number }>();
   readonly #triedFolders = new Set<string>();
@@ -53,6 +55,7 @@ export class Deliverer {
     this.#parts = parts;
     this.#delivery = withSharedId(delivery);
     this.#how = how;
+    this.#senders = new GroupSenders(delivery, how.senderGroups);
     this.#site = how.site ?? NO_SITE;
     this.#scripts = new DeliveryScripts(parts.port, parts.scripts, this.#delivery, this.#site);
   }
@@ -64,6 +67,7 @@ export class Deliverer {
         for (const failure of this.#failures.values()) await this.#notifyOwner(failure);
         return results;
       }
+      await this.#senders.resolve();
       await this.#scripts.runPutOff();
       await this.#createFolders();
     }
@@ -72,8 +76,9 @@ export class Deliverer {
 
   #plan(state: PlanContext) {
     this.#failures.clear();
-    const { facts, results, destinations } = planDelivery(state, this.#delivery, this.#fateOf(state));
-    if (this.#scripts.hasPutOff || this.#wantedFolders.size > 0) return { facts: [], result: undefined };
+    const { facts, results, destinations } = planDelivery(state, this.#delivery, this.#fateOf(state), this.#senders);
+    if (this.#scripts.hasPutOff || this.#senders.isPending || this.#wantedFolders.size > 0)
+      return { facts: [], result: undefined };
     this.#how.onPlanned?.(destinations);
     return { facts, result: results };
   }

@@ -48,12 +48,14 @@ export function mailboxFor(queries: Queries, reference: string): Mailbox | undef
  * The mailboxes whose inbox gets what is sent to these mailboxes and groups, each once, however groups and forwardings
  * are nested. A mailbox whose forwarding reaches nobody keeps the mail. Undefined: they are too many for one message.
  * `isSpam`: no mailbox forwards it. A mailbox for which `mayForward` is false gets the mail itself.
+ * A group for which `accepts` is false counts as empty.
  */
 export function recipientsOf(
   queries: Queries,
   ids: readonly number[],
   isSpam = false,
   mayForward?: ForwardingGate,
+  accepts: (group: Mailbox) => boolean = () => true,
 ): FoundRecipients | undefined {
   const mailboxes: Mailbox[] = [];
   const elsewhere = new Set<string>();
@@ -64,9 +66,10 @@ export function recipientsOf(
     const mailbox = queries.mailboxById(id);
     if (mailbox === undefined) continue;
     const isGroup = queries.recipients.isGroup(id);
+    if (isGroup && !accepts(mailbox)) continue;
     const recipients = (isSpam && !isGroup ? undefined : queries.recipients.recipientsOf(id)) ?? NO_RECIPIENTS;
     const targets = targetsOf(queries, recipients);
-    const relied = isGroup ? undefined : recipients.keepsCopy ? [] : onlyElsewhere(queries, targets);
+    const relied = isGroup ? undefined : recipients.keepsCopy ? [] : onlyElsewhere(queries, targets, accepts);
     const isKept = relied?.length === 0;
     if (!isGroup && recipients !== NO_RECIPIENTS && mayForward?.(mailbox, isKept) === false) {
       mailboxes.push(mailbox);
@@ -107,12 +110,18 @@ export function idFor(queries: Queries, reference: string): number | undefined {
 }
 
 /** The first recipients elsewhere that the targets lead to. Undefined: they lead to a mailbox here. */
-function onlyElsewhere(queries: Queries, targets: Targets): readonly string[] | undefined {
+function onlyElsewhere(
+  queries: Queries,
+  targets: Targets,
+  accepts: (group: Mailbox) => boolean,
+): readonly string[] | undefined {
   const away = new Set(targets.away);
   const seen = new Set(targets.ids);
   for (const id of seen) {
-    if (queries.mailboxById(id) === undefined) continue;
+    const target = queries.mailboxById(id);
+    if (target === undefined) continue;
     if (!queries.recipients.isGroup(id)) return undefined;
+    if (!accepts(target)) continue;
     const members = targetsOf(queries, queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS);
     for (const member of members.ids) seen.add(member);
     for (const reference of members.away) away.add(reference);

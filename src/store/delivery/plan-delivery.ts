@@ -21,6 +21,7 @@ import {
   MAILBOX_MOVED,
   MAX_REJECTION_CHARACTERS,
   REJECTED,
+  SENDER_NOT_ACCEPTED,
   sizeOf,
 } from '../../mail/transit/delivery.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
@@ -42,11 +43,13 @@ import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { Audience, type Share } from './audience.ts';
 import { deliveredWithHeads } from './delivery-facts.ts';
 import { type ForwardingGate, mailboxFor, recipientsOf } from './further-recipients.ts';
+import type { GroupSenders, SenderVerdict } from './group-senders.ts';
 
 const WHY = {
   MailboxFull: 'the mailbox is full',
   MailboxTooSmall: 'the message is larger than the mailbox quota',
   MailboxUnknown: 'there is no such mailbox here',
+  SenderUndecided: "a storage group that may have the sender's groups does not respond",
   GroupTooLarge: 'the message would exceed the recipient limit',
   TooManyAtOnce: 'together with the other recipients, the message would exceed the recipient limit',
 };
@@ -74,7 +77,12 @@ export interface Destination {
 /** Runs the scripts of a mailbox on the message. */
 export type FateOf = (landing: Landing, arrival: Omit<Arrival, 'mailboxId'>) => Fate;
 
-export function planDelivery(state: PlanContext, delivery: Delivery, fateOf: FateOf): DeliveryPlan {
+export function planDelivery(
+  state: PlanContext,
+  delivery: Delivery,
+  fateOf: FateOf,
+  senders: GroupSenders,
+): DeliveryPlan {
   const { deliveryId, acceptedMs, sender, trace, recipients, bytes } = delivery;
   assert(deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   assert(recipients.length <= deliveryLimits.maxRecipients, 'The hub splits a longer list of recipients');
@@ -101,7 +109,12 @@ export function planDelivery(state: PlanContext, delivery: Delivery, fateOf: Fat
     const about = { sender, recipient: name, received, results: checks, spam };
     const fields = withHeads ? printTraceHeader(traceFields(about), bytes) : undefined;
     const sizeBytes = messageBytes + (fields?.length ?? 0);
-    return planRecipient(state, { recipient, name, fields, sizeBytes, isJunk, hops, fateOf }, served, audience);
+    return planRecipient(
+      state,
+      { recipient, name, fields, sizeBytes, isJunk, hops, fateOf, senders },
+      served,
+      audience,
+    );
   });
   return { facts: audience.facts(state, delivery), results, destinations: audience.destinations };
 }
@@ -136,6 +149,7 @@ interface Incoming {
   readonly isJunk: boolean;
   readonly hops: number;
   readonly fateOf: FateOf;
+  readonly senders: GroupSenders;
 }
 
 interface Recipient {
@@ -157,9 +171,11 @@ function planRecipient(
   const named = plain ?? mailboxFor(state.queries, recipient);
   const isFinal = named !== undefined && (named === plain || isKeeper(recipient));
   const planner = new SharePlanner(state, incoming, named, audience.room());
-  const found = isFinal ? withInboxes(state, [named]) : recipientsWithInbox(state, named, isJunk, planner.mayForward);
+  const found = isFinal ? withInboxes(state, [named]) : recipientsWithInbox(state, named, isJunk, planner);
   if (found === undefined) return refused(recipient, 'GroupTooLarge', WHY.GroupTooLarge);
   const { recipients, away } = found;
+  const closed = planner.refusalByGroups(recipients.length + away.length === 0, audience);
+  if (closed !== undefined) return closed;
   if (recipients.length + away.length === 0) return withoutMailbox(state, recipient, served);
   const missing = recipients.filter(({ mailbox }) => !served.has(mailbox.id));
   const forwarding = planner.onlyForwarding.filter(({ mailbox: { id } }) => !served.has(id) && !audience.has(id, true));
@@ -187,6 +203,8 @@ class SharePlanner {
   /** The mailboxes that forward the message without keeping a copy, if their scripts had an effect. */
   readonly onlyForwarding: Share[] = [];
   readonly #shares = new Map<number, Share>();
+  /** By address: the groups that do not accept the sender. */
+  #closed: Map<string, SenderVerdict> | undefined;
   readonly #present: PlanContext;
   readonly #incoming: Incoming;
   readonly #named: Mailbox | undefined;
@@ -206,6 +224,24 @@ class SharePlanner {
     if (share?.fate.forwarding === 'only' && hasEffect(share.fate)) this.onlyForwarding.push(share);
     return share?.fate.forwarding !== 'stopped';
   };
+
+  readonly accepts = (group: Mailbox): boolean => {
+    const verdict = this.#incoming.senders.verdictOf(this.#present.queries, group.id);
+    if (verdict !== 'allowed') this.#closed = (this.#closed ?? new Map()).set(group.address, verdict);
+    return verdict === 'allowed';
+  };
+
+  /** If others get the message, a group that does not accept its sender is only noted for tracking. */
+  refusalByGroups(reachesNobody: boolean, audience: Audience): DeliveryResult | undefined {
+    if (this.#closed === undefined) return undefined;
+    const { recipient, name: via } = this.#incoming;
+    if (this.#closed.values().some((verdict) => verdict === 'undecided'))
+      return refused(recipient, 'SenderUndecided', WHY.SenderUndecided);
+    if (reachesNobody) return { recipient, outcome: 'refused', code: REJECTED, message: SENDER_NOT_ACCEPTED };
+    for (const address of this.#closed.keys())
+      audience.destinations.push({ address, via, kind: 'dropped', detail: SENDER_NOT_ACCEPTED });
+    return undefined;
+  }
 
   shareOf(each: Recipient, forwarding?: Landing['forwarding']): Share {
     const known = this.#shares.get(each.mailbox.id);
@@ -321,11 +357,11 @@ function recipientsWithInbox(
   state: PlanContext,
   named: Mailbox | undefined,
   isJunk = false,
-  mayForward?: ForwardingGate,
+  planner?: SharePlanner,
 ): Found | undefined {
   if (named === undefined) return withInboxes(state, []);
   if (state.queries.recipients.recipientsOf(named.id) === undefined) return withInboxes(state, [named]);
-  const found = recipientsOf(state.queries, [named.id], isJunk, mayForward);
+  const found = recipientsOf(state.queries, [named.id], isJunk, planner?.mayForward, planner?.accepts);
   return found && { ...withInboxes(state, found.mailboxes), away: found.elsewhere, fallbacks: found.fallbacks };
 }
 

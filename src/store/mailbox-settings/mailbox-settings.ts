@@ -96,7 +96,8 @@ export class StoredSettings implements MailboxSettings {
     const ids = new Set([...mailboxState.foldersSharedWith(mailboxId), ...granted]);
     const folders = [...ids].flatMap((id) => queries.folderById(id) ?? []);
     const isThere = (id: number): boolean => queries.mailboxById(id) !== undefined;
-    const whole = queries.access.openTo(guid).filter(isThere);
+    const opened = queries.memberships.granteesOf(guid).flatMap((each) => queries.access.openTo(each));
+    const whole = [...new Set(opened)].filter((id) => id !== mailboxId && isThere(id));
     const single = folders.filter(({ mailboxId: id }) => !whole.includes(id) && isThere(id));
     return [...single, ...whole.flatMap((id) => queries.folders(id))];
   }

@@ -82,6 +82,7 @@ function outlineChangedBy(fact: Fact): number | undefined {
     // The affected user may not be listening to that mailbox yet.
     case 'MailboxNamed':
     case 'FullAccessSet':
+    case 'TakersSet':
     case 'RightsGranted':
       return ANYONE;
     default:

@@ -11,6 +11,7 @@ const MAY_END_SESSIONS: ReadonlySet<FactType> = new Set([
   'CredentialSet',
   'MailboxRemoved',
   'FullAccessSet',
+  'TakersSet',
   'AppPasswordRemoved',
   'SettingsSet',
 ] as const);

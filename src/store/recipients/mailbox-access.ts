@@ -29,9 +29,11 @@ export interface MailboxAccess {
   /** One that becomes shared loses its passwords and passkeys, and its owner's sessions end. */
   setShared(mailboxId: number, isShared: boolean): Promise<void>;
 
-  /** The GUIDs of their mailboxes, which may be in any storage group. */
+  /** The GUIDs of their mailboxes or groups, which may be in any storage group. */
   delegates(mailboxId: number): readonly string[];
   isDelegate(mailboxId: number, userGuid: string): boolean;
+  /** Also as a member of a group in this storage group. */
+  hasFullAccess(mailboxId: number, userGuid: string): boolean;
   /** Nothing happens where it is so already. Problem('OwnerHasAllRights' | 'TooManyDelegates') */
   setDelegate(mailboxId: number, userGuid: string, isGranted: boolean): Promise<void>;
 
@@ -99,6 +101,10 @@ export class StoredAccess implements MailboxAccess {
 
   isDelegate(mailboxId: number, userGuid: string): boolean {
     return this.#rows.isDelegate(mailboxId, userGuid);
+  }
+
+  hasFullAccess(mailboxId: number, userGuid: string): boolean {
+    return this.#port.state().queries.memberships.hasFullAccess(mailboxId, userGuid);
   }
 
   setDelegate(mailboxId: number, userGuid: string, isGranted: boolean): Promise<void> {

@@ -6,6 +6,7 @@ import { temporaryProblem } from '../../base/problem.ts';
 import { addressIn, awaitsMigration } from '../../mail/transit/recipient-reference.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { idFor, NO_RECIPIENTS } from '../delivery/further-recipients.ts';
+import type { MembershipRows } from './membership-rows.ts';
 import { recipientsSet, referencesTo } from './plan-recipients.ts';
 
 export interface Referenced {
@@ -27,6 +28,8 @@ export interface References {
   find(guid: string): Referenced | undefined;
   /** Where its mail goes. `address`: null for a removed mailbox, which forwards again once it is connected. */
   targets(reference: string): { readonly address: string | null; readonly targets: readonly string[] } | undefined;
+  /** The groups that have one of these GUIDs or external addresses as a direct member. */
+  parents(members: readonly string[]): ReturnType<MembershipRows['direct']>;
   /** Owners of about `limit` references, removed ones included. Problem('Busy') before the schema is migrated. */
   page(afterId: number, limit: number): { readonly owners: readonly ReferenceOwner[]; readonly next: number | null };
   /** Replaces those of an owner that await the migration, each by the reference with the same address. */
@@ -57,6 +60,10 @@ export class StoredReferences implements References {
     const { recipientIds, elsewhere } = queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS;
     const address = queries.mailboxById(id)?.address ?? null;
     return { address, targets: [...referencesTo(queries, recipientIds), ...elsewhere] };
+  }
+
+  parents(members: readonly string[]): ReturnType<References['parents']> {
+    return this.#port.state().queries.memberships.direct(members);
   }
 
   page(afterId: number, limit: number): ReturnType<References['page']> {

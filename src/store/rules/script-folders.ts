@@ -42,7 +42,7 @@ export class ScriptFolders {
       .at(-1);
     const isAllowed =
       parent === undefined
-        ? queries.access.isDelegate(place.mailboxId, queries.mailboxById(this.#mailboxId)?.guid ?? '')
+        ? queries.memberships.hasFullAccess(place.mailboxId, queries.mailboxById(this.#mailboxId)?.guid ?? '')
         : hasAll(this.rightsIn(parent), 'ik');
     return isAllowed ? place : undefined;
   }

@@ -150,7 +150,7 @@ export function rightsOf(
   const ownerId = queries.folderById(folderId)?.mailboxId;
   if (ownerId === mailboxId) return ALL_RIGHTS;
   const guid = queries.mailboxById(mailboxId)?.guid ?? '';
-  const delegated = queries.access.isDelegate(ownerId ?? 0, guid) ? DELEGATE_RIGHTS : '';
+  const delegated = queries.memberships.hasFullAccess(ownerId ?? 0, guid) ? DELEGATE_RIGHTS : '';
   const grantees = isAnyone ? [mailboxId, ANYONE] : [mailboxId];
   const given = mailboxState.rights(folderId).filter(({ granteeId }) => grantees.includes(granteeId));
   return inOrder(

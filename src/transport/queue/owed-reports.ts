@@ -14,7 +14,7 @@ import { checkOutboundRoute } from '../../directory/outbound-route.ts';
 import type { RecipientDirectory } from '../../directory/recipients.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
-import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
+import { type Delivery, deliveryLimits, REJECTED, sizeOf } from '../../mail/transit/delivery.ts';
 import { printReport } from '../../mail/transit/delivery-report.ts';
 import { decodeTrace, responseTrace } from '../../mail/transit/delivery-trace.ts';
 import { departureOf } from '../../mail/transit/departure.ts';
@@ -112,7 +112,9 @@ export class OwedReports {
   async #take(storageGroup: string, report: Delivery): Promise<boolean> {
     const taken = await this.routes.get(storageGroup)?.take(report);
     if (taken?.kind !== 'answered') return taken?.kind === 'queued';
-    return taken.results.every((result) => result.outcome !== 'refused' || result.code === 'MailboxUnknown');
+    return taken.results.every(
+      (result) => result.outcome !== 'refused' || ['MailboxUnknown', REJECTED].includes(result.code),
+    );
   }
 }
 

@@ -14,14 +14,14 @@ import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import type { RecipientDirectory, RecipientMailbox } from '../../directory/recipients.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
-import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
+import { type Delivery, deliveryLimits, REJECTED, SENDER_NOT_ACCEPTED } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
 import type { HeldMessage } from '../reception/received-bytes.ts';
-import { isPermanent, type Reply, replies } from '../replies.ts';
+import { isPermanent, type Reply, refusalOf, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 
 export interface InternalForwarderOptions {
@@ -42,7 +42,10 @@ interface Located {
   readonly mailboxes: readonly RecipientMailbox[];
 }
 
-const NO_MAILBOX = resultOf('', replies.recipient.unknown).reply;
+/** A group that refuses the sender is skipped like a removed one, as it is within one storage group. */
+const SKIPPED = [replies.recipient.unknown, refusalOf({ code: REJECTED, message: SENDER_NOT_ACCEPTED })].map(
+  (reply) => resultOf('', reply).reply,
+);
 
 export class InternalForwarder {
   readonly #options: InternalForwarderOptions;
@@ -66,7 +69,7 @@ export class InternalForwarder {
   ): Promise<readonly AttemptResult[]> {
     const results = await this.#attempt(mail, read);
     if (mail.arrival.hasFallbacks !== true) return results;
-    return results.map((each) => (each.reply === NO_MAILBOX ? { ...each, isGone: true } : each));
+    return results.map((each) => (SKIPPED.includes(each.reply) ? { ...each, isGone: true } : each));
   }
 
   async #attempt(

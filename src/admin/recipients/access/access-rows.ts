@@ -82,8 +82,12 @@ export function accessEntryRow(entry: AccessEntry, user = entry.mailbox): Row {
   };
 }
 
-export function endingOf({ type, mailbox, name, guid, includedScript }: AccessEntry, user: string): string | null {
+export function endingOf(
+  { type, mailbox, name, guid, includedScript, throughGroup }: AccessEntry,
+  user: string,
+): string | null {
   const words = { mailbox: shellWord(mailbox), user: shellWord(user), name: shellWord(name), guid };
+  if (throughGroup !== undefined) return endings.MemberOf({ ...words, mailbox: shellWord(throughGroup) });
   if (includedScript === undefined) return endings[type](words);
   return `Remove-SieveScript ${shellWord(includedScript)} -Mailbox ${words.mailbox}`;
 }

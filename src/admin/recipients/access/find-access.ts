@@ -9,9 +9,10 @@ import { askEachHost, reachableWith } from '../../each-host.ts';
 import { askEach, listAll } from '../../each-storage-group.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { directorySettings } from '../directory-requests.ts';
-import { groupsWith, namesAsMember } from '../groups.ts';
-import { type FoundMailbox, mailboxesCalled } from '../mailboxes.ts';
+import { granteesWith, groupsWith, namesAsMember } from '../groups.ts';
+import type { FoundMailbox } from '../mailboxes.ts';
 import { currentRecipients } from '../references.ts';
+import { rightsThroughGroups } from './group-rights.ts';
 import { type OpenSession, openSessionsMethod } from './session-methods.ts';
 
 export function scopeOf({ acceptedDomains }: AdminContext) {
@@ -28,8 +29,22 @@ export async function storedAccess(context: AdminContext, { group, mailbox }: Fo
   );
   for (const { group: other, problem } of silent)
     context.reportProgress(`Not shown: the rights of ${mailbox.address} in ${other.identity}. ${problem.message}`);
-  const all = [...(await withUserNames(context, await withCurrentTarget(context, entries))), ...answers.flat()];
+  const all = [
+    ...(await withUserNames(context, await withCurrentTarget(context, entries))),
+    ...answers.flat(),
+    ...(await groupAccess(context, mailbox.guid)),
+  ];
   return { ...account, entries: account.isLocked ? all.map(underLock) : all };
+}
+
+export async function groupAccess(context: AdminContext, userGuid: string): Promise<readonly AccessEntry[]> {
+  const groups = storageGroupsOf(await context.register());
+  return await rightsThroughGroups(context, userGuid, async (guid) => {
+    const request = { guid, ...scopeOf(context) };
+    return (
+      await askEach(groups, ({ name }) => context.askActiveCopy(name, reviewMethods.grants, request))
+    ).answers.flat();
+  });
 }
 
 const NEEDS_LOGIN = /^(Password|AppPassword|Passkey|CanOpen|CanOpenFolder|CanSendAs)$/;
@@ -54,9 +69,8 @@ async function withCurrentTarget(context: AdminContext, entries: readonly Access
 async function withUserNames(context: AdminContext, entries: readonly AccessEntry[]): Promise<readonly AccessEntry[]> {
   const guids = [...new Set(entries.flatMap(({ guid }) => guid ?? []))];
   if (guids.length === 0) return entries;
-  const users = await listAll(context, mailboxesCalled(guids));
-  const addresses = new Map(users.map(({ mailbox }) => [mailbox.guid, mailbox.address]));
-  return entries.map((entry) => ({ ...entry, name: addresses.get(entry.guid ?? '') ?? entry.name }));
+  const users = await granteesWith(context, guids);
+  return entries.map((entry) => ({ ...entry, name: users.get(entry.guid ?? '')?.mailbox.address ?? entry.name }));
 }
 
 export async function allAccess(context: AdminContext, found: FoundMailbox): Promise<readonly AccessEntry[]> {

@@ -12,7 +12,7 @@ import { appPasswordsOf } from '../app-passwords.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
 import { passkeysOf } from '../passkeys.ts';
 import { endingOf, inListingOrder, printable } from './access-rows.ts';
-import { storedAccess } from './find-access.ts';
+import { groupAccess, storedAccess } from './find-access.ts';
 
 /** Every type in `accessAfter` has one. */
 const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: string) => string>>> = {
@@ -79,6 +79,11 @@ export async function warnOfFormerDelegate(
   const isRelevant = ({ type, name, granteeGuid }: AccessEntry) =>
     type === 'FolderRight' ? name === 'anyone' || granteeGuid === userGuid : rules.includes(type);
   warn(context, opened, (await remaining(context, opened)).filter(isRelevant));
+  for (const { type, mailbox, details } of await groupAccess(context, userGuid))
+    if (type === 'CanOpen' && mailbox === opened.mailbox.address)
+      context.reportProgress(
+        `Warning: the user can still open ${mailbox}, ${details}. Remove-DistributionGroupMember ends that`,
+      );
 }
 
 function warn(context: AdminContext, { mailbox: { address } }: FoundMailbox, entries: readonly AccessEntry[]): void {

@@ -5,7 +5,7 @@ import { changeSenders, extendedRights, permissionIdentity, permissionUser } fro
 
 export const addAdPermission = declareCommand({
   name: 'Add-ADPermission',
-  synopsis: 'Grants a user Send As permission.',
+  synopsis: 'Grants a user, or the members of a group, Send As permission.',
   description:
     'The user may then put the addresses of that mailbox or group in From. Users still log in as themselves, which the Received field records. Without this permission, users can send only from their own addresses.',
   parameters: () =>

@@ -6,9 +6,9 @@ import { accessColumns, accessParameters, grantAccess } from '../full-access.ts'
 
 export const addMailboxPermission = declareCommand({
   name: 'Add-MailboxPermission',
-  synopsis: "Grants a user full access to a shared mailbox, or to another user's.",
+  synopsis: "Grants a user or group full access to a shared mailbox, or to another user's.",
   description:
-    "The user logs in as USER/MAILBOX with the user's own password. If both are in one storage group, the mailbox also appears under Other Users. Full access does not include sending from its addresses: see -SendAs.",
+    "The user logs in as USER/MAILBOX with the user's own password. If both are in one storage group, the mailbox also appears under Other Users. Full access does not include sending from its addresses: see -SendAs. A group's right applies to its current members, including those of nested groups.",
   parameters: () =>
     z.strictObject({
       ...accessParameters,

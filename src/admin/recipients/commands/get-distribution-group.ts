@@ -8,10 +8,11 @@ import { adminLimits } from '../../limits.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { name, resultSize } from '../../schemas.ts';
 import { firstOf } from '../../truncated-list.ts';
-import { type FoundGroup, groupColumns, groupRow, groupsIn, groupsWith, namesAsMember, noGroup } from '../groups.ts';
+import { type FoundGroup, groupColumns, groupsIn, groupsWith, namesAsMember, noGroup } from '../groups.ts';
 import { addressesOf, selectNamed } from '../mailboxes.ts';
 import { recipientsAt } from '../members-and-forwarding.ts';
 import { withCurrentCounts } from '../references.ts';
+import { rowsWithSenders, senderColumns } from '../senders/accepted-senders.ts';
 
 export const getDistributionGroup = declareCommand({
   name: 'Get-DistributionGroup',
@@ -27,7 +28,11 @@ export const getDistributionGroup = declareCommand({
     }),
   permission: 'View-Only Administrator',
   confinedTo: 'domains',
-  columns: [...groupColumns, { name: 'ResultCount', type: 'number', description: 'How many groups match in all.' }],
+  columns: [
+    ...groupColumns,
+    ...senderColumns,
+    { name: 'ResultCount', type: 'number', description: 'How many groups match in all.' },
+  ],
   table: ['Name', 'PrimarySmtpAddress', 'MemberCount'],
   examples: [
     { line: 'Get-DistributionGroup', what: 'Lists the groups.' },
@@ -45,9 +50,9 @@ export const getDistributionGroup = declareCommand({
     if (identity !== undefined && member === undefined && named.length === 0) throw noGroup(identity);
     const collator = new Intl.Collator('en', { numeric: true });
     const matching = named.filter((group) => text === undefined || contains(group, text));
-    const rows = (await withCurrentCounts(context, matching))
-      .map(groupRow)
-      .sort((left, right) => collator.compare(String(left['Name']), String(right['Name'])));
+    const rows = (await rowsWithSenders(context, await withCurrentCounts(context, matching))).sort((left, right) =>
+      collator.compare(String(left['Name']), String(right['Name'])),
+    );
     const shown = firstOf(context, rows.slice(skip), { what: 'groups', limit });
     return shown.map((row) => ({ ...row, ResultCount: rows.length }));
   },

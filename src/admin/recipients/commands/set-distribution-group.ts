@@ -1,4 +1,4 @@
-/** Set-DistributionGroup: a group's name and addresses. */
+/** Set-DistributionGroup: a group's name, addresses and accepted senders. */
 
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
@@ -8,25 +8,36 @@ import { applyChange } from '../change-mailbox.ts';
 import { findGroup } from '../groups.ts';
 import { namesPart } from '../mailbox-requests.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
+import { senderParameters, sendersPart } from '../senders/accepted-senders.ts';
 
 export const setDistributionGroup = declareCommand({
   name: 'Set-DistributionGroup',
-  synopsis: 'Sets the name, address and aliases of a group.',
-  description: 'Omitted settings are unchanged. Mail to any of its addresses reaches the members.',
-  parameters: () => z.strictObject({ Identity: groupIdentity, ...nameParameters }),
+  synopsis: 'Sets the name, addresses and accepted senders of a group.',
+  description:
+    'Omitted settings are unchanged. Mail to any of its addresses reaches the members. If senders or groups are listed, a sender must be in one of the two lists, also when the mail comes through another group or a forwarding.',
+  parameters: () => z.strictObject({ Identity: groupIdentity, ...nameParameters, ...senderParameters() }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
-  change: { asks: false, describe: ({ Identity: identity }) => `Change the names of group ${identity}` },
+  change: { asks: false, describe: ({ Identity: identity }) => `Change group ${identity}` },
   examples: [
     {
       line: 'Set-DistributionGroup sales@example.test -AddEmailAddress shop@example.test',
       what: 'Mail to shop@example.test reaches the group too.',
     },
+    {
+      line: 'Set-DistributionGroup sales@example.test -AcceptMessagesOnlyFromDLMembers sales@example.test',
+      what: 'Only its members can write to the group.',
+    },
   ],
   handler: async (context, { Identity: identity, ...given }) => {
     const names = givenNames(given);
-    if (names === undefined) throw nothingGiven('Cannot change the group', 'Give a name or an address');
+    if (names === undefined && !Object.keys(senderParameters()).some((name) => name in given))
+      throw nothingGiven('Cannot change the group', 'Give a name, an address or the accepted senders');
     const found = await findGroup(context, identity);
-    await applyChange(context, found, { names: await namesPart(context, found, names) });
+    const senders = await sendersPart(context, found, given);
+    await applyChange(context, found, {
+      ...(senders && { senders }),
+      names: names && (await namesPart(context, found, names)),
+    });
   },
 });

@@ -1,0 +1,29 @@
+/** The full access and Send As that a user has as a member of groups. */
+import { neededLevel } from '../../../base/format-levels.ts';
+import { formatLevelOf } from '../../../cluster/register/format-level.ts';
+import { referenceMethods, walkMemberships } from '../../../copy-api/reference-methods.ts';
+import type { AccessEntry } from '../../../copy-api/review-methods.ts';
+import type { AdminContext } from '../../context.ts';
+import { orUndefinedOnProblem } from '../../each-storage-group.ts';
+import { storageGroupsOf } from '../../objects.ts';
+
+/** `grantsTo` lists the rights that were granted to one GUID. */
+export async function rightsThroughGroups(
+  context: AdminContext,
+  userGuid: string,
+  grantsTo: (guid: string) => Promise<readonly AccessEntry[]>,
+): Promise<readonly AccessEntry[]> {
+  const document = await context.register();
+  if (formatLevelOf(document) < neededLevel.groupRights) return [];
+  const sources = storageGroupsOf(document).map(({ name }) => ({
+    storageGroup: name,
+    ask: (some: readonly string[]) => orUndefinedOnProblem(context.askActiveCopy(name, referenceMethods.parents, some)),
+  }));
+  const entries: AccessEntry[] = [];
+  for (const [guid, [first]] of (await walkMemberships(sources, [userGuid])).paths) {
+    const through = { throughGroup: first?.address, details: `as a member of ${first?.address}` };
+    for (const entry of await grantsTo(guid))
+      entries.push(entry.type === 'DelegatedRule' ? entry : { ...entry, ...through });
+  }
+  return entries;
+}

@@ -1,0 +1,43 @@
+/**
+ * Finds the groups that contain a member, through nested groups and across storage groups. Nothing is cached, so a
+ * member who has left loses the group's rights at once.
+ */
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { type Membership, type Memberships, referenceMethods, walkMemberships } from '../copy-api/reference-methods.ts';
+import { tryActive } from '../copy-api/try-active.ts';
+
+/** `members`: GUIDs, or external addresses in lower case. It stops early when it has found one of `wanted`. */
+export function membershipsOf(
+  finders: readonly CopyFinder[],
+  members: readonly string[],
+  wanted?: readonly string[],
+): Promise<Memberships> {
+  const sources = finders.map((finder) => ({
+    storageGroup: finder.storageGroup,
+    // No group has a right while an earlier version may be active.
+    ask: (some: readonly string[]) => tryActive(finder, referenceMethods.parents, some, { ofEarlier: [] }),
+  }));
+  return walkMemberships(sources, members, wanted);
+}
+
+/** The memberships that lead from one of `members` to one of the groups, the outermost last. */
+export async function findMembership(
+  finders: readonly CopyFinder[],
+  members: readonly string[],
+  groupGuids: readonly string[],
+): Promise<readonly Membership[] | 'denied' | 'undecided'> {
+  if (groupGuids.length === 0) return 'denied';
+  const { paths, isComplete } = await membershipsOf(finders, members, groupGuids);
+  return groupGuids.map((guid) => paths.get(guid)).find(Boolean) ?? (isComplete ? 'denied' : 'undecided');
+}
+
+/** The memberships by which a user has full access to a mailbox. */
+export async function findGroupAccess(
+  finders: readonly CopyFinder[],
+  userGuid: string,
+  mailbox: { readonly storageGroup: string; readonly guid: string },
+): ReturnType<typeof findMembership> {
+  const finder = finders.find(({ storageGroup }) => storageGroup === mailbox.storageGroup);
+  const grantees = await tryActive(finder, referenceMethods.grantees, mailbox.guid, { ofEarlier: [] });
+  return grantees === undefined ? 'undecided' : await findMembership(finders, [userGuid], grantees);
+}
