@@ -23,6 +23,7 @@ import { parametersOf, trimValues } from './parameters.ts';
 import type { Permission } from './permissions.ts';
 import { isAllowed } from './permissions.ts';
 import * as policyCommands from './policy/commands.ts';
+import * as quarantineCommands from './quarantine/commands.ts';
 import * as peopleCommands from './recipients/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
 import { searchMailbox } from './search/commands/search-mailbox.ts';
@@ -82,6 +83,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(mailflowCommands),
   ...Object.values<Command>(policyCommands),
   ...Object.values<Command>(transportRuleCommands),
+  ...Object.values<Command>(quarantineCommands),
   ...Object.values(storageCommands),
   ...Object.values(archiveCommands),
   ...Object.values(clusterCommands),

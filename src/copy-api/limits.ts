@@ -30,6 +30,8 @@ export const directoryLimits = {
   maxMembershipRounds: 50,
   /** Entries in each of a group's two lists of accepted senders. */
   maxAcceptedSenders: 100,
+  /** Messages of the spam quarantine that one request reads. */
+  quarantinedAPage: 100,
   /** A page of references ends with the owner that reaches this many. */
   referencesAPage: 5_000,
   /** How often a hub asks again for a mailbox that is being moved, and for how long after it accepted the mail. */

@@ -21,6 +21,7 @@ export type CopyStore = Pick<
   | 'scripts'
   | 'settings'
   | 'outbox'
+  | 'spamQuarantine'
   | 'deletedItems'
   | 'departing'
   | 'arriving'

@@ -38,6 +38,7 @@ import { moveHandlers } from './handlers/move-handlers.ts';
 import { outboxHandlers } from './handlers/outbox-handlers.ts';
 import { ownerHandler } from './handlers/owner-handlers.ts';
 import { placementHandlers } from './handlers/placement-handlers.ts';
+import { quarantineHandlers } from './handlers/quarantine-handlers.ts';
 import { pinnedHandler, recipientHandlers } from './handlers/recipient-handlers.ts';
 import { referenceHandlers } from './handlers/reference-handlers.ts';
 import { retentionHandlers } from './handlers/retention-handlers.ts';
@@ -85,6 +86,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   renewalHandler,
   ...moveHandlers,
   ...outboxHandlers,
+  ...quarantineHandlers,
   ...settingsHandlers,
 ];
 

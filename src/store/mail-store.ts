@@ -33,6 +33,7 @@ import type { ChangeSource } from './notices/notice-text.ts';
 import type { Outbox } from './outbox/outbox.ts';
 import type { Recipients } from './recipients/recipients.ts';
 import type { Scripts } from './rules/scripts.ts';
+import type { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
 
 export interface Mailbox {
   readonly id: number;
@@ -154,6 +155,7 @@ export interface MailStore {
   /** Administrators' searches. */
   readonly discovery: Discovery;
   readonly outbox: Outbox;
+  readonly spamQuarantine: SpamQuarantine;
   readonly changes: FolderChanges;
   /** Cached reads, for commands that cover whole folders. */
   readonly stored: Pick<

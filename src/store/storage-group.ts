@@ -84,6 +84,7 @@ import { type Recipients, StoredRecipients } from './recipients/recipients.ts';
 import { StoredDeletedItems } from './retention/deleted-items.ts';
 import { StoredScripts } from './rules/scripts.ts';
 import { deliverToQuarantine } from './spam-quarantine/plan-quarantine.ts';
+import { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
 
 export interface StorageGroupOptions {
   readonly database: Database;
@@ -110,6 +111,7 @@ export class StorageGroup implements MailStore {
   readonly imported: ImportedMail;
   readonly discovery: Discovery;
   readonly outbox: Outbox;
+  readonly spamQuarantine: SpamQuarantine;
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
@@ -171,6 +173,7 @@ export class StorageGroup implements MailStore {
     this.discovery = new Discovery(port, database, this);
     this.departing = new DepartingMailboxes(port, packs, this.recentMarks);
     this.arriving = new ArrivingMailboxes(port, this.recipients.claims);
+    this.spamQuarantine = new SpamQuarantine(port, this.stored);
     this.outbox = new StoredOutbox(port, (bodyId) => {
       const contents = this.stored.contents(bodyId);
       const read = (start: number, end: number): Buffer => contents.read(packs, start, end);

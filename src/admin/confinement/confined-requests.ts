@@ -15,6 +15,7 @@ import { changeMailbox, requestsOf } from '../../copy-api/mailbox-change.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
+import { quarantineMethods } from '../../copy-api/quarantine-methods.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { reviewMethods } from '../../copy-api/review-methods.ts';
@@ -43,6 +44,7 @@ import { lastLoginsMethod } from '../recipients/login-methods.ts';
 import { connectRemoved } from '../recipients/removed-mailboxes.ts';
 import { auditMethods } from '../security/audit-methods.ts';
 import { type Ask, mustRespectLock } from './operator-lock.ts';
+import { findOwnQuarantined, ownQuarantined } from './own-quarantine.ts';
 
 /** `to` is the storage group or host that gets the request. */
 type ConfinedCall<Q, A> = (request: Q, ask: Ask, view: DomainView, to: string) => Promise<A>;
@@ -191,6 +193,23 @@ const sharedRules: readonly Rule[] = [
   }),
 ];
 
+const quarantineRules: readonly Rule[] = [
+  unshown(quarantineMethods.mailboxes),
+  rule(quarantineMethods.find, findOwnQuarantined),
+  rule(quarantineMethods.page, async (request, ask, view) => {
+    const page = await ask(quarantineMethods.page, request);
+    return { ...page, messages: await ownQuarantined(view, page.messages) };
+  }),
+  rule(quarantineMethods.preview, async (id, ask, view) =>
+    (await findOwnQuarantined(id, ask, view)).length === 0 ? null : await ask(quarantineMethods.preview, id),
+  ),
+  rule(quarantineMethods.settle, async (request, ask, view) => {
+    const [own] = await findOwnQuarantined(request.id, ask, view);
+    const recipients = request.recipients.filter((each) => own?.recipients.includes(each));
+    return await ask(quarantineMethods.settle, { ...request, recipients });
+  }),
+];
+
 /** Each part passes the rule of its own method, which may refuse or rewrite it. Only then is the whole sent. */
 const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
   mustBeOwn(view, change.address);
@@ -235,6 +254,7 @@ async function ownMail({ whole, domains }: DomainView) {
 const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ...listRules,
   ...sharedRules,
+  ...quarantineRules,
   ...policyRules,
   changeRule,
   ownAddressOnly(recipients.createMailbox),

@@ -105,6 +105,6 @@ export async function referenceOwners(context: AdminContext, { name }: StorageGr
   return pages.flat();
 }
 
-function storedAs(reference: string): Stored {
+export function storedAs(reference: string): Stored {
   return { address: addressIn(reference), guid: guidIn(reference) };
 }

@@ -15,6 +15,7 @@ import { canonicalDomain } from '../../mail/address.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { domainRefused, knownDomain } from '../domains/accepted-domains.ts';
+import { refuseQuarantineDomain } from '../hosting/quarantine-mailboxes.ts';
 import { isoTime, quoted } from '../objects.ts';
 import type { Permission } from '../permissions.ts';
 
@@ -45,6 +46,7 @@ export async function boundDomains(
   // This host's own list may still have a domain that was just removed.
   const { acceptedDomains = context.acceptedDomains } = document;
   const unknown = given.find((domain) => knownDomain({ acceptedDomains }, domain) === undefined);
+  await refuseQuarantineDomain(context, given.map(canonicalDomain));
   if (unknown === undefined) return [...new Set(given.map(canonicalDomain))];
   throw domainRefused(unknown, 'bind an administrator to', 'it is not accepted. Add-AcceptedDomain adds it');
 }

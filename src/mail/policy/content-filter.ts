@@ -5,8 +5,8 @@ import type { PolicyPart } from './policy-part.ts';
 export interface ContentFilterConfig {
   /** Its address is the one that it had when it was chosen. */
   readonly mailbox: Identified | null;
-  /** The GUIDs of earlier quarantine mailboxes, whose messages can still be released. */
-  readonly formerGuids: readonly string[];
+  /** Keeps this part stored: in a cluster without any mail policy, commands do not look for held messages. */
+  readonly wasUsed: boolean;
   /** Whether mail that the spam filter would file into Junk is held too. */
   readonly holdsJunk: boolean;
   readonly retentionDays: number;
@@ -14,5 +14,5 @@ export interface ContentFilterConfig {
 
 export const contentFilterPart: PolicyPart<ContentFilterConfig> = {
   name: 'content-filter',
-  empty: { mailbox: null, formerGuids: [], holdsJunk: false, retentionDays: 30 },
+  empty: { mailbox: null, wasUsed: false, holdsJunk: false, retentionDays: 30 },
 };

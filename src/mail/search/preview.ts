@@ -31,7 +31,7 @@ export function previewOf(bytes: MessageBytes, root: Part): string {
 }
 
 /** In their order, without what is attached. */
-function* shownTexts(root: Part): Generator<Part> {
+export function* shownTexts(root: Part): Generator<Part> {
   const pending = [root];
   for (let part = pending.pop(); part !== undefined; part = pending.pop()) {
     if (part.disposition?.type === 'attachment') continue;

@@ -29,13 +29,15 @@ import {
 } from '../committed.ts';
 import { admit, changeWithin, domainUseHandler } from './domain-limit-handlers.ts';
 import { describeHandler, listedAsRemoved, shownNames } from './listed-mailboxes.ts';
+import { refuseQuarantineRemoval, refuseQuarantineRename } from './quarantine-handlers.ts';
 
 export const recipientHandlers: readonly CopyHandler[] = [
   describeHandler,
   domainUseHandler,
-  committed(changeMailbox, async (store, { guid, address, parts }) => {
+  committed(changeMailbox, async (store, { guid, address, parts }, { site }) => {
     const mailbox = resolvedMailbox(store, guid, address);
     const leavesDomain = domainOf(parts.names?.change.address ?? address) !== domainOf(address);
+    if (leavesDomain) refuseQuarantineRename(store, mailbox, parts.names?.change.address ?? address, site);
     await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, changeOf(parts));
   }),
   committed(recipientMethods.senders, (store, { address }) => {
@@ -77,6 +79,7 @@ export const recipientHandlers: readonly CopyHandler[] = [
   }),
   committed(recipientMethods.removeMailbox, async (store, { address, domainIds }) => {
     const mailbox = mailboxAt(store, address);
+    refuseQuarantineRemoval(store, mailbox);
     if (domainIds !== undefined) await recordDomainIds(store, mailbox, domainIds);
     await store.recipients.remove(mailbox.id);
   }),

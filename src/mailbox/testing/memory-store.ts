@@ -148,6 +148,10 @@ export class MemoryStore implements CopyStore {
     throw noFolders();
   }
 
+  get spamQuarantine(): never {
+    throw noFolders();
+  }
+
   get imported(): never {
     throw noFolders();
   }

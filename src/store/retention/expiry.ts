@@ -4,6 +4,7 @@
  */
 
 import { neededLevel } from '../../base/format-levels.ts';
+import { QUARANTINE_FOLDER } from '../../mail/mailbox-name.ts';
 import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { ChangePort } from '../database/change-port.ts';
@@ -15,7 +16,7 @@ import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
 
-const LIMIT_NAMES = Object.keys(ageLimitSettings);
+const LIMIT_NAMES = [...Object.keys(ageLimitSettings), 'quarantineAgeLimitMs'];
 
 interface Pass {
   mailboxId: number;
@@ -96,9 +97,11 @@ function nextMailbox({ queries }: PlanContext, afterId: number): Pass | undefine
 }
 
 /** Only the special use counts. If names did, renaming an old folder could expire all its mail at once. */
-function ageLimitOf({ queries }: PlanContext, { mailboxId, specialUse }: Folder): number {
+function ageLimitOf({ queries }: PlanContext, { mailboxId, name, specialUse }: Folder): number {
   if (queries.mailboxById(mailboxId) === undefined) return UNLIMITED;
   const limits = { ...queries.settings.of(ALL_MAILBOXES), ...queries.settings.of(mailboxId) };
+  // The exception is the spam quarantine, whose retention no other limit may shorten.
+  if (name === QUARANTINE_FOLDER && limits.quarantineAgeLimitMs !== undefined) return limits.quarantineAgeLimitMs;
   const { trashAgeLimitMs = UNLIMITED, junkAgeLimitMs = UNLIMITED, mailAgeLimitMs = UNLIMITED } = limits;
   if (specialUse === '\\Trash') return Math.min(trashAgeLimitMs, mailAgeLimitMs);
   return specialUse === '\\Junk' ? Math.min(junkAgeLimitMs, mailAgeLimitMs) : mailAgeLimitMs;

@@ -15,6 +15,7 @@ import { ConnectorsPage, QueuePage, QueuesPage, SpamPage } from './pages/mail-fl
 import { MailPolicyPage } from './pages/mail-policy.tsx';
 import { MailSearchPage } from './pages/mail-search.tsx';
 import { OverviewPage } from './pages/overview.tsx';
+import { QuarantinedMessagePage, QuarantinePage } from './pages/quarantine.tsx';
 import { CopiesPage, StorageGroupPage, StoragePage } from './pages/storage.tsx';
 import { TrackingPage } from './pages/tracking.tsx';
 import { UserPage } from './pages/user.tsx';
@@ -38,6 +39,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   connectors: [ConnectorsPage],
   policy: [MailPolicyPage],
   spam: [SpamPage],
+  quarantine: [QuarantinePage, QuarantinedMessagePage],
   storage: [StoragePage, StorageGroupPage],
   copies: [CopiesPage],
   backup: [BackupPage],
@@ -64,6 +66,7 @@ const menu: MenuSections = {
     ['connectors', 'Connectors', 'send'],
     ['policy', 'Mail policy', 'check'],
     ['spam', 'Spam', 'shield'],
+    ['quarantine', 'Quarantine', 'lock'],
   ],
   Cluster: [
     ['storage', 'Storage', 'disk'],
@@ -90,6 +93,7 @@ const forDomains = new Set([
   'tracking',
   'search',
   'queues',
+  'quarantine',
   'policy',
   'audit',
   'commands',

@@ -12,7 +12,7 @@ import { name } from '../../schemas.ts';
 import { plainAddress } from '../../text-forms.ts';
 import { type FoundGroup, groupRow } from '../groups.ts';
 import { isOutside, recipientsAt } from '../members-and-forwarding.ts';
-import { currentRecipients } from '../references.ts';
+import { currentRecipients, storedAs } from '../references.ts';
 
 const { maxAcceptedSenders } = directoryLimits;
 const senderList = (description: string) =>
@@ -82,7 +82,6 @@ async function referencesTo(
 
 /** A removed sender is still shown: its entry keeps the group closed. */
 async function presenter(context: AdminContext, references: readonly string[]) {
-  const storedAs = (reference: string) => ({ address: addressIn(reference), guid: guidIn(reference) });
   const currentOf = await currentRecipients(context, references.map(storedAs));
   return (reference: string): string => {
     const current = currentOf(storedAs(reference));

@@ -7,7 +7,15 @@ import { Loaded } from '../parts/notices.tsx';
 import { type PageProps, RecipientContext, RefreshButton, SettingsPanel, TaskButton } from '../parts/page.tsx';
 import { linked } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
-import { addMembers, deleteGroup, newGroup, removeMember, renameGroup } from '../tasks/groups.ts';
+import {
+  addMembers,
+  deleteGroup,
+  grantMailbox,
+  limitSenders,
+  newGroup,
+  removeMember,
+  renameGroup,
+} from '../tasks/groups.ts';
 import { Addresses, Memberships, Senders } from './recipient.tsx';
 import { storageGroupsIn } from './users.tsx';
 
@@ -40,6 +48,7 @@ export function GroupPage({ detail }: PageProps) {
   return (
     <RecipientContext.Provider value={shown && { command: query.command, row: shown }}>
       <PageHead title={textOf(shown?.['Name'] ?? detail)} parent={['#groups', 'Groups']} about={shown?.['Identity']}>
+        {shown && <TaskButton task={grantMailbox(shown)} />}
         {shown && <TaskButton task={deleteGroup(shown)} />}
       </PageHead>
       <Loaded query={query}>
@@ -52,6 +61,7 @@ export function GroupPage({ detail }: PageProps) {
                 <Addresses command="Set-DistributionGroup" page="groups" row={group} />
               </div>
               <div>
+                <SettingsPanel title="Who may send" task={limitSenders(group)} />
                 <Memberships member={group} />
                 <Senders recipient={group} />
               </div>

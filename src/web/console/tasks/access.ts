@@ -39,7 +39,7 @@ export const convertMailbox = (mailbox: Row): Task => ({
 
 export const grantAccess = (mailbox: Row): Task => ({
   label: 'Grant access',
-  intro: 'This user may then read, file and delete all mail in this mailbox.',
+  intro: 'This user, or each member of this group, may then read, file and delete all mail in this mailbox.',
   command: 'Add-MailboxPermission',
   ...onObject(mailbox),
   fields: [

@@ -35,6 +35,48 @@ export const renameGroup = (group: Row): Task => ({
   done: 'Name saved.',
 });
 
+export const limitSenders = (group: Row): Task => ({
+  label: 'Edit',
+  title: 'Edit who may send',
+  intro: 'If a list has entries, the sender must be in one of the two lists.',
+  command: 'Set-DistributionGroup',
+  ...onObject(group),
+  fields: [
+    { name: 'RequireSenderAuthenticationEnabled', label: 'Only users who have logged in' },
+    {
+      name: 'AcceptMessagesOnlyFromDLMembers',
+      label: 'Only members of',
+      help: `Groups, separated by commas. Enter ${textOf(group['Identity'])} for its own members.`,
+      suggests: 'groups',
+      cleared: 'none',
+    },
+    {
+      name: 'AcceptMessagesOnlyFrom',
+      label: 'Only these senders',
+      help: 'Users or external addresses, separated by commas.',
+      suggests: 'users',
+      cleared: 'none',
+    },
+  ],
+  current: group,
+  done: 'Accepted senders saved.',
+});
+
+export const grantMailbox = (group: Row): Task => ({
+  label: 'Grant a shared mailbox',
+  intro: "Members can open the mailbox for as long as they are in the group. The mailbox's page lists the permission.",
+  command: 'Add-MailboxPermission',
+  subject: textOf(group['Identity']),
+  fixed: { User: group['Identity'] },
+  fields: [
+    { name: 'Identity', label: 'Shared mailbox', suggests: 'users' },
+    { name: 'SendAs', label: 'Members may also send from its address' },
+  ],
+  initial: { SendAs: 'true' },
+  submit: 'Grant',
+  done: (permission) => `Access granted. The login name is ${textOf(permission['LoginName'])}.`,
+});
+
 export const addMembers = (group: Row): Task => ({
   label: 'Add members',
   command: 'Add-DistributionGroupMember',

@@ -225,7 +225,7 @@ export const makePrimary = ({ command, page, row }: Recipient, alias: string): T
 
 export const grantSendAs = (recipient: Row): Task => ({
   label: 'Add sender',
-  intro: 'This user may then send mail from this address.',
+  intro: 'This user, or each member of this group, may then send mail from this address.',
   command: 'Add-ADPermission',
   ...onObject(recipient),
   fields: [{ name: 'User', suggests: 'users' }],

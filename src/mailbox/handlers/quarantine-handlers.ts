@@ -1,0 +1,99 @@
+/** Handles the requests about the spam quarantine (copy-api/quarantine-methods.ts), and protects its mailbox. */
+import { Problem } from '../../base/problem.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { type QuarantinedMessage, quarantineMethods } from '../../copy-api/quarantine-methods.ts';
+import { isCustomers } from '../../mail/customers.ts';
+import { type ContentFilterConfig, contentFilterPart } from '../../mail/policy/content-filter.ts';
+import { policySettingName } from '../../mail/policy/policy-part.ts';
+import { inertField, inertLine, inertPreview } from '../../mail/quarantine/inert-text.ts';
+import type { MailSite } from '../../mail/transit/site.ts';
+import { trackOutcomes } from '../../mail/transit/tracking.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import type { HeldMessage } from '../../store/spam-quarantine/spam-quarantine.ts';
+import { type CopyHandler, type CopyStore, committed, mailboxAt } from '../committed.ts';
+
+const OUTCOMES = {
+  release: { kind: 'QUEUE', detail: 'released from the spam quarantine' },
+  delete: { kind: 'FAIL', detail: 'deleted from the spam quarantine' },
+} as const;
+
+export const quarantineHandlers: readonly CopyHandler[] = [
+  committed(quarantineMethods.mailboxes, (store) =>
+    [...store.spamQuarantine.mailboxes()]
+      .filter((each) => isInUse(store, each))
+      .map(({ guid, address }) => ({ guid, address })),
+  ),
+  committed(quarantineMethods.setUp, (store, { guid, ageLimitMs }) =>
+    store.settings.set(mailboxAt(store, guid).id, { quarantineAgeLimitMs: ageLimitMs }),
+  ),
+  committed(quarantineMethods.page, (store, { guid, beforeUid }) => {
+    const page = store.spamQuarantine.page(mailboxAt(store, guid).id, directoryLimits.quarantinedAPage, beforeUid);
+    return { ...page, messages: page.messages.map((held) => describe(store, held)) };
+  }),
+  committed(quarantineMethods.find, (store, id) => {
+    const held = store.spamQuarantine.find(id);
+    return held === undefined ? [] : [describe(store, held)];
+  }),
+  committed(quarantineMethods.preview, (store, id) => {
+    const row = store.spamQuarantine.find(id)?.row;
+    if (row === undefined) return null;
+    const subarray = (start: number, end: number): Buffer => store.body(row.bodyId, start, end);
+    return inertPreview({ length: row.sizeBytes, subarray }, store.structure(row.bodyId).root);
+  }),
+  committed(quarantineMethods.settle, async (store, { id, action, recipients }, { track }) => {
+    const held = await store.spamQuarantine[action](id, recipients);
+    if (held === undefined) return [];
+    await store.settled();
+    const settled = held.recipients.map(({ reference }) => reference);
+    trackOutcomes(
+      track,
+      held,
+      settled.map((recipient) => ({ recipient, ...OUTCOMES[action] })),
+    );
+    return settled;
+  }),
+];
+
+function describe(store: CopyStore, held: HeldMessage): QuarantinedMessage {
+  const { type, reason, sizeBytes, isOutgoing } = held.envelope;
+  const { subject, messageId } = store.structure(held.row.bodyId).envelope;
+  return {
+    id: held.id,
+    acceptedMs: held.acceptedMs,
+    sender: inertLine(held.sender),
+    recipients: held.recipients.map(({ reference }) => reference),
+    isOutgoing,
+    type,
+    reason: inertLine(reason),
+    subject: inertField(subject),
+    messageId: inertField(messageId),
+    sizeBytes,
+    ageLimitMs: store.settings.of(held.folder.mailboxId).quarantineAgeLimitMs ?? 0,
+  };
+}
+
+function isInUse(store: CopyStore, { id, guid }: Mailbox): boolean {
+  if (store.settings.of(id).quarantineAgeLimitMs === undefined) return false;
+  const [setting] = store.outbox.settings.policy(policySettingName(contentFilterPart.name));
+  if (setting !== undefined && (JSON.parse(setting.value) as ContentFilterConfig).mailbox?.guid === guid) return true;
+  const { messages, next } = store.spamQuarantine.page(id, directoryLimits.quarantinedAPage);
+  return messages.length > 0 || next !== null;
+}
+
+/** Problem('QuarantineInUse') */
+export function refuseQuarantineRemoval(store: CopyStore, mailbox: Mailbox): void {
+  if (!isInUse(store, mailbox)) return;
+  throw new Problem(
+    'QuarantineInUse',
+    `Cannot remove ${mailbox.address}: it holds the spam quarantine. Choose another mailbox with Set-ContentFilterConfig -QuarantineMailbox. Then release or delete its messages, or let them expire.`,
+  );
+}
+
+/** Problem('QuarantineInUse') */
+export function refuseQuarantineRename(store: CopyStore, mailbox: Mailbox, address: string, site?: MailSite): void {
+  if (!isCustomers(site?.domainAdministrators?.() ?? {}, address) || !isInUse(store, mailbox)) return;
+  throw new Problem(
+    'QuarantineInUse',
+    `Cannot rename ${mailbox.address}: it holds the spam quarantine, which the domain administrator of ${address} could then read. Choose another domain.`,
+  );
+}
