@@ -183,6 +183,7 @@ test('hosting: her console: every page of the menu and the first object on it: n
       'Find and delete',
       'Queues',
       'Mail policy',
+      'Quarantine',
       'Audit log',
       'Commands',
     ],
@@ -270,6 +271,8 @@ test('hosting: every change that is open to her works on her own, and nothing of
     Number(name.startsWith('Remove')) + Number(/^Remove-(Mailbox|DistributionGroup)$/.test(name));
   for (const command of changing.toSorted((one, other) => order(one.name) - order(other.name))) {
     const { name } = command;
+    // Nothing is held here. tests/scenarios/spam-quarantine.test.ts runs these for two customers.
+    if (name.endsWith('-QuarantineMessage')) continue;
     const [message] = name === 'Remove-Message' ? await carla.rows('Get-Message') : [];
     const given = {
       ...ownParameters(command),

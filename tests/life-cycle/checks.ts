@@ -7,7 +7,7 @@ import type { LoginResult } from '../../src/directory/login/authentication.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
-import { hasReaders, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
+import { hasReaders, holds, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
 import { Mismatch, type Scene } from './scene.ts';
 import { FRIEND, STRANGER } from './world/names.ts';
 
@@ -35,7 +35,8 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
 /** The parties of each grant, and all who have ever shared an address with them. */
 function nearGrants({ grants }: Model): Suspects {
   const isNear = (one: Recipient, other: Recipient) => !one.everAddresses.isDisjointFrom(other.everAddresses);
-  return (user, on) => grants.some((grant) => isNear(grant.user, user) && isNear(grant.on, on));
+  return (user, on) =>
+    grants.some((grant) => (grant.user.kind === 'group' || isNear(grant.user, user)) && isNear(grant.on, on));
 }
 
 function usedAddresses({ recipients }: Model): readonly string[] {
@@ -155,14 +156,16 @@ async function checkReading(scene: Scene, isSuspect: Suspects): Promise<void> {
     const [account] = await Promise.all([
       checkLogin(scene, address, password, user),
       ...others.map((on) =>
-        checkLogin(scene, `${address}/${on.address}`, password, on.delegates.has(user) ? on : undefined),
+        checkLogin(scene, `${address}/${on.address}`, password, holds(on.delegates, user) ? on : undefined),
       ),
     ]);
     const inboxes = account?.folders().filter((each) => each.name === 'INBOX' && account.rightsIn(each).includes('r'));
     const found = (inboxes ?? []).map(
       ({ mailboxId }) => `the inbox of ${account && ownerOf(scene, account, mailboxId)}`,
     );
-    const granted = others.filter((on) => on.storageGroup === storageGroup && on.delegates.union(on.readers).has(user));
+    const granted = others.filter(
+      (on) => on.storageGroup === storageGroup && holds(on.delegates.union(on.readers), user, storageGroup),
+    );
     const expected = [user, ...granted].map(({ label }) => `the inbox of ${label}`);
     compare('reads', `The folder list of ${user.label}`, found, expected);
   });
@@ -181,7 +184,7 @@ async function checkSending({ world, model }: Scene, isSuspect: Suspects): Promi
     for (const address of new Set(owners.flatMap(({ everAddresses }) => [...everAddresses])))
       if (await client.from(address)) found.push(address);
     const expected = model.live
-      .filter((each) => each === user || each.senders.has(user))
+      .filter((each) => each === user || holds(each.senders, user))
       .flatMap((each) => each.addresses);
     compare('sends', `The list of addresses that ${user.label} can send from`, found, expected);
   });

@@ -33,6 +33,9 @@ export class Recipient {
   readonly delegates = new Set<Recipient>();
   readonly senders = new Set<Recipient>();
   readonly readers = new Set<Recipient>();
+  /** The group refuses strangers. It accepts these users and the members of these groups; without any, all users. */
+  isClosed = false;
+  acceptedSenders = new Set<Recipient>();
   /** The subjects that it must have, and those that it may have. */
   readonly mail = new Set<string>();
   readonly allowedMail = new Set<string>();
@@ -110,6 +113,9 @@ export class Model {
   /** Incoming mail that was accepted although no mailbox is sure to get it. It must arrive or bounce. */
   readonly unclaimed: string[] = [];
   submissions: Submission[] = [];
+  quarantineMailbox: Recipient | undefined;
+  /** `address`: the one that it was sent to. */
+  readonly quarantined: (WaitingMail & { readonly address: string })[] = [];
   /** By path. */
   readonly backups = new Map<string, readonly BackedUpMailbox[]>();
   /** History: every grant that has succeeded. */
@@ -130,14 +136,15 @@ export class Model {
   /** Those that something refers to, once for each reference. Their addresses matter most when they change hands. */
   get referenced(): readonly Recipient[] {
     return [
-      ...this.recipients.flatMap(({ targets, delegates, senders, readers }) => [
+      ...this.recipients.flatMap(({ targets, delegates, senders, readers, acceptedSenders }) => [
         ...targets,
         ...delegates,
         ...senders,
         ...readers,
+        ...acceptedSenders,
       ]),
       ...this.submissions.flatMap(({ submitter, sender }) => [submitter, sender]),
-      ...(this.queued ?? []).map(({ to }) => to),
+      ...[...(this.queued ?? []), ...this.quarantined].map(({ to }) => to),
       ...[...this.backups.values()].flat().map(({ mailbox }) => mailbox),
     ].filter(({ kind }) => kind !== 'external');
   }
@@ -154,6 +161,14 @@ export class Model {
   /** Whether this administrator can give the address to `recipient`, or to a new one. */
   isAvailable(caller: string, address: string, recipient?: Recipient): boolean {
     return manages(caller, address) && (this.ownerOf(address) ?? recipient) === recipient;
+  }
+
+  /** Runs `work` for a sender whom some closed groups accept. */
+  whileOpen(accepts: (group: Recipient) => boolean, work: () => void): void {
+    const opened = this.live.filter((each) => each.isClosed && accepts(each));
+    for (const group of opened) group.isClosed = false;
+    work();
+    for (const group of opened) group.isClosed = true;
   }
 
   /** The message reaches `to` now. */
@@ -177,10 +192,19 @@ export function isNamed(recipient: Recipient, caller: string, name: string): boo
 }
 
 /** `from` and all to whom its mail goes on, as far as they pass the filter. */
-export function reachedFrom(from: Recipient, passes = (each: Recipient) => each.isLive): readonly Recipient[] {
+export function reachedFrom(
+  from: Recipient,
+  passes = (each: Recipient) => each.isLive && !each.isClosed,
+): readonly Recipient[] {
   const reached = new Set([from].filter(passes));
   for (const each of reached) for (const target of each.targets.filter(passes)) reached.add(target);
   return [...reached];
+}
+
+/** Whether the user is one of the grantees, or a member of one. `storageGroup`: only groups in it count. */
+export function holds(grantees: ReadonlySet<Recipient>, user: Recipient, storageGroup?: string): boolean {
+  const counts = (group: Recipient) => group.isLive && group.storageGroup === (storageGroup ?? group.storageGroup);
+  return grantees.has(user) || [...grantees].some((each) => counts(each) && holds(each.members, user, storageGroup));
 }
 
 /** A mailbox keeps its mail if its forwarding target is gone, or is an empty group. */

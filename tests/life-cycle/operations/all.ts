@@ -3,9 +3,11 @@ export { addAppPassword, convertToRegular, convertToShared, lock, revokeAccess, 
 export { createGroup, createMailbox, createTwice, reuseAddress } from './create.ts';
 export { grantFullAccess, grantSendAs, revokeFullAccess, revokeSendAs } from './delegate.ts';
 export { failOver, failOverWithWaitingMail, reconnect } from './failover.ts';
+export { limitSenders, writeToGroup } from './group-senders.ts';
 export { invalidChange } from './invalid-change.ts';
 export { interruptedMove, move } from './move.ts';
 export { setProtocol } from './protocols.ts';
+export { holdSpam, releaseSpam } from './quarantine.ts';
 export { purge, remove, undelete } from './remove.ts';
 export { addAlias, impersonate, removeAlias, rename } from './rename.ts';
 export { backUp, emptyInbox, restore } from './restore.ts';

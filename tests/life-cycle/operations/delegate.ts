@@ -1,4 +1,6 @@
 /** Full access and Send As, which administrators grant. */
+
+import { neededLevel } from '../../../src/base/format-levels.ts';
 import type { Operation } from '../dice.ts';
 import type { Model, Recipient } from '../model.ts';
 
@@ -21,13 +23,16 @@ function permission(weight: number, command: string, right: Right, isGranted: bo
     const holders = model.find(caller, Identity)?.[right];
     const User = dice.other(
       subject,
-      model.mailboxes.filter((each) => isGranted || holders?.has(each)),
+      model.live.filter((each) => isGranted || holders?.has(each)),
     );
     return async (scene) => {
-      const [on, user] = [scene.model.find(caller, Identity, kind), scene.model.find(caller, User, 'mailbox')];
+      const [on, user] = [scene.model.find(caller, Identity, kind), scene.model.find(caller, User)];
+      // A removed grantee is still listed, by its GUID.
+      if (user === undefined && User.startsWith('#')) return;
       const succeeds =
         on !== undefined &&
         user !== undefined &&
+        (user.kind === 'mailbox' || scene.world.cluster.formatLevel >= neededLevel.groupRights) &&
         isValid(right, isGranted, on, user) &&
         !(isGranted && on.isFrozenFor(caller));
       await scene.run(caller, command, { Identity, User }, succeeds);

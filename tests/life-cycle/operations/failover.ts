@@ -54,7 +54,7 @@ export const reconnect: Operation = { weight: 20, draw: (_dice, { queued }) => q
 /** Delivers as far as the storage group that is online can, and returns what waits for the other one. */
 function deliverOutside(offline: string, { subject, to }: WaitingMail): readonly WaitingMail[] {
   const isOnline = ({ storageGroup, kind }: Recipient): boolean => storageGroup !== offline && kind !== 'external';
-  const reached = reachedFrom(to, (each) => each.isLive && isOnline(each));
+  const reached = reachedFrom(to, (each) => each.isLive && !each.isClosed && isOnline(each));
   const waiting = [to, ...reached.flatMap(({ targets }) => targets)].filter((each) => !isOnline(each));
   const dependsOnOffline = (each: Recipient) =>
     reachedFrom(each, () => true).some(({ storageGroup }) => storageGroup === offline);

@@ -1,6 +1,7 @@
 /** Outgoing mail that waits for a slow server. A lock holds it, and its bounce belongs to the GUID that sent it. */
 import { bounceOf, subjectOf } from '../checks.ts';
 import type { Operation, Step } from '../dice.ts';
+import { holds } from '../model.ts';
 import { Mismatch } from '../scene.ts';
 import { OPERATOR, PARTNER } from '../world/names.ts';
 
@@ -49,7 +50,11 @@ export function answerWith(outcome: 'refused' | 'delivered'): Step {
       if (hasLeft && isHeld)
         throw new Mismatch('held mail', `${subject} has left, although ${submitter.label} is locked or purged`);
       if (!hasLeft && !isHeld) throw new Mismatch('held mail', `${subject} is held without a lock`);
-      if (hasLeft && outcome === 'refused') model.deliver({ subject: bounceOf(subject), to: sender });
+      if (hasLeft && outcome === 'refused')
+        model.whileOpen(
+          ({ senders }) => holds(senders, submitter),
+          () => model.deliver({ subject: bounceOf(subject), to: sender }),
+        );
     }
     model.submissions = model.submissions.filter(({ subject }) => !left.has(subject));
   };

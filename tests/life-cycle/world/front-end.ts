@@ -17,11 +17,16 @@ import { HubCore, type HubStorageGroup } from '../../../src/transport/hub-core.t
 import { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
 import type { OutgoingJob } from '../../../src/transport/sending/outgoing-sender.ts';
 import type { Cluster } from './cluster.ts';
-import { ADMINISTRATORS, CUSTOMERS, PARTNER, STORAGE_GROUPS } from './names.ts';
+import { ADMINISTRATORS, CUSTOMERS, PARTNER, SPAMMER, STORAGE_GROUPS } from './names.ts';
 import { replace, type Undo } from './replace.ts';
 import { SmtpClient } from './smtp-client.ts';
 
 const HUB = 'hub';
+const QUARANTINED = {
+  kind: 'judged',
+  status: 'Yes, score=9.0',
+  quarantine: { type: 'HighConfSpam', reason: 'score 9.0' },
+} as const;
 const REPLIES = { delivered: '250 2.0.0 OK', deferred: '451 4.3.0 Later', refused: '550 5.1.1 No such user' };
 
 /** Argon2 and TLS contexts would take nearly all of the time. Passwords are compared as FakeCluster stores them. */
@@ -76,6 +81,7 @@ export class FrontEnd {
       hostName: HUB,
       certificate: { certificate: '', key: '' },
       allowPlaintextLogin: true,
+      spamFilter: { judge: async ({ sender }) => (sender === SPAMMER ? QUARANTINED : { kind: 'unknown' }) },
       login: (request) => this.#authenticator.verify(request),
     };
     this.#listeners = makeListeners(options, await HubCore.open(options));
@@ -102,6 +108,10 @@ export class FrontEnd {
 
   admits(login: LoginResult, protocol: LoginProtocol): boolean {
     return this.#authenticator.forProtocol(login, protocol).outcome === 'ok';
+  }
+
+  watch(login: LoginResult, end: () => void): void {
+    this.#authenticator.watch(login, end);
   }
 
   /** Each client has its own, so that failed logins do not slow down later ones. */

@@ -84,6 +84,11 @@ export class HostedGroup {
     await this.failOver(formatLevel, 2);
   }
 
+  /** As if they had not reached the copy that takes over next. */
+  loseLastRecords(count: number): void {
+    this.#journal.records.splice(-count);
+  }
+
   /** The active copy's host crashes. */
   stop(): void {
     this.copies.crash(this.#host);

@@ -20,3 +20,5 @@ export const FRIEND = 'friend@near.test';
 export const PARTNER = 'partner@far.test';
 /** The sender of incoming mail. */
 export const STRANGER = 'stranger@outside.test';
+/** The spam filter quarantines this sender's mail. */
+export const SPAMMER = 'spammer@outside.test';

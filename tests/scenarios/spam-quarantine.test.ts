@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { DAY_MS } from '../../src/base/units.ts';
+import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
+import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
+import { PASSWORD, startWorld } from '../life-cycle/start-world.ts';
+import { FRIEND, OPERATOR, SECOND, SPAMMER, STORAGE_GROUPS, STRANGER } from '../life-cycle/world/names.ts';
+
+const [FIRST = ''] = STORAGE_GROUPS;
+const [ANNA, EVA, HELD] = ['anna@a.test', 'eva@b.test', 'held@b.test'] as const;
+
+async function start(t: TestContext) {
+  const parts = await startWorld(t, [[ANNA, HELD], [EVA]]);
+  const { world, run } = parts;
+  await run('Set-ContentFilterConfig', { QuarantineMailbox: HELD });
+  const send = async (to: string | readonly string[], subject: string, sender = SPAMMER) =>
+    assert.ok(await world.finish(world.frontEnd.connect('smtp').send(sender, to, subject)));
+  const list = async (column: string, caller = OPERATOR, filter = {}) =>
+    (await world.execute(caller, 'Get-QuarantineMessage', filter)).map((row) => row[column]);
+  const releaseAll = async () => {
+    for (const Identity of await list('Identity')) await run('Release-QuarantineMessage', { Identity });
+    await world.deliverWaitingMail();
+  };
+  return { ...parts, send, list, releaseAll };
+}
+
+test('spam quarantine: its mailbox is full, forwards, is renamed and moved: a release has the original bytes', async (t) => {
+  const { run, send, list, releaseAll, messagesOf } = await start(t);
+  await run('Set-Mailbox', { Identity: HELD, MessageLimit: '1', ForwardingAddress: EVA });
+  const subjects = ['mail-1', `mail-2\r\n\r\n${'a long line\r\n'.repeat(90_000)}`];
+  for (const subject of subjects) await send('anna+tag@a.test', subject);
+  const ids = await list('Identity');
+  await run('Set-Mailbox', { Identity: HELD, EmailAddresses: ['SMTP:kept@b.test'] });
+  await run('Move-Mailbox', { Identity: 'kept@b.test', TargetDatabase: SECOND });
+  await run('New-Mailbox', { Identity: HELD, Password: PASSWORD });
+  assert.deepEqual(await list('Identity'), ids);
+  await send('anna+tag@a.test', 'mail-3');
+  assert.deepEqual([messagesOf(ANNA), messagesOf(EVA), messagesOf(HELD, QUARANTINE_FOLDER)], [[], [], []]);
+  await releaseAll();
+  const sent = [...subjects, 'mail-3'].map((subject) => `From: ${SPAMMER}\r\nSubject: ${subject}\r\n\r\nHello\r\n`);
+  assert.ok(
+    messagesOf(ANNA)
+      .map((each) => String(behindTraceHeader(each)))
+      .sort()
+      .join() === sent.join(),
+  );
+  assert.match(String(messagesOf(ANNA)[0]), /^Return-Path: <spammer@.*\r\nDelivered-To: anna\+tag@a.test\r\nReceived/);
+});
+
+test('spam quarantine: a failover keeps only the first record of a release: the repeat sends nothing twice', async (t) => {
+  const { world, run, list, logIn, releaseAll, subjectsOf } = await start(t);
+  await run('New-TransportRule', { Name: 'hold', SubjectContainsWords: ['mail-1'], Quarantine: true });
+  assert.ok(await world.finish((await logIn(EVA)).send(EVA, [FRIEND, ANNA], 'mail-1')));
+  await world.deliverWaitingMail();
+  assert.deepEqual(
+    [(await list('Direction')).sort(), await list('Identity', 'b.test'), world.frontEnd.left.size],
+    [['Inbound', 'Outbound'], [], 0],
+  );
+  world.frontEnd.cutOffHub(true);
+  for (const Identity of await list('Identity')) {
+    await run('Release-QuarantineMessage', { Identity });
+    world.cluster.hosted(FIRST).loseLastRecords(2);
+    await world.failOver(FIRST);
+  }
+  world.frontEnd.cutOffHub(false);
+  await world.deliverWaitingMail();
+  const state = async () => [
+    (await list('Identity')).length,
+    subjectsOf(ANNA),
+    world.frontEnd.left.get(FRIEND)?.length,
+  ];
+  assert.deepEqual(await state(), [2, ['mail-1'], 1]);
+  await releaseAll();
+  assert.deepEqual(await state(), [0, ['mail-1'], 1]);
+});
+
+test('spam quarantine: one message for two customers: each sees and settles only its own recipient', async (t) => {
+  const { world, send, list, subjectsOf } = await start(t);
+  await send([ANNA, EVA], 'mail-1');
+  const [Identity] = await list('Identity');
+  assert.deepEqual(await list('RecipientAddress', 'a.test'), [[ANNA]]);
+  assert.deepEqual(await list('Identity', 'a.test', { RecipientAddress: EVA }), []);
+  await assert.rejects(world.execute('a.test', 'Release-QuarantineMessage', { Identity, User: [EVA] }), {
+    code: 'RecipientNotFound',
+  });
+  await world.execute('a.test', 'Release-QuarantineMessage', { Identity });
+  for (const verb of ['Get', 'Preview', 'Release', 'Delete'])
+    await assert.rejects(world.execute('a.test', `${verb}-QuarantineMessage`, { Identity }), {
+      code: 'MessageNotFound',
+    });
+  const { described } = world.cluster;
+  world.cluster.described = {
+    ...described,
+    domainIds: { 'b.test': { id: 'next', addedMs: world.clock.wallMs() + 1 } },
+  };
+  assert.deepEqual(await list('Identity', 'b.test'), []);
+  world.cluster.described = described;
+  await world.execute('b.test', 'Delete-QuarantineMessage', { Identity });
+  await world.deliverWaitingMail();
+  assert.deepEqual([await list('Identity'), subjectsOf(ANNA), subjectsOf(EVA)], [[], ['mail-1'], []]);
+});
+
+test("spam quarantine: a customer's domain: it cannot have the mailbox", async (t) => {
+  const { run } = await start(t);
+  const bind = (domain: string) =>
+    run('Add-ExchangeAdministrator', {
+      Identity: 'carla',
+      Role: 'RecipientAdmin',
+      Domains: [domain],
+      Password: PASSWORD.repeat(2),
+    });
+  await assert.rejects(bind('b.test'), { code: 'QuarantineInUse' });
+  await bind('a.test');
+  await assert.rejects(run('Set-ContentFilterConfig', { QuarantineMailbox: ANNA }), { code: 'ParameterInvalid' });
+});
+
+test('spam quarantine: its storage group is down: the hub queues the message', async (t) => {
+  const { world, send, list } = await start(t);
+  await send(EVA, 'mail-1');
+  world.cluster.hosted(FIRST).stop();
+  await send(EVA, 'mail-2');
+  await world.failOver(FIRST);
+  await world.deliverWaitingMail();
+  assert.deepEqual(await list('Subject'), ['mail-2', 'mail-1']);
+});
+
+test('spam quarantine: its mailbox is given up: it stays until it is empty, and later mail goes to Junk', async (t) => {
+  const { world, run, send, releaseAll, subjectsOf } = await start(t);
+  await assert.rejects(run('Remove-Mailbox', { Identity: HELD }), { code: 'QuarantineInUse' });
+  await send(EVA, 'mail-1');
+  world.frontEnd.cutOffHub(true);
+  await send(EVA, 'mail-2');
+  await run('Set-ContentFilterConfig', { QuarantineMailbox: 'none' });
+  for (const how of [{}, { Permanent: true }])
+    await assert.rejects(run('Remove-Mailbox', { Identity: HELD, ...how }), { code: 'QuarantineInUse' });
+  await releaseAll();
+  await run('Remove-Mailbox', { Identity: HELD });
+  world.frontEnd.cutOffHub(false);
+  await world.deliverWaitingMail();
+  await send(EVA, 'mail-3');
+  assert.deepEqual([subjectsOf(EVA), subjectsOf(EVA, 'Junk')], [['mail-1'], ['mail-2', 'mail-3']]);
+});
+
+test('spam quarantine: more than a page: all is listed, and only held mail expires, by counted time', async (t) => {
+  const { world, run, send, list, subjectsOf } = await start(t);
+  await run('Set-ContentFilterConfig', { QuarantineRetentionPeriod: 5 });
+  await send(HELD, 'mail-own', STRANGER);
+  for (let index = 0; index < 102; index++) await send(EVA, `mail-${index}`);
+  const { deletedItems } = world.cluster.hosted(FIRST).store;
+  const countAfter = async (days: number) => {
+    await world.finish(deletedItems.timePassed(days * DAY_MS));
+    while ((await world.finish(deletedItems.purgeExpired())) > 0);
+    return new Set(await list('Identity')).size;
+  };
+  world.clock.skip(400 * DAY_MS);
+  assert.deepEqual([await countAfter(1), await countAfter(3), await countAfter(6)], [102, 102, 0]);
+  assert.deepEqual(subjectsOf(HELD), ['mail-own']);
+});
