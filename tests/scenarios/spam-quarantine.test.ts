@@ -9,12 +9,22 @@ import { FRIEND, OPERATOR, SECOND, SPAMMER, STORAGE_GROUPS, STRANGER } from '../
 const [FIRST = ''] = STORAGE_GROUPS;
 const [ANNA, EVA, HELD] = ['anna@a.test', 'eva@b.test', 'held@b.test'] as const;
 
+const messageOf = (sender: string, subject: string) =>
+  Buffer.from(`From: ${sender}\r\nSubject: ${subject}\r\n\r\nHello\r\n`);
+
 async function start(t: TestContext) {
   const parts = await startWorld(t, [[ANNA, HELD], [EVA]]);
   const { world, run } = parts;
   await run('Set-ContentFilterConfig', { QuarantineMailbox: HELD });
   const send = async (to: string | readonly string[], subject: string, sender = SPAMMER) =>
-    assert.ok(await world.finish(world.frontEnd.connect('smtp').send(sender, to, subject)));
+    assert.match(
+      JSON.stringify(
+        await world.finish(
+          world.frontEnd.connect('smtp').transmit(sender, [to].flat(), { bytes: messageOf(sender, subject) }),
+        ),
+      ),
+      /"code":250/,
+    );
   const list = async (column: string, caller = OPERATOR, filter = {}) =>
     (await world.execute(caller, 'Get-QuarantineMessage', filter)).map((row) => row[column]);
   const releaseAll = async () => {
@@ -31,13 +41,13 @@ test('spam quarantine: its mailbox is full, forwards, is renamed and moved: a re
   for (const subject of subjects) await send('anna+tag@a.test', subject);
   const ids = await list('Identity');
   await run('Set-Mailbox', { Identity: HELD, EmailAddresses: ['SMTP:kept@b.test'] });
-  await run('Move-Mailbox', { Identity: 'kept@b.test', TargetDatabase: SECOND });
+  await run('Move-Mailbox', { Identity: ['kept@b.test'], TargetDatabase: SECOND });
   await run('New-Mailbox', { Identity: HELD, Password: PASSWORD });
   assert.deepEqual(await list('Identity'), ids);
   await send('anna+tag@a.test', 'mail-3');
   assert.deepEqual([messagesOf(ANNA), messagesOf(EVA), messagesOf(HELD, QUARANTINE_FOLDER)], [[], [], []]);
   await releaseAll();
-  const sent = [...subjects, 'mail-3'].map((subject) => `From: ${SPAMMER}\r\nSubject: ${subject}\r\n\r\nHello\r\n`);
+  const sent = [...subjects, 'mail-3'].map((subject) => messageOf(SPAMMER, subject));
   assert.ok(
     messagesOf(ANNA)
       .map((each) => String(behindTraceHeader(each)))
@@ -50,7 +60,7 @@ test('spam quarantine: its mailbox is full, forwards, is renamed and moved: a re
 test('spam quarantine: a failover keeps only the first record of a release: the repeat sends nothing twice', async (t) => {
   const { world, run, list, logIn, releaseAll, subjectsOf } = await start(t);
   await run('New-TransportRule', { Name: 'hold', SubjectContainsWords: ['mail-1'], Quarantine: true });
-  assert.ok(await world.finish((await logIn(EVA)).send(EVA, [FRIEND, ANNA], 'mail-1')));
+  await world.finish((await logIn(EVA)).transmit(EVA, [FRIEND, ANNA], { bytes: messageOf(EVA, 'mail-1') }));
   await world.deliverWaitingMail();
   assert.deepEqual(
     [(await list('Direction')).sort(), await list('Identity', 'b.test'), world.frontEnd.left.size],

@@ -70,7 +70,7 @@ export const groupHandlers: readonly CopyHandler[] = [
     await store.recipients.changeMembers(groupNamed(store, address).id, { ...change, elsewhere });
   }),
   committed(recipientMethods.limitSenders, (store, { address, settings }) =>
-    store.settings.set(groupNamed(store, address).id, given(settings)),
+    store.recipients.change(groupNamed(store, address).id, { senders: given(settings) }),
   ),
   committed(recipientMethods.removeGroup, async (store, { address }) => {
     await store.recipients.removeGroup(groupNamed(store, address).id);

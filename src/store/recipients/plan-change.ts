@@ -23,6 +23,8 @@ export interface MailboxChange {
   readonly credential?: string | null | undefined;
   readonly limits?: Partial<MailboxLimits> | undefined;
   readonly settings?: object | undefined;
+  /** The settings of a group. */
+  readonly senders?: object | undefined;
   readonly forwarding?: ForwardingChange | undefined;
   /** Unlinks the mailbox from its directory entry. */
   readonly unbinds?: boolean | undefined;
@@ -33,7 +35,7 @@ export interface MailboxChange {
 export function planChange(state: PlanContext, mailboxId: number, change: MailboxChange): readonly Fact[] {
   const { isLocked, isShared, credential, limits, forwarding, names } = change;
   const owner = isLocked === undefined ? undefined : lockOwnerAfter(state, mailboxId, isLocked, change.isByCustomer);
-  const settings = owner === undefined ? change.settings : { ...change.settings, ...owner };
+  const settings = owner === undefined ? (change.settings ?? change.senders) : { ...change.settings, ...owner };
   const { queries, wallMs } = state;
   const facts: Fact[] = [];
   const unbinds = change.unbinds === true && queries.identities.identityOf(mailboxId) !== undefined;

@@ -191,7 +191,8 @@ export class StoredRecipients implements Recipients {
 
   change(mailboxId: number, change: MailboxChange): Promise<void> {
     return this.#port.change((state) => {
-      const { names: _, ...others } = change;
+      const { names: _, senders, ...others } = change;
+      if (senders !== undefined) groupOrProblem(state, mailboxId);
       if (Object.values(others).some((each) => each !== undefined)) mailboxOrProblem(state, mailboxId);
       const facts = planChange(state, mailboxId, change);
       if (facts.length > 0) this.#port.record(facts, 'administrator');

@@ -14,7 +14,12 @@ export const holdSpam: Operation = {
       const [to, mailbox] = [model.ownerOf(address), model.find(OPERATOR, keeper, 'mailbox')];
       if (to === undefined || mailbox === undefined || model.queued !== undefined) return;
       if (model.quarantineMailbox === undefined)
-        await scene.run(OPERATOR, 'Set-ContentFilterConfig', { QuarantineMailbox: keeper }, true);
+        await scene.run(
+          OPERATOR,
+          'Set-ContentFilterConfig',
+          { QuarantineMailbox: keeper, QuarantineRetentionPeriod: 365 },
+          true,
+        );
       model.quarantineMailbox ??= mailbox;
       const subject = scene.newSubject(address);
       scene.transcript.push(`The spam filter quarantines ${subject}`);

@@ -37,12 +37,10 @@ export class SmtpClient {
   async transmit(sender: string, addresses: readonly string[], content: HeldMessage): Promise<Verdict> {
     if (!(await this.from(sender))) throw new Error(`${sender} is refused`);
     for (const address of addresses) {
-      for (const address of [to].flat()) {
-        const recipient: SMTPServerAddress = { address, args: {} };
-        const refusal = await new Promise((resolve) => this.#listener.onRcptTo(recipient, this.#session, resolve));
-        if (refusal) throw refusal;
-        this.#session.envelope.rcptTo.push(recipient);
-      }
+      const recipient: SMTPServerAddress = { address, args: {} };
+      const refusal = await new Promise((resolve) => this.#listener.onRcptTo(recipient, this.#session, resolve));
+      if (refusal) throw refusal;
+      this.#session.envelope.rcptTo.push(recipient);
     }
     return await this.#listener.accept(
       { kind: 'message', ...content, receivedCount: 0, isHeaderWithinLimits: true },
@@ -51,7 +49,7 @@ export class SmtpClient {
   }
 
   /** Whether the hub has accepted the message. */
-  async send(sender: string, to: string | readonly string[], subject: string): Promise<boolean> {
+  async send(sender: string, address: string, subject: string): Promise<boolean> {
     if (!(await this.from(sender))) return false;
     const recipient: SMTPServerAddress = { address, args: {} };
     if (await new Promise((resolve) => this.#listener.onRcptTo(recipient, this.#session, resolve))) return false;
