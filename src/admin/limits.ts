@@ -3,6 +3,8 @@ import { DAY_MS, GIB, HOUR_MS, KIB, MIB } from '../base/units.ts';
 export const adminLimits = {
   /** How often a command tries to change a part of the mail policy that other commands are changing too. */
   policyAttempts: 10,
+  pastedListCharacters: 2_000_000,
+  receiveConnectors: 100,
   /** An unreadable storage group turns from pending to failed after this time, or after so many failover timeouts. */
   pendingMs: 15_000,
   pendingGraces: 4,

@@ -45,8 +45,10 @@ const durationOf = (text: string): number | undefined => parseDuration(text, DAY
 function quantity(parse: (text: string) => number | undefined, print: (value: number) => string | null, what: string) {
   return form<string, number>({
     column: 'text',
-    parameter: ({ most = UNLIMITED }) =>
-      lineOfText(40).refine((text) => (parse(text) ?? Infinity) <= most, `${what}, up to ${print(most)}`),
+    parameter: ({ least = 0, most = UNLIMITED }) =>
+      lineOfText(40)
+        .refine((text) => (parse(text) ?? Infinity) <= most, `${what}, up to ${print(most)}`)
+        .refine((text) => (parse(text) ?? least) >= least, `at least ${print(least)}`),
     read: (text) => present(parse(text), 'The schema has read it'),
     show: print,
   });
@@ -111,7 +113,7 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
     read: same,
     show: same,
   }),
-  size: quantity(parseSize, printSize, 'a size such as 75MB is expected'),
+  size: quantity(parseSize, printSize, 'a size such as 25MB is expected'),
   duration: quantity(durationOf, printDuration, 'a time such as 12h is expected'),
   sizeLimit: limit(parseSize, printSize, 'a size such as 900MB'),
   countLimit: limit((text) => (/^\d{1,12}$/.test(text) ? Number(text) : undefined), String, 'a number'),

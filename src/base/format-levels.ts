@@ -220,6 +220,10 @@ export const neededLevel = {
   alerts: 8,
   // The [mail policy](docs/internals/mail-policy.md) in the organisation's settings. Below: its commands refuse changes.
   mailPolicy: 8,
+  // Users' [block and allow lists](docs/guide/block-and-allow-lists.md). Below: changing them is refused.
+  senderLists: 8,
+  // The maximum message size and DMARC enforcement in the register. Below: `Set-TransportConfig` refuses them.
+  receptionSettings: 8,
   // Requests that [search mailboxes](docs/guide/search-and-delete.md), and select queued mail by sender. Below:
   // `Search-Mailbox`, `Get-Message -Sender` and `Remove-Message -Sender` are refused.
   mailboxSearch: 8,

@@ -50,6 +50,8 @@ export const ownerMethods = {
   removePasskey: accessMethods.removePasskey,
   simpleRules: ruleMethods.simpleRules,
   setSimpleRules: ruleMethods.setSimpleRules,
+  senderLists: ruleMethods.senderLists,
+  editSenderLists: ruleMethods.editSenderLists,
   deletedItems: messageMethods.deletedItems,
   restoreItems: messageMethods.restoreItems,
 };

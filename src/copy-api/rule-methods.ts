@@ -1,7 +1,8 @@
-/** Requests about Sieve scripts, including automatic replies and simple rules. */
+/** Requests about Sieve scripts, including automatic replies and simple rules, and about a user's sender lists. */
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, text } from '../base/wire/schemas.ts';
+import { entryKinds, listNames } from '../mail/policy/sender-lists.ts';
 import { absenceSchema, simpleRulesSchema } from '../mail/sieve/simple-rules.ts';
 import { byCommands } from './copy-protocol.ts';
 
@@ -12,6 +13,14 @@ const name = text(1_000);
 const script = v.object({ name, text: v.string(), isActive: v.boolean() });
 const scriptChange = v.strictObject({ owner, name, text: v.optional(v.string()), isActive: v.optional(v.boolean()) });
 const sieveConfig = v.strictObject({ redirectsOutside: v.boolean() });
+const entries = v.array(name);
+const senderLists = v.object({ blocked: entries, allowed: entries });
+const listEdit = v.strictObject({
+  list: v.picklist(listNames),
+  clear: v.optional(v.picklist(entryKinds)),
+  remove: v.optional(entries),
+  add: v.optional(entries),
+});
 
 export const ruleMethods = {
   scripts: defineMethod('sieve-scripts', { ...since7, request: v.strictObject({ owner }), response: v.array(script) }),
@@ -22,6 +31,19 @@ export const ruleMethods = {
   removeScript: defineMethod('remove-sieve-script', { ...since7, request: v.strictObject({ owner, name }) }),
   sieveConfig: defineMethod('sieve-config', { ...since7, response: sieveConfig }),
   setSieveConfig: defineMethod('set-sieve-config', { ...since7, request: sieveConfig }),
+
+  senderLists: defineMethod('sender-lists', {
+    ...byCommands,
+    level: 8,
+    request: v.strictObject({ address }),
+    response: senderLists,
+  }),
+  editSenderLists: defineMethod('edit-sender-lists', {
+    ...byCommands,
+    level: 8,
+    request: v.strictObject({ address, edits: v.array(listEdit) }),
+    response: senderLists,
+  }),
 
   /** `other`: a script that Holdfast did not write, and that runs too. */
   simpleRules: defineMethod('simple-rules', {

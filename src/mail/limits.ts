@@ -99,3 +99,9 @@ export const RETURN_ADDRESS_DAYS = 21;
 /** The size of an author field, and its addresses, each of which may cost a query to every storage group. */
 export const MAX_AUTHOR_FIELD_BYTES = 4_096;
 export const MAX_AUTHORS = 20;
+
+/** The entries of a block list and its allow list together: of the organisation or a domain, and of a user. */
+export const MAX_LIST_ENTRIES = 20_000;
+export const MAX_USER_LIST_ENTRIES = 1_000;
+/** The results of sender lists in a trace, which must also hold the longest authentication results. */
+export const MAX_LIST_FINDINGS_BYTES = 600;

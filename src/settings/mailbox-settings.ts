@@ -67,6 +67,8 @@ export interface InternalSettings {
   readonly acceptedGroups: readonly string[];
   /** Of the spam quarantine's mailbox: how long it keeps a message. */
   readonly quarantineAgeLimitMs: number;
+  /** The user's block list and allow list (mail/policy/sender-lists.ts). */
+  readonly senderLists: { readonly blocked: readonly string[]; readonly allowed: readonly string[] };
 }
 export type InternalChange = { readonly [K in keyof InternalSettings]?: InternalSettings[K] | null };
 

@@ -1,7 +1,7 @@
 /** The settings of all hubs (Set-TransportConfig), with Exchange's names and defaults. They are in the register. */
 
 import { neededLevel } from '../base/format-levels.ts';
-import { DAY_MS, GIB, MIB } from '../base/units.ts';
+import { DAY_MS, GIB, KIB, MIB } from '../base/units.ts';
 import type { ConnectionLimits } from '../base/wire/connection-limiter.ts';
 import { connectionSettings } from './connection-settings.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
@@ -9,6 +9,14 @@ import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 /** The copies recognise a message that comes again for a day longer. */
 export const MAX_DUMPSTER_MS = 7 * DAY_MS;
 export const LARGEST_MESSAGE_BYTES = 50 * MIB;
+
+const messageSize = {
+  kind: 'size',
+  least: 10 * KIB,
+  most: LARGEST_MESSAGE_BYTES,
+  level: neededLevel.receptionSettings,
+  byDefault: LARGEST_MESSAGE_BYTES,
+} as const;
 
 export const hubSettings = {
   maxDumpsterBytes: {
@@ -34,6 +42,24 @@ export const hubSettings = {
     level: neededLevel.frontEndSettings,
     byDefault: true,
     description: 'Whether incoming mail is checked (SPF, DKIM, DMARC, ARC), with the result in Authentication-Results.',
+  },
+  honorsDmarc: {
+    name: 'HonorDmarcPolicy',
+    kind: 'truth',
+    level: neededLevel.receptionSettings,
+    byDefault: false,
+    description:
+      "Whether mail that fails DMARC is rejected or quarantined, as its sender's domain asks. Needs -CheckSenders.",
+  },
+  maxReceiveBytes: {
+    name: 'MaxReceiveSize',
+    ...messageSize,
+    description: 'The largest message that other servers and devices may send, such as 25MB.',
+  },
+  maxSendBytes: {
+    name: 'MaxSendSize',
+    ...messageSize,
+    description: 'The largest message that users may submit, such as 25MB.',
   },
   signedAddresses: {
     name: 'SignedAddresses',

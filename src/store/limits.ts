@@ -74,6 +74,8 @@ export const MAX_OUTGOING_MESSAGES = 100_000;
 export const MAX_OUTGOING_BYTES = 4 * GIB;
 /** Send connectors, held queues, and two keys and a certificate for each of 500 domains. */
 export const MAX_SENDING_SETTINGS = 2_000;
+/** The entries of users' sender lists that stay compiled in memory. */
+export const CACHED_LIST_ENTRIES = 200_000;
 /** One part of the mail policy, as JSON. */
 export const MAX_POLICY_PART_BYTES = MIB;
 /** The parts of all domains together. The organisation's own do not count, so customers cannot crowd them out. */

@@ -2,6 +2,8 @@
  * The state of a mailbox other than its folders and messages: deleted items, limits, rights, annotations and settings.
  * The commit rule of MailStore applies: changes resolve when they are applied, and `settled` precedes any response.
  */
+
+import type { ListEdit } from '../mail/policy/sender-lists.ts';
 import type { InternalChange, InternalSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import type { ProtocolSettings } from '../settings/protocol-settings.ts';
 import type { ChangeOf, ValuesOf } from '../settings/setting.ts';
@@ -118,6 +120,8 @@ export interface MailboxSettings {
   of(mailboxId: number): Partial<ValuesOf<typeof mailboxSettings> & ProtocolSettings & InternalSettings>;
   /** Problem('MailboxNotFound' | 'FormatLevelTooLow') */
   set(mailboxId: number, change: ChangeOf<typeof mailboxSettings> & InternalChange): Promise<void>;
+  /** Problem('MailboxNotFound' | 'FormatLevelTooLow' | 'TooManyEntries') */
+  editSenderLists(mailboxId: number, edits: readonly ListEdit[]): Promise<void>;
   /** The limits as they were set. Mailbox 0 has the storage group's defaults. */
   limits(mailboxId: number): MailboxLimits;
   /** Changes only the given limits. Problem('MailboxNotFound' | 'LimitInvalid') */

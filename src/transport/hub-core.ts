@@ -18,7 +18,7 @@ import {
 } from '../directory/recipients.ts';
 import { askForSendAs, type SendAsResponse } from '../directory/send-as.ts';
 import type { TransactionLog } from '../log/transaction-log.ts';
-import { canonicalAddress } from '../mail/address.ts';
+import { canonicalAddress, parseAddress } from '../mail/address.ts';
 import { decodeTrace, encodeTrace } from '../mail/transit/delivery-trace.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { postmasterOf } from '../mail/transit/recipient-names.ts';
@@ -216,6 +216,10 @@ export class HubCore {
   async returnRoute(recipient: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided' | undefined> {
     const address = this.#common.departures.senderBehind(recipient);
     return address === undefined ? undefined : this.#anyOutboundRoute(address);
+  }
+
+  async relayRoute(recipient: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided'> {
+    return parseAddress(recipient) === undefined ? 'invalid' : await this.#anyOutboundRoute(recipient);
   }
 
   async #anyOutboundRoute(address: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided'> {

@@ -91,7 +91,14 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
   const limits = { ...receptionLimits, ...options.limits };
   const memory = new ReceivingMemory(clock, limits);
   const room = new ConnectionLimiter(options.connections ?? (() => defaultSmtpConnections));
-  const clientAt = knownClients(options.settings ?? (() => defaultTransportSettings));
+  const { settings = () => defaultTransportSettings } = options;
+  const clientAt = knownClients(settings);
+  const limitsOf = (kind: ReceptionKind) => ({
+    ...limits,
+    get maxMessageBytes() {
+      return Math.min(limits.maxMessageBytes, settings()[kind === 'submission' ? 'maxSendBytes' : 'maxReceiveBytes']);
+    },
+  });
   const accept = async (message: IncomingMessage): Promise<Verdict> => {
     const startedMs = clock.monotonicMs();
     const verdict = await core.accept(message);
@@ -104,13 +111,15 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
         ...options,
         kind,
         implicitTls,
-        limits,
+        limits: limitsOf(kind),
         room,
         memory,
         resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
         outboundRoute: (recipient, storageGroup) => core.outboundRoute(recipient, storageGroup),
         maySendAs: (sender, login) => core.maySendAs(sender, login),
         returnRoute: (recipient) => core.returnRoute(recipient),
+        relayRoute: (recipient) => core.relayRoute(recipient),
+        honorsDmarc: () => settings().honorsDmarc,
         mayRedirect: () => core.knowsOrigins,
         clientAt,
         policy: () => core.policy(),

@@ -8,6 +8,8 @@ export interface Reply {
   readonly code: number;
   /** Begins with the enhanced status code. */
   readonly text: string;
+  /** For message tracking only. The client does not see it. */
+  readonly reason?: string;
 }
 
 function reply(code: number, text: string): Reply {
@@ -64,6 +66,9 @@ export const replies = {
     unfiltered: reply(451, '4.7.0 The spam filter does not answer, try again later'),
     unscanned: reply(451, '4.7.0 The message cannot be scanned for viruses now, try again later'),
   },
+  senderBlocked: reply(550, '5.7.1 The sender is blocked'),
+  dmarcRejected: reply(550, "5.7.26 The message fails the DMARC policy of its sender's domain"),
+  foreignDeviceSender: reply(550, '5.7.1 Relaying denied: a device must send from an accepted domain'),
   policyUnavailable: reply(451, '4.3.5 The mail policy is not available, try again later'),
   /** No recipient has the message, and some of the errors are temporary. */
   mixed: reply(451, '4.3.0 Not all recipients were reached, try again later'),

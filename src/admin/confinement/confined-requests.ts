@@ -283,6 +283,8 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ownAddressOnly(accessMethods.removePasskey),
   ownAddressOnly(ruleMethods.simpleRules),
   ownAddressOnly(ruleMethods.setSimpleRules),
+  ownAddressOnly(ruleMethods.senderLists),
+  ownAddressOnly(ruleMethods.editSenderLists),
   ownScriptsOnly(ruleMethods.scripts),
   ownScriptsOnly(ruleMethods.setScript),
   ownScriptsOnly(ruleMethods.removeScript),

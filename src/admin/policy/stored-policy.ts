@@ -8,7 +8,13 @@ import type { RequestOf } from '../../base/wire/method.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { organisationOf } from '../../cluster/register/organisation.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
-import { type PolicyPart, type PolicySetting, policyDigest, policySettingName } from '../../mail/policy/policy-part.ts';
+import {
+  type PolicyPart,
+  type PolicySetting,
+  parsePolicySettingName,
+  policyDigest,
+  policySettingName,
+} from '../../mail/policy/policy-part.ts';
 import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { askOrganisation, homeOutside, spreadOrganisation } from '../organisation.ts';
@@ -65,6 +71,14 @@ export async function publishPolicy(whole: AdminContext, request: RequestOf<type
     );
   await untilSettingsApplied(whole);
   return stored;
+}
+
+/** For a domain that is being removed. Its parts would apply to nobody, but count against the size limit. */
+export async function removeDomainPolicy(context: AdminContext, domain: string): Promise<void> {
+  if (organisationOf(await context.register()).policy === undefined) return;
+  const [all] = await askOrganisation(context, settingsMethods.policy, {});
+  for (const part of all?.settings.filter(({ name }) => parsePolicySettingName(name).domain === domain) ?? [])
+    await publishPolicy(context, { name: part.name, value: null, over: policyDigest([part]) ?? '' });
 }
 
 /** Returns one setting, or none. */

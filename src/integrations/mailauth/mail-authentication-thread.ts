@@ -13,6 +13,7 @@ import { signedFields } from '../../mail/transit/signed-fields.ts';
 import { trustAuthoritiesByDefault } from '../../platform/certificates/trusted-authorities.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { isNear } from '../../transport/reception/private-address.ts';
+import { authorCheckOf } from './author-check.ts';
 import { messagePieces } from './message-pieces.ts';
 
 export interface SigningJob {
@@ -60,7 +61,7 @@ export interface AuthenticationRequest {
 
 export interface AuthenticationResponse {
   readonly id: number;
-  /** Fields to stand before the message, findings, or a policy as JSON. */
+  /** Fields to stand before the message; an AuthorCheck as JSON followed by the findings; or a policy as JSON. */
   readonly texts: readonly string[];
   readonly problems: readonly string[];
 }
@@ -104,7 +105,7 @@ async function check(
   { sender, clientAddress, clientName, server, dnsMs }: CheckingJob,
   message: Message,
 ): Promise<Answer> {
-  const { dkim, spf, dmarc, arc } = await authenticate(streamOf(message), {
+  const result = await authenticate(streamOf(message), {
     sender,
     ip: clientAddress,
     helo: clientName,
@@ -112,9 +113,11 @@ async function check(
     disableBimi: true,
     resolver: resolverUntil(performance.now() + dnsMs),
   });
+  const { dkim, spf, dmarc, arc } = result;
   // The verdicts first: there may be more signatures than have room.
   const findings = [dmarc, spf, arc, ...dkim.results];
-  return { texts: findings.flatMap((finding) => (finding === false ? [] : (finding.info ?? []))), problems: [] };
+  const texts = findings.flatMap((finding) => (finding === false ? [] : (finding.info ?? [])));
+  return { texts: [JSON.stringify(authorCheckOf(result)), ...texts], problems: [] };
 }
 
 async function spfOf({ domain, addresses, dnsMs }: SpfJob): Promise<Answer> {

@@ -13,6 +13,7 @@ import { isNear } from '../../transport/reception/private-address.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from '../../transport/reception/sender-checks.ts';
 import type { MailSigner } from '../../transport/sending/mail-signer.ts';
 import type { AuthenticationWorker } from './authentication-worker.ts';
+import { UNCHECKABLE } from './author-check.ts';
 import { MESSAGE_WORK_MS } from './limits.ts';
 import { PublishedKeys, type TextLookup } from './published-keys.ts';
 
@@ -84,7 +85,7 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     const server = nameOf();
     const bytes = await runInTurns(withoutForgedResults(given, server), () => sleep(clock, 0));
     if (isSubmitted) return { bytes, results: undefined };
-    if (!hasOrdinaryHeader(bytes)) return { bytes, results: printResults(server, UNREADABLE) };
+    if (!hasOrdinaryHeader(bytes)) return { bytes, results: printResults(server, UNREADABLE), author: UNCHECKABLE };
     const startedMs = clock.monotonicMs();
     const dnsMs = startedMs < this.#impatientUntilMs ? IMPATIENT_DNS_MS : DNS_MS;
     const job = { kind: 'check', server, dnsMs, ...from } as const;
@@ -92,7 +93,13 @@ export class MailAuthentication implements MailSigner, SenderChecks {
       ? undefined
       : await withTimeout(this.#options.clock, CHECK_MS, worker.ask(job, { bytes, rest }));
     if (clock.monotonicMs() - startedMs >= DNS_MS) this.#impatientUntilMs = clock.monotonicMs() + IMPATIENCE_MS;
-    return { bytes, results: printResults(server, findings ?? TOO_LATE) };
+    if (findings === undefined) return { bytes, results: printResults(server, TOO_LATE) };
+    const [author, ...results] = findings;
+    return {
+      bytes,
+      results: printResults(server, results),
+      author: author === undefined ? undefined : JSON.parse(author),
+    };
   }
 }
 

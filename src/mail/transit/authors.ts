@@ -11,6 +11,7 @@ import { decodeEncodedWords } from '../message/encoded-word.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findFieldsInSteps, type HeaderField, headerText } from '../message/header.ts';
 
+const FROM_FIELD = new FieldNames(['from']);
 const AUTHOR_FIELDS = new FieldNames(['from', 'sender', 'resent-from', 'resent-sender']);
 
 /** Addresses, and names that stand where an address should: some server would add its domain to them. */
@@ -45,6 +46,22 @@ export function* authorDomainsOf(message: Buffer): Steps<readonly string[] | und
   const fields = (yield* findFieldsInSteps(message, AUTHOR_FIELDS)).filter(({ lowerName }) => lowerName === 'from');
   if (fields.length > MAX_AUTHORS || fields.some(isTooLong)) return undefined;
   return fields.flatMap((field) => readingsOf(headerText(message, field)).flatMap(({ host }) => host || []));
+}
+
+/** The addresses in From, without those that only its display names show. */
+export function* fromAddressesOf(message: Buffer): Steps<readonly string[]> {
+  const fields = (yield* findFieldsInSteps(message, FROM_FIELD)).slice(0, MAX_AUTHORS);
+  return addressesAmong(
+    fields.flatMap((field) => parseAddressList(headerText(message, field, MAX_AUTHOR_FIELD_BYTES))),
+  );
+}
+
+/** The first MAX_AUTHORS that have a domain. */
+export function addressesAmong(list: readonly EnvelopeAddress[]): readonly string[] {
+  const addresses = list.flatMap(({ mailbox, host }) =>
+    mailbox && host ? formatAddress({ localPart: mailbox, domain: host }) : [],
+  );
+  return addresses.slice(0, MAX_AUTHORS);
 }
 
 function isTooLong({ valueStart, valueEnd }: HeaderField): boolean {

@@ -4,8 +4,20 @@
  * postmaster, another form of the domain). One text, because it goes through hubs, queues and copies of every version,
  * and the first of them knew of a Received field only.
  */
+
+import * as v from 'valibot';
+import { MAX_LIST_FINDINGS_BYTES } from '../limits.ts';
 import { type Delivery, deliveryLimits } from './delivery.ts';
 import { type Origin, origins } from './origin.ts';
+
+/** What the store needs to apply sender lists to each mailbox. From format level 8 on. */
+export interface ListFindings {
+  /** The recipients' domains whose lists name the sender. */
+  readonly blocked?: readonly string[] | undefined;
+  readonly allowed?: readonly string[] | undefined;
+  /** Present if an allow list may override the spam status: the From address that passed SPF or DKIM, or ''. */
+  readonly author?: string | undefined;
+}
 
 export interface DeliveryTrace {
   readonly received: string;
@@ -17,6 +29,7 @@ export interface DeliveryTrace {
   readonly results?: string | undefined;
   /** What a spam filter has said (spam-status.ts). */
   readonly spam?: string | undefined;
+  readonly lists?: ListFindings | undefined;
   /** How often scripts have redirected it. Absent: never. */
   readonly redirects?: number | undefined;
   /**
@@ -42,6 +55,12 @@ const REDIRECTS = /^redirects=(\d+)$/;
 const SUBMITTER = /^submitter=([0-9a-f]{32})$/;
 const SENDER = /^sender=([0-9a-f]{32})$/;
 const VERSION = /^version=([0-9a-f]{32}:[0-9a-f]{32})$/;
+const LISTS = 'lists=';
+const domains = v.optional(v.array(v.string()));
+const findingsSchema = v.fallback(
+  v.pipe(v.string(), v.parseJson(), v.object({ blocked: domains, allowed: domains, author: v.optional(v.string()) })),
+  {},
+);
 
 const CONTROLS = /\p{Cc}/u;
 
@@ -54,6 +73,7 @@ export function encodeTrace(trace: DeliveryTrace): string {
   if (submitter !== undefined) text += `\nsubmitter=${submitter}`;
   if (senderGuid !== undefined) text += `\nsender=${senderGuid}`;
   if (trace.version !== undefined) text += `\nversion=${trace.version}`;
+  if (trace.lists !== undefined) text += `\n${LISTS}${printFindings(trace.lists)}`;
   if (results !== undefined && !CONTROLS.test(results)) text += `\n${RESULTS}\t${results}`;
   if (spam !== undefined && !CONTROLS.test(spam)) text += `\n${SPAM}\t${spam}`;
   for (const [mailbox, name] of names) {
@@ -62,6 +82,20 @@ export function encodeTrace(trace: DeliveryTrace): string {
     if (isLine && Buffer.byteLength(text + line) <= deliveryLimits.maxTraceBytes) text += line;
   }
   return text;
+}
+
+/** What does not fit is left out, the blocks last. Those recipients get the spam filter's verdict. */
+function printFindings({ blocked, allowed, author }: ListFindings): string {
+  let roomBytes = MAX_LIST_FINDINGS_BYTES;
+  const fits = (text: string): boolean => {
+    roomBytes -= Buffer.byteLength(JSON.stringify(text)) + 1;
+    return roomBytes >= 0;
+  };
+  return JSON.stringify({
+    blocked: blocked?.filter(fits),
+    author: author === undefined || fits(author) ? author : '',
+    allowed: allowed?.filter(fits),
+  });
 }
 
 /** The trace of a bounce or an automatic reply. It keeps the submitter, so that its redirects count for her. */
@@ -103,6 +137,7 @@ export function decodeTrace(text: string): DeliveryTrace {
       const senderGuid = SENDER.exec(line)?.[1];
       const version = VERSION.exec(line)?.[1];
       if (version !== undefined) trace.version = version;
+      if (line.startsWith(LISTS)) trace.lists ??= v.parse(findingsSchema, line.slice(LISTS.length));
       if (redirects !== undefined) trace.redirects = Number(redirects);
       if (submitter !== undefined) trace.submitter ??= submitter;
       if (senderGuid !== undefined) trace.senderGuid ??= senderGuid;

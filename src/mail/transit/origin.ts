@@ -32,3 +32,8 @@ export function originOf({
 export function withoutLogin(received: string): string {
   return received.replace(LOGIN, '$1');
 }
+
+/** The IP address in the value of our Received field; '' if the client has logged in. */
+export function anonymousClientOf(received: string): string {
+  return /^from \S* \(\[(?:IPv6:)?([^\]]*)\]\)/.exec(received)?.[1] ?? '';
+}

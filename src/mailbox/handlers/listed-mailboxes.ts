@@ -83,6 +83,8 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
   const { lockedMs } = store.recipients.account(mailbox.id);
   const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.recipients.recipients(mailbox.id) ?? {};
   const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
+  // The sender lists can be long, and have their own request.
+  const { senderLists: _, ...settings } = store.settings.of(mailbox.id);
   const importedScheme = importedSchemeOf(mailbox.credential);
   return {
     ...briefly(store, mailbox),
@@ -91,7 +93,7 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
     ...(store.recipients.isLockedByOperator(mailbox.id) && { isLockedByOperator: true }),
     ...typeOf(store, mailbox),
     quota: store.settings.quota(mailbox.id),
-    settings: store.settings.of(mailbox.id),
+    settings,
     forwarding: to === undefined ? null : { to: addressIn(to), keepsCopy, guid: guidIn(to) },
   };
 }

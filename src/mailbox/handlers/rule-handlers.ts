@@ -4,6 +4,7 @@ import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { parseAddress } from '../../mail/address.ts';
+import { senderListsPart } from '../../mail/policy/sender-lists.ts';
 import { shown } from '../../mail/sieve/script-error.ts';
 import { type ScriptSet, scriptCalled, withActive, withoutScript, withScript } from '../../mail/sieve/script-set.ts';
 import {
@@ -29,6 +30,15 @@ export const ruleHandlers: readonly CopyHandler[] = [
   committed(ruleMethods.removeScript, (store, { owner, name }) =>
     store.scripts.change(idOf(store, owner), (scripts) => withoutScript(activated(scripts, name, false), name)),
   ),
+  committed(
+    ruleMethods.senderLists,
+    (store, { address }) => store.settings.of(personAt(store, address).id).senderLists ?? senderListsPart.empty,
+  ),
+  committed(ruleMethods.editSenderLists, async (store, { address, edits }) => {
+    const { id } = personAt(store, address);
+    await store.settings.editSenderLists(id, edits);
+    return store.settings.of(id).senderLists ?? senderListsPart.empty;
+  }),
   committed(ruleMethods.sieveConfig, ({ scripts }) => ({ redirectsOutside: scripts.redirectsOutside(ALL_MAILBOXES) })),
   committed(ruleMethods.setSieveConfig, ({ scripts }, config) => scripts.setRedirectsOutside(config.redirectsOutside)),
 

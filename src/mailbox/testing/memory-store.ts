@@ -42,6 +42,7 @@ export class MemoryStore implements CopyStore {
     erasure: { presenceOf: () => 'none', list: () => [], erase: () => Promise.reject(noFolders()) },
   };
   readonly settings: MailboxSettings = {
+    editSenderLists: () => Promise.reject(new Error('This store keeps no sender lists')),
     of: () => ({}),
     set: async () => undefined,
     limits: () => NO_LIMITS,

@@ -44,6 +44,7 @@ import { Audience, type Share } from './audience.ts';
 import { deliveredWithHeads } from './delivery-facts.ts';
 import { type ForwardingGate, mailboxFor, recipientsOf } from './further-recipients.ts';
 import type { GroupSenders, SenderVerdict } from './group-senders.ts';
+import { ListedSenders } from './listed-senders.ts';
 
 const WHY = {
   MailboxFull: 'the mailbox is full',
@@ -101,17 +102,18 @@ export function planDelivery(
   const { received, names, redirects: hops = 0 } = found;
   const withHeads = state.formatLevel >= deliveredWithHeads.level;
   const { results: checks, spam } = state.formatLevel >= neededLevel.findings ? found : NO_FINDINGS;
-  const isJunk = saysSpam(spam ?? '');
+  const listed = new ListedSenders(state.queries, delivery, found);
   const results = recipients.map((recipient): DeliveryResult => {
     if (served.size > 0 && wasErased(state, recipient, served, acceptedMs)) return { recipient, outcome: 'duplicate' };
     const address = addressIn(recipient);
     const name = names.get(address) ?? address;
+    const isJunk = saysSpam(spam ?? '') || listed.isListedByDomain('blocked', name, address);
     const about = { sender, recipient: name, received, results: checks, spam };
     const fields = withHeads ? printTraceHeader(traceFields(about), bytes) : undefined;
     const sizeBytes = messageBytes + (fields?.length ?? 0);
     return planRecipient(
       state,
-      { recipient, name, fields, sizeBytes, isJunk, hops, fateOf, senders },
+      { recipient, name, fields, sizeBytes, isJunk, listed, hops, fateOf, senders },
       served,
       audience,
     );
@@ -147,6 +149,7 @@ interface Incoming {
   readonly sizeBytes: number;
   /** Junk goes into the Junk folder, if there is one, and is not forwarded. */
   readonly isJunk: boolean;
+  readonly listed: ListedSenders;
   readonly hops: number;
   readonly fateOf: FateOf;
   readonly senders: GroupSenders;
@@ -247,8 +250,9 @@ class SharePlanner {
     const known = this.#shares.get(each.mailbox.id);
     if (known !== undefined) return known;
     const [state, room] = [this.#present, this.#room];
-    const { recipient, name, fields, sizeBytes, isJunk, hops, fateOf } = this.#incoming;
-    const { mailbox, inbox: folder } = isJunk ? withJunkFolder(state, each) : each;
+    const { recipient, name, fields, sizeBytes, isJunk, listed, hops, fateOf } = this.#incoming;
+    const verdict = listed.verdictFor(each.mailbox, name);
+    const { mailbox, inbox: folder } = (verdict?.isBlocked ?? isJunk) ? withJunkFolder(state, each) : each;
     const isNamed = mailbox.id === this.#named?.id;
     const namedAs = isNamed && isOwnName(state, mailbox, name) ? name : undefined;
     const landing = {
@@ -256,13 +260,15 @@ class SharePlanner {
       folder,
       namedAs,
       sizeBytes,
-      isJunk,
+      // Allowed spam is still not redirected: its trace has the spam status, so no hub would send it.
+      isJunk: isJunk || verdict?.isBlocked === true,
       hops,
       room,
       forwarding,
       isKeeper: isKeeper(recipient),
     };
-    const fate = fateOf(landing, { name, head: fields ?? NO_HEAD, isKeeper: landing.isKeeper });
+    const ruled = fateOf(landing, { name, head: fields ?? NO_HEAD, isKeeper: landing.isKeeper });
+    const fate = verdict === undefined ? ruled : { ...ruled, notes: [verdict.note, ...ruled.notes] };
     room.redirects -= fate.redirects.length;
     room.replies -= (fate.reply === undefined ? 0 : 1) + (fate.notifications?.length ?? 0);
     const recorded = recordedAs(state, mailbox, isNamed ? recipient : mailbox.address);

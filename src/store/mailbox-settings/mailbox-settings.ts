@@ -1,4 +1,6 @@
 /** What is set for the mailboxes of a mounted storage group. */
+
+import type { ListEdit } from '../../mail/policy/sender-lists.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Folder } from '../mail-store.ts';
 import type {
@@ -20,6 +22,7 @@ import {
   rightsHeldBy,
   rightsOf,
 } from '../sharing/folder-rights.ts';
+import { planSenderLists } from './plan-sender-lists.ts';
 import { planAnnotations, planLimits } from './plan-settings.ts';
 import { planMailboxSettings } from './setting-rows.ts';
 
@@ -38,6 +41,13 @@ export class StoredSettings implements MailboxSettings {
     return this.#port.change((state) => {
       if (mailboxId !== ALL_MAILBOXES) quotaOf(state, mailboxId); // Problem('MailboxNotFound')
       const facts = planMailboxSettings(state, mailboxId, { ...this.of(mailboxId), ...change });
+      if (facts.length > 0) this.#port.record(facts);
+    });
+  }
+
+  editSenderLists(mailboxId: number, edits: readonly ListEdit[]): Promise<void> {
+    return this.#port.change((state) => {
+      const facts = planSenderLists(state, mailboxId, edits);
       if (facts.length > 0) this.#port.record(facts);
     });
   }

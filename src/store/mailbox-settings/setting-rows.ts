@@ -3,10 +3,13 @@
  * in JSON, as their record does, so a new setting changes neither.
  */
 import type { StatementSync } from 'node:sqlite';
+import { BoundedMap } from '../../base/bounded-map.ts';
+import { type CompiledLists, compileLists } from '../../mail/policy/sender-lists.ts';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import type { FactOf } from '../facts.ts';
-import type { MailStore } from '../mail-store.ts';
+import { CACHED_LIST_ENTRIES } from '../limits.ts';
+import type { Mailbox, MailStore } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 
 /** `wanted`: all of them; one that is null is not set. Nothing where it is so already. */
@@ -24,7 +27,17 @@ function valuesOf(settings: object): FactOf<'SettingsSet'>['values'] {
   return set.map(([name, value]) => ({ name, json: JSON.stringify(value) })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
+interface CachedLists {
+  readonly guid: string;
+  readonly lists: CompiledLists | undefined;
+  readonly entries: number;
+}
+
 export class SettingRows {
+  /** By mailbox, also for those without lists: every delivery asks. */
+  readonly #lists = new BoundedMap<number, CachedLists>(CACHED_LIST_ENTRIES, {
+    weightOf: ({ entries }) => entries + 1,
+  });
   readonly #database: Database;
   readonly #ofMailbox: () => StatementSync;
   readonly #next: () => StatementSync;
@@ -60,8 +73,18 @@ export class SettingRows {
     return (this.#next().get(afterId, JSON.stringify(names))?.[0] as number | null) ?? undefined;
   }
 
+  senderLists({ id, guid }: Mailbox): CompiledLists | undefined {
+    const cached = this.#lists.get(id);
+    if (cached?.guid === guid) return cached.lists;
+    const stored = this.of(id).senderLists;
+    const lists = stored && compileLists(stored);
+    this.#lists.set(id, { guid, lists, entries: stored ? stored.blocked.length + stored.allowed.length : 0 });
+    return lists;
+  }
+
   /** For apply.ts, the only writer. */
   set({ mailboxId, values }: FactOf<'SettingsSet'>): void {
+    this.#lists.delete(mailboxId);
     this.#forget().run(mailboxId);
     for (const { name, json } of values) this.#insert().run(mailboxId, name, json);
   }

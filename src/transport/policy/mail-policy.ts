@@ -29,12 +29,16 @@ export class MailPolicy {
     }
   }
 
+  get isEmpty(): boolean {
+    return this.#parts.size === 0;
+  }
+
   /**
    * The part of the organisation, or of a canonical `domain`. Undefined if it is not set. The result is cached by the
    * identity of `compile`, so pass the same function each time.
    */
   compiled<T, C>(part: PolicyPart<T>, compile: (value: T) => C, domain?: string): C | undefined {
-    if (this.#parts.size === 0) return undefined;
+    if (this.isEmpty) return undefined;
     const held = this.#parts.get(policySettingName(part.name, domain, this.#domainIds()));
     if (held === undefined) return undefined;
     if (!held.compiled.has(compile)) held.compiled.set(compile, compile(JSON.parse(held.json) as T));

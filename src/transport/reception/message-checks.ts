@@ -1,14 +1,21 @@
 /**
  * The steps between the end of DATA and acceptance.ts: the checks of sender, authors and loops, sender authentication,
- * the spam filter, the header changes of a submission, and the trace.
+ * the sender lists, the spam filter, the header changes of a submission, and the trace.
  */
 import type { SMTPServerSession } from 'smtp-server';
 import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { authorsOf } from '../../mail/transit/authors.ts';
+import { FIRST_LEVEL, neededLevel } from '../../base/format-levels.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import { compileDevices, receiveConnectorsPart } from '../../mail/policy/receive-connectors.ts';
+import { authorsOf, fromAddressesOf } from '../../mail/transit/authors.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
+import { saysSpam } from '../../mail/transit/spam-status.ts';
 import { asSubmitted } from '../../mail/transit/submitted-message.ts';
 import type { ReceptionLimits } from '../limits.ts';
+import { type MailPolicy, noPolicy } from '../policy/mail-policy.ts';
+import { type Filtered, SenderFilter } from '../policy/sender-filter.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Verdict } from './acceptance.ts';
 import { wasDeliveredToAll } from './delivery-loop.ts';
@@ -26,6 +33,8 @@ export interface CheckOptions extends ReceptionPorts {
   readonly hostName: string;
   readonly limits: ReceptionLimits;
   readonly clock: Clock;
+  /** The cluster's format level. Default: 1. */
+  readonly formatLevel?: (() => number) | undefined;
 }
 
 const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
@@ -36,31 +45,57 @@ export function isOwnLmtp(options: CheckOptions, { remoteAddress }: SMTPServerSe
   return client !== undefined && (client.isNear || client.isInternal);
 }
 
+/** Whether a receive connector lets the client relay. An internal server never may: it brings mail from anyone. */
+export function deviceStatus(
+  options: CheckOptions,
+  session: SMTPServerSession,
+  policy: MailPolicy,
+): 'none' | 'foreign-sender' | 'device' {
+  const devices = options.kind === 'smtp' ? policy.compiled(receiveConnectorsPart, compileDevices) : undefined;
+  if (devices?.find(session.remoteAddress) === undefined) return 'none';
+  const { isInternal, isNeighbour } = options.clientAt(session.remoteAddress);
+  if (isInternal && !isNeighbour) return 'none';
+  return isInDomains(options.acceptedDomains.map(canonicalDomain), senderOf(session)) ? 'device' : 'foreign-sender';
+}
+
+/** Devices are exempt, so that an organisation can block its own domain for mail from outside. */
+export function senderFilterOf(
+  options: CheckOptions,
+  session: SMTPServerSession,
+  policy: MailPolicy,
+  recipients: SessionState['recipients'],
+): SenderFilter {
+  const applied = deviceStatus(options, session, policy) === 'device' ? noPolicy : policy;
+  const login = loginOf(session)?.address;
+  return new SenderFilter(
+    { policy: applied, sender: senderOf(session), client: session.remoteAddress, login },
+    recipients,
+  );
+}
+
+type Outcome = { verdict: Verdict } & Partial<Reception>;
+
 /** The verdict has one reply for each recipient after group expansion. The other fields are for message tracking. */
 export async function checkAndAccept(
   options: CheckOptions,
   session: SMTPServerSession,
-  { recipients, rcpts, hasLostAccount, outcome, policy }: SessionState,
+  state: SessionState,
   message: WholeMessage,
-): Promise<{ verdict: Verdict } & Partial<Reception>> {
-  const toAll = (reply: Reply): Verdict => ({ kind: 'answer', replies: recipients.map(() => reply) });
-  const names = recipients.map(({ name }) => name);
+): Promise<Outcome> {
+  const { rcpts, hasLostAccount, outcome, policy } = state;
+  const [login, sender] = [loginOf(session), senderOf(session)];
   // The sender is checked again, because a client can wait for minutes between MAIL and the end of its message.
-  const refusal = hasLostAccount
-    ? replies.accountChanged
-    : await refusalOfSender(options, loginOf(session), outcome, senderOf(session));
-  if (refusal !== undefined) return { verdict: toAll(refusal) };
-  const login = loginOf(session);
-  const authorship = refusalOfHeader(options, session, message, names) ?? (await originOf(options, session, message));
-  if ('code' in authorship) return { verdict: toAll(authorship) };
+  const refusal = hasLostAccount ? replies.accountChanged : await refusalOfSender(options, login, outcome, sender);
+  if (refusal !== undefined) return replyToAll(state, refusal);
+  const names = state.recipients.map(({ name }) => name);
+  const isDevice = deviceStatus(options, session, policy) === 'device';
+  const authorship =
+    refusalOfHeader(options, session, message, names) ?? (await originOf(options, session, message, isDevice));
+  if ('code' in authorship) return replyToAll(state, authorship);
   const { origin, needsSender = false } = authorship;
-  const sender = senderOf(session);
-  const [{ bytes, results }, judged] = isOwnLmtp(options, session)
-    ? [{ bytes: message.bytes, results: undefined }, NOT_JUDGED]
-    : await authenticateAndFilter(options, session, message, names);
-  if (judged.kind === 'stopped')
-    return { verdict: toAll(judged.reply), results, spam: 'stopped by the filter', isDiscarded: true };
-  const spam = judged.kind === 'judged' ? judged.status : undefined;
+  const filtered = await filterMessage(options, session, state, message, isDevice);
+  if ('verdict' in filtered) return filtered;
+  const { bytes, results, spam, recipients, lists } = filtered;
   const content = login === undefined ? { bytes } : await submitted(options.clock, session, bytes, login, needsSender);
   const acceptedMs = options.clock.wallMs();
   const trace = traceOf(session, {
@@ -72,15 +107,14 @@ export async function checkAndAccept(
     mailboxes: recipients.map(({ name, address }) => [name, address] as const),
     results,
     spam,
+    lists: lists && (options.formatLevel?.() ?? FIRST_LEVEL) >= neededLevel.senderLists ? lists : undefined,
   });
   // In LMTP too, one reply covers all members of a group.
   const hasOneReply = options.kind !== 'lmtp' || recipients.length > rcpts.length;
-  const quarantine = judged.kind === 'judged' ? judged.quarantine : undefined;
-  const marked = quarantine === undefined ? recipients : recipients.map((each) => ({ ...each, quarantine }));
   const incoming = {
     login,
     sender,
-    recipients: marked,
+    recipients,
     rest: message.rest,
     hasOneReply,
     trace,
@@ -89,6 +123,46 @@ export async function checkAndAccept(
     ...content,
   };
   return { verdict: await options.accept(incoming), bytes: content.bytes, trace, acceptedMs, results, spam };
+}
+
+function replyToAll({ recipients }: SessionState, reply: Reply): Outcome {
+  return { verdict: { kind: 'answer', replies: recipients.map(() => reply) } };
+}
+
+/** Applies the block lists, sender authentication, the spam filter, DMARC and the allow lists, in this order. */
+async function filterMessage(
+  options: CheckOptions,
+  session: SMTPServerSession,
+  state: SessionState,
+  message: WholeMessage,
+  isDevice: boolean,
+): Promise<Outcome | (Filtered & CheckedMessage)> {
+  const yieldTurn = () => sleep(options.clock, 0);
+  const readAuthors = () => runInTurns(fromAddressesOf(message.bytes), yieldTurn);
+  const filter = senderFilterOf(options, session, state.policy, state.recipients);
+  const known = filter.hasLists ? await readAuthors() : undefined;
+  const refusals = filter.refusals(known);
+  if (refusals !== undefined) return { verdict: { kind: 'answer', replies: refusals } };
+  const [{ bytes, results, author: check }, judged] = await authenticateAndJudge(
+    options,
+    session,
+    message,
+    state,
+    isDevice,
+  );
+  // No allow list overrides this: a filter that rejects may have stopped before its virus scan.
+  if (judged.kind === 'stopped')
+    return { ...replyToAll(state, judged.reply), results, spam: 'stopped by the filter', isDiscarded: true };
+  const { status: spam, subject, quarantine } = judged.kind === 'judged' ? judged : {};
+  const isSpam = saysSpam(spam ?? '');
+  // Spam never leaves and causes no bounce, so the device must learn of it now.
+  if (isDevice && isSpam && state.recipients.some(({ isOutgoing }) => isOutgoing))
+    return { ...replyToAll(state, replies.spam.notForwarded), results, spam };
+  const authors = known ?? (isSpam ? await readAuthors() : []);
+  const decided = filter.decide({ authors, check, honorsDmarc: options.honorsDmarc?.() === true, spam, quarantine });
+  if ('code' in decided) return { ...replyToAll(state, decided), results, spam };
+  const isTagged = subject !== undefined && saysSpam(decided.spam ?? '');
+  return { ...decided, results, bytes: isTagged ? await runInTurns(withSubject(bytes, subject), yieldTurn) : bytes };
 }
 
 function refusalOfHeader(options: CheckOptions, session: SMTPServerSession, message: WholeMessage, names: string[]) {
@@ -104,33 +178,34 @@ async function originOf(
   options: CheckOptions,
   session: SMTPServerSession,
   { bytes }: WholeMessage,
+  isDevice: boolean,
 ): Promise<Authorship | Reply> {
   const login = loginOf(session);
   if (login === undefined)
-    return { origin: options.clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside' };
+    return { origin: isDevice || options.clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside' };
   return originOfSubmitted(await runInTurns(authorsOf(bytes), () => sleep(options.clock, 0)), options, login);
 }
 
-/** Submitted mail bypasses the spam filter, and mail from internal servers bypasses sender authentication. */
-async function authenticateAndFilter(
+/** Submitted mail bypasses the spam filter, and mail from internal servers and devices bypasses sender authentication. */
+async function authenticateAndJudge(
   options: CheckOptions,
   session: SMTPServerSession,
   { bytes, rest }: WholeMessage,
-  names: readonly string[],
+  { recipients }: SessionState,
+  isDevice: boolean,
 ): Promise<[CheckedMessage, SpamVerdict]> {
-  const { checks, spamFilter, clock } = options;
+  if (isOwnLmtp(options, session)) return [{ bytes, results: undefined }, NOT_JUDGED];
+  const { checks, spamFilter } = options;
+  const names = recipients.map(({ name }) => name);
   const isSubmitted = options.kind === 'submission';
   const client = { clientAddress: session.remoteAddress, clientName: String(session.hostNameAppearsAs) };
   const message = { bytes, rest, sender: senderOf(session), ...client, isSubmitted };
   const connection = { id: session.id, tls: session.tlsOptions || undefined };
-  const isChecked = isSubmitted || !options.clientAt(message.clientAddress).isInternal;
-  const [checked, verdict] = await Promise.all([
+  const isChecked = isSubmitted || !(isDevice || options.clientAt(message.clientAddress).isInternal);
+  return await Promise.all([
     (isChecked ? checks?.check(message) : undefined) ?? { ...message, results: undefined },
     spamFilter !== undefined && !isSubmitted ? spamFilter.judge(message, [...new Set(names)], connection) : NOT_JUDGED,
   ]);
-  if (verdict.kind !== 'judged' || verdict.subject === undefined) return [checked, verdict];
-  const rewritten = await runInTurns(withSubject(checked.bytes, verdict.subject), () => sleep(clock, 0));
-  return [{ ...checked, bytes: rewritten }, verdict];
 }
 
 function submitted(clock: Clock, session: SMTPServerSession, message: Buffer, login: Login, needsSender: boolean) {

@@ -54,6 +54,8 @@ export class MessageReader implements SlowMessage {
    * full collection. If they held messages, it would need several of those a second.
    */
   #result: PromiseWithResolvers<ReadMessage> | undefined;
+  /** Read once: a limit that rises after bytes were dropped must not let the rest pass as a message. */
+  readonly #maxBytes: number;
   readonly #received: ReceivedBytes;
   #heldBytes = 0;
   /** Releases the memory budget that a spooled message holds during its delivery. */
@@ -65,6 +67,7 @@ export class MessageReader implements SlowMessage {
 
   constructor(options: MessageReaderOptions) {
     this.#options = options;
+    this.#maxBytes = options.limits.maxMessageBytes;
     this.#received = new ReceivedBytes(options.openFile);
   }
 
@@ -82,7 +85,7 @@ export class MessageReader implements SlowMessage {
     const { limits } = this.#options;
     this.#onChunk(chunk);
     this.#storing = this.#isToBeStored() ? this.#store() : undefined;
-    if (this.#scanner.sizeBytes > limits.maxMessageBytes + limits.maxExcessBytes) this.#end({ kind: 'endless' });
+    if (this.#scanner.sizeBytes > this.#maxBytes + limits.maxExcessBytes) this.#end({ kind: 'endless' });
     return this.#storing;
   }
 
@@ -166,7 +169,7 @@ export class MessageReader implements SlowMessage {
   }
 
   #isTooLarge(): boolean {
-    return this.#scanner.sizeBytes > this.#options.limits.maxMessageBytes;
+    return this.#scanner.sizeBytes > this.#maxBytes;
   }
 
   #whole(): ReadMessage | Promise<ReadMessage> {

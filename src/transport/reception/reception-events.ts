@@ -43,7 +43,7 @@ export function trackReception(
 
 function outcomeOf(recipient: string, reply: Reply | undefined, isDiscarded: boolean): RecipientOutcome {
   if (reply === undefined) return { recipient, kind: 'DEFER', detail: 'closed without a reply: the client will retry' };
-  const detail = `${reply.code} ${reply.text}`;
+  const detail = `${reply.code} ${reply.text}${reply.reason === undefined ? '' : ` (${reply.reason})`}`;
   if (reply.code !== 250) return { recipient, kind: reply.code < 500 ? 'DEFER' : 'REJECT', detail };
   if (isDiscarded) return { recipient, kind: 'REJECT', detail: `discarded after ${detail}` };
   return { recipient, kind: 'RECEIVE', detail };

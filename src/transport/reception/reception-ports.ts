@@ -17,6 +17,10 @@ export interface ReceptionPorts {
   resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientLookup>;
   /** Whether users of this storage group may send to this external address. */
   outboundRoute(recipient: string, storageGroup: string): Promise<OutboundRoute>;
+  /** Routes a device's mail for an external address through any storage group. */
+  relayRoute(recipient: string): Promise<AcceptedRecipient | Exclude<OutboundRoute, 'open'>>;
+  /** Absent: DMARC policies are not enforced. */
+  readonly honorsDmarc?: () => boolean;
   /** For an address that is none of the user's own. */
   maySendAs(sender: string, login: Login): Promise<'allowed' | keyof typeof replies.sendAs>;
   /** Resolves the SRS return address of forwarded mail to the original sender. Undefined for other addresses. */

@@ -1,4 +1,6 @@
 /** The port for sender authentication (SPF, DKIM, DMARC) of incoming mail. */
+
+import type { AuthorCheck } from '../policy/sender-filter.ts';
 import type { HeldMessage } from './received-bytes.ts';
 
 export interface ReceivedMessage extends HeldMessage {
@@ -16,6 +18,8 @@ export interface CheckedMessage {
   readonly bytes: Buffer;
   /** The value of the field Authentication-Results; undefined when nothing was looked for. */
   readonly results: string | undefined;
+  /** Absent if the checks did not run, or did not finish. */
+  readonly author?: AuthorCheck | undefined;
 }
 
 export interface SenderChecks {

@@ -1,6 +1,7 @@
 /** The state of a client session: what the library's session object holds, and what the listener adds. */
 import type { SMTPServerSession } from 'smtp-server';
 import type { MailPolicy } from '../policy/mail-policy.ts';
+import type { Reply } from '../replies.ts';
 import type { AcceptedRecipient } from './acceptance.ts';
 import type { Login, LoginOutcome } from './reception-ports.ts';
 
@@ -18,6 +19,8 @@ export interface SessionState {
   failedLogins: number;
   /** As of MAIL FROM, so that one version applies to the whole transaction. */
   policy: MailPolicy;
+  /** The refusal of the last RCPT. The library passes on only its code and text, and tracking needs its reason. */
+  refusal?: Reply;
   outcome?: LoginOutcome;
   /** The connection is closing; a client that goes on sending gets nothing through. */
   hasLostAccount?: true;

@@ -25,7 +25,7 @@ import type { ReceptionLimits } from '../limits.ts';
 import { noPolicy } from '../policy/mail-policy.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { AcceptedRecipient, Verdict } from './acceptance.ts';
-import { type CheckOptions, checkAndAccept, isOwnLmtp } from './message-checks.ts';
+import { type CheckOptions, checkAndAccept, deviceStatus, isOwnLmtp, senderFilterOf } from './message-checks.ts';
 import type { WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reception, trackReception } from './reception-events.ts';
@@ -45,8 +45,6 @@ export interface SmtpListenerOptions extends CheckOptions {
   readonly implicitTls: boolean;
   /** The name in the greeting. Default: `hostName`. */
   readonly greetsAs?: (() => string) | undefined;
-  /** The cluster's format level. Default: 1. */
-  readonly formatLevel?: (() => number) | undefined;
   readonly track?: Track | undefined;
   readonly certificate: ServerCertificate;
   /** Allows passwords without TLS, which is only sensible over loopback. */
@@ -87,6 +85,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const authMethods = (): string[] =>
       options.login.scram?.isOffered() === true ? [...LOGIN_METHODS, SCRAM] : LOGIN_METHODS;
     Object.defineProperty(this.options, 'authMethods', { get: authMethods });
+    Object.defineProperty(this.options, 'size', { get: () => options.limits.maxMessageBytes });
     if (options.greetsAs !== undefined) Object.defineProperty(this.options, 'name', { get: options.greetsAs });
     this.limits = options.limits;
     this.memory = options.memory;
@@ -230,22 +229,29 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   }
 
   override onRcptTo(recipient: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {
-    const { recipients, rcpts } = this.#stateOf(session);
+    const state = this.#stateOf(session);
+    const { recipients, rcpts } = state;
     if (rcpts.length >= this.limits.maxRecipients) return callback(errorOf(replies.tooManyRecipients));
     this.#resolve(recipient.address, session).then(
       (response) => {
         if ('code' in response) return callback(errorOf(response));
         if (recipients.length + response.length > maxRecipientsAt(this.#ports.formatLevel?.() ?? 1))
           return callback(errorOf(replies.tooManyRecipients));
+        const named = response.map((each) => ({ name: recipient.address, ...each }));
+        const [refusal] = senderFilterOf(this.#ports, session, state.policy, named).refusals() ?? [];
+        if (refusal !== undefined) {
+          state.refusal = refusal;
+          return callback(errorOf(refusal));
+        }
         rcpts.push(recipients.length);
-        recipients.push(...response.map((each) => ({ name: recipient.address, ...each })));
+        recipients.push(...named);
         callback();
       },
       (error: unknown) => this.#fail(error, callback),
     );
   }
 
-  /** Returns a reply if the recipient is refused. Only logged-in clients may send to other domains. */
+  /** Returns a reply if the recipient is refused. Only logged-in clients and listed devices may send to other domains. */
   async #resolve(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
     const back = await this.#ports.returnRoute(recipient);
     if (typeof back === 'string') return replies.outboundRoute[back];
@@ -256,9 +262,17 @@ export class SmtpListener extends SMTPServer implements SessionHost {
       const { outcome: _known, others = [], ...first } = response;
       return [first, ...others];
     }
-    if (response.outcome !== 'not-local' || storageGroup === undefined) return replies.recipient[response.outcome];
+    if (response.outcome !== 'not-local') return replies.recipient[response.outcome];
+    if (storageGroup === undefined) return await this.#relay(recipient, session);
     const way = await this.#ports.outboundRoute(recipient, storageGroup);
     return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.outboundRoute[way];
+  }
+
+  async #relay(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
+    const status = deviceStatus(this.#ports, session, this.#stateOf(session).policy);
+    if (status !== 'device') return status === 'none' ? replies.recipient['not-local'] : replies.foreignDeviceSender;
+    const route = await this.#ports.relayRoute(recipient);
+    return typeof route === 'string' ? replies.outboundRoute[route] : [route];
   }
 
   acceptedRecipients(session: SMTPServerSession): number {
@@ -268,7 +282,8 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   onRefused(session: SMTPServerSession, reply: Reply, { sender, recipient }: RefusedCommand = {}): void {
     const recipients = recipient === undefined ? this.#namesOf(session) : [recipient];
     const reception = this.#receptionOf(session, sender === undefined ? {} : { sender });
-    const replied = recipients.map(() => reply);
+    const refusal = this.#states.get(session)?.refusal;
+    const replied = recipients.map(() => (refusal?.text === reply.text ? refusal : reply));
     trackReception(this.#ports.track ?? noTracking, reception, recipients, replied);
   }
 
@@ -332,7 +347,6 @@ function libraryOptions(options: SmtpListenerOptions): SMTPServerOptions {
     secure: options.implicitTls,
     key: options.certificate.key,
     cert: options.certificate.certificate,
-    size: limits.maxMessageBytes,
     hideENHANCEDSTATUSCODES: false,
     heloResponse: '%s',
     disabledCommands: kind === 'submission' ? NEVER : [...NEVER, 'AUTH'],

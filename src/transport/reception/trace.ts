@@ -7,7 +7,7 @@
 
 import type { SMTPServerSession } from 'smtp-server';
 import { formatMessageDate } from '../../mail/internal-date.ts';
-import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { encodeTrace, type ListFindings } from '../../mail/transit/delivery-trace.ts';
 import type { Origin } from '../../mail/transit/origin.ts';
 
 export interface TraceFacts {
@@ -23,6 +23,7 @@ export interface TraceFacts {
   /** The results of sender authentication, if it ran. */
   readonly results?: string | undefined;
   readonly spam?: string | undefined;
+  readonly lists?: ListFindings | undefined;
 }
 
 /** RFC 5321 4.5.3.1.2. Whatever a client calls itself stays one word that ends nothing. */
@@ -34,8 +35,8 @@ const NOT_IN_COMMENTS = /[()\\]/g;
 export function traceOf(session: SMTPServerSession, facts: TraceFacts): string {
   // If several names lead to one mailbox, the first counts.
   const names = new Map([...facts.mailboxes].reverse().map(([name, mailbox]) => [mailbox, name] as const));
-  const { origin, results, spam, submitter } = facts;
-  return encodeTrace({ received: receivedBy(session, facts), origin, names, results, spam, submitter });
+  const { origin, results, spam, lists, submitter } = facts;
+  return encodeTrace({ received: receivedBy(session, facts), origin, names, results, spam, lists, submitter });
 }
 
 function receivedBy(session: SMTPServerSession, { login, hostName, wallMs }: TraceFacts): string {

@@ -64,6 +64,7 @@ export class ReceptionStory {
         return resolve(recipient);
       },
       outboundRoute: async (recipient) => (recipient.endsWith('@outside.test') ? 'open' : 'closed'),
+      relayRoute: async () => 'closed',
       maySendAs: async (sender) => (sender.startsWith('sales@') ? 'allowed' : 'denied'),
       returnRoute: async (recipient) =>
         recipient.startsWith('SRS0=') ? { ...KNOWN, address: 'bo@outside.test', isOutgoing: true } : undefined,

@@ -8,6 +8,7 @@ import type { AdminContext } from '../../context.ts';
 import { changeKey, listKeys } from '../../mailflow/dkim-keys.ts';
 import { setDomainType } from '../../mailflow/relay-domains.ts';
 import { storageGroupsOf } from '../../objects.ts';
+import { removeDomainPolicy } from '../../policy/stored-policy.ts';
 import { groupsIn } from '../../recipients/groups.ts';
 import { addressesOf, mailboxNamesIn } from '../../recipients/mailboxes.ts';
 import {
@@ -26,7 +27,7 @@ export const removeAcceptedDomain = declareCommand({
   name: 'Remove-AcceptedDomain',
   synopsis: 'Stops accepting mail for a domain.',
   description:
-    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it, and no administrator may be bound to it. Its limits and DKIM keys are removed. The default domain cannot be removed. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable.',
+    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it, and no administrator may be bound to it. Its limits, mail policy and DKIM keys are removed. The default domain cannot be removed. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable.',
   parameters: () => z.strictObject({ Identity: acceptedDomain }),
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
@@ -40,6 +41,7 @@ export const removeAcceptedDomain = declareCommand({
       // First, so that an interrupted command leaves nothing to the domain's next owner.
       await setDomainType(context, domain, 'Authoritative');
       await removeKeys(context, canonicalDomain(domain));
+      await removeDomainPolicy(context, canonicalDomain(domain));
     }
     // Another host may still have it: an earlier command may have been interrupted.
     await changeDomains(context, described, { what: 'remove', domain: domain ?? wanted });

@@ -84,6 +84,9 @@ export const setTransportConfig = declareCommand({
         `Warning: ${printSize(maxDumpsterBytes)} is less than 1.5 times the largest message: one of ${printSize(LARGEST_MESSAGE_BYTES)} pushes the others out. ${printSize(ADVISED_BYTES)} is enough`,
       );
     }
+    const { honorsDmarc, checksSenders } = { ...before.transport, ...hub };
+    if (honorsDmarc === true && checksSenders === false)
+      context.reportProgress('Warning: -HonorDmarcPolicy has no effect until -CheckSenders is turned on');
     await context.changeRegister((document) => {
       const { transport = {} } = document;
       return setTransport(document, {

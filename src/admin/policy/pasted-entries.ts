@@ -1,0 +1,91 @@
+/**
+ * Reads entries of sender lists from text that was typed, pasted from a spreadsheet or saved as CSV. A table may have
+ * headings and other columns. If it is unclear which cells are meant, nothing is read: a wrong entry blocks good mail.
+ */
+import { Problem } from '../../base/problem.ts';
+import { parseEntry } from '../../mail/policy/sender-lists.ts';
+import { adminLimits } from '../limits.ts';
+import { type CsvRow, csvRows } from '../recipients/csv/csv-rows.ts';
+import { plainAddress } from '../text-forms.ts';
+
+export interface PastedEntries {
+  readonly entries: readonly string[];
+  /** The numbers of the lines that have text but no entry, such as headings. */
+  readonly skippedLines: readonly number[];
+}
+
+const DELIMITERS = ['\t', ';', ',', '|'];
+/** Web pages and word processors add these. */
+const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g;
+const COMMENT_LINE = /^(#(?!\S*@)|sep=).*/gm;
+const NAME_AND_ADDRESS = /^[^<>@]*<([^<>]+)>$/;
+const QUOTES = /^(?:="|['"‘“„])|['"’”“]$/g;
+const LIKE_AN_ENTRY = /@|\.\p{L}{2}|\d\.\d{1,3}\.\d{1,3}\.|::/u;
+
+/** Problem('ListInvalid') */
+export function readPastedEntries(given: string): PastedEntries {
+  if (given.length > adminLimits.pastedListCharacters) throw invalid('it is too long. Split it into several lists');
+  const text = given.replace(INVISIBLE, '').replace(COMMENT_LINE, '');
+  const delimiter = delimiterOf(text);
+  const rows = csvRows(text, delimiter).map((row) => ({ ...row, entries: row.cells.map(entriesIn) }));
+  const isPlainList = delimiter !== '\t' && rows.every(({ entries }) => !entries.includes(undefined));
+  if (isPlainList || (rows.length === 1 && delimiter !== '\t'))
+    return {
+      entries: rows.flatMap((row) => row.entries.flatMap((each, at) => each ?? notAnEntry(row, at))),
+      skippedLines: [],
+    };
+  const column = columnOfEntries(rows);
+  const start = rows.findIndex(({ cells, entries }) => entries[column]?.length || isMistyped(cells[column]));
+  const isSkipped = ({ cells }: CsvRow, index: number): boolean => index < start || !cells[column]?.trim();
+  return {
+    entries: rows.flatMap((row, index) =>
+      isSkipped(row, index) ? [] : (row.entries[column] ?? notAnEntry(row, column)),
+    ),
+    skippedLines: rows.filter(isSkipped).map(({ line }) => line),
+  };
+}
+
+/** The one that occurs in the most lines. */
+function delimiterOf(text: string): string {
+  const lines = text.split(/[\r\n]+/);
+  const counts = DELIMITERS.map((delimiter) => lines.filter((line) => line.includes(delimiter)).length);
+  return counts.some(Boolean) ? (DELIMITERS[counts.indexOf(Math.max(...counts))] ?? ',') : ',';
+}
+
+/** Undefined if the cell has anything else. */
+function entriesIn(cell: string): readonly string[] | undefined {
+  const text = NAME_AND_ADDRESS.exec(cell.trim())?.[1] ?? cell.replace(/(?<=\d) [-–] (?=\d)/g, '-');
+  const words = text.split(/[\s,;]+/).filter(Boolean);
+  const entries = words.map((word) => parseEntry(plainAddress(word.replace(QUOTES, ''))));
+  return entries.every((entry) => entry !== undefined) ? entries : undefined;
+}
+
+/** Tells an invalid entry from a heading. */
+function isMistyped(cell = ''): boolean {
+  return cell.includes('@') || (LIKE_AN_ENTRY.test(cell) && !cell.includes(' '));
+}
+
+function columnOfEntries(rows: readonly (CsvRow & { entries: readonly (readonly string[] | undefined)[] })[]): number {
+  let found: number | undefined;
+  for (const { line, entries } of rows) {
+    for (const [column, each] of entries.entries()) {
+      if (!each?.length || column === found) continue;
+      if (found !== undefined)
+        throw invalid(
+          `columns ${found + 1} and ${column + 1} both have addresses or domains (line ${line}). Give one column, with one entry in each line`,
+        );
+      found = column;
+    }
+  }
+  return found ?? 0;
+}
+
+function notAnEntry({ line, cells }: CsvRow, column: number): never {
+  const shown = JSON.stringify((cells[column] ?? '').slice(0, 80));
+  const forms = 'anna@example.org, example.org, *.example.org, 192.0.2.7 or 192.0.2.0/24';
+  throw invalid(`${shown} in line ${line} is not an address, domain or IP range. Remove it, or write it like ${forms}`);
+}
+
+function invalid(state: string): Problem {
+  return new Problem('ListInvalid', `Cannot read the list: ${state}.`);
+}

@@ -1,0 +1,29 @@
+/** Derives from mailauth's results whether the From domain is genuine, and what its DMARC policy asks for if not. */
+import type { AuthenticateResult } from 'mailauth';
+import { isRelatedDomain } from '../../mail/domains.ts';
+import type { AuthorCheck } from '../../transport/policy/sender-filter.ts';
+
+/** Otherwise a forger would escape DMARC with a second From domain or an oversized header. */
+export const UNCHECKABLE: AuthorCheck = { domain: '', isVerified: false, dmarcAction: 'quarantine' };
+
+/** A domain that applies its policy to a sample is still testing it. The rest gets the next weaker one (RFC 7489 6.6.4). */
+const SAMPLED = /;\s*pct\s*=\s*\d{1,2}\s*(;|$)/i;
+
+export function authorCheckOf({ dmarc, spf, dkim }: AuthenticateResult): AuthorCheck {
+  if (!dmarc) return UNCHECKABLE;
+  const domain = String(dmarc.status.header?.['from'] ?? '');
+  const { result } = dmarc.status;
+  if (result === 'fail') return { domain, isVerified: false, dmarcAction: actionOf(dmarc.policy, dmarc.rr) };
+  if (result !== 'none') return { domain, isVerified: result === 'pass' };
+  // Without a DMARC record, relaxed alignment applies.
+  const hasSpf = spf !== false && spf.status.result === 'pass' && isRelatedDomain([domain], spf.domain);
+  return {
+    domain,
+    isVerified: hasSpf || dkim.results.some(({ status }) => status.result === 'pass' && status.aligned),
+  };
+}
+
+function actionOf(policy: string | undefined, record = ''): AuthorCheck['dmarcAction'] {
+  if (SAMPLED.test(record)) return policy === 'reject' ? 'quarantine' : undefined;
+  return policy === 'reject' || policy === 'quarantine' ? policy : undefined;
+}

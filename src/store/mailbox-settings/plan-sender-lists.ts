@@ -1,0 +1,22 @@
+/** Plans a change of a user's sender lists. They are one of the mailbox's settings, so they move with it. */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { MAX_USER_LIST_ENTRIES } from '../../mail/limits.ts';
+import { editLists, type ListEdit, senderListsPart } from '../../mail/policy/sender-lists.ts';
+import type { Fact } from '../facts.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
+import { quotaOf } from '../messages/quota.ts';
+import { planMailboxSettings } from './setting-rows.ts';
+
+export function planSenderLists(state: PlanContext, mailboxId: number, edits: readonly ListEdit[]): readonly Fact[] {
+  if (state.formatLevel < neededLevel.senderLists)
+    throw new Problem(
+      'FormatLevelTooLow',
+      'Cannot change the sender lists: the upgrade of the cluster is not complete. An administrator must run Set-ClusterVersion.',
+    );
+  quotaOf(state, mailboxId); // Problem('MailboxNotFound')
+  const settings = state.queries.settings.of(mailboxId);
+  const lists = editLists(settings.senderLists ?? senderListsPart.empty, edits, MAX_USER_LIST_ENTRIES);
+  const isEmpty = lists.blocked.length + lists.allowed.length === 0;
+  return planMailboxSettings(state, mailboxId, { ...settings, senderLists: isEmpty ? null : lists });
+}
