@@ -3,7 +3,10 @@ import { DAY_MS, GIB, HOUR_MS, KIB, MIB } from '../base/units.ts';
 export const adminLimits = {
   /** How often a command tries to change a part of the mail policy that other commands are changing too. */
   policyAttempts: 10,
+  /** A pasted sender list. Empty cells count as words. */
   pastedListCharacters: 2_000_000,
+  pastedListWords: 100_000,
+  pastedWordsPerTurn: 500,
   receiveConnectors: 100,
   /** An unreadable storage group turns from pending to failed after this time, or after so many failover timeouts. */
   pendingMs: 15_000,

@@ -7,11 +7,18 @@ import { parseEntry } from '../../mail/policy/sender-lists.ts';
 import { adminLimits } from '../limits.ts';
 import { type CsvRow, csvRows } from '../recipients/csv/csv-rows.ts';
 import { plainAddress } from '../text-forms.ts';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { runInTurns, type Steps } from '../../base/async/turns.ts';
 
-export interface PastedEntries {
+interface PastedEntries {
   readonly entries: readonly string[];
   /** The numbers of the lines that have text but no entry, such as headings. */
   readonly skippedLines: readonly number[];
+}
+
+interface ParsedRow extends CsvRow {
+  /** For each cell. Undefined if it has other text. */
+  readonly entries: readonly (readonly string[] | undefined)[];
 }
 
 const DELIMITERS = ['\t', ';', ',', '|'];
@@ -23,19 +30,19 @@ const QUOTES = /^(?:="|['"‘“„])|['"’”“]$/g;
 const LIKE_AN_ENTRY = /@|\.\p{L}{2}|\d\.\d{1,3}\.\d{1,3}\.|::/u;
 
 /** Problem('ListInvalid') */
-export function readPastedEntries(given: string): PastedEntries {
-  if (given.length > adminLimits.pastedListCharacters) throw invalid('it is too long. Split it into several lists');
+export async function readPastedEntries(given: string): Promise<PastedEntries> {
+  if (isTooLong(given)) throw invalid('it is too long. Split it into several lists');
   const text = given.replace(INVISIBLE, '').replace(COMMENT_LINE, '');
   const delimiter = delimiterOf(text);
-  const rows = csvRows(text, delimiter).map((row) => ({ ...row, entries: row.cells.map(entriesIn) }));
-  const isPlainList = delimiter !== '\t' && rows.every(({ entries }) => !entries.includes(undefined));
-  if (isPlainList || (rows.length === 1 && delimiter !== '\t'))
+  const rows = await runInTurns(parseRows(csvRows(text, delimiter)), nextTurn);
+  if (rows.length === 1 && delimiter !== '\t')
     return {
       entries: rows.flatMap((row) => row.entries.flatMap((each, at) => each ?? notAnEntry(row, at))),
       skippedLines: [],
     };
   const column = columnOfEntries(rows);
   const start = rows.findIndex(({ cells, entries }) => entries[column]?.length || isMistyped(cells[column]));
+  if (start === -1 && rows[0] !== undefined) notAnEntry(rows[0], 0);
   const isSkipped = ({ cells }: CsvRow, index: number): boolean => index < start || !cells[column]?.trim();
   return {
     entries: rows.flatMap((row, index) =>
@@ -45,6 +52,11 @@ export function readPastedEntries(given: string): PastedEntries {
   };
 }
 
+function isTooLong(text: string): boolean {
+  const { pastedListCharacters: maxCharacters, pastedListWords: maxWords } = adminLimits;
+  return text.length > maxCharacters || text.split(/\r\n|[\s,;|]/, maxWords + 1).length > maxWords;
+}
+
 /** The one that occurs in the most lines. */
 function delimiterOf(text: string): string {
   const lines = text.split(/[\r\n]+/);
@@ -52,12 +64,28 @@ function delimiterOf(text: string): string {
   return counts.some(Boolean) ? (DELIMITERS[counts.indexOf(Math.max(...counts))] ?? ',') : ',';
 }
 
-/** Undefined if the cell has anything else. */
-function entriesIn(cell: string): readonly string[] | undefined {
+/** Yields, because a long list takes longer than the service may pause between two renewals of a lease. */
+function* parseRows(rows: readonly CsvRow[]): Steps<readonly ParsedRow[]> {
+  const parsed: ParsedRow[] = [];
+  let words = 0;
+  for (const row of rows) {
+    const entries: (readonly string[] | undefined)[] = [];
+    for (const cell of row.cells) {
+      const found: (string | undefined)[] = [];
+      for (const word of wordsIn(cell)) {
+        found.push(parseEntry(plainAddress(word.replace(QUOTES, ''))));
+        if (++words % adminLimits.pastedWordsPerTurn === 0) yield;
+      }
+      entries.push(found.every((entry) => entry !== undefined) ? found : undefined);
+    }
+    parsed.push({ ...row, entries });
+  }
+  return parsed;
+}
+
+function wordsIn(cell: string): readonly string[] {
   const text = NAME_AND_ADDRESS.exec(cell.trim())?.[1] ?? cell.replace(/(?<=\d) [-–] (?=\d)/g, '-');
-  const words = text.split(/[\s,;]+/).filter(Boolean);
-  const entries = words.map((word) => parseEntry(plainAddress(word.replace(QUOTES, ''))));
-  return entries.every((entry) => entry !== undefined) ? entries : undefined;
+  return text.split(/[\s,;]+/).filter(Boolean);
 }
 
 /** Tells an invalid entry from a heading. */
@@ -65,7 +93,7 @@ function isMistyped(cell = ''): boolean {
   return cell.includes('@') || (LIKE_AN_ENTRY.test(cell) && !cell.includes(' '));
 }
 
-function columnOfEntries(rows: readonly (CsvRow & { entries: readonly (readonly string[] | undefined)[] })[]): number {
+function columnOfEntries(rows: readonly ParsedRow[]): number {
   let found: number | undefined;
   for (const { line, entries } of rows) {
     for (const [column, each] of entries.entries()) {

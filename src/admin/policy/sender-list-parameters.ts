@@ -22,22 +22,23 @@ export const listProperties = listNames.flatMap((list) =>
 type ListProperty = (typeof listProperties)[number];
 
 /** `items` is a new list, `none`, or `@{add=…; remove=…}`. Problem('ListInvalid' | 'ParameterInvalid') */
-export function editsOf(property: ListProperty, items: readonly string[]): readonly ListEdit[] {
+export async function editsOf(property: ListProperty, items: readonly string[]): Promise<readonly ListEdit[]> {
   const { list, kind, name } = property;
   const text = items.join(',').trim();
   const [, changes] = /^@\{(.*)\}$/s.exec(text) ?? [];
-  if (changes === undefined) return [{ list, clear: kind, add: /^none$/i.test(text) ? [] : entriesOf(property, text) }];
+  if (changes === undefined) return [{ list, clear: kind, add: /^none$/i.test(text) ? [] : await entriesOf(property, text) }];
   const parts = changes.split(';').filter((part) => part.trim() !== '');
   if (parts.length > 2) throw invalid(name, 'it has more than two parts. Separate entries by commas');
-  return parts.map((part) => {
+  const edits = parts.map(async (part) => {
     const [, verb, values = ''] = /^(add|remove)\s*=(.*)$/is.exec(part.trim()) ?? [];
     if (verb === undefined) throw invalid(name, 'a change is written as @{add=…; remove=…}');
-    return { list, [verb.toLowerCase()]: entriesOf(property, values) };
+    return { list, [verb.toLowerCase()]: await entriesOf(property, values) };
   });
+  return await Promise.all(edits);
 }
 
-function entriesOf({ list, kind, name }: ListProperty, text: string): readonly string[] {
-  const { entries } = readPastedEntries(text);
+async function entriesOf({ list, kind, name }: ListProperty, text: string): Promise<readonly string[]> {
+  const { entries } = await readPastedEntries(text);
   if (entries.length === 0) throw invalid(name, 'it is empty. To clear the list, give none');
   return entries.map((entry) => {
     const found = kindOfEntry(entry);

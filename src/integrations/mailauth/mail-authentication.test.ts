@@ -107,6 +107,33 @@ test('mail authentication: what comes in: SPF, DKIM and DMARC as DNS says; a sil
   assert.deepEqual(waitsMs, [3_000, 300], 'the next one waits for less');
 });
 
+test('mail authentication: the From domain: verified only by aligned SPF or DKIM, and else treated by its policy', async (t) => {
+  const dns = new DnsServer();
+  const authentication = start(t, { dnsServers: [await dns.start()] });
+  t.after(() => dns.stop());
+  const key = { ...makeKey('s1', 'ed25519'), signing: 'Always' } as const;
+  dns.texts.set(dkimName(key), dkimText(key));
+  for (const domain of ['example.test', 'forger.test']) dns.texts.set(domain, 'v=spf1 ip4:192.0.2.1 -all');
+  const signed = Buffer.concat([await authentication.sign(MESSAGE, [key]), MESSAGE]);
+  const forged = { sender: 'x@forger.test' };
+  for (const [policy, given, expected] of [
+    ['', {}, 'verified'],
+    ['', forged, undefined],
+    ['', { ...forged, bytes: signed }, 'verified'],
+    ['p=none', forged, undefined],
+    ['p=quarantine', forged, 'quarantine'],
+    ['p=reject', {}, 'verified'],
+    ['p=reject; pct=100', forged, 'reject'],
+    ['p=reject; pct=10', forged, 'quarantine'],
+    ['p=reject', { ...forged, bytes: Buffer.from(`From: x@forger.test\r\n${MESSAGE.toString()}`) }, 'quarantine'],
+  ] as const) {
+    if (policy !== '') dns.texts.set('_dmarc.example.test', `v=DMARC1; ${policy}`);
+    const { author } = await authentication.check({ ...RECEIVED, ...given });
+    assert.equal(author?.isVerified ? 'verified' : author?.dmarcAction, expected, policy);
+    if (expected === 'verified') assert.equal(author?.domain, 'example.test');
+  }
+});
+
 test('mail authentication: by servers of our own, after a login, or switched off: DNS is not asked', async (t) => {
   const dns = new DnsServer();
   const dnsServers = [await dns.start()];

@@ -22,6 +22,7 @@ import { UserPage } from './pages/user.tsx';
 import { AccountPolicyPage, DeletedUsersPage, UsersPage } from './pages/users.tsx';
 import type { PageProps } from './parts/page.tsx';
 import type { Route } from './route.ts';
+import { SenderListsPage } from './policy/sender-lists.tsx';
 
 type Page = FunctionComponent<PageProps>;
 
@@ -37,7 +38,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   search: [MailSearchPage],
   queues: [QueuesPage, QueuePage],
   connectors: [ConnectorsPage],
-  policy: [MailPolicyPage],
+  policy: [MailPolicyPage, SenderListsPage],
   spam: [SpamPage],
   quarantine: [QuarantinePage, QuarantinedMessagePage],
   storage: [StoragePage, StorageGroupPage],

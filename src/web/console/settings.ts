@@ -46,6 +46,12 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-ImapSettings': { command: 'Get-ImapSettings', columns: [...connections, 'ScramLogin'] },
   'Set-ManageSieveSettings': { command: 'Get-ManageSieveSettings', columns: ['Enabled', ...connections] },
   'Set-PopSettings': { command: 'Get-PopSettings', columns: ['Enabled', ...connections] },
+  'Set-ReceiveConnector': { command: 'Get-ReceiveConnector', chosenBy, columns: ['RemoteIPRanges', 'Enabled'] },
+  'Set-SenderFilterConfig': {
+    command: 'Get-SenderFilterConfig',
+    chosenBy: ['Mailbox', 'Domain'],
+    columns: ['Senders', 'Domains', 'DomainsAndSubdomains', 'IPRanges'].flatMap((kind) => [`Blocked${kind}`, `Allowed${kind}`]),
+  },
   'Set-InternetConfig': {
     command: 'Get-InternetConfig',
     columns: [
@@ -140,6 +146,9 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
       'MaxDumpsterSizePerStorageGroup',
       'MaxDumpsterTime',
       'CheckSenders',
+      'HonorDmarcPolicy',
+      'MaxReceiveSize',
+      'MaxSendSize',
       'SignedAddresses',
       'InternalSMTPServers',
       'SpamFilter',

@@ -2,6 +2,9 @@
 import { useState } from 'preact/hooks';
 import { Icon } from './icon.tsx';
 
+/** A command line with a pasted list would fill its dialog. The button still copies all of it. */
+const SHOWN_CHARACTERS = 500;
+
 /** With `what` it is an icon, and `what` tells a screen reader which of many it is. */
 export function CopyButton({ text, what, label = 'Copy' }: { text: string; what?: string; label?: string }) {
   const [copied, setCopied] = useState<string>();
@@ -43,10 +46,11 @@ export function Copyable({ text, what }: { text: string; what: string }) {
 }
 
 export function CommandLine({ line }: { line: string }) {
+  const shown = line.length > SHOWN_CHARACTERS ? `${line.slice(0, SHOWN_CHARACTERS)}…` : line;
   return (
     <p class="line">
       <code>
-        {line.split(' ').flatMap((word, index) => [
+        {shown.split(' ').flatMap((word, index) => [
           index > 0 && ' ',
           <span key={index} class="word">
             {word}

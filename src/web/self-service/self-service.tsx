@@ -18,11 +18,13 @@ import { OverviewView } from './views/overview.tsx';
 import { PasswordView } from './views/password.tsx';
 import { RepliesView } from './views/replies.tsx';
 import { RulesView } from './views/rules.tsx';
+import { SendersView } from './views/senders.tsx';
 
 const views = new Map<string, FunctionComponent<{ mailbox: Mailbox }>>([
   ['replies', RepliesView],
   ['rules', RulesView],
   ['forwarding', ForwardingView],
+  ['senders', SendersView],
   ['deleted', DeletedView],
   ['password', PasswordView],
   ['app-passwords', AppPasswordsView],
@@ -36,6 +38,7 @@ const menu: MenuSections = {
     ['replies', 'Automatic replies', 'send'],
     ['rules', 'Rules', 'list'],
     ['forwarding', 'Forwarding', 'forward'],
+    ['senders', 'Blocked senders', 'shield'],
     ['deleted', 'Deleted mail', 'tray'],
   ],
   Account: [

@@ -3,6 +3,7 @@ import type { SMTPServerAddress, SMTPServerAuthentication, SMTPServerSession } f
 import type { Verdict } from '../../../src/transport/reception/acceptance.ts';
 import type { HeldMessage } from '../../../src/transport/reception/received-bytes.ts';
 import type { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
+import { combine } from '../../../src/transport/reception/smtp-session.ts';
 
 export class SmtpClient {
   readonly #listener: SmtpListener;
@@ -46,6 +47,20 @@ export class SmtpClient {
       { kind: 'message', ...content, receivedCount: 0, isHeaderWithinLimits: true },
       this.#session,
     );
+  }
+
+  /** The codes of the replies to each RCPT and, if one was accepted, to the message. */
+  async replyCodes(sender: string, addresses: readonly string[], text: string): Promise<readonly number[]> {
+    if (!(await this.from(sender))) return [];
+    const codes: number[] = [];
+    for (const address of addresses) {
+      const error = await new Promise((resolve) => this.#listener.onRcptTo({ address, args: {} }, this.#session, resolve));
+      codes.push(Object(error).responseCode ?? 250);
+    }
+    if (!codes.includes(250)) return codes;
+    const message = { kind: 'message', bytes: Buffer.from(text), receivedCount: 0, isHeaderWithinLimits: true } as const;
+    const verdict = await this.#listener.accept(message, this.#session);
+    return verdict.kind === 'answer' ? [...codes, combine(verdict.replies).code] : codes;
   }
 
   /** Whether the hub has accepted the message. */

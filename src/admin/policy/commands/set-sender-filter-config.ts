@@ -2,7 +2,6 @@
 import { z } from 'zod';
 import { abbreviatedList, Problem } from '../../../base/problem.ts';
 import {
-  compileLists,
   entriesFor,
   type ListEdit,
   type ListName,
@@ -15,6 +14,8 @@ import { nothingGiven } from '../../setting-parameters.ts';
 import { readPastedEntries } from '../pasted-entries.ts';
 import { findListOwner, ownerParameters } from '../sender-list-owners.ts';
 import { editsOf, listProperties } from '../sender-list-parameters.ts';
+import { adminLimits } from '../../limits.ts';
+import { MAX_LIST_ENTRIES } from '../../../mail/limits.ts';
 
 const CANNOT = 'Cannot change the sender lists';
 const NAMED_ENTRIES = 3;
@@ -57,16 +58,16 @@ export const setSenderFilterConfig = declareCommand({
     },
   ],
   handler: async (context, given) => {
-    const read = (...texts: readonly (string | undefined)[]) => texts.flatMap((text) => readEntries(context, text));
-    const remove = read(given.Remove);
-    const edits: readonly ListEdit[] = [
-      ...listProperties.flatMap((property) => {
-        const items: readonly string[] | undefined = Reflect.get(given, property.name);
-        return items === undefined ? [] : editsOf(property, items);
-      }),
-      { list: 'blocked', remove, add: read(given.Block, given.BlockFromFile) },
-      { list: 'allowed', remove, add: read(given.Allow, given.AllowFromFile) },
-    ];
+    const edits: ListEdit[] = [];
+    for (const property of listProperties) {
+      const items: readonly string[] | undefined = Reflect.get(given, property.name);
+      if (items !== undefined) edits.push(...(await editsOf(property, items)));
+    }
+    const remove = await readEntries(context, given.Remove);
+    edits.push(
+      { list: 'blocked', remove, add: await readEntries(context, given.Block, given.BlockFromFile) },
+      { list: 'allowed', remove, add: await readEntries(context, given.Allow, given.AllowFromFile) },
+    );
     mustBeConsistent(edits);
     const owner = await findListOwner(context, given);
     const before = await owner.read();
@@ -84,10 +85,10 @@ function listParameters(): Record<never, z.ZodType> {
   );
 }
 
-function readEntries(context: AdminContext, text = ''): readonly string[] {
-  const { entries, skippedLines } = readPastedEntries(text);
-  warn(context, 'lines without an entry were skipped', skippedLines.map(String));
-  return entries;
+async function readEntries(context: AdminContext, ...texts: readonly (string | undefined)[]): Promise<readonly string[]> {
+  const all = await Promise.all(texts.map((text) => readPastedEntries(text ?? '')));
+  for (const { skippedLines } of all) warn(context, 'lines without an entry were skipped', skippedLines.map(String));
+  return all.flatMap(({ entries }) => entries);
 }
 
 function addedTo(wanted: ListName, edits: readonly ListEdit[]): readonly string[] {
@@ -97,6 +98,8 @@ function addedTo(wanted: ListName, edits: readonly ListEdit[]): readonly string[
 function mustBeConsistent(edits: readonly ListEdit[]): void {
   if (!edits.some(({ clear, add, remove }) => clear || add?.length || remove?.length))
     throw nothingGiven(CANNOT, 'Give -Block, -Allow or -Remove with at least one entry');
+  if (edits.reduce((sum, { add = [], remove = [] }) => sum + add.length + remove.length, 0) > adminLimits.pastedListWords)
+    throw new Problem('TooManyEntries', `${CANNOT}: the lists can have at most ${MAX_LIST_ENTRIES} entries. Give fewer.`);
   const [both] = new Set(addedTo('blocked', edits)).intersection(new Set(addedTo('allowed', edits)));
   if (both !== undefined)
     throw new Problem('ParameterInvalid', `${CANNOT}: ${both} is given for both lists. Choose one.`);
@@ -114,14 +117,11 @@ function warnOfSurprises(
   warn(context, 'not on the list, so not removed', [...named.difference(gone)]);
   if (edits.some(({ clear, add }) => clear && add?.length))
     warn(context, 'the new list replaces these entries', [...gone.difference(named)]);
-  const { blocked } = compileLists(after);
-  const isBlocked = (entry: string) =>
-    blocked({ entries: entriesFor(entry.includes('@') ? entry : `@${entry}`), client: entry });
-  warn(
-    context,
-    'allowed, but still covered by the block list, which wins',
-    addedTo('allowed', edits).filter(isBlocked),
-  );
+  const blocked = new Set(after.blocked);
+  const covered = addedTo('allowed', edits)
+    .slice(0, adminLimits.pastedWordsPerTurn)
+    .filter((entry) => entriesFor(entry.includes('@') ? entry : `@${entry}`).some((each) => blocked.has(each)));
+  warn(context, 'allowed, but still covered by the block list, which wins', covered);
 }
 
 function warn(context: AdminContext, what: string, items: readonly string[]): void {

@@ -15,6 +15,7 @@ import { linked, Table } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
 import { mayRun, useSession } from '../session.ts';
 import * as tasks from '../tasks/domains.ts';
+import { addressOf } from '../route.ts';
 
 /** Often enough to watch a change arrive, while the administrator edits the zone in another window. */
 const CHECK_MS = 30_000;
@@ -90,6 +91,7 @@ export function DomainPage({ detail }: PageProps) {
   return (
     <>
       <PageHead title={textOf(shown?.['DomainName'] ?? detail)} parent={['#domains', 'Domains']}>
+        <a class="button" href={addressOf('policy', detail)}>Blocked senders</a>
         <RefreshButton />
         {shown && <TaskButton task={tasks.removeDomain(shown)} />}
       </PageHead>

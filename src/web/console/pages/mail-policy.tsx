@@ -3,9 +3,13 @@ import type { FunctionComponent } from 'preact';
 import { PageHead } from '../../parts/layout.tsx';
 import { TransportRules } from '../policy/transport-rules.tsx';
 import { mayRun, useSession } from '../session.ts';
+import { ReceptionSection } from '../policy/reception.tsx';
+import { SenderListsSection } from '../policy/sender-lists.tsx';
 
 const sections: readonly (readonly [command: string, Section: FunctionComponent])[] = [
+  ['Get-SenderFilterEntry', SenderListsSection],
   ['Get-TransportRule', TransportRules],
+['Get-ReceiveConnector', ReceptionSection],
 ];
 
 export function MailPolicyPage() {

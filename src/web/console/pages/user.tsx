@@ -155,6 +155,7 @@ function Related({ user }: { user: Row }) {
   const links = [
     ['Get-MessageTrackingLog', 'Received mail', addressOf('tracking', '', { Recipients: address })],
     ['Get-MessageTrackingLog', 'Sent mail', addressOf('tracking', '', { Sender: address })],
+    ['Get-SenderFilterEntry', 'Blocked senders', addressOf('policy', address)],
     ['Search-AdminAuditLog', 'Changes to this user', addressOf('audit', '', { ObjectIds: address })],
   ] as const;
   return (

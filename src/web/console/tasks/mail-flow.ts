@@ -1,4 +1,4 @@
-/** Tasks for queues, send connectors and the transport settings. */
+/** Tasks for queues, connectors and the transport settings. */
 import type { Row } from '../../../admin/command.ts';
 import { textOf } from '../labels.ts';
 import { type FieldSpec, onObject, type Task } from '../task.ts';
@@ -109,6 +109,42 @@ export const deleteConnector = (connector: Row): Task => ({
   done: 'Connector deleted.',
 });
 
+const deviceRanges: FieldSpec = {
+  name: 'RemoteIPRanges',
+  help: 'For example 10.0.5.20, 10.0.6.0/28. Never list a router, proxy or mail gateway.',
+  isRequired: true,
+};
+
+export const newReceiveConnector = (): Task => ({
+  label: 'Add devices',
+  intro: 'These devices may send as any address of your domains, to any recipient, without a login.',
+  command: 'New-ReceiveConnector',
+  fields: [{ name: 'Name' }, deviceRanges],
+  submit: 'Add',
+  done: 'Devices added.',
+});
+
+export const editReceiveConnector = (connector: Row): Task => ({
+  label: 'Edit',
+  title: 'Edit devices',
+  command: 'Set-ReceiveConnector',
+  ...onObject(connector),
+  fields: [deviceRanges, { name: 'Enabled' }],
+  current: connector,
+  done: 'Devices saved.',
+});
+
+export const deleteReceiveConnector = (connector: Row): Task => ({
+  label: 'Remove',
+  title: 'Remove devices',
+  intro: 'They can then send only to your own domains.',
+  command: 'Remove-ReceiveConnector',
+  ...onObject(connector),
+  submit: 'Remove',
+  isDestructive: true,
+  done: 'Devices removed.',
+});
+
 function transportTask(what: string, fields: readonly FieldSpec[]): (config: Row) => Task {
   const common = { label: 'Edit', title: `Edit ${what}`, command: 'Set-TransportConfig', done: 'Settings saved.' };
   return (config) => ({ ...common, fields, current: config });
@@ -128,7 +164,13 @@ export const editSpamFilter = transportTask('spam filter', [
 
 export const editSenderChecks = transportTask('sender checks', [
   { name: 'CheckSenders' },
+  { name: 'HonorDmarcPolicy', help: "Rejects or quarantines forged mail, as the sender's domain asks." },
   { name: 'InternalSMTPServers', help: 'Addresses or networks whose mail is not checked again.', cleared: 'none' },
+]);
+
+export const editMessageSize = transportTask('message size', [
+  { name: 'MaxReceiveSize', help: 'Up to 50MB. Attachments grow by about a third in a message.', cleared: '50MB' },
+  { name: 'MaxSendSize', cleared: '50MB' },
 ]);
 
 export const editSendingLimits = transportTask(

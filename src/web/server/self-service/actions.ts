@@ -18,6 +18,9 @@ import type { BrowserPlace } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import type { Entered, UserLogins } from './user-logins.ts';
 import type { SessionUser } from './user-sessions.ts';
+import { readPastedEntries } from '../../../admin/policy/pasted-entries.ts';
+import { listNames } from '../../../mail/policy/sender-lists.ts';
+import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 
 export interface ActionParts {
   readonly logins: UserLogins;
@@ -115,6 +118,18 @@ const mailActions = {
   'set-rules': action({ rules: simpleRulesSchema.entries.rules }, async ({ mailbox, log }, { rules }) => {
     await mailbox.change(methods.setSimpleRules, { rules });
     log('rules were set', { rules: rules.length });
+  }),
+
+  senders: action({}, ({ mailbox }) => mailbox.read(methods.senderLists, {})),
+  'add-senders': action({ list: v.picklist(listNames), text: text(limits.pastedCharacters) }, async ({ mailbox, log }, given) => {
+    const add = [...new Set((await readPastedEntries(given.text)).entries)];
+    await mailbox.change(methods.editSenderLists, { edits: [{ list: given.list, add }] });
+    log('senders were added to a list', { list: given.list, count: add.length });
+    return { count: add.length };
+  }),
+  'remove-sender': action({ list: v.picklist(listNames), entry: text(MAX_ADDRESS_BYTES) }, async ({ mailbox, log }, given) => {
+    await mailbox.change(methods.editSenderLists, { edits: [{ list: given.list, remove: [given.entry] }] });
+    log('a sender was removed from a list', { list: given.list });
   }),
 
   deleted: action({}, async ({ mailbox }) => {

@@ -11,6 +11,8 @@ export const selfServiceLimits = {
   requestsAtOnce: 8,
   /** Applies after the login. All rules of a user are saved in one request. */
   requestBytes: 512 * KIB,
+  /** Senders that a user adds to a list at once. */
+  pastedCharacters: 50_000,
   /** Applies to passwords that users choose. It is the minimum of NIST SP 800-63B. */
   leastPasswordCharacters: 8,
   /** The newest deleted messages that are listed. */

@@ -49,6 +49,8 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'set-absence': NO_ABSENCE,
     'set-forwarding': NO_RULES.forwarding,
     'set-rules': { rules: [RULE] },
+    'add-senders': { list: 'blocked', text: 'spam.test' },
+    'remove-sender': { list: 'blocked', entry: 'spam.test' },
     restore: { items: [item] },
     'change-password': { current: PASSWORD, next: PASSWORD.repeat(2) },
     'add-app-password': { name: 'Phone' },
