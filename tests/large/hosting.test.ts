@@ -114,6 +114,8 @@ function ownParameters(command: Command): Row {
     ...Object.fromEntries(needed.map((each) => [each.name, values[each.name]])),
     ...(name.includes('Sieve') && { Mailbox: ANNA }),
     ...(name === 'Set-CASMailbox' && { PopEnabled: false }),
+    ...(name.includes('SenderFilter') && { Mailbox: ANNA }),
+    ...(name === 'Set-SenderFilterConfig' && { Block: 'spam.test' }),
     ...(name === 'Set-SieveScript' && { Script: 'keep;' }),
     ...(/^Remove-(AppPassword|Passkey)$/.test(name) && { All: true }),
     ...(/^Set-(Mailbox|DistributionGroup)$/.test(name) && { DisplayName: 'Anna' }),
@@ -195,6 +197,8 @@ test('hosting: her console: every page of the menu and the first object on it: n
     'domains/own.test': 'Assigned as quotas',
     tracking: 'our offer',
     queues: 'far.test',
+    policy: 'own.test',
+    'policy/own.test': 'The list is empty.',
     'queues/far.test': ANNA,
     audit: 'No changes match this filter.',
     commands: 'Get-Mailbox',
@@ -251,6 +255,8 @@ test('hosting: a name of the other domain in any parameter: the answer is that f
     for (const { name, kind } of parameters) {
       // Any name will do for a script of her own.
       if (command.name === 'Set-SieveScript' && name === 'Identity') continue;
+      // Entries of her own lists are stored as they are.
+      if (command.name === 'Set-SenderFilterConfig' && !/^(Mailbox|Domain)$/.test(name)) continue;
       const answerTo = async (value = '') => {
         const given =
           name === 'FromCsv'

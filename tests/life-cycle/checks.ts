@@ -8,6 +8,7 @@ import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { hasReaders, holds, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
+import { checkSenderLists } from './operations/sender-lists.ts';
 import { Mismatch, type Scene } from './scene.ts';
 import { FRIEND, STRANGER } from './world/names.ts';
 
@@ -22,6 +23,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   const { world, model } = scene;
   const suspects = isThorough ? () => true : nearGrants(model);
   await checkListings(scene);
+  checkSenderLists(scene);
   if (isThorough) await checkMembers(scene);
   await world.finish(Promise.all([checkLogins(scene), checkReading(scene, suspects)]));
   if (model.queued === undefined) {

@@ -28,6 +28,7 @@ export class Recipient {
   lockedBy: string | undefined;
   messageLimit: number | undefined;
   forwarding: { readonly to: Recipient; readonly keepsCopy: boolean } | undefined;
+  readonly blockedSenders = new Set<string>();
   readonly members = new Set<Recipient>();
   /** Who has full access, who has Send As, and who has rights on the inbox. */
   readonly delegates = new Set<Recipient>();

@@ -126,6 +126,11 @@ story('an absence note, a rule and forwarding act on delivered mail', async () =
   await look('Condition 1');
   await press('Save');
   await sees(EVIL);
+  await open('Blocked senders');
+  await field('Senders to block').fill('Pest <Pest@far.test>');
+  await press('Block');
+  await look('1 sender is now blocked.');
+  await sees('pest@far.test');
   await open('Forwarding');
   await field('Forward my mail').check();
   await field('To').fill(CARA);

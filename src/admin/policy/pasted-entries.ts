@@ -2,13 +2,14 @@
  * Reads entries of sender lists from text that was typed, pasted from a spreadsheet or saved as CSV. A table may have
  * headings and other columns. If it is unclear which cells are meant, nothing is read: a wrong entry blocks good mail.
  */
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { runInTurns, type Steps } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
 import { parseEntry } from '../../mail/policy/sender-lists.ts';
 import { adminLimits } from '../limits.ts';
 import { type CsvRow, csvRows } from '../recipients/csv/csv-rows.ts';
 import { plainAddress } from '../text-forms.ts';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { runInTurns, type Steps } from '../../base/async/turns.ts';
 
 interface PastedEntries {
   readonly entries: readonly string[];

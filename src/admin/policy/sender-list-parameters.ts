@@ -26,7 +26,8 @@ export async function editsOf(property: ListProperty, items: readonly string[]):
   const { list, kind, name } = property;
   const text = items.join(',').trim();
   const [, changes] = /^@\{(.*)\}$/s.exec(text) ?? [];
-  if (changes === undefined) return [{ list, clear: kind, add: /^none$/i.test(text) ? [] : await entriesOf(property, text) }];
+  if (changes === undefined)
+    return [{ list, clear: kind, add: /^none$/i.test(text) ? [] : await entriesOf(property, text) }];
   const parts = changes.split(';').filter((part) => part.trim() !== '');
   if (parts.length > 2) throw invalid(name, 'it has more than two parts. Separate entries by commas');
   const edits = parts.map(async (part) => {

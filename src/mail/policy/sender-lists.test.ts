@@ -23,12 +23,15 @@ test('sender lists: entries: each has one spelling, and near misses are refused'
 
 test('sender lists: any text: an entry parses to itself, and an IP address matches itself', () => {
   fc.assert(
-    fc.property(fc.oneof(fc.string({ unit: 'binary' }), fc.emailAddress(), fc.domain(), fc.ipV4(), fc.ipV6()), (text) => {
-      const entry = parseEntry(text);
-      if (entry === undefined) return;
-      assert.equal(parseEntry(entry), entry);
-      if (kindOfEntry(entry) === 'IPRanges') assert.equal(new IpRangeSet([entry]).find(text), entry);
-    }),
+    fc.property(
+      fc.oneof(fc.string({ unit: fc.constantFrom('A', 'ü', '.test', '@', '*', '.', '"', '1') }), fc.ipV4(), fc.ipV6()),
+      (text) => {
+        const entry = parseEntry(text);
+        if (entry === undefined) return;
+        assert.equal(parseEntry(entry), entry);
+        if (kindOfEntry(entry) === 'IPRanges') assert.equal(new IpRangeSet([entry]).find(text), entry);
+      },
+    ),
   );
 });
 

@@ -21,8 +21,8 @@ import { TrackingPage } from './pages/tracking.tsx';
 import { UserPage } from './pages/user.tsx';
 import { AccountPolicyPage, DeletedUsersPage, UsersPage } from './pages/users.tsx';
 import type { PageProps } from './parts/page.tsx';
-import type { Route } from './route.ts';
 import { SenderListsPage } from './policy/sender-lists.tsx';
+import type { Route } from './route.ts';
 
 type Page = FunctionComponent<PageProps>;
 

@@ -50,7 +50,10 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-SenderFilterConfig': {
     command: 'Get-SenderFilterConfig',
     chosenBy: ['Mailbox', 'Domain'],
-    columns: ['Senders', 'Domains', 'DomainsAndSubdomains', 'IPRanges'].flatMap((kind) => [`Blocked${kind}`, `Allowed${kind}`]),
+    columns: ['Senders', 'Domains', 'DomainsAndSubdomains', 'IPRanges'].flatMap((kind) => [
+      `Blocked${kind}`,
+      `Allowed${kind}`,
+    ]),
   },
   'Set-InternetConfig': {
     command: 'Get-InternetConfig',

@@ -56,7 +56,7 @@ export class FrontEnd {
     this.#authenticator = new Authenticator({ finders: cluster.finders, clock, random: this.#random, logger });
   }
 
-  async start(): Promise<void> {
+  async start(overrides: Partial<HubOptions>): Promise<void> {
     const options: HubOptions = {
       storageGroups: await Promise.all(STORAGE_GROUPS.map((name) => this.#wayTo(name))),
       acceptedDomains: CUSTOMERS,
@@ -83,6 +83,7 @@ export class FrontEnd {
       allowPlaintextLogin: true,
       spamFilter: { judge: async ({ sender }) => (sender === SPAMMER ? QUARANTINED : { kind: 'unknown' }) },
       login: (request) => this.#authenticator.verify(request),
+      ...overrides,
     };
     this.#listeners = makeListeners(options, await HubCore.open(options));
   }
@@ -96,8 +97,7 @@ export class FrontEnd {
     }
   }
 
-  connect(kind: 'smtp' | 'submission'): SmtpClient {
-    const remoteAddress = this.#newAddress();
+  connect(kind: 'smtp' | 'submission', remoteAddress = this.#newAddress()): SmtpClient {
     const listener = present(this.#listeners[kind === 'smtp' ? 0 : 1], 'The hub has started');
     return new SmtpClient(listener, `s${this.#clients}`, remoteAddress);
   }

@@ -54,11 +54,18 @@ export class SmtpClient {
     if (!(await this.from(sender))) return [];
     const codes: number[] = [];
     for (const address of addresses) {
-      const error = await new Promise((resolve) => this.#listener.onRcptTo({ address, args: {} }, this.#session, resolve));
+      const error = await new Promise((resolve) =>
+        this.#listener.onRcptTo({ address, args: {} }, this.#session, resolve),
+      );
       codes.push(Object(error).responseCode ?? 250);
     }
     if (!codes.includes(250)) return codes;
-    const message = { kind: 'message', bytes: Buffer.from(text), receivedCount: 0, isHeaderWithinLimits: true } as const;
+    const message = {
+      kind: 'message',
+      bytes: Buffer.from(text),
+      receivedCount: 0,
+      isHeaderWithinLimits: true,
+    } as const;
     const verdict = await this.#listener.accept(message, this.#session);
     return verdict.kind === 'answer' ? [...codes, combine(verdict.replies).code] : codes;
   }

@@ -8,6 +8,7 @@ import type { LoginResult } from '../../../src/directory/login/authentication.ts
 import { Account } from '../../../src/mailbox/account/account.ts';
 import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
 import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
+import type { HubOptions } from '../../../src/transport/hub.ts';
 import { Cluster } from './cluster.ts';
 import { FrontEnd } from './front-end.ts';
 import { HostedGroup } from './hosted-group.ts';
@@ -48,9 +49,9 @@ export class World {
     this.frontEnd = new FrontEnd(this.cluster, clock);
   }
 
-  async start(): Promise<void> {
+  async start(hub: Partial<HubOptions> = {}): Promise<void> {
     for (const group of this.groups) await group.start(this.cluster.formatLevel);
-    await this.finish(this.frontEnd.start());
+    await this.finish(this.frontEnd.start(hub));
     for (const { name } of this.groups)
       await this.finish(this.cluster.askActiveCopy(name, settingsMethods.setSendConnector, { name: 'out', connector }));
   }

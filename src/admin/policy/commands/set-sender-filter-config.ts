@@ -1,21 +1,16 @@
 /** Set-SenderFilterConfig: changes the block list and the allow list of the organisation, a domain or a user. */
 import { z } from 'zod';
 import { abbreviatedList, Problem } from '../../../base/problem.ts';
-import {
-  entriesFor,
-  type ListEdit,
-  type ListName,
-  type SenderLists,
-} from '../../../mail/policy/sender-lists.ts';
+import { MAX_LIST_ENTRIES } from '../../../mail/limits.ts';
+import { entriesFor, type ListEdit, type ListName, type SenderLists } from '../../../mail/policy/sender-lists.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
+import { adminLimits } from '../../limits.ts';
 import { fileText } from '../../schemas.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
 import { readPastedEntries } from '../pasted-entries.ts';
 import { findListOwner, ownerParameters } from '../sender-list-owners.ts';
 import { editsOf, listProperties } from '../sender-list-parameters.ts';
-import { adminLimits } from '../../limits.ts';
-import { MAX_LIST_ENTRIES } from '../../../mail/limits.ts';
 
 const CANNOT = 'Cannot change the sender lists';
 const NAMED_ENTRIES = 3;
@@ -85,7 +80,10 @@ function listParameters(): Record<never, z.ZodType> {
   );
 }
 
-async function readEntries(context: AdminContext, ...texts: readonly (string | undefined)[]): Promise<readonly string[]> {
+async function readEntries(
+  context: AdminContext,
+  ...texts: readonly (string | undefined)[]
+): Promise<readonly string[]> {
   const all = await Promise.all(texts.map((text) => readPastedEntries(text ?? '')));
   for (const { skippedLines } of all) warn(context, 'lines without an entry were skipped', skippedLines.map(String));
   return all.flatMap(({ entries }) => entries);
@@ -98,8 +96,13 @@ function addedTo(wanted: ListName, edits: readonly ListEdit[]): readonly string[
 function mustBeConsistent(edits: readonly ListEdit[]): void {
   if (!edits.some(({ clear, add, remove }) => clear || add?.length || remove?.length))
     throw nothingGiven(CANNOT, 'Give -Block, -Allow or -Remove with at least one entry');
-  if (edits.reduce((sum, { add = [], remove = [] }) => sum + add.length + remove.length, 0) > adminLimits.pastedListWords)
-    throw new Problem('TooManyEntries', `${CANNOT}: the lists can have at most ${MAX_LIST_ENTRIES} entries. Give fewer.`);
+  if (
+    edits.reduce((sum, { add = [], remove = [] }) => sum + add.length + remove.length, 0) > adminLimits.pastedListWords
+  )
+    throw new Problem(
+      'TooManyEntries',
+      `${CANNOT}: the lists can have at most ${MAX_LIST_ENTRIES} entries. Give fewer.`,
+    );
   const [both] = new Set(addedTo('blocked', edits)).intersection(new Set(addedTo('allowed', edits)));
   if (both !== undefined)
     throw new Problem('ParameterInvalid', `${CANNOT}: ${both} is given for both lists. Choose one.`);

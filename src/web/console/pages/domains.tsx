@@ -13,9 +13,9 @@ import { type PageProps, RefreshButton, SettingsPanel, TaskButton } from '../par
 import { Badge, Fact, type Level } from '../parts/status.tsx';
 import { linked, Table } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
+import { addressOf } from '../route.ts';
 import { mayRun, useSession } from '../session.ts';
 import * as tasks from '../tasks/domains.ts';
-import { addressOf } from '../route.ts';
 
 /** Often enough to watch a change arrive, while the administrator edits the zone in another window. */
 const CHECK_MS = 30_000;
@@ -91,7 +91,9 @@ export function DomainPage({ detail }: PageProps) {
   return (
     <>
       <PageHead title={textOf(shown?.['DomainName'] ?? detail)} parent={['#domains', 'Domains']}>
-        <a class="button" href={addressOf('policy', detail)}>Blocked senders</a>
+        <a class="button" href={addressOf('policy', detail)}>
+          Blocked senders
+        </a>
         <RefreshButton />
         {shown && <TaskButton task={tasks.removeDomain(shown)} />}
       </PageHead>

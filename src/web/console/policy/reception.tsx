@@ -10,7 +10,9 @@ export function ReceptionSection() {
   const config = useQuery('Get-TransportConfig');
   return (
     <>
-      <Loaded query={config}>{(row) => <SettingsPanel title="Message size" task={tasks.editMessageSize(row)} />}</Loaded>
+      <Loaded query={config}>
+        {(row) => <SettingsPanel title="Message size" task={tasks.editMessageSize(row)} />}
+      </Loaded>
       <Panel title="Relay for devices" actions={<TaskButton task={tasks.newReceiveConnector()} kind="small" />}>
         <List
           isPlain

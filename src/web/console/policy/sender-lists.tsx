@@ -11,10 +11,16 @@ import { addSenders, removeSender } from '../tasks/sender-lists.ts';
 export function SenderListsSection() {
   const session = useSession();
   // An administrator of some domains sees none of the organisation's settings.
-  if (mayRun(session, 'Get-TransportConfig')) return <SenderLists owner={{}} mayEdit={session.role === 'Server Administrator'} />;
+  if (mayRun(session, 'Get-TransportConfig'))
+    return <SenderLists owner={{}} mayEdit={session.role === 'Server Administrator'} />;
   return (
     <Panel title="Blocked and allowed senders">
-      <List isPlain command="Get-AcceptedDomain" empty="No domains." columns={[linked('DomainName', 'policy', 'DomainName')]} />
+      <List
+        isPlain
+        command="Get-AcceptedDomain"
+        empty="No domains."
+        columns={[linked('DomainName', 'policy', 'DomainName')]}
+      />
     </Panel>
   );
 }
@@ -42,7 +48,10 @@ function SenderLists({ owner, mayEdit }: { owner: Given; mayEdit: boolean }) {
     <div class="columns">
       {(['Block', 'Allow'] as const).map((verb) => (
         <div key={verb}>
-          <Panel title={`${verb}ed senders`} actions={mayEdit && <TaskButton task={addSenders(verb, owner)} kind="small" />}>
+          <Panel
+            title={`${verb}ed senders`}
+            actions={mayEdit && <TaskButton task={addSenders(verb, owner)} kind="small" />}
+          >
             <p class="quiet inset">{effects[verb]}</p>
             <List
               isPlain

@@ -5,7 +5,8 @@ import { textOf } from '../labels.ts';
 import type { Task } from '../task.ts';
 
 const command = 'Set-SenderFilterConfig';
-const help = 'One in each line: anna@example.org, example.org, *.example.org or 192.0.2.0/24. You can paste from a spreadsheet.';
+const help =
+  'One in each line: anna@example.org, example.org, *.example.org or 192.0.2.0/24. You can paste from a spreadsheet.';
 
 export const addSenders = (verb: 'Block' | 'Allow', owner: Given): Task => ({
   label: `${verb} senders`,

@@ -53,7 +53,14 @@ function SenderList({ asked, list, verb }: { asked: Asked<Lists>; list: keyof Li
         }
       </Answered>
       <Form change={change} button={verb} onSubmit={add}>
-        <TextField label={`Senders to ${verb.toLowerCase()}`} help="One address or domain in each line." rows={2} isLiteral required {...field('text')} />
+        <TextField
+          label={`Senders to ${verb.toLowerCase()}`}
+          help="One address or domain in each line."
+          rows={2}
+          isLiteral
+          required
+          {...field('text')}
+        />
       </Form>
     </Panel>
   );

@@ -4,11 +4,14 @@
  */
 import * as v from 'valibot';
 import { publicPorts } from '../../../admin/internet/public-services.ts';
+import { readPastedEntries } from '../../../admin/policy/pasted-entries.ts';
 import { type LastLogin, type LoginAccount, recentLogins } from '../../../admin/recipients/login-methods.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import type { Checked } from '../../../base/wire/method.ts';
 import { count, list, text } from '../../../base/wire/schemas.ts';
 import { ownerMethods as methods } from '../../../copy-api/owner-methods.ts';
+import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
+import { listNames } from '../../../mail/policy/sender-lists.ts';
 import { absenceSchema, simpleRuleLimits, simpleRulesSchema } from '../../../mail/sieve/simple-rules.ts';
 import type { SelfServiceSettings } from '../../../settings/self-service-settings.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
@@ -18,9 +21,6 @@ import type { BrowserPlace } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import type { Entered, UserLogins } from './user-logins.ts';
 import type { SessionUser } from './user-sessions.ts';
-import { readPastedEntries } from '../../../admin/policy/pasted-entries.ts';
-import { listNames } from '../../../mail/policy/sender-lists.ts';
-import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 
 export interface ActionParts {
   readonly logins: UserLogins;
@@ -121,16 +121,22 @@ const mailActions = {
   }),
 
   senders: action({}, ({ mailbox }) => mailbox.read(methods.senderLists, {})),
-  'add-senders': action({ list: v.picklist(listNames), text: text(limits.pastedCharacters) }, async ({ mailbox, log }, given) => {
-    const add = [...new Set((await readPastedEntries(given.text)).entries)];
-    await mailbox.change(methods.editSenderLists, { edits: [{ list: given.list, add }] });
-    log('senders were added to a list', { list: given.list, count: add.length });
-    return { count: add.length };
-  }),
-  'remove-sender': action({ list: v.picklist(listNames), entry: text(MAX_ADDRESS_BYTES) }, async ({ mailbox, log }, given) => {
-    await mailbox.change(methods.editSenderLists, { edits: [{ list: given.list, remove: [given.entry] }] });
-    log('a sender was removed from a list', { list: given.list });
-  }),
+  'add-senders': action(
+    { list: v.picklist(listNames), text: text(limits.pastedCharacters) },
+    async ({ mailbox, log }, given) => {
+      const add = [...new Set((await readPastedEntries(given.text)).entries)];
+      await mailbox.change(methods.editSenderLists, { edits: [{ list: given.list, add }] });
+      log('senders were added to a list', { list: given.list, count: add.length });
+      return { count: add.length };
+    },
+  ),
+  'remove-sender': action(
+    { list: v.picklist(listNames), entry: text(MAX_ADDRESS_BYTES) },
+    async ({ mailbox, log }, given) => {
+      await mailbox.change(methods.editSenderLists, { edits: [{ list: given.list, remove: [given.entry] }] });
+      log('a sender was removed from a list', { list: given.list });
+    },
+  ),
 
   deleted: action({}, async ({ mailbox }) => {
     const found = await mailbox.read(methods.deletedItems, { limit: limits.deletedItems + 1 });

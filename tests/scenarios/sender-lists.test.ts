@@ -1,0 +1,206 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { execute } from '../../src/admin/registry.ts';
+import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
+import { HIGHEST_LEVEL, neededLevel } from '../../src/base/format-levels.ts';
+import { MAX_UID, MAX_USER_LIST_ENTRIES } from '../../src/mail/limits.ts';
+import { defaultTransportSettings } from '../../src/settings/transport-settings.ts';
+import type { AuthorCheck } from '../../src/transport/policy/sender-filter.ts';
+import type { SpamVerdict } from '../../src/transport/reception/spam-filter.ts';
+import { replies } from '../../src/transport/replies.ts';
+import { withoutCryptography } from '../life-cycle/world/front-end.ts';
+import { FRIEND, OPERATOR, SECOND } from '../life-cycle/world/names.ts';
+import { World } from '../life-cycle/world/world.ts';
+
+const [ANNA, BO, EVA, SENDER] = ['anna@a.test', 'bo@a.test', 'eva@b.test', 'x@far.test'];
+const ALL = [ANNA, BO, EVA];
+const SPAM = { kind: 'judged', status: 'Yes, score=9.0', quarantine: { type: 'Spam', reason: '' } } as const;
+const VERIFIED = { domain: 'far.test', isVerified: true };
+
+interface Mail {
+  readonly to?: readonly string[];
+  readonly sender?: string;
+  readonly from?: string;
+  readonly client?: string;
+  readonly login?: string;
+  readonly spam?: SpamVerdict;
+  readonly author?: AuthorCheck;
+}
+
+async function start(t: TestContext, level = HIGHEST_LEVEL) {
+  for (const undo of withoutCryptography()) t.after(undo);
+  const world = new World(level);
+  t.after(() => world.close());
+  const tracked: string[] = [];
+  let [current, count]: [Mail, number] = [{}, 0];
+  await world.start({
+    settings: () => ({ ...defaultTransportSettings, ...world.cluster.transport }),
+    checks: { check: async ({ bytes }) => ({ bytes, results: undefined, author: current.author }) },
+    spamFilter: { judge: async () => current.spam ?? { kind: 'unknown' } },
+    track: ({ kind, detail }) => tracked.push(`${kind} ${detail}`),
+  });
+  const run = (command: string, given: Record<string, unknown> = {}) => world.execute(OPERATOR, command, given);
+  for (const Identity of ALL) await run('New-Mailbox', { Identity, StorageGroup: GROUP, Password: 'a-long-password' });
+  /** Returns the reply codes, and the folder in which each of ALL has the message. */
+  const send = async (mail: Mail = {}): Promise<string> => {
+    const { to = ALL, login, sender = login ?? SENDER, from = sender } = mail;
+    const subject = `Subject: ${++count}\r\n`;
+    current = mail;
+    const client = world.frontEnd.connect(login ? 'submission' : 'smtp', mail.client);
+    if (login) assert.ok(await world.finish(client.logIn(login, 'a-long-password')));
+    const codes = await world.finish(client.replyCodes(sender, to, `From: ${from}\r\n${subject}\r\nHello\r\n`));
+    await world.deliverNewMail();
+    return [...codes, ...ALL.map((address) => foldersWith(world, address, subject) || '-')].join(' ');
+  };
+  const set = (given: Record<string, unknown>, caller = OPERATOR) =>
+    world.execute(caller, 'Set-SenderFilterConfig', given);
+  return { world, run, send, set, tracked };
+}
+
+function foldersWith({ groups }: World, address: string, text: string): string {
+  const folders = groups.flatMap(({ store }) =>
+    store
+      .folders(store.mailboxByAddress(address)?.id ?? -1)
+      .filter(({ id }) => store.messages(id, 1, MAX_UID, 100).some(({ bodyId }) => store.body(bodyId).includes(text))),
+  );
+  return folders.map(({ name }) => name).join();
+}
+
+const filed = (folders: string): string => `250 250 250 250 ${folders}`;
+
+test('sender lists: the organisation blocks: by envelope, From and client, and tracking names the entry', async (t) => {
+  const { send, set, tracked } = await start(t);
+  await set({ Block: '*.spam.test, 2001:db8::/32, a.test' });
+  assert.equal(await send({ sender: 'x@mx.spam.test', from: SENDER }), '550 550 550 - - -');
+  assert.equal(await send({ client: '2001:db8::7', sender: '' }), '550 550 550 - - -');
+  assert.equal(await send({ from: `${SENDER}, Boss <boss@A.test>` }), '250 250 250 550 - - -');
+  assert.match(tracked.at(-1) ?? '', /\(a\.test is on the block list/);
+  assert.equal(await send({ from: `"x@spam.test via list" <${SENDER}>` }), filed('INBOX INBOX INBOX'));
+  assert.equal(await send({ login: BO, client: '2001:db8::7' }), filed('INBOX INBOX INBOX'));
+  await set({ Remove: '*.spam.test' });
+  assert.equal(await send({ sender: 'x@spam.test' }), filed('INBOX INBOX INBOX'));
+});
+
+test('sender lists: a domain blocks: other customers get the mail, and cannot reach its lists', async (t) => {
+  const { world, send, set } = await start(t);
+  await set({ Domain: 'A.test', Block: `${SENDER} ${EVA}` }, 'a.test');
+  assert.equal(await send(), '550 550 250 250 - - INBOX');
+  assert.equal(await send({ login: EVA }), '550 550 250 250 - - INBOX');
+  assert.equal(await send({ sender: 'y@far.test', from: SENDER }), filed('Junk Junk INBOX'));
+  for (const [owner, code] of [
+    [{}, 'PermissionDenied'],
+    [{ Domain: 'a.test' }, 'DomainNotFound'],
+    [{ Mailbox: ANNA }, 'MailboxNotFound'],
+  ] as const) {
+    await assert.rejects(set({ ...owner, Block: SENDER }, 'b.test'), { code });
+    await assert.rejects(world.execute('b.test', 'Get-SenderFilterConfig', owner), { code });
+  }
+});
+
+test('sender lists: a user blocks: only her copy is junk, also behind a group, a move and a failover', async (t) => {
+  const { world, run, send, set } = await start(t);
+  await run('New-DistributionGroup', { Identity: 'team@a.test', Members: [ANNA, BO] });
+  assert.equal(await send(), filed('INBOX INBOX INBOX'));
+  await Promise.all([SENDER, '2001:db8::7'].map((Block) => set({ Mailbox: ANNA, Block })));
+  for (const mail of [{ from: FRIEND }, { sender: FRIEND, from: SENDER }, { sender: FRIEND, client: '2001:db8::7' }])
+    assert.equal(await send(mail), filed('Junk INBOX INBOX'));
+  await run('Move-Mailbox', { Identity: [ANNA], TargetDatabase: SECOND });
+  await world.failOver(SECOND);
+  assert.equal(await send({ to: ['team@a.test'] }), '250 250 Junk INBOX -');
+  await set({ Mailbox: ANNA, BlockedSenders: ['none'], BlockedIPRanges: ['none'] });
+  await run('Move-Mailbox', { Identity: [ANNA], TargetDatabase: GROUP });
+  assert.equal(await send(), filed('INBOX INBOX INBOX'));
+});
+
+test('sender lists: an allowed sender: leaves Junk only for its owner, when verified and free of viruses', async (t) => {
+  const { send, set } = await start(t);
+  const good = { spam: SPAM, author: VERIFIED };
+  for (const [owner, folders] of [
+    [{ Mailbox: ANNA }, 'INBOX Junk Junk'],
+    [{ Domain: 'a.test' }, 'INBOX INBOX Junk'],
+    [{}, 'INBOX INBOX INBOX'],
+  ] as const) {
+    await set({ ...owner, Allow: 'far.test 192.0.2.7' });
+    assert.equal(await send(good), filed(folders));
+    assert.equal(await send({ spam: SPAM, client: '192.0.2.7' }), filed(folders));
+    for (const flaw of [
+      { author: { ...VERIFIED, isVerified: false } },
+      { author: { ...VERIFIED, domain: 'forger.test' } },
+      { from: 'x@forger.test', author: { ...VERIFIED, domain: 'forger.test' } },
+      { client: '192.0.2.7', spam: { ...SPAM, quarantine: { type: 'Malware', reason: 'Eicar' } } as const },
+    ])
+      assert.equal(await send({ ...good, ...flaw }), filed('Junk Junk Junk'));
+  }
+  assert.equal(
+    await send({ ...good, spam: { kind: 'stopped', reply: replies.spam.virus('Eicar') } }),
+    '250 250 250 550 - - -',
+  );
+  await set({ Mailbox: BO, Block: SENDER });
+  assert.equal(await send(good), filed('INBOX Junk INBOX'));
+});
+
+test("DMARC: when enforced: a failure is rejected or junk, except from the organisation's allowed IP", async (t) => {
+  const { run, send, set, tracked } = await start(t);
+  const failing = (dmarcAction: AuthorCheck['dmarcAction']) => ({
+    author: { ...VERIFIED, isVerified: false, dmarcAction },
+  });
+  assert.equal(await send(failing('reject')), filed('INBOX INBOX INBOX'));
+  await run('Set-TransportConfig', { HonorDmarcPolicy: true });
+  await set({ Allow: 'far.test 192.0.2.7' });
+  assert.equal(await send(failing('reject')), '250 250 250 550 - - -');
+  assert.match(tracked.at(-1) ?? '', /DMARC policy of far\.test/);
+  assert.equal(await send(failing('quarantine')), filed('Junk Junk Junk'));
+  assert.equal(await send({ ...failing('reject'), client: '192.0.2.7' }), filed('INBOX INBOX INBOX'));
+});
+
+test("sender lists: Exchange's parameters: each replaces or changes its own kind, and bad input changes nothing", async (t) => {
+  const { world, run, set } = await start(t);
+  await set({ BlockedSenders: ['a@x.test'], BlockedDomainsAndSubdomains: ['y.test'], BlockedDomains: ['z.test'] });
+  await set({ BlockedSenders: ['b@x.test', 'c@x.test'], Allow: 'z.test' });
+  assert.ok(world.cluster.progress.includes('Warning: the new list replaces these entries: a@x.test'));
+  await set({ BlockedSenders: ['@{Add="d@x.test"', "'e@x.test'; Remove=b@x.test}"] });
+  const tooMany = Array.from({ length: MAX_USER_LIST_ENTRIES + 1 }, (_, index) => `d${index}.test`).join('\n');
+  for (const [given, code] of [
+    [{ Block: '' }, 'NothingToSet'],
+    [{ BlockedSenders: [''] }, 'ParameterInvalid'],
+    [{ BlockedSenders: ['x.test'] }, 'ParameterInvalid'],
+    [{ Block: 'x.test', Allow: 'X.test' }, 'ParameterInvalid'],
+    [{ Mailbox: ANNA, BlockFromFile: tooMany }, 'TooManyEntries'],
+  ] as const)
+    await assert.rejects(set(given), { code });
+  const request = { command: 'Set-SenderFilterConfig', parameters: { Block: 'x.test' } };
+  await assert.rejects(execute(world.cluster, request, 'Recipient Administrator'), { code: 'PermissionDenied' });
+  const [shown = {}] = await run('Get-SenderFilterConfig');
+  assert.deepEqual(
+    ['BlockedSenders', 'BlockedDomains', 'BlockedDomainsAndSubdomains', 'AllowedDomains'].map((name) => shown[name]),
+    [['c@x.test', 'd@x.test', 'e@x.test'], [], ['*.y.test'], ['z.test']],
+  );
+});
+
+test('sender lists and sizes: below their format level: changes are refused', async (t) => {
+  const { run, set } = await start(t, neededLevel.senderLists - 1);
+  assert.deepEqual(await run('Get-SenderFilterEntry', { Mailbox: ANNA }), []);
+  await assert.rejects(set({ Mailbox: ANNA, Block: SENDER }), { code: 'FormatLevelTooLow' });
+  await assert.rejects(run('Set-TransportConfig', { MaxSendSize: '1MB' }), { code: 'FormatLevelTooLow' });
+});
+
+test('receive connectors: only a listed device relays, from our domains, and never a gateway', async (t) => {
+  const { world, run, send } = await start(t);
+  const scan = { client: '::ffff:10.0.5.20', sender: 'scanner@a.test', to: [FRIEND] };
+  const create = (range: string) => run('New-ReceiveConnector', { Name: 'Scanners', RemoteIPRanges: [range] });
+  await run('Set-TransportConfig', { InternalSMTPServers: ['10.9.0.5/24'] });
+  for (const range of ['0.0.0.0/0', '::/0', '0.0.0.0-255.255.255.255', '198.18.0.0/23', '10.9.0.200', '10.9.0.0/16'])
+    await assert.rejects(create(range), { code: 'OpenRelay' }, range);
+  assert.equal(await send(scan), '550 - - -');
+  await create('10.0.5.0/24');
+  assert.equal(await send({ ...scan, to: [FRIEND, ANNA] }), '250 250 250 INBOX - -');
+  for (const other of [{ client: '10.0.6.20' }, { sender: SENDER }, { sender: '' }])
+    assert.equal(await send({ ...scan, ...other }), '550 - - -');
+  assert.equal(await send({ ...scan, spam: SPAM }), '250 550 - - -');
+  await run('Set-TransportConfig', { InternalSMTPServers: ['10.0.5.21'] });
+  assert.equal(await send({ ...scan, client: '10.0.5.21' }), '550 - - -');
+  await run('Set-ReceiveConnector', { Identity: 'scanners', Enabled: false });
+  assert.equal(await send(scan), '550 - - -');
+  await world.deliverWaitingMail();
+  assert.equal(world.frontEnd.left.get(FRIEND)?.length, 1);
+});
