@@ -1,6 +1,6 @@
 /**
  * What 50 transport rules and 10,000 entries in the sender lists cost a delivery. One cluster alternates between no
- * policy and the whole policy. Every rule is evaluated, and the last one tags each message.
+ * policy, a policy in which every rule is evaluated in vain, and one whose last rule tags each message.
  */
 import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
 import { DemoCluster } from './demo-cluster.ts';
@@ -27,7 +27,7 @@ const RULES = [
     ...CONDITIONS[index % CONDITIONS.length]?.(`nowhere${index}`),
     RejectMessageReasonText: 'Not wanted',
   })),
-  { FromScope: 'NotInOrganization', PrependSubject: '[External]' },
+  { FromScope: 'InOrganization', PrependSubject: '[External]' },
 ];
 const ENTRIES = Array.from({ length: 2_500 }, (_, index) => [
   `sender${index}@spam.test`,
@@ -35,7 +35,7 @@ const ENTRIES = Array.from({ length: 2_500 }, (_, index) => [
   `*.bulk${index}.test`,
   `198.18.${index >> 4}.${(index & 15) << 4}/29`,
 ]).flat();
-const TO_REACH = 0.9;
+const STAGES = ['none', 'no rule matches', 'every message is tagged'];
 
 export async function benchPolicy({ folder, isQuick }: PartOptions): Promise<void> {
   const cluster = await DemoCluster.start(folder, 16);
@@ -49,22 +49,27 @@ export async function benchPolicy({ folder, isQuick }: PartOptions): Promise<voi
     const task = { ...place, messageBytes: 5_000, connections: 16, rate: 0, warmUpMs: 5_000, measureMs: 5_000 };
     await new Load(task).result();
     const rounds = isQuick ? 1 : 4;
-    const sums = [false, true].map((hasPolicy) => ({ hasPolicy, messages: 0, seconds: 0 }));
+    const sums = STAGES.map((name, stage) => ({ name, stage, rate: 0, processorMs: 0 }));
     for (let round = 0; round < rounds; round++) {
-      // Without, with, with, without: neither side always meets the warmer server.
-      for (const [index, sum] of (round % 2 === 0 ? sums : sums.toReversed()).entries()) {
-        if (index === 1) await switchPolicy(run, sum.hasPolicy);
-        const result = await new Load(task).result();
-        if (result.failed > 0) throw new Error(result.firstFailure);
-        sum.messages += result.acknowledged;
-        sum.seconds += result.seconds;
+      // Up and down again, so that no stage always meets the warmer server.
+      const isUp = round % 2 === 0;
+      for (const [index, sum] of (isUp ? sums : sums.toReversed()).entries()) {
+        if (index > 0) await (sum.stage === (isUp ? 1 : 0) ? switchPolicy : switchTag)(run, isUp);
+        const { failed, firstFailure, acknowledged, seconds, serverSeconds } = await new Load(task).result();
+        if (failed > 0) throw new Error(firstFailure);
+        sum.rate += acknowledged / seconds / rounds;
+        sum.processorMs += (1_000 * serverSeconds) / acknowledged / rounds;
       }
     }
-    const [plain = 0, ruled = 0] = sums.map(({ messages, seconds }) => messages / seconds);
     printTable(
       `policy: LMTP, 5 KB, 16 connections, ${RULES.length} rules and ${whole(ENTRIES.length)} list entries`,
-      ['messages/s', 'with the policy', 'with / without', 'to reach'],
-      [[whole(plain), whole(ruled), twoDecimals(ruled / plain), TO_REACH]],
+      ['policy', 'messages/s', 'CPU ms per message', 'rate with / without'],
+      sums.map(({ name, rate, processorMs }) => [
+        name,
+        whole(rate),
+        twoDecimals(processorMs),
+        twoDecimals(rate / (sums[0]?.rate ?? 0)),
+      ]),
     );
   } finally {
     await cluster.stop();
@@ -77,4 +82,9 @@ async function switchPolicy(run: Run, isOn: boolean): Promise<void> {
     if (isOn) await run('New-TransportRule', { Name: `rule${index}`, ...rule });
     else await run('Remove-TransportRule', { Identity: `rule${index}` });
   }
+}
+
+function switchTag(run: Run, isOn: boolean): Promise<unknown> {
+  const FromScope = isOn ? 'NotInOrganization' : 'InOrganization';
+  return run('Set-TransportRule', { Identity: `rule${RULES.length - 1}`, FromScope });
 }

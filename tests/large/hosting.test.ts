@@ -116,6 +116,7 @@ function ownParameters(command: Command): Row {
     ...(name === 'Set-CASMailbox' && { PopEnabled: false }),
     ...(name.includes('SenderFilter') && { Mailbox: ANNA }),
     ...(name === 'Set-SenderFilterConfig' && { Block: 'spam.test' }),
+    ...(name === 'Test-TransportRule' && { Sender: ANNA, Recipients: [BO] }),
     ...(name === 'Set-SieveScript' && { Script: 'keep;' }),
     ...(/^Remove-(AppPassword|Passkey)$/.test(name) && { All: true }),
     ...(/^Set-(Mailbox|DistributionGroup)$/.test(name) && { DisplayName: 'Anna' }),
@@ -279,6 +280,8 @@ test('hosting: every change that is open to her works on her own, and nothing of
     const { name } = command;
     // Nothing is held here. tests/scenarios/spam-quarantine.test.ts runs these for two customers.
     if (name.endsWith('-QuarantineMessage')) continue;
+    // They need a rule. tests/scenarios/transport-rules.test.ts runs them for two customers.
+    if (name.endsWith('-TransportRule')) continue;
     const [message] = name === 'Remove-Message' ? await carla.rows('Get-Message') : [];
     const given = {
       ...ownParameters(command),

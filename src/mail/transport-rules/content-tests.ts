@@ -8,8 +8,10 @@ import type { Part } from '../message/mime.ts';
 import { decodedParameter, findParameter } from '../message/parameters.ts';
 import { Budget } from '../sieve/budget.ts';
 import { findMatch } from '../sieve/match.ts';
+import { type Pattern, parseRegex } from '../sieve/pattern.ts';
 import type { Call, Value } from '../sieve/script.ts';
 import { ScriptError } from '../sieve/script-error.ts';
+import { ruleLimits } from './limits.ts';
 import type { Conditions } from './rule.ts';
 
 export interface RuledContent {
@@ -25,6 +27,8 @@ export interface ContentTest {
   readonly field: string;
   readonly cacheKey: string;
   readonly keys: Value;
+  /** A matching header field contains one of these, in lower case. */
+  readonly literals: Value;
 }
 
 const tagsOf = (name: string, comparator: string): Call['tags'] => ({
@@ -59,10 +63,27 @@ function asFileName(name: string): string {
   return `${text.slice(0, end)}\0`;
 }
 
+/** The runs of plain ASCII characters that every match of a regular expression contains. */
+function literalsIn(key: string): Value {
+  const characters = (pattern: Pattern): string => {
+    if (pattern.kind === 'sequence' || (pattern.kind === 'choice' && pattern.parts.length === 1))
+      return pattern.parts.map(characters).join('');
+    const [first = 0, last, more] = pattern.kind === 'set' && !pattern.isNegated ? pattern.ranges : [];
+    return first === last && more === undefined && first < 0x80 ? String.fromCharCode(first) : '\0';
+  };
+  return characters(parseRegex(key)).toLowerCase().split('\0');
+}
+
+function longest(texts: Value): string {
+  return texts.reduce((one, other) => (other.length > one.length ? other : one), '');
+}
+
 export function contentTestsOf(conditions: Conditions): readonly ContentTest[] {
   const test = (source: ContentTest['source'], keys: Value | undefined, name = ''): ContentTest[] => {
     const field = name.toLowerCase();
-    return keys === undefined ? [] : [{ source, field, cacheKey: `${source} ${field}`, keys }];
+    if (keys === undefined) return [];
+    const literals = keys.map((key) => longest(source === 'text' ? literalsIn(key) : key.split(/[ \0]/)));
+    return [{ source, field, cacheKey: `${source} ${field}`, keys, literals }];
   };
   const extensions = conditions.AttachmentExtensionMatchesWords?.map((each) => asFileName(`.${each}`));
   return [
@@ -81,12 +102,29 @@ export class ContentTester {
   readonly #fields: readonly HeaderField[];
   readonly #values = new Map<string, Value>();
   readonly #budget = new Budget();
+  readonly #lowerTexts = new Map<string, string>();
+  #scannedCharacters = 0;
 
   /** `fields`: those that the tests read. */
   constructor(content: RuledContent, fields: readonly HeaderField[]) {
     this.#content = content;
     this.#fields = fields;
   }
+
+  /** Most tests fail on most mail, and a search for their literals shows that at a fraction of the cost. */
+  readonly certainlyFails = ({ source, field, cacheKey, literals }: ContentTest): boolean => {
+    const { root } = this.#content;
+    if (field === '') return this.#values.get(cacheKey)?.length === 0;
+    if (root.headerEnd > ruleLimits.shortcutHeaderBytes) return false;
+    let text = this.#lowerTexts.get(cacheKey);
+    if (text === undefined) {
+      const joined = [...this.#fieldValues(field)].join('\n');
+      text = source === 'words' ? folded(joined) : joined.toLowerCase();
+      this.#lowerTexts.set(cacheKey, text);
+    }
+    this.#scannedCharacters += text.length * literals.length;
+    return this.#scannedCharacters <= ruleLimits.shortcutCharacters && !literals.some((each) => text.includes(each));
+  };
 
   /** Undefined if the message is too complex to tell. */
   *passes(test: ContentTest): Steps<boolean | undefined> {

@@ -1,6 +1,6 @@
 /** Applies the actions of transport rules that change a message: subject tags, header fields and disclaimers. */
 import { runInTurns, type Steps, type YieldTurn } from '../../base/async/turns.ts';
-import type { Pieces } from '../../base/pieces.ts';
+import { type Pieces, partOf, piecesOf } from '../../base/pieces.ts';
 import { MAX_HEADER_BYTES, MAX_HEADER_TEXT_BYTES } from '../limits.ts';
 import { asEncodedWords, decodedWords, encodeWords } from '../message/encoded-word.ts';
 import { FieldNames } from '../message/field-names.ts';
@@ -8,7 +8,7 @@ import { findFieldsInSteps, headerText } from '../message/header.ts';
 import { withDisclaimer } from './disclaimer.ts';
 import { disclaimerOf } from './disclaimer-text.ts';
 import type { Actions, TransportRule } from './rule.ts';
-import { spliced, withFields } from './splices.ts';
+import { withFields } from './splices.ts';
 
 const SUBJECT = new FieldNames(['subject']);
 /** What may precede a tag that counts as present: prefixes such as "Re:", and other tags. */
@@ -32,7 +32,8 @@ export async function editMessage(
   const all = rules.map(({ actions }) => actions);
   const end = Math.min(headerEnd, MAX_HEADER_BYTES);
   const bytes = await runInTurns(editHeader(await message.read(0, end), all), yieldTurn);
-  let edited = spliced(message, [{ start: 0, end, bytes }]);
+  let edited = piecesOf(bytes, partOf(message, end, message.sizeBytes));
+  if (all.every((each) => each.ApplyHtmlDisclaimerText === undefined)) return edited;
   const { Append = [], Prepend = [] } = Object.groupBy(all, (each) => each.ApplyHtmlDisclaimerLocation ?? 'Append');
   for (const { ApplyHtmlDisclaimerText: text, ApplyHtmlDisclaimerLocation: place } of [...Append, ...Prepend.reverse()])
     if (text !== undefined) edited = await withDisclaimer(edited, disclaimerOf(text, place === 'Prepend'), yieldTurn);

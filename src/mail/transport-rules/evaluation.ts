@@ -137,8 +137,9 @@ function inGroup(groups: readonly string[] | undefined): PartyTest[] {
   if (groups === undefined) return [];
   return [
     ({ identities }, { isMember }) => {
-      const results = groups.flatMap((group) => identities.map((identity) => isMember(group, identity)));
-      return results.includes(true) || (results.includes(undefined) ? undefined : false);
+      const has = (result: true | undefined) =>
+        groups.some((group) => identities.some((each) => isMember(group, each) === result));
+      return has(true) || (has(undefined) ? undefined : false);
     },
   ];
 }
@@ -167,7 +168,10 @@ export function* matchRules(sets: readonly RuleSet[], message: RuledMessage): St
     const tester = new ContentTester(message, yield* findFieldsInSteps(message.bytes, fields));
     for (const compiled of rules) {
       const forSender = holds(compiled, 'sender', message.sender, message);
-      if (forSender === false || !(yield* holdsForContent(compiled, tester))) continue;
+      const { required, excepted } = compiled;
+      if (forSender === false || required.content.some(tester.certainlyFails)) continue;
+      const readsContent = required.content.length + excepted.content.length > 0;
+      if (readsContent && !(yield* holdsForContent(compiled, tester))) continue;
       for (const { party, matched } of concerned) {
         if (++tests % TESTS_PER_TURN === 0) yield;
         const forRecipient = !endsRules(matched.at(-1), domain) && holds(compiled, 'recipient', party, message);

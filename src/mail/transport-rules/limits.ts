@@ -1,5 +1,5 @@
 /** The limits of transport rules. Customers write them, and they run on the thread that receives everybody's mail. */
-import { MIB, SECOND_MS } from '../../base/units.ts';
+import { KIB, MIB, SECOND_MS } from '../../base/units.ts';
 
 export const ruleLimits = {
   /** For the organisation, and for each domain. */
@@ -8,6 +8,9 @@ export const ruleLimits = {
   /** Words, patterns or addresses in one condition. */
   values: 100,
   valueCharacters: 128,
+  /** Characters that the shortcut for header conditions may scan per message, outside the Sieve budget. */
+  shortcutCharacters: MIB,
+  shortcutHeaderBytes: 32 * KIB,
   copyTargets: 10,
   sampleRecipients: 20,
   disclaimerCharacters: 5_000,

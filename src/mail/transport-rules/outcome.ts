@@ -12,6 +12,15 @@ export interface RuleOutcome {
   readonly edits: readonly TransportRule[];
 }
 
+const ACTION_NAMES = [
+  ['RejectMessageReasonText', 'reject'],
+  ['Quarantine', 'quarantine'],
+  ['BlindCopyTo', 'copy'],
+  ['PrependSubject', 'subject tag'],
+  ['SetHeaderName', 'header'],
+  ['ApplyHtmlDisclaimerText', 'disclaimer'],
+  ['StopRuleProcessing', 'stop'],
+] as const;
 const NOT_ALLOWED = 'A transport rule does not allow this message';
 
 export function outcomeOf(
@@ -30,14 +39,5 @@ export function outcomeOf(
 
 /** For message tracking, which must not reveal a journal address to the recipient's administrator. */
 export function actionNamesOf({ actions }: TransportRule): readonly string[] {
-  const all = {
-    reject: actions.RejectMessageReasonText,
-    quarantine: actions.Quarantine,
-    copy: actions.BlindCopyTo,
-    'subject tag': actions.PrependSubject,
-    header: actions.SetHeaderName,
-    disclaimer: actions.ApplyHtmlDisclaimerText,
-    stop: actions.StopRuleProcessing,
-  };
-  return Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : name));
+  return ACTION_NAMES.filter(([key]) => actions[key] !== undefined).map(([, name]) => name);
 }

@@ -78,7 +78,7 @@ export class OwedReports {
   /** The bounce for recipients that were refused while the client got one success reply. Undefined if none is due. */
   bounceFor(delivery: Delivery, refusals: ReadonlyMap<string, Reply>): Delivery | undefined {
     const { deliveryId: messageId, acceptedMs, trace, sender } = delivery;
-    if (refusals.size === 0 || !departureOf(decodeTrace(trace), sender).isReported) return undefined;
+    if (!departureOf(decodeTrace(trace), sender).isReported) return undefined;
     const recipients = [...refusals].map(([address, reply]) => ({
       address,
       acceptedMs,

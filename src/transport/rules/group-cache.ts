@@ -29,9 +29,10 @@ export class GroupCache {
     const nowMs = this.#clock.monotonicMs();
     const all = new Map(groups.map((group) => [group, this.#known.get(group)]));
     const outdated = groups.filter((group) => (all.get(group)?.untilMs ?? nowMs) <= nowMs);
-    await Promise.all(
-      outdated.map(async (group) => all.set(group, await this.#reading.run(group, () => this.#read(group)))),
-    );
+    if (outdated.length > 0)
+      await Promise.all(
+        outdated.map(async (group) => all.set(group, await this.#reading.run(group, () => this.#read(group)))),
+      );
     return (group, identity) => {
       const members = all.get(group);
       return members?.has(identity) || (members?.isComplete === true ? false : undefined);

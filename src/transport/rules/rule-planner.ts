@@ -54,6 +54,8 @@ interface Copying {
   readonly ruled: RuledRecipient;
 }
 
+const NO_JOURNALS: ReturnType<typeof journalsOf> = { journals: new Map(), marks: new Map() };
+
 export class RulePlanner {
   readonly #options: PlannerOptions;
   readonly #matcher: RuleMatcher;
@@ -83,13 +85,14 @@ export class RulePlanner {
   async #planFor(arrival: Arrival, all: readonly RuledRecipient[]): Promise<RulePlan | Reply> {
     const accepted = all.filter(({ rejection }) => rejection === undefined);
     const alike = Map.groupBy(accepted, ({ edits }) => edits.map(({ secret }) => secret).join());
-    const { journals, marks } = journalsOf(arrival, accepted);
+    const isCopied = accepted.some(({ rules }) => rules.some(({ actions }) => actions.BlindCopyTo));
+    const { journals, marks } = isCopied ? journalsOf(arrival, accepted) : NO_JOURNALS;
     const eachBytes = Math.min(sizeOf(arrival.delivery), deliveryClientLimits.largeMessageBytes);
     if ((alike.size + journals.size) * eachBytes > ruleLimits.versionsBytes) return replies.tooManyVersions;
     const rejections = new Map<string, Reply>();
     for (const { recipient, rejection: message } of all)
       if (message !== undefined) rejections.set(recipient.address, refusalOf({ code: REJECTED, message }));
-    const followUps = accepted.length === 0 ? [] : await this.#bounce(arrival, rejections);
+    const followUps = accepted.length === 0 || rejections.size === 0 ? [] : await this.#bounce(arrival, rejections);
     if (followUps === undefined) return replies.rulesUndecided;
     for (const reasons of journals.values()) {
       const copies = await this.#copy(arrival, reasons, marks);

@@ -9,7 +9,6 @@ import { waitFor } from '../../support/wait.ts';
 const [SENDER, READER] = ['user1@example.test', 'user2@example.test'];
 
 export const walk: Walk = async (page, demo, t) => {
-  page.setDefaultTimeout(40000); // TMP
   t.after(async () => {
     for (const { Identity } of await demo.cmdlet('Get-TransportRule'))
       await demo.cmdlet('Remove-TransportRule', { Identity });
@@ -27,7 +26,6 @@ export const walk: Walk = async (page, demo, t) => {
   for (const section of ['Conditions', 'Actions']) await dialog.getByText(section, { exact: true }).click();
   await dialog.getByLabel('Subject has words', { exact: true }).fill('secret, <b>internal</b>');
   await dialog.getByLabel('Reject with the explanation').fill('Not by mail');
-  await page.screenshot({ path: '/tmp/rules-1.png' }); // TMP
   await submit('Rule created.');
   await row.getByText('Subject has words: secret, <b>internal</b>').waitFor();
   await assert.rejects(submitMail(demo, [READER], 'A secret'), /550 5\.7\.1 Not by mail/);
@@ -61,7 +59,6 @@ export const walk: Walk = async (page, demo, t) => {
   await page.getByText('Recipient is located: outside the organisation').waitFor();
   await row.getByRole('button', { name: 'Disable' }).click();
   await submit('Rule disabled.');
-  await page.screenshot({ path: '/tmp/rules-2.png', fullPage: true }); // TMP
   await row.getByRole('button', { name: 'Delete' }).click();
   await submit('Rule deleted.');
   await row.waitFor({ state: 'detached' });
