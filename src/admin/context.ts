@@ -18,6 +18,7 @@ import type { AcceptorPlace, Witness } from '../cluster/votes/acceptor-places.ts
 import type { ListedHash } from '../mail/passwords/password-field.ts';
 import type { CommitTimeFacts } from '../replication/active/commit-times.ts';
 import type { ArchiveFacts } from '../replication/archive/archive-facts.ts';
+import type { WipedFiles } from '../replication/maintenance/database-wipe.ts';
 import type { DiskSpaceFacts } from '../replication/maintenance/disk-space-monitor.ts';
 import type { LogMarks } from '../replication/maintenance/log-marks.ts';
 import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
@@ -36,6 +37,8 @@ export interface CopyMaintenanceReport {
   readonly comparisons: readonly CopyComparison[];
   /** `progress` is null while none runs. `lastMs` is when the last one finished. */
   readonly defragmentation: { readonly progress: string | null; readonly lastMs: number | null };
+  /** Why erased mail could not be removed from the packs. */
+  readonly wipeFailure?: string;
 }
 
 export interface CopyComparison {
@@ -75,6 +78,7 @@ export interface HousekeepingReport {
     readonly secondsLeft?: number | null;
     readonly indexedLsn: number;
     readonly databaseLsn: number;
+    readonly erasedLsn?: number;
     readonly failure: string | null;
   } | null;
   readonly seed?: SeedReport | null;
@@ -89,6 +93,8 @@ export interface HousekeepingReport {
   readonly archive?: ArchiveFacts | null;
   /** How long the storage group has been in service. Null on a passive copy; earlier versions omit it. */
   readonly servedMs?: number | null;
+  /** Earlier versions omit it. */
+  readonly wiped?: WipedFiles;
 }
 
 /** The result of testing whether shared storage enforces locks between hosts. */

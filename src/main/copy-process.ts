@@ -103,6 +103,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     onDatabaseDamaged: (what) => copy.databaseDamaged(what),
   });
   folder.onBodyDamaged = (bodyId) => maintenance.bodyDamaged(bodyId);
+  folder.onErased = () => maintenance.wipePacks();
   endOnInternalError(logger);
   await copy.open({ suspended: args.suspended });
   link.connect(copy, maintenance, () => assembled.callers);

@@ -26,6 +26,7 @@ import { QUARANTINE } from './divergent-tails.ts';
 import { EpochFile } from './epoch-file.ts';
 import { replicationLimits } from './limits.ts';
 import { DatabaseCheckpoints } from './maintenance/database-checkpoints.ts';
+import { DatabaseWipe, type WipedFiles } from './maintenance/database-wipe.ts';
 import { IncompleteMarker } from './maintenance/incomplete-marker.ts';
 import { countUnneeded, type LogNeed } from './maintenance/log-retention.ts';
 import { databaseAhead, databaseIsAhead, decideContinuation, type SharedEnd } from './passive/continuation.ts';
@@ -76,6 +77,7 @@ export class CopyFiles {
   #replayer: Replayer | undefined;
   readonly #incomplete: IncompleteMarker;
   readonly #checkpoints: DatabaseCheckpoints;
+  readonly #wipe: DatabaseWipe;
   readonly #mutex = new Mutex();
 
   constructor(options: CopyFilesOptions) {
@@ -97,7 +99,9 @@ export class CopyFiles {
     this.epochs = new EpochFile(options.storage.disk);
     this.backups = new BackupState(options.storage.disk);
     this.circularLogging = options.circularLogging;
-    const checkpoint = () => options.storage.checkpointDatabase(WAL_RESTART);
+    this.#wipe = new DatabaseWipe(options);
+    const checkpoint = () =>
+      this.#isWiping ? this.#wipe.step(this.openStore.database) : options.storage.checkpointDatabase(WAL_RESTART);
     this.#checkpoints = new DatabaseCheckpoints(checkpoint, () => this.committedLsn);
   }
 
@@ -341,22 +345,40 @@ export class CopyFiles {
   commitDatabase(): Promise<void> {
     return this.exclusive(async () => {
       const replayer = this.#replayer;
+      this.#announceErasure();
       if (replayer === undefined || this.#isSettled) return;
-      await replayer.commitDatabase(this.#checkpoints.due(this.generation));
+      await replayer.commitDatabase(this.#checkpoints.due(this.generation, this.#isWiping));
       this.#store?.contentIndex?.committed();
     });
   }
 
   /** Everything is committed and checkpointed, so an idle copy writes nothing. */
   get #isSettled(): boolean {
-    return this.#store === undefined || (!this.#store.database.hasChanges && this.#checkpoints.isComplete);
+    return (
+      this.#store === undefined || (!this.#store.database.hasChanges && this.#checkpoints.isComplete && !this.#isWiping)
+    );
+  }
+
+  get #isWiping(): boolean {
+    return this.#store !== undefined && this.#wipe.isDue(this.#store.database);
+  }
+
+  #announceErasure(): void {
+    const { erasedLsn = 0, wipedPacksLsn = 0 } = this.#store?.database.tally ?? {};
+    if (erasedLsn > wipedPacksLsn) this.#options.storage.onErased?.();
+  }
+
+  get wiped(): WipedFiles {
+    const { wipedPacksLsn: packsLsn = 0, wipedPagesLsn: pagesLsn = 0 } = this.#store?.database.tally ?? {};
+    return { packsLsn, pagesLsn, failure: this.#wipe.failure };
   }
 
   /** Commits the database of an active copy, through its storage group. */
   async commitMounted(store: StorageGroup): Promise<void> {
+    this.#announceErasure();
     if (this.#isSettled) return;
-    const checkpoint = this.#checkpoints.due(this.generation);
-    if (checkpoint !== undefined) await this.#options.storage.checkpointDatabase();
+    const checkpoint = this.#checkpoints.due(this.generation, this.#isWiping);
+    if (checkpoint !== undefined && !this.#wipe.hasBegun) await this.#options.storage.checkpointDatabase();
     const committedBefore = this.committedLsn;
     await store.commitDatabase(checkpoint);
     if (this.committedLsn !== committedBefore) this.#store?.contentIndex?.committed();

@@ -10,6 +10,8 @@ export interface PackLengths {
   list(): readonly { readonly pack: number; readonly length: number }[];
 }
 
+export type WipeProgress = { readonly nextPage: number; readonly isDone: boolean } | { readonly failure: string };
+
 export interface CopyStorage {
   /** Called before anything is opened, and behind the exchange of files that a seed has decided. */
   prepare(): Promise<void>;
@@ -32,6 +34,13 @@ export interface CopyStorage {
    * `restart`: only from a caller who writes nothing until this ends.
    */
   checkpointDatabase(restart?: WalRestart): Promise<boolean>;
+  /**
+   * A checkpoint that also wipes some pages from `fromPage` on (store/maintenance/wipe-pages.ts). Undefined: it was not
+   * complete, and nothing was wiped. No other checkpoint may run between the steps. A simulated disk has no pages.
+   */
+  wipeDatabase?(restart: WalRestart, fromPage: number): Promise<WipeProgress | undefined>;
+  /** Called once in each commit interval while the packs may hold erased mail. */
+  onErased?(): void;
   /** Room on the disk, for a copy's owner. */
   freeBytes?(): Promise<number>;
   /** The full-text index of this copy, built beside the database; a simulated disk has none. */

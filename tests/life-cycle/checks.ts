@@ -32,6 +32,8 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   }
   checkInboxes(scene);
   checkUnclaimed(scene);
+  checkHolds(scene);
+  checkErasures(scene);
 }
 
 /** The parties of each grant, and all who have ever shared an address with them. */
@@ -88,8 +90,9 @@ export function storageGroupOf(row: Row | undefined): string {
 
 function describe(recipient: Recipient): string {
   const { label, address, addresses, displayName, storageGroup, isShared, lockedBy, messageLimit } = recipient;
+  const isOnHold = recipient.heldMail !== undefined;
   const names = [label, address, addresses.toSorted(), displayName, storageGroup];
-  return JSON.stringify([...names, { isShared, isLocked: lockedBy !== undefined, messageLimit }]);
+  return JSON.stringify([...names, { isShared, isLocked: lockedBy !== undefined, messageLimit, isOnHold }]);
 }
 
 function describeRow(scene: Scene, row: Row): string {
@@ -102,8 +105,9 @@ function describeRow(scene: Scene, row: Row): string {
     storageGroupOf(row),
   ];
   const isShared = row['RecipientTypeDetails'] === 'SharedMailbox';
+  const isOnHold = row['LitigationHoldEnabled'] === true;
   const messageLimit = Number(row['MessageLimit']) || undefined;
-  return JSON.stringify([...names, { isShared, isLocked: row['AccountDisabled'] === true, messageLimit }]);
+  return JSON.stringify([...names, { isShared, isLocked: row['AccountDisabled'] === true, messageLimit, isOnHold }]);
 }
 
 // ── who can read ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -253,4 +257,27 @@ export function subjectOf(message: Buffer): string | undefined {
 
 export function bounceOf(subject: string): string {
   return `the bounce of ${subject}`;
+}
+
+// ── what is kept and what is erased ────────────────────────────────────────────────────────────────────────────────
+
+function checkHolds({ world, model }: Scene): void {
+  for (const { label, guid, storageGroup, heldMail } of model.mailboxes) {
+    if (heldMail === undefined) continue;
+    const { store } = world.cluster.hosted(storageGroup);
+    const items = store.deletedItems.list(store.recipients.withGuid(guid)?.id ?? 0, MAX_MESSAGES);
+    const [lost] = heldMail.difference(new Set(items.map(({ bodyId }) => subjectOf(store.body(bodyId)))));
+    if (lost !== undefined) throw new Mismatch('hold', `${label} is on hold, and has lost ${lost}`);
+  }
+}
+
+/** A storage group that has only purged the mailbox still has its bytes, and would not wipe them. */
+function checkErasures({ world, model }: Scene): void {
+  for (const { label, guid } of model.recipients.filter(({ isErased }) => isErased)) {
+    const left = world.groups.find(
+      ({ store }) =>
+        store.recipients.sending.find(guid) !== undefined || store.deletedItems.erasure.presenceOf(guid) === 'purged',
+    );
+    if (left !== undefined) throw new Mismatch('erasure', `${label} is erased, and ${left.name} still has its data`);
+  }
 }

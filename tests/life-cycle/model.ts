@@ -16,6 +16,10 @@ export class Recipient {
   isLive = true;
   /** A removed mailbox was deleted permanently. */
   isPurged = false;
+  /** It was purged by Remove-Mailbox -Permanent. */
+  isErased = false;
+  /** Defined during a litigation hold: the subjects that were deleted since it began. */
+  heldMail: Set<string> | undefined;
   /** The primary address is first. */
   addresses: readonly string[] = [];
   displayName = '';
@@ -75,6 +79,15 @@ export class Recipient {
   setAddresses(addresses: readonly string[]): void {
     this.addresses = [...new Set(addresses)];
     for (const address of addresses) this.everAddresses.add(address);
+  }
+
+  /** Everything in its inbox is deleted. */
+  loseMail(): void {
+    for (const subject of this.mail) {
+      this.allowedMail.delete(subject);
+      this.heldMail?.add(subject);
+    }
+    this.mail.clear();
   }
 
   setPassword(password: string): void {
@@ -170,6 +183,10 @@ export class Model {
     for (const group of opened) group.isClosed = false;
     work();
     for (const group of opened) group.isClosed = true;
+  }
+
+  isRemovable(recipient: Recipient): boolean {
+    return recipient.heldMail === undefined && recipient !== this.quarantineMailbox;
   }
 
   /** The message reaches `to` now. */

@@ -8,8 +8,10 @@ import { claimMethods } from '../../src/copy-api/claim-methods.ts';
 import { changeMailbox, requestsOf } from '../../src/copy-api/mailbox-change.ts';
 import { moveMethods } from '../../src/copy-api/move-methods.ts';
 import { recipientMethods } from '../../src/copy-api/recipient-methods.ts';
+import { retentionMethods } from '../../src/copy-api/retention-methods.ts';
 import { RecipientDirectory } from '../../src/directory/recipients.ts';
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
+import { SettingRows } from '../../src/store/mailbox-settings/setting-rows.ts';
 import { RecipientTables } from '../../src/store/recipients/recipient-tables.ts';
 import type { Mismatch } from './scene.ts';
 import { type Failure, type Plant, runSeed } from './sequence.ts';
@@ -161,6 +163,22 @@ export const plantedFaults: readonly PlantedFault[] = [
     plant: () => [
       intercept(changeMailbox, async ({ parts }, ask) => {
         for (const { method, question } of requestsOf(parts)) await ask(method, question);
+      }),
+    ],
+  },
+  {
+    name: 'a hold does not keep deleted mail',
+    breaks: ['hold'],
+    seed: 1,
+    plant: () => [replace(SettingRows.prototype, 'isOnHold', () => () => false)],
+  },
+  {
+    name: 'an erasure leaves the source of an earlier move',
+    breaks: ['erasure'],
+    seed: 1,
+    plant: () => [
+      intercept(retentionMethods.erase, async (request, ask) => {
+        if (request.isHome) await ask(retentionMethods.erase, request);
       }),
     ],
   },

@@ -8,7 +8,7 @@ import type { World } from './world/world.ts';
 
 /** The product and the model disagree. Shrinking keeps only sequences that break the same rule. */
 export class Mismatch extends Error {
-  readonly rule: 'command' | 'unique' | 'listing' | 'receives' | 'reads' | 'sends' | 'held mail';
+  readonly rule: 'command' | 'unique' | 'listing' | 'receives' | 'reads' | 'sends' | 'held mail' | 'hold' | 'erasure';
 
   constructor(rule: Mismatch['rule'], message: string) {
     super(message);

@@ -6,6 +6,7 @@ import { sharedDemo } from '../support/shared-demo.ts';
 import { alerts } from './failover-features/alerts.ts';
 import { audit } from './failover-features/audit.ts';
 import { commandsUnderWay } from './failover-features/commands-under-way.ts';
+import { erasure } from './failover-features/erasure.ts';
 import type { Feature, Phases } from './failover-features/feature.ts';
 import { outgoing } from './failover-features/outgoing.ts';
 import { rules } from './failover-features/rules.ts';
@@ -18,6 +19,7 @@ const features: Readonly<Record<string, Feature>> = {
   'search: a deletion in all mailboxes waits for the new active copy': search,
   'outgoing: killed between DATA and the reply: delivered once, and a refusal is reported': outgoing,
   'rules: each message is filed, redirected and answered once': rules,
+  'erasure: no file of any copy keeps the mailbox, and shared mail stays': erasure,
   'IMAP: each command in progress is applied once and answered': commandsUnderWay,
 };
 

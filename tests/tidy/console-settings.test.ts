@@ -14,6 +14,7 @@ import * as cluster from '../../src/web/console/tasks/cluster.ts';
 import * as domains from '../../src/web/console/tasks/domains.ts';
 import * as groups from '../../src/web/console/tasks/groups.ts';
 import * as mailFlow from '../../src/web/console/tasks/mail-flow.ts';
+import * as retention from '../../src/web/console/tasks/retention.ts';
 import * as transportRules from '../../src/web/console/tasks/transport-rules.ts';
 import * as users from '../../src/web/console/tasks/users.ts';
 
@@ -50,7 +51,7 @@ test('console: settings: what changes by itself is no news; what was set, has co
 function allTasks(): readonly Task[] {
   // It can stand for a row, for a recipient and for a list of names.
   const anything = Object.assign(['a', 'b'], { Identity: 'a', command: 'Set-Mailbox', row: { Identity: 'a' } });
-  const makers = [alerts, archive, cluster, domains, groups, mailFlow, transportRules, users].flatMap(
+  const makers = [alerts, archive, cluster, domains, groups, mailFlow, retention, transportRules, users].flatMap(
     (module): unknown[] => Object.values(module),
   );
   const made = makers.flatMap((make): unknown[] => (typeof make === 'function' ? [make(anything, anything)] : []));

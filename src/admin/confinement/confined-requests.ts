@@ -25,6 +25,7 @@ import { senderMethods } from '../../copy-api/sender-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { parsePolicySettingName, policySettingName } from '../../mail/policy/policy-part.ts';
+import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
 import type { Claim } from '../../store/recipients/address-claims.ts';
 import { hostMethods } from '../host-methods.ts';
 import { addedTimes, currentDomainIds, domainsWithIds, isOfPresentOwner } from '../hosting/domain-owners.ts';
@@ -268,6 +269,11 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   }),
   ownAddressOnly(recipients.unbindMailbox),
   ownAddressOnly(recipients.setLimits),
+  rule(recipients.setSettings, (request, ask, view) => {
+    const isAgeLimits = Object.keys(request.settings).every((name) => Object.hasOwn(ageLimitSettings, name));
+    mustBeOwn(view, isAgeLimits ? request.address : null);
+    return ask(recipients.setSettings, request);
+  }),
   ownAddressOnly(recipients.setProtocols),
   ownAddressOnly(recipients.removeGroup),
   ownAddressOnly(recipients.limitSenders),

@@ -12,6 +12,7 @@ export { getDistributionGroupMember } from './commands/get-distribution-group-me
 export { getLdapDirectory } from './commands/get-ldap-directory.ts';
 export { getMailbox } from './commands/get-mailbox.ts';
 export { getMailboxAccess } from './commands/get-mailbox-access.ts';
+export { getMailboxErasure } from './commands/get-mailbox-erasure.ts';
 export { getMailboxPermission } from './commands/get-mailbox-permission.ts';
 export { getMailboxStatistics } from './commands/get-mailbox-statistics.ts';
 export { getOrganizationConfig } from './commands/get-organization-config.ts';

@@ -8,9 +8,11 @@
  *   FOLDER/quarantine/  records that were cut away
  *   FOLDER/content-index.sqlite  the full-text index. It may be deleted at any time, as may its .next, its successor
  */
+
+import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogDevice } from '../../log/disk.ts';
-import type { CopyStorage, PackLengths } from '../../replication/copy-storage.ts';
+import type { CopyStorage, PackLengths, WipeProgress } from '../../replication/copy-storage.ts';
 import type { SeedSnapshot } from '../../replication/seeding/seed-manifest.ts';
 import type { PackDevice } from '../../store/bodies/packs.ts';
 import type { WalRestart } from '../../store/commit.ts';
@@ -35,8 +37,11 @@ export class CopyFolder implements CopyStorage {
   readonly disk: FileSystemDisk;
   readonly databasePath: string;
   onBodyDamaged: (bodyId: number) => void = () => undefined;
+  onErased: () => void = () => undefined;
   readonly contentIndex?: ContentIndex;
   readonly #checkpoint: DatabaseCheckpoint;
+  /** The database file, from the first wipe until the database is closed (wipe-database.ts). */
+  #wipedFile: FileHandle | undefined;
 
   /** `root`: absolute; made if it is not there. Problem('DiskFull' | 'DiskFailed' | ...) */
   constructor(root: string, copyDatabase: CopyDatabase, contentIndex?: ContentIndex) {
@@ -55,6 +60,7 @@ export class CopyFolder implements CopyStorage {
 
   async prepare(): Promise<void> {
     try {
+      await this.#closeWipedFile();
       forgetSnapshots(this.#root);
       finishRebuild(this.#root);
       makeFolder(join(this.#root, 'packs'));
@@ -78,6 +84,7 @@ export class CopyFolder implements CopyStorage {
   }
 
   async putDatabaseAside(): Promise<void> {
+    await this.#closeWipedFile();
     const aside = `quarantine/damaged-database-${process.hrtime.bigint()}`;
     await this.disk.makeFolder(aside);
     for (const name of [DATABASE_NAME, `${DATABASE_NAME}-wal`, `${DATABASE_NAME}-shm`]) {
@@ -100,7 +107,30 @@ export class CopyFolder implements CopyStorage {
     return this.#checkpoint.run(restart);
   }
 
-  close(): Promise<void> {
-    return this.#checkpoint.close();
+  async wipeDatabase(restart: WalRestart, fromPage: number): Promise<WipeProgress | undefined> {
+    const path = join(this.#root, DATABASE_NAME);
+    try {
+      this.#wipedFile ??= await open(path, 'r+');
+    } catch (error) {
+      return { failure: diskProblem(error, 'wipe the database').message };
+    }
+    return await this.#checkpoint.runAndWipe(restart, {
+      descriptor: this.#wipedFile.fd,
+      walPath: `${path}-wal`,
+      fromPage,
+    });
+  }
+
+  async #closeWipedFile(): Promise<void> {
+    if (this.#wipedFile === undefined) return;
+    // The thread must not write to a descriptor that another file may get.
+    await this.#checkpoint.close();
+    await this.#wipedFile.close();
+    this.#wipedFile = undefined;
+  }
+
+  async close(): Promise<void> {
+    await this.#checkpoint.close();
+    await this.#closeWipedFile();
   }
 }

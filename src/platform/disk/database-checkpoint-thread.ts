@@ -5,18 +5,20 @@ import { present } from '../../base/assert.ts';
 import { messageOf } from '../../base/problem.ts';
 import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import type { WalRestart } from '../../store/commit.ts';
-import type { CheckpointReply } from './database-checkpoint.ts';
+import type { CheckpointReply, CheckpointRequest } from './database-checkpoint.ts';
+import { wipeStep } from './wipe-database.ts';
 
 const BUSY_TIMEOUT_MS = 5_000;
 
-function checkpoint(restart: WalRestart | undefined): CheckpointReply {
+function checkpoint({ restart, wipe }: CheckpointRequest): CheckpointReply {
   try {
     const database = new DatabaseSync(String(workerData), { timeout: BUSY_TIMEOUT_MS });
     try {
       const row = database.prepare('PRAGMA wal_checkpoint(PASSIVE)').get();
       const complete = row?.['busy'] === 0 && row['log'] === row['checkpointed'];
+      const wiped = complete && wipe !== undefined ? wipeStep(database, wipe) : undefined;
       if (complete && restart !== undefined) beginAgain(database, restart);
-      return { complete, failure: undefined };
+      return { complete, wiped, failure: undefined };
     } finally {
       database.close();
     }
@@ -46,4 +48,4 @@ function beginAgain(database: DatabaseSync, { keptBytes }: WalRestart): void {
 }
 
 const port = present(parentPort, 'This file runs as a thread');
-port.on('message', (restart: WalRestart | undefined) => port.postMessage(checkpoint(restart)));
+port.on('message', (request: CheckpointRequest) => port.postMessage(checkpoint(request)));

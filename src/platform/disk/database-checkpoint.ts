@@ -6,8 +6,10 @@ import { basename } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { sqliteCodes } from '../../base/sqlite-codes.ts';
+import type { WipeProgress } from '../../replication/copy-storage.ts';
 import type { WalRestart } from '../../store/commit.ts';
 import { startThread, threadLimits } from '../process/threads.ts';
+import type { WipeRequest } from './wipe-database.ts';
 
 /** The work is SQLite's, whose memory is not V8's. */
 const CHECKPOINT_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
@@ -17,9 +19,15 @@ const CHECKPOINT_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 3
  */
 const LINGER_MS = 3_000;
 
+export interface CheckpointRequest {
+  readonly restart: WalRestart | undefined;
+  readonly wipe?: WipeRequest;
+}
+
 export interface CheckpointReply {
   /** True when everything that was committed at the start is in the main file, durably. */
   readonly complete: boolean;
+  readonly wiped?: WipeProgress | undefined;
   readonly failure: CheckpointFailure | undefined;
 }
 
@@ -38,7 +46,7 @@ const NEXT_STEPS: Readonly<Record<number, string>> = {
 export class DatabaseCheckpoint {
   readonly #path: string;
   #worker: Worker | undefined;
-  #current: PromiseWithResolvers<boolean> | undefined;
+  #current: PromiseWithResolvers<CheckpointReply> | undefined;
   #linger: NodeJS.Timeout | undefined;
 
   /** `path`: of a database in WAL mode; it need not exist before the first `run`. */
@@ -47,13 +55,22 @@ export class DatabaseCheckpoint {
   }
 
   /** One at a time. `restart`: as `CopyStorage` has it. Problem('CheckpointFailed') */
-  run(restart?: WalRestart): Promise<boolean> {
+  async run(restart?: WalRestart): Promise<boolean> {
+    return (await this.#request({ restart })).complete;
+  }
+
+  /** See CopyStorage.wipeDatabase. */
+  async runAndWipe(restart: WalRestart, wipe: WipeRequest): Promise<WipeProgress | undefined> {
+    return (await this.#request({ restart, wipe })).wiped;
+  }
+
+  #request(request: CheckpointRequest): Promise<CheckpointReply> {
     if (this.#current !== undefined) return this.#current.promise;
-    const current = Promise.withResolvers<boolean>();
+    const current = Promise.withResolvers<CheckpointReply>();
     this.#current = current;
     clearTimeout(this.#linger);
     this.#worker ??= this.#start();
-    this.#worker.postMessage(restart);
+    this.#worker.postMessage(request);
     return current.promise;
   }
 
@@ -83,7 +100,7 @@ export class DatabaseCheckpoint {
   #settle(reply: CheckpointReply): void {
     const current = this.#current;
     this.#current = undefined;
-    if (reply.failure === undefined) current?.resolve(reply.complete);
+    if (reply.failure === undefined) current?.resolve(reply);
     else current?.reject(this.#failed(reply.failure));
   }
 

@@ -2,6 +2,8 @@
  * The files of a copy's content index. A change to what a search finds (mail/search/search-fold.ts,
  * mail/search/decoded-text.ts) outdates every index, and rebuilding a large one takes hours. So the old file keeps
  * serving queries as well as it can until the new one is complete. Both survive a restart.
+ *
+ * An erasure outdates the index too: deleting a document leaves its words in the vocabulary and in FTS5's pages.
  */
 import { renameSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
@@ -15,19 +17,19 @@ export interface OpenIndex {
 }
 
 export interface OpenIndexes extends OpenIndex {
-  /** Made by an older version, and complete. */
+  /** Made by an older version or before an erasure, and complete. */
   readonly former: OpenIndex | undefined;
 }
 
 /** Problem('IndexUnusable'), or what SQLite throws when a file is damaged. */
-export function openIndexes(path: string, signature: Uint8Array): OpenIndexes {
-  const serving = openIndex(path, signature);
-  if (serving.index.isCurrent) {
+export function openIndexes(path: string, signature: Uint8Array, erasedLsn = 0): OpenIndexes {
+  const serving = openIndex(path, signature, erasedLsn);
+  if (serving.index.isCurrent && serving.index.erasedLsn === erasedLsn) {
     removeIndex(nextOf(path));
     return { ...serving, former: undefined };
   }
   try {
-    return { ...openNext(nextOf(path), signature), former: serving };
+    return { ...openNext(nextOf(path), signature, erasedLsn), former: serving };
   } catch (error) {
     serving.connection.close();
     removeIndex(nextOf(path));
@@ -47,18 +49,18 @@ export function removeIndexes(path: string): void {
 }
 
 /** What an older version has begun would go on by other rules than it began with. */
-function openNext(path: string, signature: Uint8Array): OpenIndex {
-  const next = openIndex(path, signature);
+function openNext(path: string, signature: Uint8Array, erasedLsn: number): OpenIndex {
+  const next = openIndex(path, signature, erasedLsn);
   if (next.index.isCurrent) return next;
   next.connection.close();
   removeIndex(path);
-  return openIndex(path, signature);
+  return openIndex(path, signature, erasedLsn);
 }
 
-function openIndex(path: string, signature: Uint8Array): OpenIndex {
+function openIndex(path: string, signature: Uint8Array, erasedLsn: number): OpenIndex {
   const connection = new DatabaseSync(databaseIn(dirname(path), basename(path)));
   try {
-    return { connection, index: new SearchIndex(connection, signature) };
+    return { connection, index: new SearchIndex(connection, signature, erasedLsn) };
   } catch (error) {
     connection.close();
     throw error;

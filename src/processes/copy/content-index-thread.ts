@@ -13,7 +13,7 @@ import { isProblem, messageOf } from '../../base/problem.ts';
 import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import { MINUTE_MS } from '../../base/units.ts';
 import type { BodyPlace } from '../../store/bodies/pack-entry.ts';
-import { openReader } from '../../store/database/database.ts';
+import { openReader, readTally } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
 import { IndexRate } from '../../store/index/index-rate.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
@@ -102,6 +102,7 @@ class Crawler {
     const startedMs = performance.now();
     const processor = process.threadCpuUsage();
     try {
+      if (this.#parts !== undefined && holdsErasedText(this.#parts)) this.close();
       this.#parts ??= openParts(this.#isCompared);
       if (isSweepDue()) this.#parts.indexer.startSweep();
       do this.#isBehind = this.#parts.indexer.step();
@@ -131,10 +132,11 @@ class Crawler {
 
   /** The new index has everything. It is compared with the database once more, as after every opening. */
   #replaceFormer(): void {
+    const which = this.#parts?.indexes.former?.index.isCurrent ? 'with erased text' : 'of an older version';
     this.close();
     replaceFormer(settings.indexPath);
     this.#isBehind = true;
-    send({ type: 'event', level: 'info', event: 'the content index of an older version is replaced', fields: {} });
+    send({ type: 'event', level: 'info', event: `the content index ${which} is replaced`, fields: {} });
   }
 
   #fail(error: unknown): void {
@@ -160,6 +162,7 @@ class Crawler {
     const state: ContentIndexState =
       this.#failure !== null ? 'Failed' : this.#isBehind || indexer?.isTrusted !== true ? 'Crawling' : 'Healthy';
     const backlog = indexer?.backlog() ?? 0;
+    const erasedLsn = (indexes?.former ?? indexes)?.index.erasedLsn ?? 0;
     send({
       type: 'status',
       status: {
@@ -168,10 +171,16 @@ class Crawler {
         secondsLeft: pace?.secondsLeft({ atMs: nowMs, indexed: indexer?.indexed ?? 0, backlog }) ?? null,
         indexedLsn: indexes?.index.indexedLsn ?? 0,
         databaseLsn: indexer?.databaseLsn() ?? 0,
+        ...(erasedLsn > 0 && { erasedLsn }),
         failure: this.#failure,
       },
     });
   }
+}
+
+/** A replacement that has begun is finished first, so that frequent erasures cannot keep it from ending. */
+function holdsErasedText({ indexes, reader }: Parts): boolean {
+  return indexes.former === undefined && indexes.index.erasedLsn !== readTally(reader).erasedLsn;
 }
 
 /** If so, it counts as begun. */
@@ -186,7 +195,11 @@ function isSweepDue(): boolean {
 function openParts(isCompared: boolean): Parts {
   const reader = openReader(settings.databasePath);
   try {
-    const indexes = openIndexes(settings.indexPath, Buffer.from(settings.signature, 'hex'));
+    const indexes = openIndexes(
+      settings.indexPath,
+      Buffer.from(settings.signature, 'hex'),
+      readTally(reader).erasedLsn,
+    );
     const packs = new PackReader(settings.packsFolder);
     const readBody = (place: BodyPlace) => {
       settings.reading[0] = place.bodyId;

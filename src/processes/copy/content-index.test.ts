@@ -333,6 +333,24 @@ test('content index: stopped while it is rebuilt: goes on where it was, and the 
   assert.deepEqual(await world.ask(String(count)), { found: [count], open: [] });
 });
 
+test('content index: replaced after an erasure: the old one still finds delivered mail', async (context) => {
+  const world = new World(context);
+  await world.start();
+  for (let id = 1; id <= INDEX_BATCH_MESSAGES; id++) await world.store.deliver(newDelivery(id, ['jo@example.org']));
+  await world.commit();
+  await world.index.close();
+  const reader = openReader(join(world.root, 'database.sqlite'));
+  const { index, connection, former } = openIndexes(join(world.root, CONTENT_INDEX_NAME), SIGNATURE, 1);
+  const indexer = new SearchIndexer({ index, former: former?.index, reader, readBody: () => undefined });
+  indexer.step();
+  const answer = indexer.search(world.folderId, [{ field: 'body', text: '42' }])?.answers[0];
+  for (const each of [connection, former?.connection, reader]) each?.close();
+  assert.deepEqual(
+    [...(answer?.open ?? [])].filter((uid) => !answer?.unlikely.includes(uid)),
+    [42],
+  );
+});
+
 test('content index: an older version had begun to rebuild it: that is not gone on with', async (context) => {
   const world = new World(context);
   await world.start();

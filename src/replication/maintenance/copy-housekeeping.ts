@@ -20,6 +20,7 @@ import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import type { Quarantine, QuarantineFacts } from '../passive/quarantine.ts';
 import type { SeedReport } from '../seeding/seed-progress.ts';
+import type { WipedFiles } from './database-wipe.ts';
 import { type DiskSpaceFacts, DiskSpaceMonitor } from './disk-space-monitor.ts';
 
 export interface HousekeepingFacts {
@@ -35,6 +36,7 @@ export interface HousekeepingFacts {
   /** For how long the storage group was in service (deleted-item-purge.ts). Null on a passive copy. */
   readonly servedMs: number | null;
   readonly archive: ArchiveFacts | null;
+  readonly wiped?: WipedFiles;
 }
 
 export interface CopyHousekeepingOptions
@@ -167,6 +169,7 @@ export class CopyHousekeeping {
       room: this.room.facts,
       servedMs: active() === undefined ? null : (servedMs?.() ?? null),
       archive: this.archiving.facts(),
+      wiped: files.wiped,
     };
   }
 

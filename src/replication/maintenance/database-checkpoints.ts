@@ -25,12 +25,12 @@ export class DatabaseCheckpoints {
   }
 
   /** Asked once for each commit, with the log's newest file: what is to be done with it, if anything. */
-  due(generation: number): Checkpoint | undefined {
+  due(generation: number, isForced = false): Checkpoint | undefined {
     this.#commits += 1;
     this.isComplete = false;
     const { commitsPerCheckpoint, logFilesPerCheckpoint } = replicationLimits;
     const hasGrown = generation - this.#generation >= logFilesPerCheckpoint;
-    if (this.#commits < commitsPerCheckpoint && !hasGrown && !this.isUrgent) return undefined;
+    if (this.#commits < commitsPerCheckpoint && !hasGrown && !this.isUrgent && !isForced) return undefined;
     this.#commits = 0;
     this.#generation = generation;
     return async () => {

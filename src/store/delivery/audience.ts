@@ -10,6 +10,7 @@ import type { Fact } from '../facts.ts';
 import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
+import { planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft } from '../messages/quota.ts';
 import { type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { Fate } from '../rules/plan-actions.ts';
@@ -89,7 +90,7 @@ export class Audience {
     const marks: Fate['marks'][number][] = [];
     for (const { fate } of this.#shares.values()) marks.push(...fate.marks);
     if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(state.wallMs), marks });
-    const targets = this.#targets(bodyId + 1);
+    const { targets, removals } = this.#targets(state, bodyId + 1);
     if (targets.length === 0) return facts;
     const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
     facts.push({
@@ -104,7 +105,7 @@ export class Audience {
       structure,
       bytes,
     });
-    return facts;
+    return facts.concat(removals);
   }
 
   #leavingFacts(state: PlanContext, delivery: Delivery): Fact[] {
@@ -120,28 +121,31 @@ export class Audience {
     this.destinations.push({ address: addressIn(reference), via, kind: 'onward' });
   }
 
-  #targets(firstHeadId: number): readonly DeliveryTarget[] {
+  #targets(state: PlanContext, firstHeadId: number): { targets: DeliveryTarget[]; removals: Fact[] } {
+    const removals: Fact[] = [];
     const targets: DeliveryTarget[] = [];
     // By folder. The scripts of several recipients can file into the same shared one.
     const counts = new Map<number, number>();
     for (const { mailbox, fate, recipient, fields } of this.#shares.values()) {
-      for (const { folder, flags, keywords } of fate.filed) {
+      for (const { folder, flags, keywords, isDeleted } of fate.filed) {
         const before = counts.get(folder.id) ?? 0;
         counts.set(folder.id, before + 1);
         checkUidsLeft(folder, before + 1);
         const head = fields && { head: { bodyId: firstHeadId + targets.length, fields } };
         const marked = (flags !== 0 || keywords.length > 0) && { marked: { flags, keywords } };
+        const uid = folder.uidNext + before;
+        if (isDeleted) removals.push(planRemoval(state, folder, [{ first: uid, last: uid }]));
         targets.push({
           ...head,
           ...marked,
           mailboxId: mailbox.id,
           folderId: folder.id,
-          uid: folder.uidNext + before,
+          uid,
           recipient,
         });
       }
     }
-    return targets;
+    return { targets, removals };
   }
 }
 

@@ -18,6 +18,7 @@ import { MAX_DELIVERY_PLANS } from '../limits.ts';
 import type { DeliveryOptions, Mailbox, MailStore } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { DeliveryScripts } from '../rules/delivery-scripts.ts';
+import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { planActions, unruledFate } from '../rules/plan-actions.ts';
 import { ScriptFolders } from '../rules/script-folders.ts';
 import type { StoredScripts } from '../rules/scripts.ts';
@@ -96,7 +97,7 @@ export class Deliverer {
       );
       if (fate.failure !== undefined)
         this.#failures.set(mailbox.id, { mailbox, about: verdict.about, reason: fate.failure });
-      return fate;
+      return keptUnderHold(present, landing, fate);
     };
   }
 
@@ -144,4 +145,18 @@ export class Deliverer {
     }
     await port.yieldTurn();
   }
+}
+
+/**
+ * A mailbox on hold keeps what its scripts discard or file into another mailbox. Mail that is sent on is left out: if
+ * it came back undeliverable, it would count as a duplicate and never reach the inbox.
+ */
+function keptUnderHold({ queries }: PlanContext, { mailbox, folder }: Landing, fate: Fate): Fate {
+  const isSentOn = fate.redirects.length > 0 || fate.forwarding === 'only';
+  const isKept = fate.filed.some((each) => each.folder.mailboxId === mailbox.id);
+  if (isSentOn || isKept || fate.rejection !== undefined || !queries.settings.isOnHold(mailbox.id)) return fate;
+  return {
+    ...fate,
+    filed: [...fate.filed, { folder, name: 'deleted items', flags: 0, keywords: [], isDeleted: true }],
+  };
 }

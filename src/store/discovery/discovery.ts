@@ -76,6 +76,7 @@ export class Discovery {
 
   /** The folders with messages or deleted items, including folders that no longer exist. */
   *folderIds(mailboxId: number): Steps<number[]> {
+    if (this.#port.state().queries.former.isErased(mailboxId)) return [];
     const folders = this.#port.state().queries.folders(mailboxId);
     const ids = new Set(folders.filter(({ messageCount }) => messageCount > 0).map(({ id }) => id));
     for (let after: readonly number[] | undefined = [Number.MIN_SAFE_INTEGER, 0]; after !== undefined; ) {

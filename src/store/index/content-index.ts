@@ -44,6 +44,8 @@ export interface ContentIndexStatus {
   readonly indexedLsn: number;
   /** Where the database stood when that was counted. */
   readonly databaseLsn: number;
+  /** The latest erasure of which its files hold nothing. Absent: none, or not known yet. */
+  readonly erasedLsn?: number;
   readonly failure: string | null;
 }
 

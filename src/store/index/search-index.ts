@@ -101,6 +101,8 @@ const ADDRESS_FIELDS: ReadonlySet<TextField> = new Set(['from', 'to', 'cc', 'bcc
 export class SearchIndex {
   /** Not of a document that has more text than is indexed. */
   readonly texts: DocumentTexts;
+  /** The database's `erasedLsn` when this file was created. */
+  readonly erasedLsn: number;
   readonly #connection: DatabaseSync;
   readonly #insertDocument: StatementSync;
   readonly #insertHead: StatementSync;
@@ -120,7 +122,7 @@ export class SearchIndex {
    * Problem('IndexUnusable'): made by a version that is not read, or of another stream.
    * Throws what SQLite throws when it is damaged.
    */
-  constructor(connection: DatabaseSync, signature: Uint8Array) {
+  constructor(connection: DatabaseSync, signature: Uint8Array, erasedLsn = 0) {
     this.#connection = connection;
     connection.exec(`
       PRAGMA journal_mode = WAL;
@@ -128,7 +130,8 @@ export class SearchIndex {
       PRAGMA cache_size = -${INDEX_CACHE_KIB};
       PRAGMA temp_store = MEMORY;
     `);
-    this.#version = this.#prepareSchema(Buffer.from(signature).toString('hex'));
+    this.#version = this.#prepareSchema(Buffer.from(signature).toString('hex'), erasedLsn);
+    this.erasedLsn = Number(this.#metaValue('erased_lsn') ?? 0);
     connection.exec(HEADS);
     const prepare = (sql: string): StatementSync => {
       const statement = connection.prepare(sql);
@@ -312,19 +315,22 @@ export class SearchIndex {
     return [...found];
   }
 
-  #load(): void {
-    const value = (name: string) =>
-      this.#connection.prepare('SELECT value FROM meta WHERE name = ?').get(name)?.['value'];
-    this.#lastBodyId = Number(value('last_body') ?? 0);
-    this.#indexedLsn = Number(value('indexed_lsn') ?? 0);
-    for (const [name, table] of Object.entries(this.#tables))
-      table.words = Number(value(`${name}_words`) ?? table.count());
+  #metaValue(name: string): unknown {
+    return this.#connection.prepare('SELECT value FROM meta WHERE name = ?').get(name)?.['value'];
   }
 
-  #prepareSchema(signature: string): number {
+  #load(): void {
+    this.#lastBodyId = Number(this.#metaValue('last_body') ?? 0);
+    this.#indexedLsn = Number(this.#metaValue('indexed_lsn') ?? 0);
+    for (const [name, table] of Object.entries(this.#tables))
+      table.words = Number(this.#metaValue(`${name}_words`) ?? table.count());
+  }
+
+  #prepareSchema(signature: string, erasedLsn: number): number {
     if (this.#connection.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'meta'").get() === undefined) {
       this.#connection.exec(`BEGIN IMMEDIATE; ${SCHEMA}`);
       this.#connection.prepare("INSERT INTO meta VALUES ('made', ?)").run(`${INDEX_VERSION} ${signature}`);
+      this.#connection.prepare("INSERT INTO meta VALUES ('erased_lsn', ?)").run(erasedLsn);
       this.#connection.exec('COMMIT');
     }
     const made = this.#connection.prepare("SELECT value FROM meta WHERE name = 'made'").get()?.['value'];

@@ -31,7 +31,7 @@ import type { BodyRange, SearchIndex } from './search-index.ts';
 
 export interface IndexerOptions {
   readonly index: SearchIndex;
-  /** An older one of the same bodies, by the rules of another version. */
+  /** An older one of the same bodies, by the rules of another version or from before an erasure. */
   readonly former?: SearchIndex | undefined;
   /** A connection from openReader to the copy's database. Only this object uses it. */
   readonly reader: DatabaseSync;
@@ -210,10 +210,11 @@ export class SearchIndexer {
     const { index, former } = this.#options;
     // One that knows more than there is belongs to another history of the database.
     if (former === undefined || late.length === 0 || former.indexedLsn > this.databaseLsn()) return [];
-    const range = { first: index.lastBodyId + 1, last: former.lastBodyId };
+    // The new index may have a body, and not yet the heads that follow it.
+    const range = { first: Math.max(0, index.lastBodyId - MAX_DELIVERY_INBOXES), last: former.lastBodyId };
     const bodies = former.likely(request.field, request.text, range);
     if (bodies === 'all') return [];
-    const likely = new Set(this.#uidsIn(folderId, bodies));
+    const likely = new Set(this.#uidsIn(folderId, former.withHeads(bodies)));
     for (const uid of uidsFrom(this.#uidsBehind.all(folderId, former.lastBodyId))) likely.add(uid);
     return late.filter((uid) => !likely.has(uid));
   }

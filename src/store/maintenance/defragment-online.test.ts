@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from '../../base/checksum.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { SAMPLE_STEP } from '../../base/testing/sample.ts';
 import { MIB } from '../../base/units.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
@@ -10,11 +11,13 @@ import { Database } from '../database/database.ts';
 import { digestApplied, digestOf } from '../digest.ts';
 import { Replayer } from '../replay.ts';
 import { takeImage } from '../snapshot.ts';
+import { MemoryJournal } from '../testing/memory-journal.ts';
 import type { MemoryPacks } from '../testing/memory-packs.ts';
 import { makeMailbox, makeWorld, newMessage, SIGNATURE, type World } from '../testing/store-world.ts';
 import { defragmentOnline, type OnlineCopy, type OnlineStore } from './defragment-online.ts';
 import { bodiesOfPack } from './describe-copy.ts';
 import { SPACE_CHECK_MS } from './limits.ts';
+import { PackWipe } from './wipe-packs.ts';
 
 const PACK_BYTES = 400_000;
 const MESSAGES_LEFT = 6;
@@ -326,4 +329,22 @@ test('online defragmentation: free pages: leave the database in small steps', as
   await store.commitDatabase();
   assert.ok(freedPages > 50, String(freedPages));
   assert.equal(pages(), before - freedPages);
+});
+
+test('pack wipe: after a full disk, with mail arriving: no erased byte is left, and the rest is readable', async () => {
+  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: HIGHEST_LEVEL }) });
+  const { store, database, device } = world;
+  const [ada, bo] = [await makeMailbox(store, 'ada@example.test'), await makeMailbox(store, 'bo@example.test')];
+  const receive = () => store.append(bo.inbox.id, [newMessage('kept '.repeat(60))]);
+  for (let round = 0; round < 20; round++)
+    await Promise.all([store.append(ada.inbox.id, [newMessage('secret')]), receive()]);
+  await store.deletedItems.erasure.erase(ada.mailbox.guid, true);
+  const hasSecret = () => device.list().some(({ pack, length }) => device.read(pack, 0, length).includes('secret'));
+  const rest = () => receive().then(async () => void (await store.commitDatabase(async () => true)));
+  const [wipe, copy] = [new PackWipe(), { ...copyOf(world), rest }];
+  await assert.rejects(wipe.run({ ...copy, freeBytes: async () => 0 }), { code: 'DiskFull' });
+  assert.deepEqual([hasSecret(), database.tally.wipedPacksLsn], [true, 0]);
+  await wipe.run(copy);
+  assert.deepEqual([hasSecret(), database.tally.wipedPacksLsn], [false, database.tally.erasedLsn]);
+  assert.equal(assertReadable(world), store.uids(bo.inbox.id).length);
 });

@@ -93,6 +93,11 @@ export async function defragmentOnline(copy: OnlineCopy, { compress = false } = 
   return run.result();
 }
 
+/** Empties these packs, however full they are. Problem('DiskFull') */
+export async function emptyPacks(copy: OnlineCopy, packs: ReadonlySet<number>): Promise<void> {
+  await new Run(copy, false).emptyPacks(packs);
+}
+
 class Run {
   readonly #copy: OnlineCopy;
   #mover: BodyMover | undefined;
@@ -123,14 +128,14 @@ class Run {
     };
   }
 
-  async emptyPacks(): Promise<void> {
+  async emptyPacks(wanted?: ReadonlySet<number>): Promise<void> {
     const all = await this.#copy.fills();
     const unconverted = all.filter(({ unframedBodies }) => this.#compress && unframedBodies > 0);
-    const converted = new Set(unconverted.map(({ pack }) => pack));
-    const growing = await this.#step(({ database }) => endPacks(database, converted));
+    const forced = wanted ?? new Set(unconverted.map(({ pack }) => pack));
+    const growing = await this.#step(({ database }) => endPacks(database, forced));
     const fills = all.filter(
       ({ pack, sizeBytes, liveBytes }) =>
-        pack < growing && (converted.has(pack) || liveBytes < sizeBytes * EMPTIED_BELOW_SHARE),
+        pack < growing && (forced.has(pack) || liveBytes < sizeBytes * EMPTIED_BELOW_SHARE),
     );
     const deadBytes = fills.reduce((sum, { sizeBytes, liveBytes }) => sum + sizeBytes - liveBytes, 0);
     this.#copy.onProgress(`${fills.length} packs are to be emptied; ${deadBytes} bytes in them are no longer in use`);

@@ -52,3 +52,8 @@ export const VACUUMED_PAGES = 32;
 export const EMPTIED_BELOW_SHARE = 0.75;
 /** Free pages that are left alone: the next messages want them. */
 export const FREE_PAGES_SHARE = 0.05;
+
+/** Pages of the database that are wiped with one commit, while changes wait. */
+export const WIPED_PAGES = 1_024;
+/** A wipe that has failed is tried again after this time. */
+export const WIPE_RETRY_MS = 60_000;

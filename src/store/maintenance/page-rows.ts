@@ -12,6 +12,7 @@ import { isWhole, type Row } from '../database/row-sum.ts';
 import { SCHEMA_VERSION, TABLES, type Table, tablesAt } from '../database/schema.ts';
 import type { OnBytesProcessed } from './finding.ts';
 import { PAGES_AT_ONCE } from './limits.ts';
+import { localBytes, varintAt } from './page-format.ts';
 
 /** Those whose first column is the row's number and stands before the record, not in it. */
 const NUMBERED: readonly Table[] = ['mailbox', 'folder', 'body', 'pack', 'mailbox_usage', 'mailbox_limit'];
@@ -200,15 +201,6 @@ async function payloadAt(
   return Buffer.concat(parts);
 }
 
-/** How much of a payload stands in the page itself. */
-function localBytes(usableBytes: number, sizeBytes: number, isNumbered: boolean): number {
-  const most = isNumbered ? usableBytes - 35 : Math.floor(((usableBytes - 12) * 64) / 255) - 23;
-  if (sizeBytes <= most) return sizeBytes;
-  const least = Math.floor(((usableBytes - 12) * 32) / 255) - 23;
-  const fitting = least + ((sizeBytes - least) % (usableBytes - 4));
-  return fitting <= most ? fitting : least;
-}
-
 /** Undefined: it is no record, or has a number that no column of ours has. */
 function columnsOf(payload: Buffer): Row | undefined {
   const header = varintAt(payload, 0);
@@ -249,17 +241,6 @@ function integerAt(payload: Buffer, at: number, length: number): number | undefi
   if (length <= 6) return payload.readIntBE(at, length);
   const value = Number(payload.readBigInt64BE(at));
   return Number.isSafeInteger(value) ? value : undefined;
-}
-
-/** Up to nine bytes of seven bits each; a value that is no safe integer is none of ours, and too long for any page. */
-function varintAt(bytes: Buffer, at: number): { readonly value: number; readonly end: number } {
-  let value = 0;
-  for (let index = 0; index < 8; index++) {
-    const byte = bytes[at + index] ?? 0;
-    value = value * 128 + (byte & 0x7f);
-    if (byte < 0x80) return { value, end: at + index + 1 };
-  }
-  return { value: Number.MAX_SAFE_INTEGER, end: at + 9 };
 }
 
 /** What tells the first tables apart: how rows are kept, how many columns they have, the type of the first one. */

@@ -16,6 +16,7 @@ import { MailPolicyPage } from './pages/mail-policy.tsx';
 import { MailSearchPage } from './pages/mail-search.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 import { QuarantinedMessagePage, QuarantinePage } from './pages/quarantine.tsx';
+import { ErasurePage, ErasuresPage } from './pages/retention.tsx';
 import { CopiesPage, StorageGroupPage, StoragePage } from './pages/storage.tsx';
 import { TrackingPage } from './pages/tracking.tsx';
 import { UserPage } from './pages/user.tsx';
@@ -32,6 +33,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   mailboxes: [UsersPage, UserPage],
   'account-policy': [AccountPolicyPage],
   deleted: [DeletedUsersPage],
+  erased: [ErasuresPage, ErasurePage],
   groups: [GroupsPage, GroupPage],
   domains: [DomainsPage, DomainPage],
   tracking: [TrackingPage],
@@ -114,7 +116,7 @@ export function pageAt({ page, detail }: Route, isBound: boolean): { readonly pa
   if (found === undefined) return { page: 'overview', Page: OverviewPage };
   const [list, one = list] = found;
   return {
-    page: page === 'deleted' || page === 'account-policy' ? 'mailboxes' : page,
+    page: ['deleted', 'erased', 'account-policy'].includes(page) ? 'mailboxes' : page,
     Page: detail === '' ? list : one,
   };
 }

@@ -19,6 +19,7 @@ export interface SettingsSource {
 const chosenBy = ['Identity'];
 const names = ['DisplayName', 'PrimarySmtpAddress', 'EmailAddresses'];
 const quotas = ['IssueWarningQuota', 'ProhibitSendReceiveQuota', 'MessageLimit', 'RetainDeletedItemsFor'];
+const ageLimits = ['AgeLimitForTrash', 'AgeLimitForJunk', 'AgeLimitForAllMail'];
 const connections = ['MaxConnections', 'MaxConnectionFromSingleIP', 'TrustedAddresses'];
 
 /** A test holds this against the registry. */
@@ -74,7 +75,14 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-Mailbox': {
     command: 'Get-Mailbox',
     chosenBy,
-    columns: [...names, ...quotas, 'ForwardingAddress', 'DeliverToMailboxAndForward'],
+    columns: [
+      ...names,
+      ...quotas,
+      ...ageLimits,
+      'LitigationHoldEnabled',
+      'ForwardingAddress',
+      'DeliverToMailboxAndForward',
+    ],
   },
   'Set-MailboxAutoReplyConfiguration': {
     command: 'Get-MailboxAutoReplyConfiguration',
@@ -92,7 +100,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-MailboxDatabase': {
     command: 'Get-MailboxDatabase',
     chosenBy,
-    columns: [...quotas, 'IsExcludedFromProvisioning', 'TargetMailboxCount', 'TargetSize'],
+    columns: [...quotas, ...ageLimits, 'IsExcludedFromProvisioning', 'TargetMailboxCount', 'TargetSize'],
   },
   'Set-MailboxServer': {
     command: 'Get-MailboxServer',

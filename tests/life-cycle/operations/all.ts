@@ -11,6 +11,7 @@ export { holdSpam, releaseSpam } from './quarantine.ts';
 export { purge, remove, undelete } from './remove.ts';
 export { addAlias, impersonate, removeAlias, rename } from './rename.ts';
 export { backUp, emptyInbox, restore } from './restore.ts';
+export { changeHold, erase } from './retention.ts';
 export { blockSender } from './sender-lists.ts';
 export { share } from './share.ts';
 export { answer, submit } from './submit.ts';

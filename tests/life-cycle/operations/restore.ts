@@ -46,8 +46,7 @@ export const emptyInbox: Operation = {
         account.changeFlags(inbox, all, { operation: 'add', flags: FLAG_DELETED, keywords: [] }),
       );
       await scene.world.finish(account.expunge(inbox));
-      for (const subject of user.mail) user.allowedMail.delete(subject);
-      user.mail.clear();
+      user.loseMail();
     };
   },
 };

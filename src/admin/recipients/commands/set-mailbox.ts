@@ -5,7 +5,7 @@ import { Problem } from '../../../base/problem.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../../copy-api/mailbox-change.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
-import { ageLimitSettings, limitSettings, mailboxSettings } from '../../../settings/mailbox-settings.ts';
+import { limitSettings, mailboxSettings } from '../../../settings/mailbox-settings.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { warnOfNewCustomer } from '../../hosting/domain-owners.ts';
@@ -68,7 +68,6 @@ export const setMailbox = declareCommand({
     'ExternalRecipientsPerDay',
     'ExternalRedirect',
     'LitigationHoldEnabled',
-    ...Object.values(ageLimitSettings).map((setting) => setting.name),
   ],
   prepare: bindPostmaster,
   change: { asks: false, describe: ({ Identity: identity }) => `Change the settings of mailbox ${identity}` },

@@ -73,12 +73,14 @@ export class CopyMaintenance {
   }
 
   report(): CopyMaintenanceReport {
+    const { wipeFailure } = this.#defragmentation;
     return {
       damage: [...this.#otherDamage, ...this.#mending.damage].slice(0, this.#limits.maxFindings),
       repairedBodies: this.#mending.repairedBodies,
       lastScrubMs: this.#lastScrubMs,
       comparisons: this.#comparisons,
       defragmentation: this.#defragmentation.report(),
+      ...(wipeFailure !== undefined && { wipeFailure }),
     };
   }
 
@@ -120,6 +122,11 @@ export class CopyMaintenance {
   /** Now; nothing waits for it. Problem('AlreadyRunning' | 'DiskFull' | 'MaintenanceFailed' | ...) */
   defragment(onProgress: (line: string) => void, compress = false): Promise<OnlineDefragmentation> {
     return this.#defragmentation.run(onProgress, compress);
+  }
+
+  /** Starts removing erased mail from the packs, in the background. */
+  wipePacks(): void {
+    void this.#defragmentation.wipe();
   }
 
   /** As of the last commit. Concurrent requests share one thread. Problem('MaintenanceFailed') */

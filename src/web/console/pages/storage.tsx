@@ -13,6 +13,7 @@ import { linked } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
 import type { Task } from '../task.ts';
 import * as tasks from '../tasks/cluster.ts';
+import { editDefaultRetention } from '../tasks/retention.ts';
 
 const COPIES_MS = 10_000;
 
@@ -103,7 +104,12 @@ export function StorageGroupPage({ detail, picture }: PageProps) {
               </div>
               <div>
                 <Loaded query={limits}>
-                  {(row) => <SettingsPanel title="Default limits" task={tasks.editDefaultLimits(row)} />}
+                  {(row) => (
+                    <>
+                      <SettingsPanel title="Default limits" task={tasks.editDefaultLimits(row)} />
+                      <SettingsPanel title="Default retention" task={editDefaultRetention(row)} />
+                    </>
+                  )}
                 </Loaded>
               </div>
             </div>

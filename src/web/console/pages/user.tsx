@@ -30,6 +30,7 @@ import {
   resetPassword,
 } from '../tasks/users.ts';
 import { Addresses, Memberships, Senders } from './recipient.tsx';
+import { Retention } from './retention.tsx';
 import { Access, Forwarding } from './user-access.tsx';
 import { lastLogin, Usage, UserStatus } from './users.tsx';
 
@@ -59,6 +60,7 @@ export function UserPage({ detail }: PageProps) {
                 <Forwarding user={user} />
                 <AutoReply user={user} />
                 {!isShared(user) && <AppPasswords user={user} />}
+                <Retention user={user} />
               </div>
               <div>
                 <SettingsPanel title="Limits" task={editLimits(user)} />

@@ -12,10 +12,12 @@ import { type ColumnSpec, linked } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
 import { mayRun, useSession } from '../session.ts';
 import { isShared, newSharedMailbox } from '../tasks/access.ts';
+import { eraseUser } from '../tasks/retention.ts';
 import { editAccountPolicy, importUsers, newUser, restoreUser } from '../tasks/users.ts';
 import { bulkActions } from '../users/bulk-actions.ts';
 import { useListView } from '../users/list-view.tsx';
 import { SelectionBar, selectionColumn, useSelection } from '../users/selection.tsx';
+import { isServerAdministrator } from './retention.tsx';
 
 export function storageGroupsIn(picture: PageProps['picture']): readonly string[] {
   return picture?.groups.map(({ identity }) => identity) ?? [];
@@ -107,15 +109,22 @@ export function UserStatus({ user }: { user: Row }) {
 }
 
 export function DeletedUsersPage() {
+  const session = useSession();
   return (
     <>
-      <PageHead title="Deleted users" parent={['#mailboxes', 'Users']} about="A mailbox can be restored for 30 days." />
+      <PageHead title="Deleted users" parent={['#mailboxes', 'Users']} about="A mailbox can be restored for 30 days.">
+        {mayRun(session, 'Get-MailboxErasure') && (
+          <a class="button" href="#erased">
+            Erased users
+          </a>
+        )}
+      </PageHead>
       <List
         command="Get-Mailbox"
         parameters={{ SoftDeletedMailbox: true }}
         empty="No deleted users."
         columns={['Name', 'PrimarySmtpAddress', 'WhenSoftDeleted']}
-        tasks={(user) => [restoreUser(user)]}
+        tasks={(user) => [restoreUser(user), ...(isServerAdministrator(session) ? [eraseUser(user)] : [])]}
       />
     </>
   );

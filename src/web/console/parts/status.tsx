@@ -26,7 +26,7 @@ export function Badge({ level, text }: { level?: Level | undefined; text: string
 }
 
 const levels: readonly (readonly [states: RegExp, level: Level])[] = [
-  [/^(Active|Healthy|Ready|Valid|Enabled|Succeeded)$/, 'good'],
+  [/^(Active|Healthy|Ready|Valid|Enabled|Succeeded|Erased)$/, 'good'],
   [/^(Retry|Suspended|Seeding|Copying|Resynchronizing|Initializing|EndsSoon|Starting|Behind|Unknown)$/, 'weak'],
   [/^(Failed|ServiceDown|Invalid|Expired|Missing)$/, 'bad'],
 ];

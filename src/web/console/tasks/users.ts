@@ -257,7 +257,7 @@ export const recoverMail = (user: Row): Task => ({
 export const deleteUser = (user: Row): Task => ({
   label: 'Delete',
   title: 'Delete user',
-  intro: 'The mailbox stops receiving mail. It can be restored from Deleted users for 30 days.',
+  intro: 'The mailbox stops receiving mail. It can be restored from Deleted users for 30 days, or erased there.',
   command: 'Remove-Mailbox',
   ...onObject(user),
   submit: 'Delete',

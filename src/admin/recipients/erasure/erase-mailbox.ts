@@ -1,0 +1,79 @@
+/** Remove-Mailbox -Permanent: finds every storage group that has, or has had, the mailbox, and erases it there. */
+import * as v from 'valibot';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { Problem } from '../../../base/problem.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { mailboxGuid } from '../../../copy-api/copy-protocol.ts';
+import { foldedName } from '../../../copy-api/mailbox-names.ts';
+import { retentionMethods } from '../../../copy-api/retention-methods.ts';
+import type { AdminContext } from '../../context.ts';
+import { askEach, listAll } from '../../each-storage-group.ts';
+import { type StorageGroup, storageGroupsOf } from '../../objects.ts';
+import { removedMailboxesIn } from '../mailbox-requests.ts';
+import { mailboxesCalled, noMailbox, selectNamed } from '../mailboxes.ts';
+
+/** A name must mean exactly one mailbox, whether in use or removed. Problem('MailboxNotFound' | 'ParameterInvalid') */
+export async function guidToErase(context: AdminContext, identity: string): Promise<string> {
+  mustWriteLevel(await context.register(), neededLevel.retention, `Cannot erase ${identity}`);
+  if (v.is(mailboxGuid, foldedName(identity))) return foldedName(identity);
+  const live = selectNamed(await listAll(context, mailboxesCalled([identity]), false), identity);
+  const removed = selectNamed(await listAll(context, removedMailboxesIn, false), identity);
+  const [first, second] = [...live, ...removed];
+  if (first === undefined) throw noMailbox(identity);
+  if (second === undefined) return first.mailbox.guid;
+  const choices = [
+    ...live.map(({ mailbox }) => `${mailbox.guid} (in use)`),
+    ...removed.map(({ mailbox }) => `${mailbox.guid} (removed)`),
+  ];
+  throw new Problem(
+    'ParameterInvalid',
+    `Cannot tell which mailbox ${identity} is: give one of the GUIDs ${choices.join(', ')}.`,
+  );
+}
+
+/** Can be repeated. Problem('MailboxOnHold' | 'MailboxNotFound' | 'MoveUnfinished' | 'NotActive') */
+export async function eraseMailbox(context: AdminContext, guid: string): Promise<void> {
+  const found = await presenceOf(context, guid);
+  const [home, moving, erased] = [found.get('home'), found.get('moving'), found.get('erased')];
+  if (found.keys().every((presence) => presence === 'none')) throw noMailbox(guid);
+  // Between two storage groups it has no home that could refuse for a hold.
+  if (home === undefined && erased === undefined && moving !== undefined) {
+    const next = 'Finish it with Move-Mailbox or undo it with Connect-Mailbox -MoveSource, then run the command again';
+    throw new Problem(
+      'MoveUnfinished',
+      `Cannot erase mailbox ${guid}: only the remains of a move were found. ${next}.`,
+    );
+  }
+  context.noteRecipient?.(guid);
+  const erase = (places: typeof home, isHome: boolean) =>
+    askAll(
+      (places ?? []).map(({ group }) => group),
+      guid,
+      ({ name }) => context.askActiveCopy(name, retentionMethods.erase, { guid, isHome }),
+    );
+  await erase(home, true);
+  // A move may have begun to copy it since the first look.
+  const left = await presenceOf(context, guid);
+  await erase([...(left.get('moving') ?? []), ...(left.get('purged') ?? [])], false);
+}
+
+async function presenceOf(context: AdminContext, guid: string) {
+  const places = await askAll(storageGroupsOf(await context.register()), guid, async (group) => {
+    return { group, ...(await context.askActiveCopy(group.name, retentionMethods.presence, { guid })) };
+  });
+  return Map.groupBy(places, ({ presence }) => presence);
+}
+
+/** The error names the GUID, because the mailbox may have lost its name by then. */
+async function askAll<T>(
+  groups: readonly StorageGroup[],
+  guid: string,
+  ask: (group: StorageGroup) => Promise<T>,
+): Promise<readonly T[]> {
+  const { answers, silent } = await askEach(groups, ask);
+  const problem = silent[0]?.problem;
+  if (problem === undefined) return answers;
+  if (!problem.temporary) throw problem;
+  const message = `${problem.message} The erasure is not complete: run Remove-Mailbox ${guid} -Permanent.`;
+  throw new Problem(problem.code, message, { temporary: problem.temporary, cause: problem });
+}

@@ -1,0 +1,65 @@
+/** One step of wiping a database's files (store/maintenance/wipe-pages.ts). It runs in the checkpoint thread. */
+import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
+import type { DatabaseSync } from 'node:sqlite';
+import { messageOf } from '../../base/problem.ts';
+import type { WipeProgress } from '../../replication/copy-storage.ts';
+import { WIPED_PAGES } from '../../store/maintenance/limits.ts';
+import { PageWiper } from '../../store/maintenance/wipe-pages.ts';
+
+const WAL_HEADER_BYTES = 32;
+const FRAME_HEADER_BYTES = 24;
+
+export interface WipeRequest {
+  /** Of the database file. It stays open: closing any descriptor of a file drops the process's POSIX locks on it. */
+  readonly descriptor: number;
+  readonly walPath: string;
+  /** The pages before it are wiped. */
+  readonly fromPage: number;
+}
+
+/** Call it right after a complete checkpoint. A failure is returned, because the checkpoint holds all the same. */
+export function wipeStep(connection: DatabaseSync, request: WipeRequest, pages = WIPED_PAGES): WipeProgress {
+  const { descriptor, walPath, fromPage } = request;
+  try {
+    const wiper = new PageWiper({
+      read: (position, length) => readAt(descriptor, position, length),
+      write: (position, bytes) => writeAt(descriptor, position, bytes),
+    });
+    // SQLite swaps whole pages when it rebalances, so a changed page may have come from the part that is not wiped.
+    const changed = fromPage > 0 ? pagesInWal(walPath, wiper.pageBytes) : [];
+    for (const page of changed) if (page < fromPage) wiper.wipe(page);
+    const nextPage = Math.min(fromPage + pages, wiper.pageCount + 1);
+    for (let page = fromPage; page < nextPage; page++) wiper.wipe(page);
+    fdatasyncSync(descriptor);
+    connection.exec('PRAGMA busy_timeout = 0');
+    const isWalEmpty = connection.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] === 0;
+    return { nextPage, isDone: isWalEmpty && nextPage > wiper.pageCount };
+  } catch (error) {
+    return { failure: messageOf(error) };
+  }
+}
+
+function pagesInWal(path: string, pageBytes: number): ReadonlySet<number> {
+  const descriptor = openSync(path, 'r');
+  try {
+    const [pages, { size }] = [new Set<number>(), fstatSync(descriptor)];
+    for (let position = WAL_HEADER_BYTES; position < size; position += FRAME_HEADER_BYTES + pageBytes)
+      pages.add(readAt(descriptor, position, 4).readUInt32BE(0));
+    return pages;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Bytes beyond the end of the file read as zeros, as they do for SQLite. */
+function readAt(descriptor: number, position: number, length: number): Buffer {
+  const bytes = Buffer.alloc(length);
+  for (let [done, read] = [0, 1]; done < length && read > 0; done += read)
+    read = readSync(descriptor, bytes, done, length - done, position + done);
+  return bytes;
+}
+
+function writeAt(descriptor: number, position: number, bytes: Buffer): void {
+  for (let done = 0; done < bytes.length; )
+    done += writeSync(descriptor, bytes, done, bytes.length - done, position + done);
+}
