@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { eventsWithin } from '../../src/admin/hosting/confined-tracking.ts';
-import { execute } from '../../src/admin/registry.ts';
+import { execute, registry } from '../../src/admin/registry.ts';
 import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { piecesOf } from '../../src/base/pieces.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
@@ -272,6 +272,13 @@ test('transport rules: commands: order, state and removed values take effect, an
   assert.equal(await subject(), '[2] [1] Ä');
   await run('Disable-TransportRule', { Identity: 'One' });
   assert.equal(await subject(), '[2] Ä');
+  for (const [name, given] of [
+    ['Get-TransportRule', {}],
+    ['Test-TransportRule', { Sender: BO, Recipients: [BO] }],
+  ] as const) {
+    const columns = registry.find(name).columns.map((column) => column.name);
+    assert.deepEqual(Object.keys((await run(name, given))[0] ?? {}).sort(), columns.sort());
+  }
   for (const [given, message] of [
     [{}, /no action/],
     [REJECT, /stop all mail/],

@@ -66,7 +66,7 @@ async function assertAdded(bytes: Buffer, actions: Actions, name: string): Promi
 }
 
 test('disclaimer: real mail: an independent parser finds it, and everything that was there', async () => {
-  const step = process.env['HOLDFAST_CORPUS'] === 'all' ? 1 : 31 * SAMPLE_STEP;
+  const step = process.env['HOLDFAST_CORPUS'] === 'all' ? 1 : 61 * SAMPLE_STEP;
   const failures: string[] = [];
   for (const { name, bytes } of corpusMails(step)) {
     // PostalMime takes this text for an attachment, because its Content-Type lacks a semicolon.

@@ -1,4 +1,4 @@
-/** Describes a received message's sender and recipients to the transport rules, and returns each recipient's outcome. */
+/** Describes a message's sender and recipients to the transport rules, and returns each recipient's outcome. */
 import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
