@@ -3,7 +3,7 @@ import { SingleFlight } from '../../base/async/single-flight.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
-import { type AskCopy, expandGroup } from '../../copy-api/group-expansion.ts';
+import { type AskCopy, expandGroup } from '../../copy-api/groups/group-expansion.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
 import { type Identity, identityTest, type RuledMessage } from '../../mail/transport-rules/evaluation.ts';
 import { ruleLimits } from '../../mail/transport-rules/limits.ts';

@@ -1,9 +1,9 @@
 /** Reads the members of a group and of the groups in it, across storage groups. Forwardings make nobody a member. */
-import type { Method } from '../base/wire/method.ts';
-import { canonicalAddress } from '../mail/address.ts';
-import { addressIn, guidIn, referenceOrAddress, referenceTo } from '../mail/transit/recipient-reference.ts';
-import { directoryLimits } from './limits.ts';
-import { referenceMethods } from './reference-methods.ts';
+import type { Method } from '../../base/wire/method.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { addressIn, guidIn, referenceOrAddress, referenceTo } from '../../mail/transit/recipient-reference.ts';
+import { directoryLimits } from '../limits.ts';
+import { referenceMethods } from '../reference-methods.ts';
 
 /** Asks one storage group. Undefined if it does not respond. */
 export type AskCopy = <Q, A>(method: Method<Q, A>, request: Q) => Promise<A | undefined>;
