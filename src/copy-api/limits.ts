@@ -71,6 +71,9 @@ export const directoryLimits = {
    * In one turn of a copy, of some milliseconds: mailboxes with all that is set for them, and with their names alone.
    */
   describedATurn: 64,
+  /** Senders of queued messages that are compared in one turn. */
+  comparedATurn: 2_000,
+  changeBySenderTimeoutMs: 300_000,
   namesATurn: 256,
   /** The same with their sizes alone. */
   sizesATurn: 2_000,

@@ -1,6 +1,7 @@
 /** Requests of hubs and administrators about outgoing mail. */
 
 import * as v from 'valibot';
+import { neededLevel } from '../base/format-levels.ts';
 import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, text } from '../base/wire/schemas.ts';
 import { deliveryLimits } from '../mail/transit/delivery.ts';
@@ -72,6 +73,11 @@ export type OutgoingWorkItem = Checked<typeof workSchema>;
 
 const sending = { ...byHubs, level: 6, timeoutMs: 5_000 };
 const administering = { ...byCommands, level: 6 };
+const changing = {
+  ...administering,
+  request: v.strictObject({ ...selection, action: v.picklist(['retry', 'remove', 'return']) }),
+  response: v.object({ changed: v.number() }),
+};
 
 export const outgoingMethods = {
   /** May mail to this address leave? */
@@ -162,10 +168,12 @@ export const outgoingMethods = {
     ),
   }),
   /** `return`: its sender is told. */
-  change: defineMethod('change-outgoing', {
-    ...administering,
-    request: v.strictObject({ ...selection, action: v.picklist(['retry', 'remove', 'return']) }),
-    response: v.object({ changed: v.number() }),
+  change: defineMethod('change-outgoing', changing),
+  /** As `change`, with the time for a full outbox. */
+  changeBySender: defineMethod('change-outgoing-by-sender', {
+    ...changing,
+    level: neededLevel.mailboxSearch,
+    timeoutMs: limits.changeBySenderTimeoutMs,
   }),
   holdQueue: defineMethod('hold-queue', {
     ...administering,

@@ -245,7 +245,7 @@ const policyRules: readonly Rule[] = [
   }),
 ];
 
-const { queues, queuesOfSenders, messages, change } = outgoingMethods;
+const { queues, queuesOfSenders, messages, change, changeBySender } = outgoingMethods;
 
 /** Selects the mail that the caller's users have submitted since the domains were added. */
 async function ownMail({ whole, domains }: DomainView) {
@@ -312,6 +312,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   // Get-Message asks about the GUIDs in the response above, and the response names no address.
   rule(senderMethods.states, (request, ask) => ask(senderMethods.states, request)),
   rule(change, async (request, ask, view) => ask(change, { ...request, ...(await ownMail(view)) })),
+  rule(changeBySender, async (request, ask, view) => ask(changeBySender, { ...request, ...(await ownMail(view)) })),
   rule(placementMethods.claimPlaces, (wishes, ask, view) => {
     mustBeOwn(view, ...wishes.map(({ address }) => address));
     return ask(placementMethods.claimPlaces, wishes);

@@ -62,3 +62,18 @@ test("held mail: a customer's help desk: can remove what her user sent without a
   for (const { Identity } of rows) await helpDesk('Remove-Message', { Identity, WithNDR: false });
   assert.deepEqual([(await helpDesk('Get-Message')).length, (await hoster('Get-Message')).length], [0, 5]);
 });
+
+test("Remove-Message -Sender: a customer: removes her users' mail of that sender, and nobody else's", async () => {
+  const { first, customer, hoster } = hostingWorld(HIGHEST_LEVEL);
+  await first.migrate();
+  const queue = (id: number, login: string, sender: string) => {
+    const trace = `from pc ([192.0.2.1], logged in as ${login}) by hub1`;
+    return first.outbox.accept(newDelivery(id, ['x@far.test'], { trace, sender }));
+  };
+  await queue(1, 'max@rival.test', ANNA);
+  await queue(2, `jo${ANNA}`, `jo${ANNA}`);
+  for (let id = 3; id < 103; id++) await queue(id, ANNA, ANNA);
+  assert.deepEqual(await customer('Remove-Message', { Sender: ANNA, WithNDR: false }), [{ Removed: 100 }]);
+  assert.equal((await hoster('Get-Message', { Sender: ANNA })).length, 1);
+  assert.deepEqual(await hoster('Remove-Message', { Sender: 'own.test', WithNDR: false }), [{ Removed: 2 }]);
+});

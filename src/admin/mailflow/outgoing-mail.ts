@@ -88,7 +88,8 @@ export async function changeMessages(
   selection: MessageSelection,
   action: 'retry' | 'remove' | 'return',
 ): Promise<number> {
-  const ask = asking(context, outgoingMethods.change, { ...selection, action });
+  const method = selection.from === undefined ? outgoingMethods.change : outgoingMethods.changeBySender;
+  const ask = asking(context, method, { ...selection, action });
   const { answers, silent } = await askEach(storageGroupsOf(await context.register()), ask);
   if (silent[0] !== undefined && (selection.messageId === null || answers.every(({ changed }) => changed === 0)))
     throw silent[0].problem;

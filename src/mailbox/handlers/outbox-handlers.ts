@@ -45,12 +45,14 @@ export const outboxHandlers: readonly CopyHandler[] = [
     if (piece !== undefined) return piece;
     throw new Problem('MessageNotFound', `Cannot read message ${messageId}: it is no longer queued.`);
   }),
-  committed(outgoingMethods.change, async (_, { action, ...selection }, { outgoing }) => {
-    const { queues, held } = outgoing();
-    if (action === 'retry') held.forgetReports();
-    const changed = action === 'retry' ? queues.retry(selection) : queues.remove(selection, action === 'return');
-    return { changed: await changed };
-  }),
+  ...[outgoingMethods.change, outgoingMethods.changeBySender].map((method) =>
+    committed(method, async (_, { action, ...selection }, { outgoing }) => {
+      const { queues, held } = outgoing();
+      if (action === 'retry') held.forgetReports();
+      const changed = action === 'retry' ? queues.retry(selection) : queues.remove(selection, action === 'return');
+      return { changed: await changed };
+    }),
+  ),
   committed(outgoingMethods.holdQueue, (store, { domain, isHeld }) => holdQueue(store.outbox, domain, isHeld)),
 
   committed(senderMethods.states, (store, { guids }) => guids.map((guid) => stateOf(store, guid))),

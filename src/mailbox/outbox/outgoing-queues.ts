@@ -159,7 +159,12 @@ export class OutgoingQueues {
       isSender(step.sender) &&
       (domain === null || step.domains.includes(canonicalDomain(domain))) &&
       (messageId === null || step.messageId === messageId.toLowerCase());
-    return (await this.#stepsOf(own)).filter(([, step]) => isMeant(step)).map(([id]) => id);
+    const ids: number[] = [];
+    for (const [index, [id, step]] of (await this.#stepsOf(own)).entries()) {
+      if (from !== undefined && (index + 1) % directoryLimits.comparedATurn === 0) await sleep(this.#clock, 0);
+      if (isMeant(step)) ids.push(id);
+    }
+    return ids;
   }
 
   async #stepsOf({ senders, addedMs }: Submitters): Promise<readonly (readonly [number, OutgoingStep])[]> {
