@@ -47,7 +47,7 @@ const mailboxMatches = v.object({
 });
 export type MailboxMatches = Checked<typeof mailboxMatches>;
 
-/** Hides the mailboxes of other domains, and all removed ones. */
+/** Hides the mailboxes of other domains, removed ones and spam quarantines. */
 const domains = v.optional(v.array(v.string()));
 const searching = { ...byCommands, timeoutMs: limits.timeoutMs, level: neededLevel.mailboxSearch };
 

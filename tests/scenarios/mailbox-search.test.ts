@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { execute } from '../../src/admin/registry.ts';
 import { MailboxSearch, type SearchPort } from '../../src/admin/search/mailbox-search.ts';
@@ -14,6 +15,8 @@ import { moveMethods } from '../../src/copy-api/move-methods.ts';
 import { searchMethods } from '../../src/copy-api/search-methods.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
 import { UidSet } from '../../src/mail/uid-set.ts';
+import { exportSearch } from '../../src/processes/jobs/export-search.ts';
+import { Erasure } from '../../src/store/retention/erasure.ts';
 import { newDelivery, newMessage } from '../../src/store/testing/store-world.ts';
 import { MatchFiles } from '../../src/transfer/export/match-files.ts';
 import { OPERATOR, SECOND, STORAGE_GROUPS } from '../life-cycle/world/names.ts';
@@ -240,4 +243,37 @@ test('mailbox search: an export while the mailbox moves: each match is one file 
     [PHISH, LARGE, PHISH],
   );
   assert.equal(total.deleted, 3);
+});
+
+test('mailbox search: export paths: names stay inside the folder, which only one search may use', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-matches-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'case');
+  const order = { storageGroups: [], criteria: {}, deletes: false, maxRows: 1 };
+  const start = () => exportSearch(undefined as never, { order, path }, () => undefined);
+  await Promise.all([start(), assert.rejects(start(), /another search is writing/)]);
+  const files = new MatchFiles(path);
+  const names = ['..', '.', '../../x', '/x', 'ü'.repeat(500)];
+  for (const name of names) {
+    const mailbox = { guid: name, address: `${name}@a.test`, isRemoved: false, matches: [], unreadable: 0 };
+    const match = { folderId: 1, folderName: name, uid: 1, sizeBytes: 0, isDeleted: false, from: '', subject: '' };
+    await files.write(mailbox, match, Readable.from([]));
+  }
+  assert.equal(globSync('case/*/*/*.eml', { cwd: folder }).length, names.length);
+  await assert.rejects(start(), /not empty/);
+});
+
+test('mailbox search: a former spam quarantine in the domain of a customer: only the operator searches it', async (t) => {
+  const { world, at, search } = await setUp(t);
+  await world.finish(at(ANNA).store.settings.set(at(ANNA).id, { quarantineAgeLimitMs: DAY_MS }));
+  for (const only of [{}, { Identity: ANNA }]) assert.deepEqual(await search({ ...DELETE, ...only }, 'a.test'), []);
+  assert.deepEqual(await search({ Identity: ANNA }), [`${ANNA} 2 0 0`]);
+});
+
+test('mailbox search: an erased mailbox whose rows remain: nothing is found', async (t) => {
+  const { world, at, search } = await setUp(t);
+  const { store, id } = at(ANNA);
+  t.mock.method(Erasure.prototype, 'step', async () => 0);
+  await world.finish(store.deletedItems.erasure.erase(store.mailboxById(id)?.guid ?? '', true));
+  assert.deepEqual(await search({}), [`${BERT} 2 0 0`]);
 });

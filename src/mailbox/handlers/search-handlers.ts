@@ -4,12 +4,12 @@ import { Problem } from '../../base/problem.ts';
 import { searchLimits as limits } from '../../copy-api/limits.ts';
 import { searchMethods } from '../../copy-api/search-methods.ts';
 import { type CopyHandler, committed } from '../committed.ts';
-import { isVisible, SearchPage } from '../search/search-page.ts';
+import { SearchPage } from '../search/search-page.ts';
 
 export const searchHandlers: readonly CopyHandler[] = [
   committed(searchMethods.list, ({ discovery, recipients }, { afterId, domains }) => {
     const rows = discovery.mailboxes(afterId, limits.pageMailboxes);
-    const visible = rows.filter((mailbox) => isVisible(mailbox, domains) && !recipients.isGroup(mailbox.id));
+    const visible = rows.filter((mailbox) => discovery.isVisible(mailbox, domains) && !recipients.isGroup(mailbox.id));
     const mailboxes = visible.map(({ guid, elsewhere }) => ({ guid, elsewhere }));
     return { mailboxes, nextId: rows[limits.pageMailboxes - 1]?.id ?? null };
   }),
@@ -23,7 +23,7 @@ export const searchHandlers: readonly CopyHandler[] = [
       await step();
       const mailbox = discovery.mailbox(guid);
       const result =
-        mailbox !== undefined && isVisible(mailbox, domains)
+        mailbox !== undefined && discovery.isVisible(mailbox, domains)
           ? await discovery.remove(
               mailbox.id,
               folderId,

@@ -1,11 +1,11 @@
 /** One page of a search through mailboxes, bounded in time and size. Its cursor is valid on every copy. */
 import { runInTurns } from '../../base/async/turns.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { searchLimits as limits } from '../../copy-api/limits.ts';
 import type { Cursor, MailboxMatches, Match, searchMethods } from '../../copy-api/search-methods.ts';
-import { isInDomains } from '../../mail/domains.ts';
-import type { Discovery, Item, SearchedMailbox } from '../../store/discovery/discovery.ts';
+import type { Discovery, Item } from '../../store/discovery/discovery.ts';
 import { ItemMatcher } from './item-matcher.ts';
 import type { SearchTurns } from './search-turns.ts';
 
@@ -16,18 +16,13 @@ interface Found {
   unreadable: number;
 }
 
-/** A removed mailbox may belong to the domain's previous owner. */
-export function isVisible(mailbox: SearchedMailbox, domains: readonly string[] | undefined): boolean {
-  if (domains === undefined) return true;
-  return isInDomains(domains, mailbox.address) && (!mailbox.isRemoved || mailbox.elsewhere !== undefined);
-}
-
 export class SearchPage {
   readonly #discovery: Discovery;
   readonly #request: FindRequest;
   readonly #step: () => Promise<void>;
   readonly #matcher: ItemMatcher;
-  readonly #isFull: () => boolean;
+  readonly #clock: Clock;
+  #endMs: number | undefined;
   #matches = 0;
 
   constructor(discovery: Discovery, turns: SearchTurns, request: FindRequest) {
@@ -35,8 +30,7 @@ export class SearchPage {
     this.#request = request;
     this.#step = turns.begin(discovery);
     this.#matcher = new ItemMatcher({ discovery, step: this.#step, reader: turns.reader }, request.criteria);
-    const endMs = turns.clock.monotonicMs() + limits.pageMs;
-    this.#isFull = () => this.#matches >= limits.pageMatches || turns.clock.monotonicMs() >= endMs;
+    this.#clock = turns.clock;
   }
 
   async find(): Promise<ResponseOf<typeof searchMethods.find>> {
@@ -45,7 +39,7 @@ export class SearchPage {
     for (const [finished, guid] of guids.entries()) {
       await this.#step();
       const mailbox = this.#discovery.mailbox(guid);
-      if (mailbox === undefined || !isVisible(mailbox, domains)) continue;
+      if (mailbox === undefined || !this.#discovery.isVisible(mailbox, domains)) continue;
       const { id, address, isRemoved, elsewhere } = mailbox;
       const found: Found = { matches: [], unreadable: 0 };
       const start = finished === 0 ? this.#request.cursor : null;
@@ -60,6 +54,7 @@ export class SearchPage {
   async #searchMailbox(mailboxId: number, start: Cursor, found: Found): Promise<Cursor> {
     const folderIds = start?.folderIds ?? (await runInTurns(this.#discovery.folderIds(mailboxId), this.#step));
     for (const [index, folderId] of folderIds.entries()) {
+      await this.#step();
       await this.#matcher.enter(this.#discovery.folder(mailboxId, folderId));
       for (const item of this.#items(mailboxId, folderId, index === 0 ? (start?.afterUid ?? 0) : 0)) {
         await this.#test(item, found);
@@ -68,6 +63,13 @@ export class SearchPage {
       }
     }
     return null;
+  }
+
+  /** The time counts from the first item. Otherwise a slow answer of the index would leave one item for each page. */
+  #isFull(): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    this.#endMs ??= nowMs + limits.pageMs;
+    return this.#matches >= limits.pageMatches || nowMs >= this.#endMs;
   }
 
   *#items(mailboxId: number, folderId: number, afterUid: number): Generator<Item> {

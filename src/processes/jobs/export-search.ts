@@ -10,6 +10,9 @@ import { freshFolder } from '../../platform/disk/folders.ts';
 import { MatchFiles } from '../../transfer/export/match-files.ts';
 import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
 
+/** A search outlives the shell that started it, and a second one would delete its files. */
+const foldersInUse = new Set<string>();
+
 /** Problem('FolderNotEmpty' | 'FileUnwritable') */
 export async function exportSearch(
   parts: ActiveCopyParts,
@@ -24,6 +27,12 @@ export async function exportSearch(
   };
   const pause = (delayMs: number) => sleep(parts.clock, delayMs);
   const unfinished = `${resolve(path)}.unfinished`;
+  if (foldersInUse.has(unfinished))
+    throw new Problem(
+      'FolderNotEmpty',
+      `Cannot export to ${path}: another search is writing there. Wait for it, or name a new folder.`,
+    );
+  foldersInUse.add(unfinished);
   try {
     // freshFolder would block the process while it removes the files of an earlier attempt.
     await rm(unfinished, { recursive: true, force: true });
@@ -41,6 +50,7 @@ export async function exportSearch(
     const next = `Remove ${unfinished} if it exists, and name a folder that is writable and has enough space`;
     throw new Problem('FileUnwritable', `Cannot export to ${path}: ${messageOf(cause)}. ${next}.`, { cause });
   } finally {
+    foldersInUse.delete(unfinished);
     for (const copy of copies.values()) copy.close();
   }
 }

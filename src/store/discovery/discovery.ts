@@ -3,6 +3,7 @@
  * deleted items, and a message that is deleted during a search is seen exactly once.
  */
 import type { Steps } from '../../base/async/turns.ts';
+import { isInDomains } from '../../mail/domains.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Database } from '../database/database.ts';
@@ -30,6 +31,8 @@ const MAILBOXES = `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id > ? ORDER
 /** The plus sign keeps SQLite on the primary key. */
 const DELETED_ITEMS = `SELECT ${wholeRow('retained')} FROM retained
   WHERE +mailbox = ? AND folder = ? AND uid > ? ORDER BY uid LIMIT +?`;
+/** Reading the rows of 10,000 folders would take too long for one turn. */
+const FOLDERS_IN_USE = 'SELECT json_group_array(id) FROM folder WHERE mailbox = ? AND message_count > 0';
 const FOLDERS_OF_DELETED = `SELECT max(removed_ms), folder FROM (SELECT removed_ms, folder FROM retained
   WHERE mailbox = ? AND (removed_ms, folder) > (?, ?) ORDER BY removed_ms, folder LIMIT ${DISCOVERY_INDEX_ROWS})
   GROUP BY folder ORDER BY 1, 2`;
@@ -39,7 +42,7 @@ export class Discovery {
   readonly searchTexts: MailStore['searchTexts'];
   readonly #port: ChangePort;
   readonly #rows: Database['rows'];
-  readonly #sql: Readonly<Record<'mailboxes' | 'items' | 'folders', ReturnType<Database['prepareLater']>>>;
+  readonly #sql: Readonly<Record<'mailboxes' | 'items' | 'inUse' | 'folders', ReturnType<Database['prepareLater']>>>;
 
   constructor(port: ChangePort, database: Database, store: Pick<Discovery, 'stored' | 'searchTexts'>) {
     this.stored = store.stored;
@@ -49,6 +52,7 @@ export class Discovery {
     this.#sql = {
       mailboxes: database.prepareLater(MAILBOXES),
       items: database.prepareLater(DELETED_ITEMS),
+      inUse: database.prepareLater(FOLDERS_IN_USE),
       folders: database.prepareLater(FOLDERS_OF_DELETED),
     };
   }
@@ -64,9 +68,22 @@ export class Discovery {
     return rows.map((row) => this.#located(mailboxOf(row), isRemoved(row)));
   }
 
+  /** Undefined also for an erased mailbox whose rows are still being deleted. */
   mailbox(guid: string): SearchedMailbox | undefined {
-    const found = this.#port.state().queries.mailboxByGuid(guid);
-    return found && this.#located(found.mailbox, found.isRemoved);
+    const { queries } = this.#port.state();
+    const found = queries.mailboxByGuid(guid);
+    if (found === undefined || (found.isRemoved && queries.former.isErased(found.mailbox.id))) return undefined;
+    return this.#located(found.mailbox, found.isRemoved);
+  }
+
+  /**
+   * Whether an administrator who is bound to `domains` may search it. A removed mailbox may belong to the domain's
+   * previous owner, and the deleted items of a former spam quarantine are the mail of all customers.
+   */
+  isVisible(mailbox: SearchedMailbox, domains: readonly string[] | undefined): boolean {
+    if (domains === undefined) return true;
+    if (!isInDomains(domains, mailbox.address) || (mailbox.isRemoved && mailbox.elsewhere === undefined)) return false;
+    return this.#port.state().queries.settings.of(mailbox.id).quarantineAgeLimitMs === undefined;
   }
 
   folder(mailboxId: number, folderId: number): Folder | undefined {
@@ -76,9 +93,7 @@ export class Discovery {
 
   /** The folders with messages or deleted items, including folders that no longer exist. */
   *folderIds(mailboxId: number): Steps<number[]> {
-    if (this.#port.state().queries.former.isErased(mailboxId)) return [];
-    const folders = this.#port.state().queries.folders(mailboxId);
-    const ids = new Set(folders.filter(({ messageCount }) => messageCount > 0).map(({ id }) => id));
+    const ids = new Set<number>(JSON.parse(String(this.#sql.inUse().get(mailboxId)?.[0])));
     for (let after: readonly number[] | undefined = [Number.MIN_SAFE_INTEGER, 0]; after !== undefined; ) {
       const rows = this.#sql.folders().all(mailboxId, ...after) as unknown as readonly (readonly [number, number])[];
       for (const [, folderId] of rows) ids.add(folderId);
