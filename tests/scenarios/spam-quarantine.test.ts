@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { registry } from '../../src/admin/registry.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
 import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
@@ -88,6 +89,14 @@ test('spam quarantine: one message for two customers: each sees and settles only
   const { world, send, list, subjectsOf } = await start(t);
   await send([ANNA, EVA], 'mail-1');
   const [Identity] = await list('Identity');
+  for (const name of ['Get-QuarantineMessage', 'Preview-QuarantineMessage']) {
+    const [row = {}] = await world.execute('a.test', name, { Identity });
+    assert.deepEqual(
+      Object.keys(row),
+      registry.find(name).columns.map((column) => column.name),
+    );
+    assert.doesNotMatch(JSON.stringify(row), /b\.test/);
+  }
   assert.deepEqual(await list('RecipientAddress', 'a.test'), [[ANNA]]);
   assert.deepEqual(await list('Identity', 'a.test', { RecipientAddress: EVA }), []);
   await assert.rejects(world.execute('a.test', 'Release-QuarantineMessage', { Identity, User: [EVA] }), {

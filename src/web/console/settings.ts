@@ -41,7 +41,20 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-ClusterQuorum': { command: 'Get-ClusterQuorum', key: 'Name', columns: ['Kind', 'Path'] },
   'Set-ClusterVersion': { command: 'Get-Cluster', columns: ['FormatLevel'] },
   'Set-ClusteredMailboxServer': { command: 'Get-ClusteredMailboxServerStatus', chosenBy, columns: ['Addresses'] },
-  'Set-DistributionGroup': { command: 'Get-DistributionGroup', chosenBy, columns: names },
+  'Set-ContentFilterConfig': {
+    command: 'Get-ContentFilterConfig',
+    columns: ['QuarantineMailbox', 'SCLQuarantineEnabled', 'QuarantineRetentionPeriod'],
+  },
+  'Set-DistributionGroup': {
+    command: 'Get-DistributionGroup',
+    chosenBy,
+    columns: [
+      ...names,
+      'RequireSenderAuthenticationEnabled',
+      'AcceptMessagesOnlyFrom',
+      'AcceptMessagesOnlyFromDLMembers',
+    ],
+  },
   'Set-DkimKey': { command: 'Get-DkimKey', chosenBy: ['Domain'], key: 'Selector', columns: ['Signing'] },
   'Set-ExchangeAdministrator': { command: 'Get-ExchangeAdministrator', chosenBy, columns: ['Role', 'SecurityKeys'] },
   'Set-ImapSettings': { command: 'Get-ImapSettings', columns: [...connections, 'ScramLogin'] },

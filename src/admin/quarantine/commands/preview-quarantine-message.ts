@@ -15,7 +15,7 @@ export const previewQuarantineMessage = declareCommand({
   name: 'Preview-QuarantineMessage',
   synopsis: 'Shows a message in the spam quarantine as plain text.',
   description:
-    'Shows the first 64 KB of its text, without markup, images or control characters, and the names of its attachments. The audit log records each preview.',
+    'Shows the first 64 KB of its text, without markup, images or control characters. -Format List adds its headers and the names of its attachments. The audit log records each preview.',
   parameters: () => z.strictObject({ Identity: quarantineIdentity }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
@@ -30,7 +30,7 @@ export const previewQuarantineMessage = declareCommand({
     { name: 'Body', type: 'text', description: 'The text.' },
   ],
   table: ['From', 'Subject', 'Attachments'],
-  defaultFormat: 'List',
+  textColumn: () => 'Body',
   examples: [{ line: 'Preview-QuarantineMessage 12-1k3x9qa', what: 'Shows the message.' }],
   handler: async (context, { Identity: id }) => {
     const { storageGroup, message } = await findQuarantined(context, id);
