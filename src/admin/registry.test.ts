@@ -135,6 +135,8 @@ test('registry: every row that a command returns has exactly its columns', async
   for (const command of registry.commands.filter((each) => each.change === undefined)) {
     // They need a stored policy, so tests/scenarios/transport-rules.test.ts checks their columns.
     if (command.name.endsWith('-TransportRule')) continue;
+    // It needs a real store: tests/scenarios/spam-quarantine.test.ts compares its columns.
+    if (command.name === 'Get-QuarantineMessage') continue;
     const parameters = command.parameters.safeParse({}).success ? {} : { Identity: 'a@example.test' };
     const { rows } = await execute(cluster, { command: command.name, parameters }, command.permission);
     assert.ok(rows.length > 0, command.name);

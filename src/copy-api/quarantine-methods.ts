@@ -26,7 +26,7 @@ const message = v.object({
 export type QuarantinedMessage = Checked<typeof message>;
 
 export const quarantineMethods = {
-  /** The present quarantine mailbox, and earlier ones that still hold messages. */
+  /** The present quarantine mailbox, and earlier ones. */
   mailboxes: defineMethod('spam-quarantine-mailboxes', {
     ...since8,
     response: v.array(v.object({ guid, address: v.string() })),

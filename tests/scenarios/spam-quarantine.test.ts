@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { customersOf } from '../../src/admin/hosting/domain-owners.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
@@ -42,6 +43,7 @@ test('spam quarantine: its mailbox is full, forwards, is renamed and moved: a re
   for (const subject of subjects) await send('anna+tag@a.test', subject);
   const ids = await list('Identity');
   await run('Set-Mailbox', { Identity: HELD, EmailAddresses: ['SMTP:kept@b.test'] });
+  await run('Set-Mailbox', { Identity: 'kept@b.test', RemoveEmailAddress: [HELD] });
   await run('Move-Mailbox', { Identity: ['kept@b.test'], TargetDatabase: SECOND });
   await run('New-Mailbox', { Identity: HELD, Password: PASSWORD });
   assert.deepEqual(await list('Identity'), ids);
@@ -119,8 +121,10 @@ test('spam quarantine: one message for two customers: each sees and settles only
   assert.deepEqual([await list('Identity'), subjectsOf(ANNA), subjectsOf(EVA)], [[], ['mail-1'], []]);
 });
 
-test("spam quarantine: a customer's domain: it cannot have the mailbox", async (t) => {
-  const { run } = await start(t);
+test("spam quarantine: a customer's domain: it cannot have the mailbox, nor an earlier one", async (t) => {
+  const { world, run } = await start(t);
+  Object.assign(world.site, { domainAdministrators: () => customersOf(world.cluster.document()) });
+  await run('Set-ContentFilterConfig', { QuarantineMailbox: 'none' });
   const bind = (domain: string) =>
     run('Add-ExchangeAdministrator', {
       Identity: 'carla',
@@ -131,6 +135,10 @@ test("spam quarantine: a customer's domain: it cannot have the mailbox", async (
   await assert.rejects(bind('b.test'), { code: 'QuarantineInUse' });
   await bind('a.test');
   await assert.rejects(run('Set-ContentFilterConfig', { QuarantineMailbox: ANNA }), { code: 'ParameterInvalid' });
+  const refused = { code: 'QuarantineInUse' };
+  await assert.rejects(run('Set-Mailbox', { Identity: HELD, PrimarySmtpAddress: 'held@a.test' }), refused);
+  await run('Remove-Mailbox', { Identity: HELD });
+  await assert.rejects(run('Connect-Mailbox', { Identity: HELD, User: 'held@a.test' }), refused);
 });
 
 test('spam quarantine: its storage group is down: the hub queues the message', async (t) => {

@@ -13,7 +13,7 @@ export async function quarantineGroups(context: AdminContext): Promise<readonly 
   return organisationOf(document).policy === undefined ? [] : storageGroupsOf(document);
 }
 
-/** The present one, and earlier ones that still hold messages. */
+/** The present one, and earlier ones, which may have held messages or deleted items. */
 export async function quarantineMailboxes(context: AdminContext) {
   const { answers, silent } = await askEach(await quarantineGroups(context), async ({ name }) =>
     (await context.askActiveCopy(name, quarantineMethods.mailboxes, undefined)).map((each) => ({
@@ -32,6 +32,6 @@ export async function refuseQuarantineDomain(context: AdminContext, domains: rea
   if (exposed === undefined) return;
   throw new Problem(
     'QuarantineInUse',
-    `Cannot bind an administrator to the domain of ${exposed.address}: that mailbox holds the spam quarantine of all domains. Give it an address in another domain with Set-Mailbox -PrimarySmtpAddress.`,
+    `Cannot bind an administrator to the domain of ${exposed.address}: that mailbox has held the spam quarantine of all domains. Give it an address in another domain with Set-Mailbox -PrimarySmtpAddress.`,
   );
 }

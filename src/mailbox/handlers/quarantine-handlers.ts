@@ -19,9 +19,7 @@ const OUTCOMES = {
 
 export const quarantineHandlers: readonly CopyHandler[] = [
   committed(quarantineMethods.mailboxes, (store) =>
-    [...store.spamQuarantine.mailboxes()]
-      .filter((each) => isInUse(store, each))
-      .map(({ guid, address }) => ({ guid, address })),
+    [...store.spamQuarantine.mailboxes()].map(({ guid, address }) => ({ guid, address })),
   ),
   committed(quarantineMethods.setUp, (store, { guid, ageLimitMs }) =>
     store.settings.set(mailboxAt(store, guid).id, { quarantineAgeLimitMs: ageLimitMs }),
@@ -89,11 +87,17 @@ export function refuseQuarantineRemoval(store: CopyStore, mailbox: Mailbox): voi
   );
 }
 
-/** Problem('QuarantineInUse') */
-export function refuseQuarantineRename(store: CopyStore, mailbox: Mailbox, address: string, site?: MailSite): void {
-  if (!isCustomers(site?.domainAdministrators?.() ?? {}, address) || !isInUse(store, mailbox)) return;
+/** An earlier quarantine mailbox counts too, because of its deleted items. Problem('QuarantineInUse') */
+export function refuseQuarantineAddress(
+  store: CopyStore,
+  mailbox: Pick<Mailbox, 'id'>,
+  address: string,
+  site?: MailSite,
+): void {
+  if (!isCustomers(site?.domainAdministrators?.() ?? {}, address)) return;
+  if (store.settings.of(mailbox.id).quarantineAgeLimitMs === undefined) return;
   throw new Problem(
     'QuarantineInUse',
-    `Cannot rename ${mailbox.address}: it holds the spam quarantine, which the domain administrator of ${address} could then read. Choose another domain.`,
+    `Cannot use ${address}: the mailbox has held the spam quarantine, which that domain's administrator could then read. Choose another domain.`,
   );
 }

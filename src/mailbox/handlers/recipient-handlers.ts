@@ -29,7 +29,7 @@ import {
 } from '../committed.ts';
 import { admit, changeWithin, domainUseHandler } from './domain-limit-handlers.ts';
 import { describeHandler, listedAsRemoved, shownNames } from './listed-mailboxes.ts';
-import { refuseQuarantineRemoval, refuseQuarantineRename } from './quarantine-handlers.ts';
+import { refuseQuarantineAddress, refuseQuarantineRemoval } from './quarantine-handlers.ts';
 
 export const recipientHandlers: readonly CopyHandler[] = [
   describeHandler,
@@ -37,7 +37,7 @@ export const recipientHandlers: readonly CopyHandler[] = [
   committed(changeMailbox, async (store, { guid, address, parts }, { site }) => {
     const mailbox = resolvedMailbox(store, guid, address);
     const leavesDomain = domainOf(parts.names?.change.address ?? address) !== domainOf(address);
-    if (leavesDomain) refuseQuarantineRename(store, mailbox, parts.names?.change.address ?? address, site);
+    if (leavesDomain) refuseQuarantineAddress(store, mailbox, parts.names?.change.address ?? address, site);
     await changeWithin(store, mailbox, (leavesDomain ? parts.names : parts.limits)?.room, changeOf(parts));
   }),
   committed(recipientMethods.senders, (store, { address }) => {
@@ -87,9 +87,10 @@ export const recipientHandlers: readonly CopyHandler[] = [
     store.recipients.removed().map((each) => listedAsRemoved(store, each)),
   ),
   // A move that cannot be finished is undone by this method too.
-  committed(recipientMethods.connectMailbox, async (store, { guid, address, room }) => {
+  committed(recipientMethods.connectMailbox, async (store, { guid, address, room }, { site }) => {
     const all = [...store.recipients.removed(), ...store.departing.all()];
     const removed = all.find((mailbox) => mailbox.guid === guid) ?? noMailbox(guid);
+    refuseQuarantineAddress(store, removed, address ?? removed.address, site);
     const { storageBytes } = store.settings.limits(removed.id);
     // Nobody can give a quota to one that is removed.
     const quotaBytes = storageBytes === UNLIMITED && room?.limits.spaceBytes !== undefined ? null : storageBytes;

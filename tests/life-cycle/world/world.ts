@@ -35,6 +35,7 @@ const connector = {
 
 export class World {
   readonly clock = new ManualClock();
+  readonly site = { acceptedDomains: CUSTOMERS };
   readonly groups: readonly HostedGroup[];
   readonly cluster: Cluster;
   readonly frontEnd: FrontEnd;
@@ -42,8 +43,7 @@ export class World {
   #outboxIds = '';
 
   constructor(formatLevel: number) {
-    const { clock } = this;
-    const site = { acceptedDomains: CUSTOMERS };
+    const { clock, site } = this;
     this.groups = STORAGE_GROUPS.map((name, seed) => new HostedGroup(name, { clock, site, seed }));
     this.cluster = new Cluster(this.groups, clock, formatLevel);
     this.frontEnd = new FrontEnd(this.cluster, clock);
