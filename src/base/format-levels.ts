@@ -218,7 +218,7 @@ export const neededLevel = {
   // [Alert settings](docs/operations/monitoring.md#built-in-alerts) in the register. Below: `Set-AlertSettings` is
   // refused. Use `alerts` in `holdfast.yaml`.
   alerts: 8,
-  // The [mail policy](docs/internals/mail-policy.md) in the organisation's settings. Below: its commands refuse changes.
+  // The [mail policy](docs/internals/mail-policy.md) in the organisation's settings. Below: changes are refused.
   mailPolicy: 8,
   // Users' [block and allow lists](docs/guide/block-and-allow-lists.md). Below: changing them is refused.
   senderLists: 8,

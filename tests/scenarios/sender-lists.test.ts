@@ -153,6 +153,17 @@ test("DMARC: when enforced: a failure is rejected or junk, except from the organ
   assert.equal(await send({ ...failing('reject'), client: '192.0.2.7' }), filed('INBOX INBOX INBOX'));
 });
 
+test('sender lists: with a spam quarantine: it holds DMARC failures, and spam for domains that do not allow it', async (t) => {
+  const { run, send, set } = await start(t);
+  await run('New-Mailbox', { Identity: 'held@a.test', Shared: true, StorageGroup: GROUP });
+  await run('Set-ContentFilterConfig', { QuarantineMailbox: 'held@a.test', SCLQuarantineEnabled: true });
+  await run('Set-TransportConfig', { HonorDmarcPolicy: true });
+  await set({ Domain: 'a.test', Allow: SENDER });
+  assert.equal(await send({ spam: SPAM, author: VERIFIED }), filed('INBOX INBOX -'));
+  assert.equal(await send({ author: { ...VERIFIED, isVerified: false, dmarcAction: 'quarantine' } }), filed('- - -'));
+  assert.deepEqual((await run('Get-QuarantineMessage')).map((row) => row['Type']).sort(), ['Dmarc', 'Spam']);
+});
+
 test("sender lists: Exchange's parameters: each replaces or changes its own kind, and bad input changes nothing", async (t) => {
   const { world, run, set } = await start(t);
   await set({ BlockedSenders: ['a@x.test'], BlockedDomainsAndSubdomains: ['y.test'], BlockedDomains: ['z.test'] });

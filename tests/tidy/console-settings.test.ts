@@ -15,6 +15,7 @@ import * as domains from '../../src/web/console/tasks/domains.ts';
 import * as groups from '../../src/web/console/tasks/groups.ts';
 import * as mailFlow from '../../src/web/console/tasks/mail-flow.ts';
 import * as retention from '../../src/web/console/tasks/retention.ts';
+import { addSenders, removeSender } from '../../src/web/console/tasks/sender-lists.ts';
 import * as transportRules from '../../src/web/console/tasks/transport-rules.ts';
 import * as users from '../../src/web/console/tasks/users.ts';
 
@@ -57,7 +58,8 @@ function allTasks(): readonly Task[] {
   const made = makers.flatMap((make): unknown[] => (typeof make === 'function' ? [make(anything, anything)] : []));
   const asking = [users.resetPassword, users.lockUser, users.forwardMail, users.addAlias, groups.addToGroup];
   const tasks = made.filter((each): each is Task => Object.hasOwn(Object(each), 'command'));
-  return [...tasks, ...asking.map((make) => make())];
+  const lists = [addSenders('Block', {}), addSenders('Allow', {}), removeSender({}, {})];
+  return [...tasks, ...lists, ...asking.map((make) => make())];
 }
 
 test('console: tasks: each gives the required parameters of its command, and only parameters and choices that exist', () => {
@@ -90,6 +92,8 @@ test('console: search among the commands: finds them by the words of the job, th
     ['disclaimer', 'New-TransportRule'],
     ['Reset', 'Set-Mailbox'],
     ['spam', 'Set-TransportConfig'],
+    ['block', 'Set-SenderFilterConfig'],
+    ['printer', 'New-ReceiveConnector'],
     ['user', 'Get-Mailbox'],
     [' new  user ', 'New-Mailbox'],
   ] as const)

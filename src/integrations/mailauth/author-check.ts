@@ -6,7 +6,7 @@ import type { AuthorCheck } from '../../transport/policy/sender-filter.ts';
 /** Otherwise a forger would escape DMARC with a second From domain or an oversized header. */
 export const UNCHECKABLE: AuthorCheck = { domain: '', isVerified: false, dmarcAction: 'quarantine' };
 
-/** A domain that applies its policy to a sample is still testing it. The rest gets the next weaker one (RFC 7489 6.6.4). */
+/** A policy for only a sample is still being tested, so the next weaker one applies (RFC 7489 6.6.4). */
 const SAMPLED = /;\s*pct\s*=\s*\d{1,2}\s*(;|$)/i;
 
 export function authorCheckOf({ dmarc, spf, dkim }: AuthenticateResult): AuthorCheck {

@@ -186,7 +186,7 @@ async function originOf(
   return originOfSubmitted(await runInTurns(authorsOf(bytes), () => sleep(options.clock, 0)), options, login);
 }
 
-/** Submitted mail bypasses the spam filter, and mail from internal servers and devices bypasses sender authentication. */
+/** Submitted mail bypasses the spam filter, and internal servers and devices bypass sender authentication. */
 async function authenticateAndJudge(
   options: CheckOptions,
   session: SMTPServerSession,

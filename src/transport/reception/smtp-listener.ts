@@ -251,7 +251,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     );
   }
 
-  /** Returns a reply if the recipient is refused. Only logged-in clients and listed devices may send to other domains. */
+  /** Returns a reply if the recipient is refused. Only logged-in clients and listed devices may relay. */
   async #resolve(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
     const back = await this.#ports.returnRoute(recipient);
     if (typeof back === 'string') return replies.outboundRoute[back];

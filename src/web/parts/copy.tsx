@@ -2,8 +2,12 @@
 import { useState } from 'preact/hooks';
 import { Icon } from './icon.tsx';
 
-/** A command line with a pasted list would fill its dialog. The button still copies all of it. */
-const SHOWN_CHARACTERS = 500;
+const SHOWN_CHARACTERS = 300;
+
+/** A command line with a pasted list would fill its dialog. Other long ones, such as a join command, stay whole. */
+export function shortened(line: string): string {
+  return line.length > SHOWN_CHARACTERS && line.includes('\n') ? `${line.slice(0, SHOWN_CHARACTERS)}…` : line;
+}
 
 /** With `what` it is an icon, and `what` tells a screen reader which of many it is. */
 export function CopyButton({ text, what, label = 'Copy' }: { text: string; what?: string; label?: string }) {
@@ -46,16 +50,17 @@ export function Copyable({ text, what }: { text: string; what: string }) {
 }
 
 export function CommandLine({ line }: { line: string }) {
-  const shown = line.length > SHOWN_CHARACTERS ? `${line.slice(0, SHOWN_CHARACTERS)}…` : line;
   return (
     <p class="line">
       <code>
-        {shown.split(' ').flatMap((word, index) => [
-          index > 0 && ' ',
-          <span key={index} class="word">
-            {word}
-          </span>,
-        ])}
+        {shortened(line)
+          .split(' ')
+          .flatMap((word, index) => [
+            index > 0 && ' ',
+            <span key={index} class="word">
+              {word}
+            </span>,
+          ])}
       </code>
       <CopyButton text={line} />
     </p>

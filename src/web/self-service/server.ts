@@ -8,7 +8,15 @@ import type { ActionName, InputOf, OutputOf } from '../server/self-service/actio
 export type { InputOf, OutputOf };
 export type Mailbox = OutputOf<'mailbox'>;
 /** Those that take no input. */
-export type Question = 'mailbox' | 'folders' | 'rules' | 'deleted' | 'app-passwords' | 'passkeys' | 'logins';
+export type Question =
+  | 'mailbox'
+  | 'folders'
+  | 'rules'
+  | 'senders'
+  | 'deleted'
+  | 'app-passwords'
+  | 'passkeys'
+  | 'logins';
 
 const SESSION = 'holdfast-own-session';
 /** The front end waits for a takeover itself, and answers sooner than this. */

@@ -85,7 +85,12 @@ async function readEntries(
   ...texts: readonly (string | undefined)[]
 ): Promise<readonly string[]> {
   const all = await Promise.all(texts.map((text) => readPastedEntries(text ?? '')));
-  for (const { skippedLines } of all) warn(context, 'lines without an entry were skipped', skippedLines.map(String));
+  for (const { skippedLines } of all)
+    warn(
+      context,
+      'skipped, because there is no entry',
+      skippedLines.map((line) => `line ${line}`),
+    );
   return all.flatMap(({ entries }) => entries);
 }
 

@@ -1,5 +1,6 @@
 /** Holds the dialog of the current task and the result of the last one. It outlives the row whose button started it. */
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { shortened } from '../../parts/copy.tsx';
 import { useSession } from '../session.ts';
 import type { Task } from '../task.ts';
 import { Mark } from './status.tsx';
@@ -39,7 +40,7 @@ export function TaskHost({ task, address, isLoggedIn, onClose }: HostProps) {
               {last.lines.map((line, index) => (
                 <p key={index}>{line}</p>
               ))}
-              <code>{last.commandLine}</code>
+              <code>{shortened(last.commandLine)}</code>
             </div>
             <button type="button" class="small" onClick={() => setLast(undefined)}>
               Dismiss
