@@ -3,7 +3,9 @@ import { test } from 'node:test';
 import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { temporaryProblem } from '../../../base/problem.ts';
 import { DAY_MS } from '../../../base/units.ts';
+import { call } from '../../../base/wire/method.ts';
 import { parseMessage } from '../../../mail/message/mime.ts';
+import { handlersOver } from '../../../mailbox/testing/handlers.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
 
 const COUNT = 2_200;
@@ -11,6 +13,13 @@ const addressOf = (number: number) => `u${String(number).padStart(5, '0')}@${num
 
 test('user list: more users than a copy sends at once: filters and orders hold over all pages', async (t) => {
   const { cluster, first, second, hoster, customer } = hostingWorld(HIGHEST_LEVEL);
+  // FakeCluster would answer each request for a page from the complete list.
+  const handlers = [handlersOver(first), handlersOver(second)];
+  cluster.askActiveCopy = (group, method, request) => {
+    const ask = async (name: string, body: Uint8Array) =>
+      Buffer.from((await handlers[Number(group === 'Second')]?.[name]?.(Buffer.from(body), 'node1')) ?? '');
+    return call({ ask }, method, request);
+  };
   const storeOf = (number: number) => (number % 2 ? first : second);
   for (let number = 1; number <= COUNT; number++)
     await storeOf(number).createMailbox({

@@ -59,7 +59,8 @@ export function UsersPage(props: PageProps) {
         place={props}
         view={view}
         empty={view.filter === '' ? 'No users yet.' : 'No matches.'}
-        columns={actions.length > 0 ? [selectionColumn(selection), ...view.columns] : view.columns}
+        columns={view.columns}
+        firstColumn={actions.length > 0 ? (isLoading) => selectionColumn(selection, isLoading) : undefined}
         aboveRows={(matches) =>
           actions.length > 0 && (
             <SelectionBar

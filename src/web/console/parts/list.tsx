@@ -15,7 +15,7 @@ import { addressOf, type Route, type Typed } from '../route.ts';
 import { type CommandResult, errorMessageOf } from '../server.ts';
 import { commandCalled, useSession } from '../session.ts';
 import { Warnings } from './notices.tsx';
-import { specsOf, Table, type TableSpec } from './table.tsx';
+import { type ColumnSpec, specsOf, Table, type TableSpec } from './table.tsx';
 
 export const PAGE_ROWS = 50;
 /** The largest -ResultSize. */
@@ -101,6 +101,7 @@ export interface Matches {
 }
 
 interface ServerListProps extends ListSpec {
+  readonly firstColumn?: ((isLoading: boolean) => ColumnSpec) | undefined;
   readonly command: string;
   readonly place: Route;
   /** A filter and an order: as parameters, as part of the address, and their controls. */
@@ -109,7 +110,7 @@ interface ServerListProps extends ListSpec {
 }
 
 /** For a command with -Anr, -Skip and ResultCount. Search and page are kept in the address, for the Back button. */
-export function ServerList({ command, place, empty, view, aboveRows, ...table }: ServerListProps) {
+export function ServerList({ command, place, empty, view, aboveRows, firstColumn, ...table }: ServerListProps) {
   const { server } = useSession();
   const [typed, setTyped] = useState(place.query['search'] ?? '');
   const search = useSettled(typed.trim());
@@ -123,6 +124,7 @@ export function ServerList({ command, place, empty, view, aboveRows, ...table }:
   const page = turned.listKey === listKey ? turned.page : 0;
   const query = useQuery(command, { ...filter, ...(page > 0 && { Skip: page * PAGE_ROWS }), ResultSize: PAGE_ROWS });
   const { answer, fault, isLoading } = query;
+  const columns = firstColumn ? [firstColumn(isLoading), ...table.columns] : table.columns;
   const total = Number(answer?.rows[0]?.['ResultCount'] ?? 0);
   useEffect(() => {
     const isBeyondEnd = !isLoading && answer?.rows.length === 0 && page > 0;
@@ -151,7 +153,13 @@ export function ServerList({ command, place, empty, view, aboveRows, ...table }:
         {answer === undefined ? (
           fault === '' && <Loading />
         ) : (
-          <Body {...table} command={command} rows={answer.rows} empty={search === '' ? empty : 'No matches.'} />
+          <Body
+            {...table}
+            command={command}
+            columns={columns}
+            rows={answer.rows}
+            empty={search === '' ? empty : 'No matches.'}
+          />
         )}
       </ListPanel>
     </div>

@@ -31,13 +31,15 @@ export function useSelection(): Selection {
   return { users, set, clear: () => setUsers(new Map()) };
 }
 
-export function selectionColumn({ users, set }: Selection): ColumnSpec {
+/** While the list loads, its rows are about to be replaced, so a click could select the wrong user. */
+export function selectionColumn({ users, set }: Selection, isLoading: boolean): ColumnSpec {
   const box = (label: string, rows: readonly Row[]) => {
     const count = rows.filter((row) => users.has(row['Guid'])).length;
     return (
       <input
         type="checkbox"
         aria-label={label}
+        disabled={isLoading}
         checked={count === rows.length}
         indeterminate={count > 0 && count < rows.length}
         onChange={(event) => set(rows, event.currentTarget.checked)}
