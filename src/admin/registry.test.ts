@@ -235,6 +235,7 @@ test('Get-Command: patterns: stars stand for anything, in any case', async () =>
   assert.deepEqual(await names('*mailbox'), [
     'Connect-Mailbox',
     'Export-Mailbox',
+    'Get-CASMailbox',
     'Get-Mailbox',
     'Import-Mailbox',
     'Move-Mailbox',
@@ -242,6 +243,7 @@ test('Get-Command: patterns: stars stand for anything, in any case', async () =>
     'Remove-Mailbox',
     'Restore-Mailbox',
     'Search-Mailbox',
+    'Set-CASMailbox',
     'Set-Mailbox',
   ]);
   assert.deepEqual(await names('get-*storagegroup*'), ['Get-StorageGroup', 'Get-StorageGroupCopyStatus']);

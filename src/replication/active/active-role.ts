@@ -126,7 +126,7 @@ export class ActiveRole {
     return true;
   }
 
-  /** Runs every second: migrates, purges, warns of quotas, commits the database, publishes the hint and truncates the log. */
+  /** Runs every second: migrates, purges, warns of quotas, commits, publishes the hint and truncates the log. */
   async commitDatabase(serving: Serving, active: ActiveCopy): Promise<void> {
     const { files, truncateLog } = this.#parts;
     const { quotaWarningPeriodMs } = this.#options;

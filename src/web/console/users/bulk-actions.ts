@@ -1,4 +1,4 @@
-/** Actions on several users. Each runs the ordinary command once per user, so roles and the audit log apply as usual. */
+/** Actions on several users. Each runs the ordinary command once per user, so roles and the audit log apply. */
 import type { Row } from '../../../admin/command.ts';
 import { Refusal } from '../../parts/request.ts';
 import type { Given } from '../command-line.ts';
