@@ -78,12 +78,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     ...defaultTiming,
     yieldTurn,
     gate: gateBy(config),
-    site: {
-      // adoptHosts changes this array in place.
-      acceptedDomains: config.acceptedDomains,
-      tagSeparator: config.tagSeparator,
-      domainAdministrators: localSettings(hostFiles.domainAdministrators(args.dataFolder), {}, machineClock),
-    },
+    site: siteOf(args),
     track: tracking.track,
     ...openSessions(args, link, settings, logger),
     acceptRepair: (channel) => maintenance.accept(channel),
@@ -216,4 +211,13 @@ function stopOnSignal(fail: (reason: string) => void, steps: readonly (() => Pro
 function quotaWarningPeriod(dataFolder: string): () => number | undefined {
   const policy = localSettings(hostFiles.accountPolicy(dataFolder), defaultAccountPolicy, machineClock);
   return () => quotaWarningPeriodMs(policy());
+}
+
+function siteOf({ config, dataFolder }: CopyArguments) {
+  return {
+    // adoptHosts changes this array in place.
+    acceptedDomains: config.acceptedDomains,
+    tagSeparator: config.tagSeparator,
+    domainAdministrators: localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock),
+  };
 }
