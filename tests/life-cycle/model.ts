@@ -47,6 +47,7 @@ export class Recipient {
   /** History. It decides what the checks try, and never what they expect. */
   readonly everAddresses = new Set<string>();
   readonly everPasswords = new Set<string>();
+  hasMoved = false;
 
   constructor(label: string, kind: Recipient['kind']) {
     this.label = label;

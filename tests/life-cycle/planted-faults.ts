@@ -8,7 +8,7 @@ import { claimMethods } from '../../src/copy-api/claim-methods.ts';
 import { changeMailbox, requestsOf } from '../../src/copy-api/mailbox-change.ts';
 import { moveMethods } from '../../src/copy-api/move-methods.ts';
 import { recipientMethods } from '../../src/copy-api/recipient-methods.ts';
-import { retentionMethods } from '../../src/copy-api/retention-methods.ts';
+import { retentionMethods } from '../../src/copy-api/retention/retention-methods.ts';
 import { RecipientDirectory } from '../../src/directory/recipients.ts';
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
 import { SettingRows } from '../../src/store/mailbox-settings/setting-rows.ts';

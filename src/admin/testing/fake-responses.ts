@@ -15,6 +15,7 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
   'redirect-targets': [],
   'external-forwardings': { entries: [], next: null },
   'removed-mailboxes': [],
+  'erased-mailboxes': [{ guid: 'e'.repeat(32), erasedMs: 0, purgedLsn: 1 }],
   'departed-mailboxes': [],
   'arriving-mailboxes': [],
   'outgoing-queues': [],

@@ -40,7 +40,7 @@ export class CopyFolder implements CopyStorage {
   onErased: () => void = () => undefined;
   readonly contentIndex?: ContentIndex;
   readonly #checkpoint: DatabaseCheckpoint;
-  /** The database file, from the first wipe until the database is closed (wipe-database.ts). */
+  /** The database file, from the first wipe until the database is closed (wipe/wipe-database.ts). */
   #wipedFile: FileHandle | undefined;
 
   /** `root`: absolute; made if it is not there. Problem('DiskFull' | 'DiskFailed' | ...) */

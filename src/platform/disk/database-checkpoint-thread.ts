@@ -6,7 +6,7 @@ import { messageOf } from '../../base/problem.ts';
 import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import type { WalRestart } from '../../store/commit.ts';
 import type { CheckpointReply, CheckpointRequest } from './database-checkpoint.ts';
-import { wipeStep } from './wipe-database.ts';
+import { wipeStep } from './wipe/wipe-database.ts';
 
 const BUSY_TIMEOUT_MS = 5_000;
 

@@ -9,7 +9,7 @@ import { sqliteCodes } from '../../base/sqlite-codes.ts';
 import type { WipeProgress } from '../../replication/copy-storage.ts';
 import type { WalRestart } from '../../store/commit.ts';
 import { startThread, threadLimits } from '../process/threads.ts';
-import type { WipeRequest } from './wipe-database.ts';
+import type { WipeRequest } from './wipe/wipe-database.ts';
 
 /** The work is SQLite's, whose memory is not V8's. */
 const CHECKPOINT_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };

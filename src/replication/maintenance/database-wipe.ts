@@ -1,6 +1,6 @@
 /**
  * Wipes the unused bytes of a copy's database after an erasure, one step with each commit. Only the end is stored, in
- * the database itself, so a copy that crashed, or was seeded or restored from an unwiped one, starts from the beginning.
+ * the database itself, so a copy that crashed, or was seeded or restored from an unwiped one, starts again.
  */
 import { WAL_RESTART } from '../../store/commit.ts';
 import type { Database } from '../../store/database/database.ts';

@@ -15,6 +15,7 @@ import { mailboxesServed, remembersSince } from '../messages/delivery-history.ts
 import type { MergedMessage } from '../messages/message-facts.ts';
 import { isRecentMark } from '../messages/recent-marks.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
+import type { OutgoingFact } from '../outbox/outgoing-facts.ts';
 import type { Queries } from '../queries.ts';
 import type { AccessFact } from '../recipients/access-facts.ts';
 import { returnedTo } from './plan-return.ts';
@@ -436,6 +437,13 @@ function describe(fact: OtherFact): string {
       return `${fact.deliveries.length} messages were known from another storage group`;
     case 'AnnotationsSet':
       return `annotations were set: ${fact.values.map(({ name }) => name).join(', ')}`;
+    default:
+      return describeOutgoing(fact);
+  }
+}
+
+function describeOutgoing(fact: OutgoingFact): string {
+  switch (fact.type) {
     case 'OutgoingAccepted':
       return `mail of ${fact.sender} for other domains was accepted`;
     case 'OutgoingChanged':

@@ -25,6 +25,7 @@ export const move: Operation = {
       );
       if (rows === undefined || mailbox === undefined) return;
       mailbox.storageGroup = parameters.TargetDatabase;
+      mailbox.hasMoved = true;
       if (scene.world.cluster.formatLevel >= neededLevel.grantedRights) return;
       mailbox.readers.clear();
       for (const each of ties) each.readers.delete(mailbox);
@@ -61,6 +62,7 @@ export const interruptedMove: Operation = {
         true,
       );
       mailbox.storageGroup = parameters.TargetDatabase;
+      mailbox.hasMoved = true;
       await scene.list('Retry-Queue');
       await world.deliverWaitingMail();
     };

@@ -2,7 +2,7 @@
 import { present } from '../../../src/base/assert.ts';
 import { FLAG_DELETED } from '../../../src/mail/flags.ts';
 import { UidSet } from '../../../src/mail/uid-set.ts';
-import type { Operation } from '../dice.ts';
+import type { Operation, Step } from '../dice.ts';
 import { OPERATOR } from '../world/names.ts';
 
 export const backUp: Operation = {
@@ -34,22 +34,23 @@ export const emptyInbox: Operation = {
     const address = dice.recipient(
       model.mailboxes.filter(({ workingPassword }) => workingPassword !== undefined),
     )?.address;
-    if (address === undefined) return undefined;
-    return async (scene) => {
-      const user = scene.model.ownerOf(address);
-      if (user?.workingPassword === undefined) return;
-      scene.transcript.push(`${address}> STORE 1:* +FLAGS \\Deleted, EXPUNGE`);
-      const account = await scene.open(user);
-      const inbox = present(account.findFolder('INBOX', 'te'), 'The owner has all rights');
-      const all = UidSet.of([...account.store.uids(inbox.id)]);
-      await scene.world.finish(
-        account.changeFlags(inbox, all, { operation: 'add', flags: FLAG_DELETED, keywords: [] }),
-      );
-      await scene.world.finish(account.expunge(inbox));
-      user.loseMail();
-    };
+    return address === undefined ? undefined : emptyInboxOf(address);
   },
 };
+
+export function emptyInboxOf(address: string): Step {
+  return async (scene) => {
+    const user = scene.model.ownerOf(address);
+    if (user?.workingPassword === undefined) return;
+    scene.transcript.push(`${address}> STORE 1:* +FLAGS \\Deleted, EXPUNGE`);
+    const account = await scene.open(user);
+    const inbox = present(account.findFolder('INBOX', 'te'), 'The owner has all rights');
+    const all = UidSet.of([...account.store.uids(inbox.id)]);
+    await scene.world.finish(account.changeFlags(inbox, all, { operation: 'add', flags: FLAG_DELETED, keywords: [] }));
+    await scene.world.finish(account.expunge(inbox));
+    user.loseMail();
+  };
+}
 
 export const restore: Operation = {
   weight: 10,

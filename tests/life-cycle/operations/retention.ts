@@ -3,22 +3,27 @@ import type { Operation } from '../dice.ts';
 import { isNamed } from '../model.ts';
 import { OPERATOR } from '../world/names.ts';
 import { anyMailbox, onMailbox } from './account.ts';
+import { emptyInboxOf } from './restore.ts';
 
 /** With a retention of 0, only the hold keeps deleted mail. */
 export const changeHold = onMailbox(4, anyMailbox, (dice) => {
   const change = { LitigationHoldEnabled: dice.chance(80), ...(dice.chance(70) && { RetainDeletedItemsFor: '0' }) };
+  const deletes = dice.chance(70);
   return async (scene, { caller, Identity }, mailbox) => {
     const succeeds = mailbox !== undefined && caller === OPERATOR;
     await scene.run(caller, 'Set-Mailbox', { Identity, ...change }, succeeds);
     if (succeeds) mailbox.heldMail = change.LitigationHoldEnabled ? new Set(mailbox.heldMail) : undefined;
+    if (succeeds && deletes) await emptyInboxOf(mailbox.address)(scene);
   };
 });
 
-/** A GUID also finds a mailbox that is purged or erased already. */
+/** By preference one that has moved. A GUID also finds a mailbox that is purged or erased already. */
 export const erase: Operation = {
-  weight: 3,
+  weight: 5,
   draw: (dice, { recipients }) => {
-    const subject = dice.subject(recipients.filter(({ kind }) => kind === 'mailbox'));
+    const subject =
+      dice.subject(recipients.filter(({ hasMoved, isErased }) => hasMoved && !isErased)) ??
+      dice.subject(recipients.filter(({ kind }) => kind === 'mailbox'));
     if (subject === undefined) return undefined;
     const [caller, { Identity }] = [dice.chance(70) ? OPERATOR : subject.caller, subject];
     return async (scene) => {

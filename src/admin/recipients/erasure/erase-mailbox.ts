@@ -5,7 +5,7 @@ import { Problem } from '../../../base/problem.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { mailboxGuid } from '../../../copy-api/copy-protocol.ts';
 import { foldedName } from '../../../copy-api/mailbox-names.ts';
-import { retentionMethods } from '../../../copy-api/retention-methods.ts';
+import { retentionMethods } from '../../../copy-api/retention/retention-methods.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEach, listAll } from '../../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../../objects.ts';

@@ -1,7 +1,7 @@
 /** Lists where data of an erased mailbox may remain, and until when. */
 import type { ResponseOf } from '../../../base/wire/method.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
-import { retentionMethods } from '../../../copy-api/retention-methods.ts';
+import { retentionMethods } from '../../../copy-api/retention/retention-methods.ts';
 import { defaultTransportSettings } from '../../../settings/transport-settings.ts';
 import type { Column, Row } from '../../command.ts';
 import type { AdminContext, CopyReport } from '../../context.ts';

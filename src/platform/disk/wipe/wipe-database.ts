@@ -1,10 +1,10 @@
 /** One step of wiping a database's files (store/maintenance/wipe-pages.ts). It runs in the checkpoint thread. */
 import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
-import { messageOf } from '../../base/problem.ts';
-import type { WipeProgress } from '../../replication/copy-storage.ts';
-import { WIPED_PAGES } from '../../store/maintenance/limits.ts';
-import { PageWiper } from '../../store/maintenance/wipe-pages.ts';
+import { messageOf } from '../../../base/problem.ts';
+import type { WipeProgress } from '../../../replication/copy-storage.ts';
+import { WIPED_PAGES } from '../../../store/maintenance/limits.ts';
+import { PageWiper } from '../../../store/maintenance/wipe-pages.ts';
 
 const WAL_HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;

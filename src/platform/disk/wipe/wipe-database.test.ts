@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
-import { SeededRandom } from '../../base/random.ts';
+import { SeededRandom } from '../../../base/random.ts';
 import { wipeStep } from './wipe-database.ts';
 
 const MARKER = 'ERASED';

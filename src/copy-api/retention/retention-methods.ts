@@ -1,11 +1,11 @@
 /** Requests about a storage group's default age limits, and about the erasure of mailboxes. */
 import * as v from 'valibot';
-import { defineMethod } from '../base/wire/method.ts';
-import { count } from '../base/wire/schemas.ts';
-import { ageLimitSettings } from '../settings/mailbox-settings.ts';
-import { storedEntries } from '../settings/setting.ts';
-import { mailboxGuid as guid } from './copy-protocol.ts';
-import { since8 } from './recipient-methods.ts';
+import { defineMethod } from '../../base/wire/method.ts';
+import { count } from '../../base/wire/schemas.ts';
+import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
+import { storedEntries } from '../../settings/setting.ts';
+import { mailboxGuid as guid } from '../copy-protocol.ts';
+import { since8 } from '../recipient-methods.ts';
 
 /** For each storage group. */
 export const MAX_LISTED_ERASURES = 100;
