@@ -169,13 +169,13 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a hold does not keep deleted mail',
     breaks: ['hold'],
-    seed: 1,
+    seed: 9,
     plant: () => [replace(SettingRows.prototype, 'isOnHold', () => () => false)],
   },
   {
     name: 'an erasure leaves the source of an earlier move',
     breaks: ['erasure'],
-    seed: 1,
+    seed: 17,
     plant: () => [
       intercept(retentionMethods.erase, async (request, ask) => {
         if (request.isHome) await ask(retentionMethods.erase, request);

@@ -28,10 +28,12 @@ test('confinement: a command that is opened without thought: the rest of the con
   await assert.rejects(context.askActiveCopy(GROUP, recipientMethods.setLimits, { address: null, limits: {} }), DENIED);
 });
 
-test('confinement: what is closed of a command is an optional parameter of it', () => {
+test('confinement: what is closed of a command is an optional parameter of it, or a switch that is off', () => {
   for (const { name, parameters, unboundOnly = [] } of registry.commands)
-    for (const closed of unboundOnly)
-      assert.equal(parameters.shape[closed]?._zod.optin, 'optional', `${name} -${closed}`);
+    for (const closed of unboundOnly) {
+      const omitted = parameters.pick({ [closed]: true }).parse({});
+      assert.equal(omitted[closed] ?? false, false, `${name} -${closed}`);
+    }
 });
 
 test('confinement: aliases and rights that cross domains: not shown, and kept when he replaces the lists', async () => {

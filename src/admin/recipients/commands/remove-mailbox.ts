@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { currentDomainIds } from '../../hosting/domain-owners.ts';
-import { mailboxIdentity } from '../../schemas.ts';
+import { flag, mailboxIdentity } from '../../schemas.ts';
 import { eraseMailbox, guidToErase } from '../erasure/erase-mailbox.ts';
 import { erasureColumns, remainingData } from '../erasure/remaining-data.ts';
 import { findMailbox } from '../mailboxes.ts';
@@ -17,12 +17,9 @@ export const removeMailbox = declareCommand({
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,
-      Permanent: z
-        .boolean()
-        .describe(
-          'Erases the mailbox, also a removed one, from the files of every copy. Only for a Server Administrator.',
-        )
-        .optional(),
+      Permanent: flag(
+        'Erases the mailbox, also a removed one, from the files of every copy. Only for a Server Administrator.',
+      ),
     }),
   permission: 'Recipient Administrator',
   serverOnlyUse: (given) => (given['Permanent'] === true ? 'erase a mailbox' : undefined),
