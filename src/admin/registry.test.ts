@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HIGHEST_LEVEL } from '../base/format-levels.ts';
+import { settingsMethods } from '../copy-api/settings-methods.ts';
 import { allParametersOf, parseArguments } from './arguments.ts';
 import { helpText, overview } from './help.ts';
 import { nearestNames } from './nearest-names.ts';
@@ -132,7 +133,17 @@ test('registry: every row that a command returns has exactly its columns', async
   cluster.failoverTests = [{ server: 'mbx01', atMs: 0, events: [event], failure: 'irreversible' }];
   cluster.joining = { '0123456789': { madeMs: 0, expiresMs: Date.UTC(2999), authority: '' } };
   withInternet(cluster);
+  const policy: Record<string, object> = {
+    'Get-ReceiveConnector': [{ name: 'a@example.test', ranges: ['10.0.0.1'], isEnabled: true }],
+    'Get-SenderFilterEntry': { blocked: ['spam.test'], allowed: [] },
+  };
+  const register = cluster.register.bind(cluster);
   for (const command of registry.commands.filter((each) => each.change === undefined)) {
+    const part = policy[command.name];
+    const organisation = { home: GROUP, version: 0, stamp: '', policy: 'digest' };
+    cluster.register = async () => ({ ...(await register()), ...(part && { organisation }) });
+    const settings = part === undefined ? [] : [{ name: 'policy/part', value: JSON.stringify(part) }];
+    cluster.copyAnswers[settingsMethods.policy.name] = { version: 0, stamp: '', settings };
     // They need a stored policy, so tests/scenarios/transport-rules.test.ts checks their columns.
     if (command.name.endsWith('-TransportRule')) continue;
     // It needs a real store: tests/scenarios/spam-quarantine.test.ts compares its columns.

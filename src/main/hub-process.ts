@@ -142,7 +142,8 @@ function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleHand
     },
     onAddresses: (addresses) => further.listenAt(addresses),
     onSettings: async () => {
-      await Promise.all([watch.lookNow(), hub.policy()]);
+      watch.lookNow();
+      await hub.policy();
     },
     report: own.report,
     read: parts.read,

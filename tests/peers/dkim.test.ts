@@ -73,9 +73,8 @@ test('dkimpy: mail of a login, of a named neighbour and our reports pass; that o
   assert.deepEqual(mended.verdicts, [true, true]);
   const actions = { PrependSubject: '[Büro]', ApplyHtmlDisclaimerText: 'Müller AG' };
   await demo.cmdlet('New-TransportRule', { Name: 'Footer', SentToScope: 'NotInOrganization', ...actions });
-  const edited = await leaving(submitMail(demo, [USER, HOME], 'x')).finally(() =>
-    demo.cmdlet('Remove-TransportRule', { Identity: 'Footer' }),
-  );
+  const edited = await leaving(submitMail(demo, [USER, HOME], 'x'));
+  await demo.cmdlet('Remove-TransportRule', { Identity: 'Footer' });
   assert.match(edited.text, /hello\r\n\r\nM=C3=BCller AG\r\n/);
   assert.deepEqual(edited.verdicts, [true, true]);
   assert.deepEqual((await leaving(bring(BANK, USER))).verdicts, []);

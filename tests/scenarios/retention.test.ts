@@ -227,7 +227,9 @@ test('erasure: a reused address, and a move long ago: it needs the GUID, and lis
   world.cluster.group = { ...group, copies: [...group.copies, 'far'], traits: { far: { standby } } };
   const rows = await run('Remove-Mailbox', guid, ERASE);
   const days = rows.flatMap(({ Location, Until, WhenErased }) =>
-    Until === null ? [] : `${Location} ${(Date.parse(String(Until)) - Date.parse(String(WhenErased))) / DAY_MS}`,
+    Until === null
+      ? []
+      : `${String(Location)} ${(Date.parse(String(Until)) - Date.parse(String(WhenErased))) / DAY_MS}`,
   );
   assert.deepEqual(days, ['Lagged copy far 2', 'Transport dumpsters 7', 'Message tracking 30']);
   assert.equal(rows.filter(({ Location }) => Location === 'Transaction logs').length, 2);

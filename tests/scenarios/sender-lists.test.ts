@@ -161,7 +161,7 @@ test('sender lists: with a spam quarantine: it holds DMARC failures, and spam fo
   await set({ Domain: 'a.test', Allow: SENDER });
   assert.equal(await send({ spam: SPAM, author: VERIFIED }), filed('INBOX INBOX -'));
   assert.equal(await send({ author: { ...VERIFIED, isVerified: false, dmarcAction: 'quarantine' } }), filed('- - -'));
-  assert.deepEqual((await run('Get-QuarantineMessage')).map((row) => row['Type']).sort(), ['Dmarc', 'Spam']);
+  assert.deepEqual((await run('Get-QuarantineMessage')).map((row) => String(row['Type'])).sort(), ['Dmarc', 'Spam']);
 });
 
 test("sender lists: Exchange's parameters: each replaces or changes its own kind, and bad input changes nothing", async (t) => {

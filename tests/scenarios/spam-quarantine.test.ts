@@ -66,7 +66,7 @@ test('spam quarantine: a failover keeps only the first record of a release: the 
   await world.finish((await logIn(EVA)).transmit(EVA, [FRIEND, ANNA], { bytes: messageOf(EVA, 'mail-1') }));
   await world.deliverWaitingMail();
   assert.deepEqual(
-    [(await list('Direction')).sort(), await list('Identity', 'b.test'), world.frontEnd.left.size],
+    [(await list('Direction')).map(String).sort(), await list('Identity', 'b.test'), world.frontEnd.left.size],
     [['Inbound', 'Outbound'], [], 0],
   );
   world.frontEnd.cutOffHub(true);

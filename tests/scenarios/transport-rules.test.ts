@@ -98,7 +98,7 @@ test('transport rules: each condition and its exception: the hub and Test-Transp
   ];
   const results = async ({ from = STRANGER, to = ANNA, text = HELLO }: Sample) => {
     const [row] = await run('Test-TransportRule', { Sender: from, Recipients: [to], MessageFileData: text });
-    return `${await send(from, [to], text, from.endsWith('@a.test'))} ${row?.['Result']}`;
+    return `${await send(from, [to], text, from.endsWith('@a.test'))} ${String(row?.['Result'])}`;
   };
   for (const [condition, matching, other = {}] of cases) {
     const exception = Object.fromEntries(Object.entries(condition).map(([name, value]) => [`ExceptIf${name}`, value]));

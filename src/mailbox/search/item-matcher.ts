@@ -81,9 +81,11 @@ export class ItemMatcher {
       return await pieces.read(offset, length, memory);
     };
     const message = { sizeBytes: pieces.sizeBytes, read };
-    return await reader({ mailboxId: SEARCH_USER_ID, keys, internalDateMs, message }).finally(() =>
-      discovery.mustBeActive(),
-    );
+    try {
+      return await reader({ mailboxId: SEARCH_USER_ID, keys, internalDateMs, message });
+    } finally {
+      await discovery.mustBeActive();
+    }
   }
 }
 
