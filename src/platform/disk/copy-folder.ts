@@ -8,7 +8,7 @@
  *   FOLDER/quarantine/  records that were cut away
  *   FOLDER/content-index.sqlite  the full-text index. It may be deleted at any time, as may its .next, its successor
  */
-
+import { fstatSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogDevice } from '../../log/disk.ts';
@@ -40,7 +40,7 @@ export class CopyFolder implements CopyStorage {
   onErased: () => void = () => undefined;
   readonly contentIndex?: ContentIndex;
   readonly #checkpoint: DatabaseCheckpoint;
-  /** The database file, from the first wipe until the database is closed (wipe/wipe-database.ts). */
+  /** The database file, from the first wipe until it is replaced (wipe/wipe-database.ts). */
   #wipedFile: FileHandle | undefined;
 
   /** `root`: absolute; made if it is not there. Problem('DiskFull' | 'DiskFailed' | ...) */
@@ -60,9 +60,9 @@ export class CopyFolder implements CopyStorage {
 
   async prepare(): Promise<void> {
     try {
-      await this.#closeWipedFile();
       forgetSnapshots(this.#root);
       finishRebuild(this.#root);
+      if (this.#isWipedFileReplaced()) await this.#closeWipedFile();
       makeFolder(join(this.#root, 'packs'));
     } catch (error) {
       throw diskProblem(error, `prepare the folder ${this.#root}`);
@@ -84,7 +84,6 @@ export class CopyFolder implements CopyStorage {
   }
 
   async putDatabaseAside(): Promise<void> {
-    await this.#closeWipedFile();
     const aside = `quarantine/damaged-database-${process.hrtime.bigint()}`;
     await this.disk.makeFolder(aside);
     for (const name of [DATABASE_NAME, `${DATABASE_NAME}-wal`, `${DATABASE_NAME}-shm`]) {
@@ -119,6 +118,13 @@ export class CopyFolder implements CopyStorage {
       walPath: `${path}-wal`,
       fromPage,
     });
+  }
+
+  /** A backup's or a scrub's connection can outlast a reopening of the copy, and must keep its locks. */
+  #isWipedFileReplaced(): boolean {
+    if (this.#wipedFile === undefined) return false;
+    const current = statSync(join(this.#root, DATABASE_NAME), { bigint: true, throwIfNoEntry: false });
+    return current?.ino !== fstatSync(this.#wipedFile.fd, { bigint: true }).ino;
   }
 
   async #closeWipedFile(): Promise<void> {

@@ -4,8 +4,8 @@
  * deleted earlier nor what rebalancing leaves behind, and VACUUM would block a large database for minutes.
  *
  * No byte that SQLite reads is changed, so readers may continue and a torn write is harmless. A page is written only
- * if its cells and free space add up exactly. The caller guarantees that the WAL is checkpointed completely, and that
- * nothing is committed meanwhile. The format is described at https://www.sqlite.org/fileformat2.html.
+ * if its cells and free space add up exactly, and if the pointer map confirms its kind. The caller keeps the file stable
+ * (platform/disk/wipe/wipe-database.ts). The format is described at https://www.sqlite.org/fileformat2.html.
  */
 import { Problem } from '../../base/problem.ts';
 import { GIB } from '../../base/units.ts';
@@ -21,6 +21,9 @@ const TREE_PAGE_TYPES = Object.values(TREE_PAGE);
 /** An overflow page begins with a page number. Below this one, its first byte cannot be mistaken for a page type. */
 const MAX_PAGES = 2 ** 25;
 const FREE = { leaf: 1, trunk: 2 };
+/** The types that a pointer map gives to each kind of page. */
+const MAP_TYPES = { tree: [1, 5], free: [2], overflow: [3, 4] };
+const MAP_ENTRY_BYTES = 5;
 
 interface Cell {
   readonly start: number;
@@ -52,10 +55,10 @@ export class PageWiper {
 
   /** An overflow page is wiped with the page that refers to it. Page 1 holds only the schema. */
   wipe(number: number): void {
-    if (number < 2 || number > this.pageCount || this.#isPointerMap(number)) return;
+    if (number < 2 || number > this.pageCount || number === this.#pointerMapOf(number)) return;
     const page = this.#read(number);
-    if (this.#free[number] === FREE.leaf) this.#keepStart(number, page, 0);
-    else if (this.#free[number] === FREE.trunk) this.#keepStart(number, page, 8 + 4 * page.readUInt32BE(4));
+    if (this.#free[number] === FREE.leaf) this.#keepStart('free', number, page, 0);
+    else if (this.#free[number] === FREE.trunk) this.#keepStart('free', number, page, 8 + 4 * page.readUInt32BE(4));
     else if (TREE_PAGE_TYPES.includes(page.readUInt8(0))) this.#wipeTreePage(number, page);
   }
 
@@ -75,10 +78,11 @@ export class PageWiper {
     if (count !== expectedCount) throw damaged(firstTrunk);
   }
 
-  #isPointerMap(number: number): boolean {
-    const regular = number - ((number - 2) % (Math.floor(this.pageBytes / 5) + 1));
+  #pointerMapOf(number: number): number | undefined {
+    if (!this.#hasPointerMaps) return undefined;
+    const regular = number - ((number - 2) % (Math.floor(this.pageBytes / MAP_ENTRY_BYTES) + 1));
     const lockBytePage = GIB / this.pageBytes + 1;
-    return this.#hasPointerMaps && number === (regular === lockBytePage ? regular + 1 : regular);
+    return regular === lockBytePage ? regular + 1 : regular;
   }
 
   #wipeTreePage(number: number, page: Buffer): void {
@@ -100,7 +104,7 @@ export class PageWiper {
       countedBytes += Math.max(4, page.readUInt16BE(block + 2));
     }
     if (countedBytes !== page.length) throw damaged(number);
-    this.#replace(number, page, wiped);
+    this.#replace('tree', number, page, wiped);
     for (const { end, overflowBytes } of cells)
       if (overflowBytes > 0) this.#wipeOverflow(page.readUInt32BE(end - 4), overflowBytes);
   }
@@ -111,15 +115,20 @@ export class PageWiper {
     for (; restBytes > capacity; restBytes -= capacity) number = this.#read(number).readUInt32BE(0);
     const last = this.#read(number);
     if (last.readUInt32BE(0) !== 0 || this.#free[number] !== 0) throw damaged(number);
-    this.#keepStart(number, last, 4 + restBytes);
+    this.#keepStart('overflow', number, last, 4 + restBytes);
   }
 
-  #keepStart(number: number, page: Buffer, keptBytes: number): void {
-    this.#replace(number, page, Buffer.from(page).fill(0, keptBytes));
+  #keepStart(kind: keyof typeof MAP_TYPES, number: number, page: Buffer, keptBytes: number): void {
+    this.#replace(kind, number, page, Buffer.from(page).fill(0, keptBytes));
   }
 
-  #replace(number: number, page: Buffer, wiped: Buffer): void {
-    if (!wiped.equals(page)) this.#file.write((number - 1) * this.pageBytes, wiped);
+  #replace(kind: keyof typeof MAP_TYPES, number: number, page: Buffer, wiped: Buffer): void {
+    if (wiped.equals(page)) return;
+    const map = this.#pointerMapOf(number);
+    // One flipped bit in a page number would otherwise destroy a page that is in use.
+    if (map !== undefined && !MAP_TYPES[kind].includes(this.#read(map)[MAP_ENTRY_BYTES * (number - map - 1)] ?? 0))
+      throw damaged(number);
+    this.#file.write((number - 1) * this.pageBytes, wiped);
   }
 
   #read(number: number): Buffer {

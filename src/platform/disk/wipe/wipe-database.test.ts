@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { closeSync, copyFileSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import { SeededRandom } from '../../../base/random.ts';
-import { wipeStep } from './wipe-database.ts';
+import { WAL_RESTART } from '../../../store/commit.ts';
+import { takeSnapshot } from '../../../store/snapshot.ts';
+import { CopyFolder } from '../copy-folder.ts';
+import { DATABASE_NAME } from '../seed-files.ts';
+import { whileFileIsStable, wipeStep } from './wipe-database.ts';
 
 const MARKER = 'ERASED';
 const SEED = Number(process.env['HOLDFAST_SEED'] ?? 1);
@@ -13,7 +18,7 @@ const SEED = Number(process.env['HOLDFAST_SEED'] ?? 1);
 /** Every kind of page, with rows of all sizes. Those with the marker are deleted without secure_delete. */
 function usedDatabase(t: TestContext, autoVacuum: string, seed: number) {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-wipe-'));
-  const path = join(folder, 'database');
+  const path = join(folder, DATABASE_NAME);
   const writer = new DatabaseSync(path);
   writer.exec(`PRAGMA page_size = 1024; PRAGMA auto_vacuum = ${autoVacuum}; PRAGMA journal_mode = WAL;
     PRAGMA wal_autocheckpoint = 0; PRAGMA synchronous = OFF;
@@ -43,7 +48,7 @@ function usedDatabase(t: TestContext, autoVacuum: string, seed: number) {
     return progress;
   };
   const hasMarker = () => [path, `${path}-wal`].some((file) => readFileSync(file).includes(MARKER));
-  return { path, writer, descriptor, change, step, hasMarker };
+  return { folder, path, writer, checkpointer, descriptor, change, step, hasMarker };
 }
 
 for (const [index, autoVacuum] of ['INCREMENTAL', 'INCREMENTAL', 'NONE'].entries())
@@ -81,4 +86,57 @@ test('database wipe: a page has lost its cell count: it is reported and left as 
   const before = readFileSync(path);
   assert.match(JSON.stringify(step(0)), /page 2 is damaged/);
   assert.ok(readFileSync(path).equals(before));
+});
+
+test('database wipe: a damaged free list names a page in use: that page is left as it is', (t) => {
+  const { path, writer, descriptor, step } = usedDatabase(t, 'INCREMENTAL', SEED);
+  writer.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+  const trunkStart = (readFileSync(path).readUInt32BE(32) - 1) * 1_024;
+  writeSync(descriptor, Buffer.from([0, 0, 0, 3]), 0, 4, trunkStart + 8);
+  const before = readFileSync(path);
+  assert.match(JSON.stringify(step(0)), /page 3 is damaged/);
+  assert.ok(readFileSync(path).equals(before));
+});
+
+test('database wipe: a commit and a checkpoint during a step: the file is stable, and the step fails', (t) => {
+  const { path, writer, checkpointer, change } = usedDatabase(t, 'INCREMENTAL', SEED);
+  const interfere = (): void => {
+    const before = readFileSync(path);
+    change(30, ['intact']);
+    writer.exec('PRAGMA wal_checkpoint(PASSIVE)');
+    assert.ok(readFileSync(path).equals(before));
+  };
+  assert.throws(() => whileFileIsStable(checkpointer, interfere), { code: 'WipeDelayed' });
+});
+
+test('database wipe: a reader is at an older commit: nothing is written', (t) => {
+  const { path, checkpointer, change } = usedDatabase(t, 'INCREMENTAL', SEED);
+  using reader = new DatabaseSync(path);
+  reader.exec('BEGIN; SELECT count(*) FROM item');
+  change(30, ['intact']);
+  assert.throws(() => whileFileIsStable(checkpointer, () => assert.fail()), { code: 'WipeDelayed' });
+});
+
+test('database wipe: the copy is reopened: open connections keep their locks, and a new file is wiped', async (t) => {
+  const { folder, path } = usedDatabase(t, 'INCREMENTAL', SEED);
+  const storage = new CopyFolder(folder, takeSnapshot);
+  t.after(() => storage.close());
+  await storage.wipeDatabase(WAL_RESTART, 0);
+  await storage.prepare();
+  // A process that finds no lock of another deletes the WAL when it closes the database.
+  const visit = 'const db = new sqlite.DatabaseSync(process.argv[1]); db.exec("SELECT 1 FROM item"); db.close()';
+  assert.equal(spawnSync(process.execPath, ['-e', `const sqlite = require("node:sqlite"); ${visit}`, path]).status, 0);
+  assert.ok(existsSync(`${path}-wal`));
+
+  const seed = usedDatabase(t, 'INCREMENTAL', SEED);
+  seed.writer.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+  await storage.putDatabaseAside();
+  copyFileSync(seed.path, path);
+  await storage.prepare();
+  await storage.wipeDatabase(WAL_RESTART, 0);
+  assert.ok(
+    !readFileSync(path)
+      .subarray(0, 100 * 1_024)
+      .includes(MARKER),
+  );
 });
