@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { present } from '../../base/assert.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { DAY_MS } from '../../base/units.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { Client, makeWorld } from '../imap/testing/imap-world.ts';
 import { dialogueLimits, pop3Limits } from '../limits.ts';
@@ -11,8 +13,12 @@ import { pop3Sessions } from './pop3-session.ts';
 
 const mail = (word: string): string => `Subject: ${word}\r\n\r\n${word}\r\n`;
 
-async function story(messages: readonly string[] = ['one', 'two', 'three'].map(mail), commitsAtOnce = true) {
-  const world = await makeWorld({ formatLevel: 5, commitsAtOnce });
+async function story(
+  messages: readonly string[] = ['one', 'two', 'three'].map(mail),
+  commitsAtOnce = true,
+  formatLevel = 5,
+) {
+  const world = await makeWorld({ formatLevel, commitsAtOnce });
   const inbox = present(world.store.folderByName(world.mailboxId, 'INBOX'), 'There is an inbox');
   const add = async (text: string): Promise<void> => {
     const bytes = Buffer.from(text, 'latin1');
@@ -44,6 +50,17 @@ test('pop3: a whole visit: lists, reads and deletes; nothing is changed before Q
   assert.equal(await client.say('QUIT', 'DELE 1', 'QUIT'), '+OK Goodbye\n');
   assert.deepEqual([uids(), client.isClosed, client.isAtRest], [[1, 3], true, false]);
   assert.equal(world.store.deletedItems.list(world.mailboxId, 10).length, 1);
+});
+
+test('pop3: a litigation hold: a deleted message is kept until the hold is lifted', async () => {
+  const { world, client, uids } = await story(undefined, true, neededLevel.retention);
+  const { settings, deletedItems } = world.store;
+  await settings.set(world.mailboxId, { isOnHold: true });
+  await client.say('DELE 2', 'QUIT');
+  for (const _ of [1, 2]) await deletedItems.timePassed(100 * DAY_MS);
+  assert.deepEqual([uids(), await deletedItems.purgeExpired()], [[1, 3], 0]);
+  await settings.set(world.mailboxId, { isOnHold: false });
+  assert.equal(await deletedItems.purgeExpired(), 1);
 });
 
 test('pop3: the client hangs up, or falls silent, before QUIT: nothing is deleted', async () => {

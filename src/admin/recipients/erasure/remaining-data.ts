@@ -1,12 +1,16 @@
 /** Lists where data of an erased mailbox may remain, and until when. */
+import { isProblem } from '../../../base/problem.ts';
+import { DAY_MS } from '../../../base/units.ts';
 import type { ResponseOf } from '../../../base/wire/method.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { retentionMethods } from '../../../copy-api/retention/retention-methods.ts';
+import { contentFilterPart } from '../../../mail/policy/content-filter.ts';
 import { defaultTransportSettings } from '../../../settings/transport-settings.ts';
 import type { Column, Row } from '../../command.ts';
 import type { AdminContext, CopyReport } from '../../context.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../../objects.ts';
+import { readPolicy } from '../../policy/stored-policy.ts';
 
 type Erasure = ResponseOf<typeof retentionMethods.erasures>[number] & { readonly group: StorageGroup };
 
@@ -52,7 +56,8 @@ export async function remainingData(context: AdminContext, guid: string | null):
     return places.map((place) => rowOf(erasure, erasure.group.identity, place));
   });
   if (guid === null) return rows;
-  return [...rows, ...clusterPlaces(document, latest.erasedMs).map((place) => rowOf(latest, null, place))];
+  const shared = [...clusterPlaces(document, latest.erasedMs), ...(await spamQuarantine(context, latest.erasedMs))];
+  return [...rows, ...shared.map((place) => rowOf(latest, null, place))];
 }
 
 function rowOf({ guid, erasedMs }: Erasure, storageGroup: string | null, place: Place): Row {
@@ -102,6 +107,22 @@ function otherFilesOf({ record }: StorageGroup): Place[] {
   ];
 }
 
+async function spamQuarantine(context: AdminContext, erasedMs: number): Promise<Place[]> {
+  const place = {
+    location: 'Spam quarantine',
+    detail:
+      "Mail from or to it (Get-QuarantineMessage). It then stays in the quarantine mailbox's deleted items until they are purged, which a hold prevents.",
+  };
+  try {
+    const { wasUsed, retentionDays } = await readPolicy(context, contentFilterPart);
+    return wasUsed ? [{ ...place, untilMs: erasedMs + retentionDays * DAY_MS }] : [];
+  } catch (error) {
+    // The rest of the list is still useful while the organisation's storage group is offline.
+    if (isProblem(error) && error.temporary) return [place];
+    throw error;
+  }
+}
+
 function clusterPlaces({ transport, archive }: RegisterDocument, erasedMs: number): Place[] {
   const { maxDumpsterMs, maxTrackingMs } = { ...defaultTransportSettings, ...transport };
   return [
@@ -110,12 +131,13 @@ function clusterPlaces({ transport, archive }: RegisterDocument, erasedMs: numbe
       untilMs: erasedMs + maxDumpsterMs,
       detail: 'Mail that hubs have queued. Their log files can keep its bytes longer.',
     },
-    { location: 'Queues and spam quarantine', detail: 'Undelivered mail from or to it, until that leaves or expires.' },
+    { location: 'Queues', detail: 'Undelivered mail from or to it, until that leaves or expires.' },
     { location: 'Message tracking', untilMs: erasedMs + maxTrackingMs, detail: 'Addresses and subjects.' },
     { location: 'Audit and host logs', detail: 'Its addresses, until those logs rotate.' },
     {
       location: 'Other recipients',
-      detail: 'Mail that it sent them, and its address in their rules, rights and member lists.',
+      detail:
+        'Mail that it sent them, journal copies of its mail, and its address in their rules, rights and member lists.',
     },
     {
       location: 'Backups and exports',
