@@ -3,6 +3,7 @@
  * member who has left loses the group's rights at once.
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
 import { type Membership, type Memberships, referenceMethods, walkMemberships } from '../copy-api/reference-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 
@@ -20,15 +21,23 @@ export function membershipsOf(
   return walkMemberships(sources, members, wanted);
 }
 
-/** The memberships that lead from one of `members` to one of the groups, the outermost last. */
+/** The memberships that lead from the user to a group among `grantees`, the outermost last. */
 export async function findMembership(
   finders: readonly CopyFinder[],
-  members: readonly string[],
-  groupGuids: readonly string[],
+  userGuid: string,
+  grantees: readonly string[],
 ): Promise<readonly Membership[] | 'denied' | 'undecided'> {
-  if (groupGuids.length === 0) return 'denied';
-  const { paths, isComplete } = await membershipsOf(finders, members, groupGuids);
-  return groupGuids.map((guid) => paths.get(guid)).find(Boolean) ?? (isComplete ? 'denied' : 'undecided');
+  if (grantees.length === 0) return 'denied';
+  const { paths, isComplete } = await membershipsOf(finders, [userGuid], grantees);
+  const path = grantees.map((guid) => paths.get(guid)).find(Boolean);
+  return path ?? (isComplete || (await areUsers(finders, grantees)) ? 'denied' : 'undecided');
+}
+
+/** Whether the storage groups that respond know each GUID as a mailbox. */
+async function areUsers(finders: readonly CopyFinder[], guids: readonly string[]): Promise<boolean> {
+  if (guids.length > directoryLimits.guidsAtOnce) return false;
+  const responses = await Promise.all(finders.map((finder) => tryActive(finder, referenceMethods.find, { guids })));
+  return guids.every((_, index) => responses.some((found) => found?.[index]?.isGroup === false));
 }
 
 /** The memberships by which a user has full access to a mailbox. */
@@ -39,5 +48,5 @@ export async function findGroupAccess(
 ): ReturnType<typeof findMembership> {
   const finder = finders.find(({ storageGroup }) => storageGroup === mailbox.storageGroup);
   const grantees = await tryActive(finder, referenceMethods.grantees, mailbox.guid, { ofEarlier: [] });
-  return grantees === undefined ? 'undecided' : await findMembership(finders, [userGuid], grantees);
+  return grantees === undefined ? 'undecided' : await findMembership(finders, userGuid, grantees);
 }

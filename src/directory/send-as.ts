@@ -37,7 +37,7 @@ async function rightOf(
   { guid, senders }: { readonly guid: string; readonly senders: readonly string[] },
 ): Promise<SendAsResponse> {
   if (userGuid === guid || senders.includes(userGuid)) return 'allowed';
-  const path = await findMembership(finders, [userGuid], senders);
+  const path = await findMembership(finders, userGuid, senders);
   return typeof path === 'string' ? path : 'allowed';
 }
 

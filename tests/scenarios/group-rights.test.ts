@@ -153,3 +153,10 @@ test('group rights: below their format level: they are refused', async (t) => {
   await assert.rejects(limit({ RequireSenderAuthenticationEnabled: true }), { code: 'FormatLevelTooLow' });
   await assert.rejects(run('Add-MailboxPermission', { Identity: INFO, User: TEAM }), { code: 'FormatLevelTooLow' });
 });
+
+test('group rights: a storage group is down, and only users have rights: a denial is final', async (t) => {
+  const { world, run, open } = await start(t);
+  await run('Add-MailboxPermission', { Identity: INFO, User: ANNA });
+  world.cluster.hosted(SECOND).stop();
+  assert.equal((await open(CY)).outcome, 'wrong');
+});

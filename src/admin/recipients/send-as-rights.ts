@@ -42,7 +42,8 @@ export async function changeSenders(
   const senders = await sendersOf(context, of);
   // A removed user or group is known only by GUID.
   const isListed = !isAllowed && senders.includes(user);
-  const { guid, address } = isListed ? { guid: user, address: user } : (await findGrantee(context, user)).mailbox;
+  const grantee = isListed ? { guid: user, address: user } : (await findGrantee(context, user)).mailbox;
+  const { guid, address } = grantee;
   if (senders.includes(guid) === isAllowed) {
     const state = isAllowed ? `${address} may already send as it` : `${address} has no such right`;
     throw new Problem(
@@ -55,6 +56,8 @@ export async function changeSenders(
     address: of.mailbox.address,
     senders: next,
   });
+  if (isAllowed && 'members' in grantee)
+    context.reportProgress(`Warning: a RecipientAdmin can pass this right on by adding members to ${address}`);
 }
 
 export const permissionColumns: readonly Column[] = [

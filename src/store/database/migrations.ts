@@ -14,6 +14,9 @@ import { neededLevel } from '../../base/format-levels.ts';
 import type { FactOf } from '../facts.ts';
 import { checksumColumn, type TableShape, table } from './table.ts';
 
+/** A reference's GUID, or else its address. A query must have this exact expression to use its index. */
+export const MEMBER_KEY = "iif(substr(address, 33, 1) = ' ', substr(address, 1, 32), lower(address))";
+
 export interface Migration {
   /** The schema version that a database has behind it. */
   readonly version: number;
@@ -246,6 +249,7 @@ CREATE TRIGGER aged_folder_gone AFTER DELETE ON folder BEGIN DELETE FROM age_mar
 ${created('former_mailbox', 'id INTEGER, guid TEXT NOT NULL, erased_ms INTEGER, purged_lsn INTEGER')}
 CREATE INDEX former_mailbox_guid ON former_mailbox (guid);
 CREATE INDEX former_mailbox_erasing ON former_mailbox (id) WHERE purged_lsn IS NULL;
+CREATE INDEX recipient_elsewhere_member ON recipient_elsewhere (${MEMBER_KEY});
 `,
   },
 ];

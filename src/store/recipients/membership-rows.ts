@@ -1,15 +1,13 @@
 /** Finds the groups of this storage group that a member is in. A member is a GUID or an external address. */
 import { BoundedMap } from '../../base/bounded-map.ts';
-import { guidIn } from '../../mail/transit/recipient-reference.ts';
 import type { Database } from '../database/database.ts';
+import { MEMBER_KEY } from '../database/migrations.ts';
 import { TableRows } from '../database/table-rows.ts';
 import { CACHED_GRANTEES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 
-/** Compares a reference's GUID, or else its address, with a JSON list. */
-const NAMES_A_MEMBER = `iif(substr(address, 33, 1) = ' ', substr(address, 1, 32), lower(address))
-  IN (SELECT value FROM json_each(?))`;
+const NAMES_MEMBER = `${MEMBER_KEY} = ?`;
 const HAS_FULL_ACCESS = `EXISTS (SELECT 1 FROM mailbox AS own JOIN full_access USING (guid)
   WHERE own.id = distribution_group.mailbox)`;
 
@@ -26,19 +24,19 @@ export class MembershipRows {
     this.#groups = new TableRows(database, 'distribution_group');
   }
 
-  /** Direct memberships only. All members share one scan, because the references have no index. */
+  /** Direct memberships only. */
   direct(members: readonly string[]): readonly { readonly member: string; readonly group: Mailbox }[] {
     const queries = this.#queries;
-    const here = members.flatMap((member) => {
+    // Below format level 8 no group has a right, and the references have no index.
+    if (!queries.hasRecipientGuids) return [];
+    return members.flatMap((member) => {
       const id = queries.mailboxByGuid(member)?.mailbox.id;
-      return (id === undefined ? [] : queries.recipients.whoSendOnTo(id)).map((ownerId) => ({ member, ownerId }));
-    });
-    const elsewhere = this.#elsewhere.where(NAMES_A_MEMBER, JSON.stringify(members)).map(([ownerId, , reference]) => {
-      return { member: guidIn(String(reference)) ?? String(reference).toLowerCase(), ownerId: Number(ownerId) };
-    });
-    return [...here, ...elsewhere].flatMap(({ member, ownerId }) => {
-      const group = queries.recipients.isGroup(ownerId) ? queries.mailboxById(ownerId) : undefined;
-      return group === undefined ? [] : { member, group };
+      const here = id === undefined ? [] : queries.recipients.whoSendOnTo(id);
+      const elsewhere = this.#elsewhere.where(NAMES_MEMBER, member).map(([ownerId]) => Number(ownerId));
+      return [...here, ...elsewhere].flatMap((ownerId) => {
+        const group = queries.recipients.isGroup(ownerId) ? queries.mailboxById(ownerId) : undefined;
+        return group === undefined ? [] : { member, group };
+      });
     });
   }
 
