@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { customersOf } from '../../src/admin/hosting/domain-owners.ts';
 import { registry } from '../../src/admin/registry.ts';
+import { temporaryProblem } from '../../src/base/problem.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
 import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
+import { DeliveryIds } from '../../src/transport/reception/delivery-id.ts';
 import { PASSWORD, startWorld } from '../life-cycle/start-world.ts';
 import { FRIEND, OPERATOR, SECOND, SPAMMER, STORAGE_GROUPS, STRANGER } from '../life-cycle/world/names.ts';
 
@@ -133,6 +135,11 @@ test("spam quarantine: a customer's domain: it cannot have the mailbox, nor an e
       Password: PASSWORD.repeat(2),
     });
   await assert.rejects(bind('b.test'), { code: 'QuarantineInUse' });
+  const offline = t.mock.method(world.cluster, 'askActiveCopy', () =>
+    Promise.reject(temporaryProblem('NotActive', 'Offline.')),
+  );
+  await assert.rejects(bind('b.test'), /Cannot bind an administrator to domains/);
+  offline.mock.restore();
   await bind('a.test');
   await assert.rejects(run('Set-ContentFilterConfig', { QuarantineMailbox: ANNA }), { code: 'ParameterInvalid' });
   const refused = { code: 'QuarantineInUse' };
@@ -182,4 +189,31 @@ test('spam quarantine: more than a page: all is listed, and only held mail expir
   world.clock.skip(400 * DAY_MS);
   assert.deepEqual([await countAfter(1), await countAfter(3), await countAfter(6)], [102, 102, 0]);
   assert.deepEqual(subjectsOf(HELD), ['mail-own']);
+});
+
+for (const mode of ['sync', 'async'] as const)
+  test(`spam quarantine: ${mode} mode, a retry gets another verdict: a release adds no second copy`, async (t) => {
+    const { world, run, send, list, releaseAll, subjectsOf } = await start(t);
+    world.frontEnd.mode = mode;
+    t.mock.method(DeliveryIds.prototype, 'idOf', () => ({ deliveryId: Buffer.alloc(16, 1), isRetry: true }));
+    await send(EVA, 'mail-1', STRANGER);
+    await run('New-TransportRule', { Name: 'hold', SubjectContainsWords: ['mail-1'], Quarantine: true });
+    await send([ANNA, EVA], 'mail-1', STRANGER);
+    assert.deepEqual(await list('RecipientAddress'), [[ANNA, EVA]]);
+    await releaseAll();
+    assert.deepEqual([subjectsOf(ANNA), subjectsOf(EVA)], [['mail-1'], ['mail-1']]);
+  });
+
+test('spam quarantine: there is none, and a rule holds mixed mail: the bounce names each external recipient', async (t) => {
+  const { world, run, logIn, messagesOf } = await startWorld(t, [[ANNA], [EVA]]);
+  await run('New-TransportRule', { Name: 'hold', SubjectContainsWords: ['mail-1'], Quarantine: true });
+  await world.finish((await logIn(EVA)).transmit(EVA, [ANNA, FRIEND, STRANGER], { bytes: messageOf(EVA, 'mail-1') }));
+  for (let round = 0; round < 3; round++) await world.deliverWaitingMail();
+  assert.deepEqual(
+    messagesOf(EVA)
+      .join()
+      .match(/(?<=Final-Recipient: rfc822; ?)\S+/g),
+    [FRIEND, STRANGER],
+  );
+  assert.deepEqual([messagesOf(ANNA, 'Junk').length, world.frontEnd.left.size], [1, 0]);
 });

@@ -17,7 +17,9 @@ export async function ownQuarantined(
   const { addedMs } = addedTimes(await whole.register(), domains);
   const currentOf = await currentRecipients(
     whole,
-    messages.flatMap(({ recipients }) => recipients.map(storedAs)),
+    messages
+      .flatMap(({ recipients }) => recipients.map(storedAs))
+      .filter(({ address }) => isInDomains(domains, address)),
   );
   return messages.flatMap((message) => {
     const domainsThen = domainsAt(domains, addedMs, message.acceptedMs);

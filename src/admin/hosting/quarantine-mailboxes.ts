@@ -2,10 +2,12 @@
 import { Problem } from '../../base/problem.ts';
 import { organisationOf } from '../../cluster/register/organisation.ts';
 import { quarantineMethods } from '../../copy-api/quarantine-methods.ts';
+import { isCustomers } from '../../mail/customers.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { customersOf } from './domain-owners.ts';
 
 /** The storage groups that may have such a mailbox. Once one was chosen, the mail policy is never empty again. */
 export async function quarantineGroups(context: AdminContext): Promise<readonly StorageGroup[]> {
@@ -13,22 +15,27 @@ export async function quarantineGroups(context: AdminContext): Promise<readonly 
   return organisationOf(document).policy === undefined ? [] : storageGroupsOf(document);
 }
 
-/** The present one, and earlier ones, which may have held messages or deleted items. */
-export async function quarantineMailboxes(context: AdminContext) {
+/** The present one, and earlier ones, which may have held messages or deleted items. Problem('NotActive') */
+export async function quarantineMailboxes(context: AdminContext, cannot: string) {
   const { answers, silent } = await askEach(await quarantineGroups(context), async ({ name }) =>
     (await context.askActiveCopy(name, quarantineMethods.mailboxes, undefined)).map((each) => ({
       ...each,
       storageGroup: name,
     })),
   );
-  for (const { group, problem } of silent)
-    context.reportProgress(`Warning: a spam quarantine in ${group.identity} is not considered. ${problem.message}`);
-  return answers.flat();
+  if (silent[0] === undefined) return answers.flat();
+  throw new Problem(
+    'NotActive',
+    `${cannot}: ${silent[0].group.identity} does not respond, and may have a spam quarantine. Try again when it is mounted.`,
+  );
 }
 
-/** `domains` are about to get an administrator. Problem('QuarantineInUse') */
+/** `domains` are about to get an administrator. Problem('QuarantineInUse' | 'NotActive') */
 export async function refuseQuarantineDomain(context: AdminContext, domains: readonly string[]): Promise<void> {
-  const exposed = (await quarantineMailboxes(context)).find(({ address }) => isInDomains(domains, address));
+  const customers = customersOf(await context.register());
+  if (domains.every((domain) => isCustomers(customers, `@${domain}`))) return;
+  const all = await quarantineMailboxes(context, 'Cannot bind an administrator to domains');
+  const exposed = all.find(({ address }) => isInDomains(domains, address));
   if (exposed === undefined) return;
   throw new Problem(
     'QuarantineInUse',

@@ -38,11 +38,16 @@ export function deliverToQuarantine(
 
 function planQuarantine(state: PlanContext, delivery: Delivery, envelope: QuarantineEnvelope): DeliveryPlan {
   const [recipient = ''] = delivery.recipients;
-  const unchanged = (result: DeliveryResult): DeliveryPlan => ({ facts: [], results: [result], destinations: [] });
+  const forAll = (result: DeliveryResult) => delivery.recipients.map((each) => ({ ...result, recipient: each }));
+  const unchanged = (result: DeliveryResult): DeliveryPlan => ({
+    facts: [],
+    results: forAll(result),
+    destinations: [],
+  });
   const taken = (facts: readonly Fact[], kind: 'quarantined' | 'onward', detail: string): DeliveryPlan => {
     const addresses = envelope.recipients.map(({ reference }) => addressIn(reference));
     const destinations = addresses.map((address) => ({ address, via: address, kind, detail }));
-    return { facts, results: [{ recipient, outcome: 'delivered' }], destinations };
+    return { facts, results: forAll({ recipient, outcome: 'delivered' }), destinations };
   };
   const served = mailboxesServed(state.queries.delivery(delivery.deliveryId), delivery.acceptedMs);
   if (served.size > 0) return unchanged({ recipient, outcome: 'duplicate' });
@@ -90,7 +95,9 @@ export function toOriginalRecipients(
   const names = new Map(
     envelope.recipients.flatMap(({ reference, name }) => (name ? [[addressIn(reference), name]] : [])),
   );
-  const trace = encodeTrace({ ...decodeTrace(message.trace), names, spam });
+  // In async mode the message travels under the outbox's id. A mailbox must still recognise the original one.
+  const version = `${deliveryId.toString('hex')}:${envelope.deliveryId}`;
+  const trace = encodeTrace({ ...decodeTrace(message.trace), names, spam, version });
   const delivery = { ...message, deliveryId, recipients, trace };
   return envelope.isOutgoing ? { delivery } : { delivery, originalId };
 }

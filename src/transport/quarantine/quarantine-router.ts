@@ -63,7 +63,7 @@ export class QuarantineRouter {
       isOutgoing: first.isOutgoing === true,
       recipients: alike.map(({ address }) => ({ reference: address, name: original.names.get(addressIn(address)) })),
     };
-    const route = this.#routeFor(mailbox, first);
+    const route = this.#routeFor(mailbox, first.storageGroup);
     return tracesWith(original, envelope).map(({ trace, recipients: held }) => {
       const recipients = held.map(({ reference }) => reference);
       const about = Buffer.from(['quarantine', ...recipients.map(addressIn).sort()].join('\n'));
@@ -72,11 +72,11 @@ export class QuarantineRouter {
     });
   }
 
-  #routeFor(mailbox: Identified | null, first: RecipientMailbox): PartRoute {
+  #routeFor(mailbox: Identified | null, storageGroup: string): PartRoute {
     return {
       take: async (delivery) => {
-        const { route, reference } = await this.#locate(mailbox, first);
-        const taken = (await route?.take({ ...delivery, recipients: [reference] })) ?? NO_COPY;
+        const { route, recipients } = await this.#locate(mailbox, storageGroup, delivery);
+        const taken = (await route?.take({ ...delivery, recipients })) ?? NO_COPY;
         if (taken.kind !== 'answered') return taken;
         const [result] = taken.results;
         // The mailbox has moved since the lookup. The next attempt finds it.
@@ -84,20 +84,24 @@ export class QuarantineRouter {
         return { kind: 'answered', results: delivery.recipients.map((recipient) => ({ ...result, recipient })) };
       },
       owe: async (delivery) => {
-        const { route, reference } = await this.#locate(mailbox, first);
-        const refusals = new Map([[reference, replies.notTaken.refused]]);
-        return (await route?.owe({ ...delivery, recipients: [reference] }, refusals)) ?? false;
+        const { route, recipients } = await this.#locate(mailbox, storageGroup, delivery);
+        const refusals = new Map(recipients.map((each) => [each, replies.notTaken.refused]));
+        return (await route?.owe({ ...delivery, recipients }, refusals)) ?? false;
       },
     };
   }
 
   /** Without a quarantine mailbox, the recipient's storage group decides (store/spam-quarantine/plan-quarantine.ts). */
-  async #locate(mailbox: Identified | null, { address, storageGroup }: RecipientMailbox) {
+  async #locate(mailbox: Identified | null, storageGroup: string, { recipients }: Delivery) {
     const { directory, routes } = this.#options;
     const [found] = mailbox === null ? [] : await directory.locateAll([referenceTo(mailbox)]);
-    if (found?.outcome === 'known') return { route: routes.get(found.storageGroup), reference: found.address };
+    if (found?.outcome === 'known') return { route: routes.get(found.storageGroup), recipients: [found.address] };
     const route = found?.outcome === 'undecided' ? undefined : routes.get(storageGroup);
-    return { route, reference: referenceTo({ guid: UNRESOLVED_GUID, address: addressIn(address) }) };
+    // These references match no mailbox. Each recipient has one, so that a bounce names them all.
+    return {
+      route,
+      recipients: recipients.map((each) => referenceTo({ guid: UNRESOLVED_GUID, address: addressIn(each) })),
+    };
   }
 }
 

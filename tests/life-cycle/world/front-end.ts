@@ -38,6 +38,7 @@ export function withoutCryptography(): readonly Undo[] {
 }
 
 export class FrontEnd {
+  mode: ReturnType<HubStorageGroup['mode']> = 'sync';
   /** What the server of PARTNER answers. */
   partnerOutcome: AttemptResult['outcome'] = 'deferred';
   /** By external address: the messages that its server has accepted or refused for good. */
@@ -130,7 +131,7 @@ export class FrontEnd {
       fileSizeBytes: 64 * 1024,
       ifMissing: 'empty',
     });
-    return { finder: this.#cluster.hosted(storageGroup).copies.finder(HUB), log, mode: () => 'sync' };
+    return { finder: this.#cluster.hosted(storageGroup).copies.finder(HUB), log, mode: () => this.mode };
   }
 
   #answer({ recipients, bytes }: OutgoingJob): readonly AttemptResult[] {

@@ -48,8 +48,8 @@ export const setContentFilterConfig = declareCommand({
     const config = await changePolicy(context, contentFilterPart, async (old) => {
       const retentionDays = days ?? old.retentionDays;
       // The mailbox is marked before a hub uses it. Commands and the expiry find it by that mark.
-      const all = [...(chosen ? [chosen] : []), ...(days === undefined ? [] : await quarantineMailboxes(context))];
-      for (const { storageGroup, guid } of all)
+      const marked = days === undefined ? [] : await quarantineMailboxes(context, 'Cannot change the retention period');
+      for (const { storageGroup, guid } of chosen ? [chosen, ...marked] : marked)
         await context.askActiveCopy(storageGroup, quarantineMethods.setUp, {
           guid,
           ageLimitMs: retentionDays * DAY_MS,
