@@ -38,25 +38,47 @@ function parseIp(given: string): IpRange | undefined {
   const address = plainAddress(given);
   const version = isIP(address);
   if (version === 0) return undefined;
-  if (version === 4) {
-    const first = FIRST_IPV4 + BigInt(address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0));
-    return { text: address, version, first, last: first };
+  const text = version === 4 ? address : new URL(`http://[${address}]`).hostname.slice(1, -1);
+  const first = numberOf(text);
+  return { text, version: version === 4 ? 4 : 6, first, last: first };
+}
+
+const scratch = new DataView(new ArrayBuffer(16));
+
+/** `address` is canonical. */
+function numberOf(address: string): bigint {
+  if (!address.includes(':'))
+    return FIRST_IPV4 + BigInt(address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0));
+  const groups = address.split(':');
+  scratch.setBigUint64(0, 0n);
+  scratch.setBigUint64(8, 0n);
+  // The groups after `::` are aligned with the end.
+  for (let index = 0, skipped = 0; index < groups.length; index++) {
+    const group = groups[index];
+    if (group) scratch.setUint16(2 * (index + skipped), Number.parseInt(group, 16));
+    else skipped = 8 - groups.length;
   }
-  const text = new URL(`http://[${address}]`).hostname.slice(1, -1);
-  const [head = '', tail = ''] = text
-    .split('::')
-    .map((half) => half.replace(/:?(\w+)/g, (_, group) => group.padStart(4, '0')));
-  const first = BigInt(`0x${head.padEnd(32 - tail.length, '0')}${tail}`);
-  return { text, version: 6, first, last: first };
+  return (scratch.getBigUint64(0) << 64n) | scratch.getBigUint64(8);
+}
+
+/** Skips the validation of `parseIpRange`, which would pause a hub for a long list. */
+function canonicalRange(text: string): IpRange {
+  const version = text.includes(':') ? 6 : 4;
+  const at = Math.max(text.indexOf('/'), text.indexOf('-'));
+  const first = numberOf(at === -1 ? text : text.slice(0, at));
+  if (at === -1) return { text, version, first, last: first };
+  const rest = text.slice(at + 1);
+  if (text[at] === '-') return { text, version, first, last: numberOf(rest) };
+  return { text, version, first, last: first + (1n << BigInt((version === 4 ? 32 : 128) - Number(rest))) - 1n };
 }
 
 export class IpRangeSet {
   /** Ascending by both ends: a range that an earlier one contains is left out. */
   readonly #ranges: IpRange[] = [];
 
-  /** Entries that are not ranges are ignored. */
+  /** Each entry is the `text` of an IpRange. */
   constructor(entries: readonly string[]) {
-    const sorted = entries.flatMap((entry) => parseIpRange(entry) ?? []).sort((a, b) => Number(a.first - b.first));
+    const sorted = entries.map(canonicalRange).sort((a, b) => (a.first < b.first ? -1 : Number(a.first > b.first)));
     for (const range of sorted) if (range.last > (this.#ranges.at(-1)?.last ?? -1n)) this.#ranges.push(range);
   }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { BlockList } from 'node:net';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { deliveryLimits } from '../transit/delivery.ts';
@@ -60,4 +61,21 @@ test('sender lists: findings for a thousand domains: the trace stays within its 
   const trace = encodeTrace({ received: 'r'.repeat(1_000), results: 'r'.repeat(2_000), names: new Map(), lists });
   assert.ok(trace.length <= deliveryLimits.maxTraceBytes);
   assert.equal(decodeTrace(trace).lists?.blocked?.[20], blocked[20]);
+});
+
+test("sender lists: IPv6 ranges and networks: the set agrees with Node's BlockList", () => {
+  const groups = fc.array(fc.constantFrom('0', '0', '1', 'fe80'), { minLength: 8, maxLength: 8 });
+  fc.assert(
+    fc.property(groups, groups, groups, fc.nat(8), (first, last, wanted, kept) => {
+      const network = first.map((group, index) => (index < kept ? group : '0')).join(':');
+      const [from = '', to = ''] = [first.join(':'), last.join(':')].sort();
+      const expected = new BlockList();
+      expected.addSubnet(network, 16 * kept, 'ipv6');
+      expected.addRange(from, to, 'ipv6');
+      const set = new IpRangeSet(
+        [`${network}/${16 * kept}`, `${from}-${to}`].map((text) => parseEntry(text) ?? assert.fail(text)),
+      );
+      assert.equal(set.find(wanted.join(':')) !== undefined, expected.check(wanted.join(':'), 'ipv6'));
+    }),
+  );
 });

@@ -18,6 +18,7 @@ export type EntryKind = (typeof entryKinds)[number];
 
 /** It has a dot, and does not end like a number, a date or a mistyped IP address. */
 const LISTED_DOMAIN = /\.\p{L}[\p{L}\p{M}\p{N}-]+$/u;
+const IP_ENTRY = /:|^[\d./-]+$/;
 
 /** The canonical form, or undefined. `@domain` and `*@domain` mean the domain, and `.domain` means `*.domain`. */
 export function parseEntry(text: string): string | undefined {
@@ -36,7 +37,7 @@ export function parseEntry(text: string): string | undefined {
 export function kindOfEntry(entry: string): EntryKind {
   if (entry.includes('@')) return 'Senders';
   if (entry.startsWith('*.')) return 'DomainsAndSubdomains';
-  return LISTED_DOMAIN.test(entry) ? 'Domains' : 'IPRanges';
+  return IP_ENTRY.test(entry) ? 'IPRanges' : 'Domains';
 }
 
 export interface ListEdit {
@@ -97,6 +98,6 @@ export function compileLists({ blocked, allowed }: SenderLists): CompiledLists {
 
 function compileList(list: readonly string[]): CompiledLists[ListName] {
   const names = new Set(list.filter((entry) => kindOfEntry(entry) !== 'IPRanges'));
-  const ranges = new IpRangeSet(list);
+  const ranges = new IpRangeSet(list.filter((entry) => !names.has(entry)));
   return ({ entries, client }) => entries.find((entry) => names.has(entry)) ?? ranges.find(client);
 }

@@ -2,7 +2,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { MAX_USER_LIST_ENTRIES } from '../../mail/limits.ts';
-import { editLists, type ListEdit, senderListsPart } from '../../mail/policy/sender-lists.ts';
+import { editLists, kindOfEntry, type ListEdit, parseEntry, senderListsPart } from '../../mail/policy/sender-lists.ts';
 import type { Fact } from '../facts.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/quota.ts';
@@ -17,6 +17,12 @@ export function planSenderLists(state: PlanContext, mailboxId: number, edits: re
   quotaOf(state, mailboxId); // Problem('MailboxNotFound')
   const settings = state.queries.settings.of(mailboxId);
   const lists = editLists(settings.senderLists ?? senderListsPart.empty, edits, MAX_USER_LIST_ENTRIES);
+  // Deliveries compile the stored ranges without validating them.
+  const bad = [...lists.blocked, ...lists.allowed].find(
+    (entry) => kindOfEntry(entry) === 'IPRanges' && parseEntry(entry) !== entry,
+  );
+  if (bad !== undefined)
+    throw new Problem('ListInvalid', `Cannot change the sender lists: ${bad} is not an IP range. Remove it.`);
   const isEmpty = lists.blocked.length + lists.allowed.length === 0;
   return planMailboxSettings(state, mailboxId, { ...settings, senderLists: isEmpty ? null : lists });
 }
