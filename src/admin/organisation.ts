@@ -121,19 +121,31 @@ async function sendToEach(document: RegisterDocument, tell: (name: string) => Pr
   for (const name of names) await tell(name);
 }
 
-/** One check per clustered mailbox server, if several storage groups share settings. */
+/** For each clustered mailbox server: one check if several storage groups share settings, and one for a mail policy. */
 export async function organisationChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
   const { document } = facts;
   const groups = storageGroupsOf(document);
-  if (groups.length === 1 || organisationOf(document).version === 0) return [];
+  const { version, policy } = organisationOf(document);
+  if (version === 0 || (groups.length === 1 && policy === undefined)) return [];
   const behind: StorageGroup[] = [];
+  const silent: StorageGroup[] = [];
   // Sequential, so that a periodic check does not open connections to all copies at once.
-  for (const group of groups)
-    if (isServing(facts, group) && (await hasCurrent(context, document, group.name)) === false) behind.push(group);
-  return Object.keys(document.clusteredMailboxServers).map((server) => {
-    const names = behind.filter((group) => group.server === server).map(({ identity }) => identity);
-    const next = `mount ${organisationOf(document).home}, or another storage group that has it`;
-    const error = `${names.join(', ')} lacks the last change of connectors, keys or the directory: ${next}`;
-    return { server, check: 'OrganizationSettings', error: names.length === 0 ? undefined : error };
+  for (const group of groups) {
+    const has = isServing(facts, group) ? await hasCurrent(context, document, group.name) : undefined;
+    if (has !== true) (has === false ? behind : silent).push(group);
+  }
+  const namesOf = (some: readonly StorageGroup[]): string => some.map(({ identity }) => identity).join(', ');
+  const isNowhere = behind.length + silent.length === groups.length;
+  const next =
+    isNowhere && silent.length > 0 ? `mount or restore ${namesOf(silent)}` : 'wait a minute for the automatic repair';
+  const deferred = `no online storage group has the latest settings, so a hub that lacks the mail policy may defer all mail: ${next}`;
+  return Object.keys(document.clusteredMailboxServers).flatMap((server) => {
+    const names = namesOf(behind.filter((group) => group.server === server));
+    const outdated =
+      names === '' ? undefined : `${names} lacks the last change of the organisation's settings: ${next}`;
+    return [
+      ...(groups.length === 1 ? [] : [{ server, check: 'OrganizationSettings', error: outdated }]),
+      ...(policy === undefined ? [] : [{ server, check: 'MailPolicy', error: isNowhere ? deferred : undefined }]),
+    ];
   });
 }

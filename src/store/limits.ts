@@ -76,10 +76,15 @@ export const MAX_OUTGOING_BYTES = 4 * GIB;
 export const MAX_SENDING_SETTINGS = 2_000;
 /** The entries of users' sender lists that stay compiled in memory. */
 export const CACHED_LIST_ENTRIES = 200_000;
-/** One part of the mail policy, as JSON. */
-export const MAX_POLICY_PART_BYTES = MIB;
-/** The parts of all domains together. The organisation's own do not count, so customers cannot crowd them out. */
-export const MAX_DOMAIN_POLICY_BYTES = 16 * MIB;
+/** The mail policy, as JSON. */
+export const POLICY_BYTES = {
+  organisationPart: MIB,
+  /** All parts of one domain. A customer with MAX_BOUND_DOMAINS cannot fill `allDomains`. */
+  domain: 512 * KIB,
+  allDomains: 16 * MIB,
+  /** A domain may use this much even if others have filled `allDomains`. */
+  reservedPerDomain: 16 * KIB,
+};
 
 /** Runs of removed UIDs that a folder remembers: beyond `max`, the oldest go until `kept` are left. */
 export const TOMBSTONE_RUNS = { max: 2_000, kept: 1_000 };

@@ -32,11 +32,18 @@ async function start(t: TestContext, level = HIGHEST_LEVEL) {
   const world = new World(level);
   t.after(() => world.close());
   const tracked: string[] = [];
+  const signed: Buffer[] = [];
   let [current, count]: [Mail, number] = [{}, 0];
   await world.start({
     settings: () => ({ ...defaultTransportSettings, ...world.cluster.transport }),
     checks: { check: async ({ bytes }) => ({ bytes, results: undefined, author: current.author }) },
     spamFilter: { judge: async () => current.spam ?? { kind: 'unknown' } },
+    signer: {
+      sign: async (message) => {
+        signed.push(message);
+        return Buffer.alloc(0);
+      },
+    },
     track: ({ kind, detail }) => tracked.push(`${kind} ${detail}`),
   });
   const run = (command: string, given: Record<string, unknown> = {}) => world.execute(OPERATOR, command, given);
@@ -54,7 +61,7 @@ async function start(t: TestContext, level = HIGHEST_LEVEL) {
   };
   const set = (given: Record<string, unknown>, caller = OPERATOR) =>
     world.execute(caller, 'Set-SenderFilterConfig', given);
-  return { world, run, send, set, tracked };
+  return { world, run, send, set, tracked, signed };
 }
 
 function foldersWith({ groups }: World, address: string, text: string): string {
@@ -196,7 +203,7 @@ test('sender lists and sizes: below their format level: changes are refused', as
 });
 
 test('receive connectors: only a listed device relays, from our domains, and never a gateway', async (t) => {
-  const { world, run, send } = await start(t);
+  const { world, run, send, signed } = await start(t);
   const scan = { client: '::ffff:10.0.5.20', sender: 'scanner@a.test', to: [FRIEND] };
   const create = (range: string) => run('New-ReceiveConnector', { Name: 'Scanners', RemoteIPRanges: [range] });
   await run('Set-TransportConfig', { InternalSMTPServers: ['10.9.0.5/24'] });
@@ -214,4 +221,5 @@ test('receive connectors: only a listed device relays, from our domains, and nev
   assert.equal(await send(scan), '550 - - -');
   await world.deliverWaitingMail();
   assert.equal(world.frontEnd.left.get(FRIEND)?.length, 1);
+  assert.equal(signed.length, 1);
 });

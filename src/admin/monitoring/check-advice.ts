@@ -200,6 +200,11 @@ const advice: Readonly<Record<string, Advice>> = {
     next: 'Mount the storage group with the latest change. The others get it automatically.',
     page: 'docs/operations/storage-groups.md',
   },
+  MailPolicy: failures(
+    'The mail policy is unavailable',
+    'mail-policy-unavailable',
+    'Mount the offline storage groups. Until then, hubs may defer all mail.',
+  ),
   ArchiveLag: failures(
     'The archive is behind',
     'archive-behind',

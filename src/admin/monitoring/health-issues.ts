@@ -53,10 +53,11 @@ const afterNode: ReadonlySet<string> = new Set([
   'DBMountedFailover',
   'DatabaseRedundancy',
   'SGInitializing',
+  'MailPolicy',
 ]);
 
 /** Maintenance explains none of these. */
-const unserved: ReadonlySet<string> = new Set(['CmsGroup', 'DBMountedFailover']);
+const unserved: ReadonlySet<string> = new Set(['CmsGroup', 'DBMountedFailover', 'MailPolicy']);
 
 /** A vote that is lost beside it is told apart: then the next failure stops everything. */
 function followsFrom({ host, roles }: HostReport, { server, check, error }: CheckOverview): boolean {

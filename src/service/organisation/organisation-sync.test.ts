@@ -12,6 +12,7 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import type { Method } from '../../base/wire/method.ts';
 import type { RegisterDocument, StorageGroupRecord } from '../../cluster/register/register-document.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { policyDigest } from '../../mail/policy/policy-part.ts';
 import { noTracking } from '../../mail/transit/tracking.ts';
 import { settingsHandlers } from '../../mailbox/handlers/settings-handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
@@ -80,6 +81,16 @@ class Organisation {
 
   set(...given: Parameters<typeof connector>): Promise<void> {
     return changeOrganisation(this.context, settingsMethods.setSendConnector, connector(...given));
+  }
+
+  async setPolicy(value: string): Promise<void> {
+    const [over = ''] = this.digests;
+    await this.ask('A', settingsMethods.setPolicy, { name: 'policy/words', value, over });
+    await spreadOrganisation(this.context);
+  }
+
+  get digests(): readonly (string | undefined)[] {
+    return NAMES.map((name) => policyDigest(this.#world(name).store.outbox.settings.policy()));
   }
 
   mount(name: string, mounted: boolean): void {
@@ -232,5 +243,26 @@ test('organisation: changes, dismounts, lost questions and lost records: all end
         [],
         `seed ${seed}`,
       );
+  }
+});
+
+test('organisation: logs end within a change of the policy, or the register goes back: it names what all have', async () => {
+  for (const lost of [
+    [1, 0, 0],
+    [1, 2, 3],
+    [6, 6, 6],
+  ]) {
+    for (const published of [0, 1, 2]) {
+      const org = new Organisation(8);
+      const documents = [org.document];
+      for (const value of ['1', '2']) {
+        await org.setPolicy(value);
+        documents.push(org.document);
+      }
+      org.document = present(documents[published], 'It was kept');
+      for (const [index, name] of NAMES.entries()) org.lose(name, lost[index] ?? 0);
+      await org.calm();
+      assert.deepEqual([...new Set(org.digests)], [org.document.organisation?.policy], `${lost} of ${published}`);
+    }
   }
 });

@@ -1,5 +1,5 @@
 /**
- * Keeps the organisation's settings (connectors, DKIM keys and the directory) equal in all storage groups. They contain
+ * Keeps the organisation's settings (connectors, keys, directory, mail policy) equal in all storage groups. They contain
  * secrets and the register may be on a witness's share, so they are changed in the log of one storage group, the home,
  * and the register only names the current version. Every other storage group caches them in its own log: its copy
  * passes them to the hubs with the mail, its backups contain them, and it works while all others are offline.
@@ -143,7 +143,7 @@ export class OrganisationSync {
     if (silent.length > 0) return undefined;
     const left = await this.#fetch(newestName);
     notes.push(
-      `Version ${counting.version} of connectors, keys and the directory is lost. Those of version ${newest.version} now apply; check them.`,
+      `Version ${counting.version} of connectors, keys, the directory and the mail policy is lost. Those of version ${newest.version} now apply; check them.`,
     );
     const version = counting.version + 1;
     return left && { ...left, version, stamp: `${newest.stamp.slice(-100)} as ${version}` };

@@ -5,11 +5,16 @@
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
-import { MIB } from '../../base/units.ts';
-import { type PolicySetting, parsePolicySettingName, policyDigest } from '../../mail/policy/policy-part.ts';
+import { KIB } from '../../base/units.ts';
+import {
+  POLICY_PREFIX,
+  type PolicySetting,
+  parsePolicySettingName,
+  policyDigest,
+} from '../../mail/policy/policy-part.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { FactOf } from '../facts.ts';
-import { MAX_DOMAIN_POLICY_BYTES, MAX_POLICY_PART_BYTES, MAX_SENDING_SETTINGS } from '../limits.ts';
+import { MAX_SENDING_SETTINGS, POLICY_BYTES } from '../limits.ts';
 import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 
@@ -66,8 +71,8 @@ export class StoredOrganisationSettings implements OrganisationSettings {
       if ((policyDigest(stored) ?? '') !== over) throw changedMeanwhile();
       const value = json === null ? null : Buffer.from(json);
       if (value !== null) mustFitPolicy(state, { name, value });
-      // One record each, and the version first, as in planSetting.
-      this.#port.record([nextVersion(state, this.version()), { type: 'SendingSet', name, value }]);
+      const version = this.version();
+      this.#port.record([incomplete(state, version), { type: 'SendingSet', name, value }, nextVersion(state, version)]);
     });
   }
 
@@ -84,7 +89,8 @@ export class StoredOrganisationSettings implements OrganisationSettings {
 
   /** Here the version goes last: a part of the settings must not pass for all of them. */
   replace(settings: readonly Annotation[], version: SettingsVersion, over: string): Promise<void> {
-    return this.#port.change(({ mailboxState }) => {
+    return this.#port.change((state) => {
+      const { mailboxState } = state;
       const { stamp } = this.version();
       if (stamp === version.stamp) return;
       if (stamp !== over) throw changedMeanwhile();
@@ -95,6 +101,7 @@ export class StoredOrganisationSettings implements OrganisationSettings {
       const facts = [...gone, ...changed].map(
         ({ name, value }): FactOf<'SendingSet'> => ({ type: 'SendingSet', name, value }),
       );
+      if (facts.some(({ name }) => name.startsWith(POLICY_PREFIX))) facts.unshift(incomplete(state, this.version()));
       this.#port.record([...facts, versionSet(version)]);
     });
   }
@@ -122,18 +129,34 @@ function nextVersion({ wallMs, tally }: PlanContext, { version }: SettingsVersio
   return versionSet({ version: version + 1, stamp: `${wallMs}/${tally.appliedLsn}` });
 }
 
-function mustFitPolicy({ mailboxState }: PlanContext, part: Annotation): void {
-  const tooLarge = (what: string, maxBytes: number): Problem =>
-    new Problem(
-      'PolicyTooLarge',
-      `Cannot change the mail policy: ${what} would exceed ${maxBytes / MIB} MB. Remove some entries first.`,
-    );
-  if (part.value.length > MAX_POLICY_PART_BYTES) throw tooLarge('this part of it', MAX_POLICY_PART_BYTES);
-  const isOfDomain = ({ name }: Annotation): boolean => parsePolicySettingName(name).domain !== undefined;
-  if (!isOfDomain(part)) return;
-  const others = mailboxState.policy.all().filter((each) => isOfDomain(each) && each.name !== part.name);
-  if (others.reduce((sum, { value }) => sum + value.length, part.value.length) > MAX_DOMAIN_POLICY_BYTES)
-    throw tooLarge('the policies of all domains', MAX_DOMAIN_POLICY_BYTES);
+/**
+ * Precedes the records that change the policy. A log that ends among them then has neither the old stamp nor the new
+ * one, and is repaired. With either stamp it would pass for current, while hubs reject its digest.
+ */
+function incomplete({ wallMs, tally }: PlanContext, { version }: SettingsVersion): FactOf<'SendingSet'> {
+  return versionSet({ version, stamp: `${wallMs}/${tally.appliedLsn} incomplete` });
+}
+
+function mustFitPolicy({ mailboxState: { policy } }: PlanContext, part: Annotation): void {
+  if (part.value.length <= (policy.get(part.name)?.value.length ?? 0)) return;
+  const domainOf = ({ name }: Annotation) => parsePolicySettingName(name).domain;
+  const domain = domainOf(part);
+  if (domain === undefined) return mustFit([part], POLICY_BYTES.organisationPart, 'this part of it');
+  const all = [part, ...policy.all().filter((each) => domainOf(each) !== undefined && each.name !== part.name)];
+  const own = all.filter((each) => domainOf(each) === domain);
+  mustFit(own, POLICY_BYTES.domain, `the lists and rules of ${domain}`);
+  if (sizeOf(own) > POLICY_BYTES.reservedPerDomain)
+    mustFit(all, POLICY_BYTES.allDomains, 'the lists and rules of all domains');
+}
+
+function mustFit(parts: readonly Annotation[], maxBytes: number, what: string): void {
+  if (sizeOf(parts) <= maxBytes) return;
+  const state = `${what} would exceed ${maxBytes / KIB} KB`;
+  throw new Problem('PolicyTooLarge', `Cannot change the mail policy: ${state}. Remove some entries first.`);
+}
+
+function sizeOf(parts: readonly Annotation[]): number {
+  return parts.reduce((sum, { value }) => sum + value.length, 0);
 }
 
 function versionAmong(settings: readonly Annotation[]): SettingsVersion {

@@ -37,12 +37,18 @@ interface PolicyCacheOptions extends PolicySource {
 
 const savedSchema = v.array(v.object({ name: v.string(), value: v.string() }));
 
+interface Loaded {
+  readonly settings: readonly PolicySetting[];
+  readonly digest: string | undefined;
+}
+
 export class PolicyCache {
   readonly #options: PolicyCacheOptions;
   readonly #writes = new Mutex();
-  readonly #loads = new SingleFlight<number, MailPolicy | undefined>();
-  /** `newerThan`: a published version that this policy has already replaced, so it stands in for that one. */
-  #held: { readonly policy: MailPolicy; readonly digest: string | undefined; readonly newerThan?: number } | undefined;
+  readonly #loads = new SingleFlight<string, MailPolicy | undefined>();
+  /** What each storage group last sent, so that an unusable policy is not transferred again for each message. */
+  readonly #sent = new WeakMap<CopyFinder, { readonly stamp: string; readonly digest: string | undefined }>();
+  #held: (Loaded & { readonly policy: MailPolicy }) | undefined;
   #hasWarned = false;
 
   constructor(options: PolicyCacheOptions) {
@@ -53,50 +59,61 @@ export class PolicyCache {
   async current(): Promise<MailPolicy | undefined> {
     const { digest, version = 0 } = this.#options.published();
     if (digest === undefined) return noPolicy;
-    if (this.#held?.digest === digest || this.#held?.newerThan === version) return this.#held.policy;
-    return await this.#loads.run(version, () => this.#load(digest, version));
+    if (this.#held?.digest === digest) return this.#held.policy;
+    return await this.#loads.run(digest, () => this.#load(digest, version));
   }
 
   async #load(wanted: string, version: number): Promise<MailPolicy | undefined> {
     const { published, logger } = this.#options;
     const saved = this.#held === undefined && !this.#hasWarned ? await this.#readFile(wanted) : undefined;
-    const settings = saved ?? (await this.#fetch(wanted, version));
-    if (settings === undefined && !this.#hasWarned)
+    const loaded = saved ?? (await this.#fetch(wanted, version));
+    if (loaded === undefined && !this.#hasWarned)
       logger.warn({ version }, 'mail policy: no active storage group has the current version, so mail is deferred');
-    this.#hasWarned = settings === undefined;
-    if (settings === undefined) return undefined;
-    const policy = new MailPolicy(settings, () => published().domainIds, this.#held?.policy);
-    const digest = policyDigest(settings);
-    this.#held = { policy, digest, ...(digest !== wanted && { newerThan: version }) };
+    this.#hasWarned = loaded === undefined;
+    if (loaded === undefined) return undefined;
+    if (loaded === this.#held) return this.#held.policy;
+    const policy = new MailPolicy(loaded.settings, () => published().domainIds, this.#held?.policy);
+    this.#held = { ...loaded, policy };
     // Mail does not wait for the disk.
-    if (saved === undefined) void this.#writes.run(() => this.#writeFile(settings));
+    if (saved === undefined) void this.#writes.run(() => this.#writeFile(loaded.settings));
     return policy;
   }
 
-  /** The first storage group that reports a recent version sends the policy, so one that hangs delays nothing. */
-  async #fetch(wanted: string, version: number): Promise<readonly PolicySetting[] | undefined> {
-    const found = Promise.withResolvers<readonly PolicySetting[]>();
+  /**
+   * Asks the storage groups in the order in which they respond, so one that hangs delays nothing. A version that the
+   * register does not name yet is usable too. It can still be lost, so it is confirmed for each message.
+   */
+  async #fetch(wanted: string, version: number): Promise<Loaded | undefined> {
+    const found = Promise.withResolvers<Loaded>();
     const transfers = new Mutex();
     let isFound = false;
-    const transfer = async (finder: CopyFinder): Promise<void> => {
-      const response = isFound ? undefined : await tryActive(finder, settingsMethods.policy, {});
-      if (response === undefined || (response.version <= version && policyDigest(response.settings) !== wanted)) return;
-      isFound = true;
-      found.resolve(response.settings);
-    };
+    const isUsable = (own: number, digest: string | undefined): boolean => digest === wanted || own > version;
     const attempts = this.#options.finders().map(async (finder) => {
       const waitMs = deliveryClientLimits.waitForActiveMs;
       const own = await tryActive(finder, settingsMethods.version, undefined, { waitMs });
-      if (own !== undefined && own.version >= version) await transfers.run(() => transfer(finder));
+      if (own === undefined) return;
+      const sent = this.#sent.get(finder);
+      if (sent?.stamp === own.stamp) {
+        if (!isUsable(own.version, sent.digest)) return;
+        if (this.#held !== undefined && this.#held.digest === sent.digest) return found.resolve(this.#held);
+      }
+      await transfers.run(async () => {
+        const response = isFound ? undefined : await tryActive(finder, settingsMethods.policy, {});
+        if (response === undefined) return;
+        const digest = policyDigest(response.settings);
+        this.#sent.set(finder, { stamp: response.stamp, digest });
+        isFound = isUsable(response.version, digest);
+        if (isFound) found.resolve({ settings: response.settings, digest });
+      });
     });
     return await Promise.race([found.promise, Promise.all(attempts).then(() => undefined)]);
   }
 
-  async #readFile(wanted: string): Promise<readonly PolicySetting[] | undefined> {
+  async #readFile(digest: string): Promise<Loaded | undefined> {
     try {
       const bytes = await this.#options.file.load();
       const settings = bytes === undefined ? [] : decodeBody(savedSchema, bytes);
-      return policyDigest(settings) === wanted ? settings : undefined;
+      return policyDigest(settings) === digest ? { settings, digest } : undefined;
     } catch (error) {
       this.#options.logger.warn({ reason: messageOf(error) }, 'mail policy: cannot read the saved policy');
       return undefined;
