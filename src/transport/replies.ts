@@ -79,8 +79,8 @@ export const replies = {
   returned: reply(554, '5.4.6 Mail loop: the message was already delivered here'),
   rulesUndecided: reply(451, '4.4.3 A mailbox or group that a transport rule needs is not available, try again later'),
   tooManyVersions: reply(
-    452,
-    '4.5.3 Transport rules need too many copies of this message: send it to fewer recipients',
+    554,
+    '5.5.3 Transport rules need too many copies of this message: send it to fewer recipients',
   ),
   notOneFrom: reply(554, '5.6.0 A submitted message must have exactly one From field'),
   memory: reply(452, '4.3.1 Too many messages are being received, try again later'),

@@ -6,6 +6,7 @@ import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { piecesOf } from '../../src/base/pieces.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
+import { Acceptance } from '../../src/transport/reception/acceptance.ts';
 import { combine } from '../../src/transport/reception/smtp-session.ts';
 import { Route } from '../../src/transport/route.ts';
 import { withoutCryptography } from '../life-cycle/world/front-end.ts';
@@ -157,7 +158,7 @@ test('transport rules: several versions, queued in a failover: each mailbox gets
 });
 
 test('transport rules: the response to any one delivery is lost: the retry duplicates nothing', async (t) => {
-  const { rule, send, mailOf, subjects } = await start(t);
+  const { run, rule, send, mailOf, subjects } = await start(t);
   const [other, archive] = ['other@near.test', 'archive@near.test'];
   await rule('No', { SentTo: [EVA], ...REJECT });
   await rule('Footer', { SentTo: [FRIEND], ApplyHtmlDisclaimerText: 'Example Ltd', BlindCopyTo: [LOG, archive] });
@@ -184,6 +185,12 @@ test('transport rules: the response to any one delivery is lost: the retry dupli
     all.filter((address) => mailOf(address).join().includes('Example Ltd')),
     [FRIEND],
   );
+  untilLost = 1;
+  assert.equal(await send(ANNA, [FRIEND, other]), 'no-answer');
+  await run('Remove-TransportRule', { Identity: 'Footer' });
+  assert.equal(await send(ANNA, [FRIEND, other]), 250);
+  await subjects();
+  for (const address of [FRIEND, other, LOG]) assert.equal(mailOf(address).length, all.length + 1, address);
 });
 
 test('transport rules: a spooled message: the text after its attachment gets the disclaimer', async (t) => {
@@ -258,6 +265,38 @@ test('transport rules: quarantine for one recipient: its edited version is held,
   assert.deepEqual([await send(ANNA, [BO, FRIEND]), await send(ANNA, [EVA])], [250, 550]);
   assert.deepEqual(await subjects(BO, FRIEND, EVA), ['Hello', '', '']);
   assert.match(mailOf(LOG, QUARANTINE_FOLDER).join(), /^Subject: \[Held\] Hello/m);
+  const [held] = await run('Get-QuarantineMessage');
+  await run('Release-QuarantineMessage', { Identity: held?.['Identity'] });
+  assert.deepEqual(await subjects(BO, FRIEND), ['Hello', '[Held] Hello']);
+});
+
+test('transport rules: malware: its journal copy is quarantined too, and can be released', async (t) => {
+  const { run, rule, send, subjects } = await start(t);
+  await run('Set-ContentFilterConfig', { QuarantineMailbox: LOG });
+  await rule('Journal', { BlindCopyTo: [BO] });
+  const { accept } = Acceptance.prototype;
+  const quarantine = { type: 'Malware', reason: 'Eicar' } as const;
+  t.mock.method(Acceptance.prototype, 'accept', function (this: Acceptance, message: Parameters<typeof accept>[0]) {
+    return accept.call(this, { ...message, recipients: message.recipients.map((each) => ({ ...each, quarantine })) });
+  });
+  assert.equal(await send(STRANGER, [ANNA]), 250);
+  assert.deepEqual(await subjects(ANNA, BO), ['', '']);
+  for (const { Identity } of await run('Get-QuarantineMessage')) await run('Release-QuarantineMessage', { Identity });
+  assert.deepEqual(await subjects(ANNA, BO), ['Hello', 'Hello']);
+});
+
+test('transport rules: too much work for a hub: the rule or the message is refused for good', async (t) => {
+  const { rule, send } = await start(t);
+  const many = async (name: string, count: number, parametersOf: (index: number) => object) => {
+    for (let index = 0; index < count; index++) await rule(`${name}${index}`, parametersOf(index));
+  };
+  const journals = (index: number) => ({ BlindCopyTo: [...'abcdefg'].map((each) => `${each}${index}@near.test`) });
+  await assert.rejects(many('Copy', 3, journals), /Copy2: .* 20 journal addresses/);
+  const patterns = () => ({ SubjectMatchesPatterns: Array(100).fill('a'.repeat(128)), ...REJECT });
+  await assert.rejects(many('Long', 8, patterns), /Long7: .* characters in conditions/);
+  await many('Footer', 18, (index) => ({ ApplyHtmlDisclaimerText: `Footer ${index}` }));
+  await many('Tag', 2, (index) => ({ SentTo: [[ANNA, BO][index]], PrependSubject: '[A]' }));
+  assert.equal(await send(STRANGER, [ANNA, BO, EVA], HELLO + `${'x'.repeat(900)}\n`.repeat(5_000)), 554);
 });
 
 test('transport rules: commands: order, state and removed values take effect, and bad rules are refused', async (t) => {

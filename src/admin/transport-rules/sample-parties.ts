@@ -9,6 +9,7 @@ import {
   identityTest,
   type Party,
   type RuledMessage,
+  recipientDomains,
 } from '../../mail/transport-rules/evaluation.ts';
 import type { UserScope } from '../../mail/transport-rules/rule.ts';
 import type { AdminContext } from '../context.ts';
@@ -30,19 +31,19 @@ export async function partiesOf(
   const addresses = [...Recipients, Sender, ...authorsIn(parsed)];
   const untagged = addresses.map((address) => address.replace(/(?<=.)\+[^@]*@/, '@'));
   const found = await recipientsAt(context, [...addresses, ...untagged]);
-  const all = addresses.map((address, index) =>
-    identityOf(address, (found[index] ?? found[index + addresses.length])?.mailbox.guid),
-  );
-  const domainsOf = (address: string) => (isOutside(context, address) ? [] : [domainOf(address)]);
-  return {
-    sender: {
-      identities: all.slice(Recipients.length),
-      domains: FromScope === 'InOrganization' ? domainsOf(Sender) : [],
-    },
-    recipients: all
-      .slice(0, Recipients.length)
-      .map((each): Party => ({ identities: [each], domains: domainsOf(each.address) })),
+  const mailboxOf = (index: number) => (found[index] ?? found[index + addresses.length])?.mailbox;
+  const customers = customersOf(await context.register());
+  const isSameCustomer = (one: string, other: string): boolean => !areSeparated(customers, one, other);
+  const sender: Party = {
+    identities: addresses.map((address, index) => identityOf(address, mailboxOf(index)?.guid)).slice(Recipients.length),
+    domains: FromScope === 'InOrganization' && !isOutside(context, Sender) ? [domainOf(Sender)] : [],
   };
+  const recipients = Recipients.map((name, index): Party => {
+    const { address = name, guid } = mailboxOf(index) ?? {};
+    const domains = isOutside(context, name) ? [] : recipientDomains(address, [name], isSameCustomer);
+    return { identities: [identityOf(address, guid), identityOf(name, guid)], domains };
+  });
+  return { sender, recipients, isSameCustomer };
 }
 
 export async function membershipIn(
@@ -57,10 +58,4 @@ export async function membershipIn(
   const tests = new Map<string, ReturnType<typeof identityTest>>();
   for (const group of groups) tests.set(group, identityTest((await expandGroup(group, copies)).members));
   return (group, identity) => tests.get(group)?.(identity) === true;
-}
-
-/** To a domain administrator, other customers look like external domains. */
-export async function customerTest(context: AdminContext): Promise<RuledMessage['isSameCustomer']> {
-  const customers = customersOf(await context.register());
-  return (one, other) => !areSeparated(customers, one, other);
 }

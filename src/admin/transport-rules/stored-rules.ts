@@ -4,6 +4,7 @@ import { organisationOf } from '../../cluster/register/organisation.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { policySettingName } from '../../mail/policy/policy-part.ts';
+import { groupsIn } from '../../mail/transport-rules/evaluation.ts';
 import { ruleLimits } from '../../mail/transport-rules/limits.ts';
 import { ruleIdentity, type TransportRule, transportRules } from '../../mail/transport-rules/rule.ts';
 import type { AdminContext } from '../context.ts';
@@ -94,5 +95,17 @@ export function withRule(rules: Rules, rule: TransportRule, priority?: number): 
   if (others.length >= ruleLimits.rules)
     throw refusal(`the limit of ${ruleLimits.rules} rules is reached. Remove one with Remove-TransportRule`);
   if ((priority ?? 0) > others.length) throw refusal(`the priority is too high. Give one from 0 to ${others.length}`);
-  return others.toSpliced(priority ?? (place === -1 ? others.length : place), 0, rule);
+  const next = others.toSpliced(priority ?? (place === -1 ? others.length : place), 0, rule);
+  const excess = excessOf(next);
+  if (excess !== undefined) throw refusal(`together the rules would have more than ${excess}. Shorten or remove one`);
+  return next;
+}
+
+function excessOf(rules: Rules): string | undefined {
+  const { groups, journals, conditionCharacters } = ruleLimits;
+  if (groupsIn(rules).length > groups) return `${groups} groups`;
+  if (new Set(rules.flatMap(({ actions }) => actions.BlindCopyTo ?? [])).size > journals)
+    return `${journals} journal addresses`;
+  const values = rules.flatMap(({ conditions, exceptions }) => [conditions, exceptions].flatMap(Object.values));
+  return values.join('').length > conditionCharacters ? `${conditionCharacters} characters in conditions` : undefined;
 }

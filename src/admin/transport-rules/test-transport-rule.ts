@@ -17,7 +17,7 @@ import { ruleIdentity, userScopes } from '../../mail/transport-rules/rule.ts';
 import { declareCommand, type Row } from '../command.ts';
 import { comment, fileText, mailAddress, name } from '../schemas.ts';
 import { currentAddresses } from './rule-values.ts';
-import { customerTest, membershipIn, partiesOf } from './sample-parties.ts';
+import { membershipIn, partiesOf } from './sample-parties.ts';
 import { selectRule, visibleRules } from './stored-rules.ts';
 
 export const testTransportRule = declareCommand({
@@ -63,7 +63,7 @@ export const testTransportRule = declareCommand({
     const bytes =
       given.Subject === undefined ? file : await runInTurns(withSubject(file, encodeWords(given.Subject)), yieldTurn);
     const parsed = await parseMessageInTurns(bytes, yieldTurn);
-    const { sender, recipients } = await partiesOf(context, given, parsed);
+    const { sender, recipients, isSameCustomer } = await partiesOf(context, given, parsed);
     const sets = ownersOf(sender, recipients).map((owner) =>
       compileRules(rules.filter(({ domain }) => domain === owner)),
     );
@@ -71,7 +71,6 @@ export const testTransportRule = declareCommand({
       context,
       sets.flatMap(({ groups }) => groups),
     );
-    const isSameCustomer = await customerTest(context);
     const message = { bytes, sizeBytes: bytes.length, root: parsed.root, sender, recipients, isMember, isSameCustomer };
     const matched = present(await runInTurns(matchRules(sets, message), yieldTurn), 'All groups were read');
     const addressOf = await currentAddresses(context, matched.flat());

@@ -47,7 +47,7 @@ const WORD = /(?:(?![\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{sc=Thai}])[\p
 const INVISIBLE = /[\p{Default_Ignorable_Code_Point}\0]/gu;
 
 function folded(text: string): string {
-  return text.normalize('NFKC').replace(INVISIBLE, '').toLowerCase();
+  return (/[^\t\n -~]/.test(text) ? text.normalize('NFKC').replace(INVISIBLE, '') : text).toLowerCase();
 }
 
 /** Marks both ends of each word, so that a search for a substring finds only whole words. */

@@ -35,7 +35,9 @@ async function edit(bytes: Buffer, ...all: Actions[]): Promise<Buffer> {
 
 /** What an independent parser shows, without white space. */
 async function shown(bytes: Buffer) {
-  const { text, html, attachments, subject } = await PostalMime.parse(bytes);
+  // Without the semicolon, PostalMime would take the text for an attachment.
+  const mended = bytes.toString('latin1').replace(/^(Content-Type: text\/plain) (?=charset)/im, '$1; ');
+  const { text, html, attachments, subject } = await PostalMime.parse(Buffer.from(mended, 'latin1'));
   const decoded = html?.replace(/&#(\d{1,5});/g, (_, code) => String.fromCodePoint(Number(code)));
   const files = attachments.map(({ content }) =>
     Buffer.from(content as ArrayBuffer)
@@ -69,8 +71,6 @@ test('disclaimer: real mail: an independent parser finds it, and everything that
   const step = process.env['HOLDFAST_CORPUS'] === 'all' ? 1 : 61 * SAMPLE_STEP;
   const failures: string[] = [];
   for (const { name, bytes } of corpusMails(step)) {
-    // PostalMime takes this text for an attachment, because its Content-Type lacks a semicolon.
-    if (name.startsWith('spam-2/00204.')) continue;
     const isSigned = /multipart\/signed|application\/pgp|^-----BEGIN PGP (SIGNED )?MESSAGE/im.test(bytes.toString());
     if (isSigned && (await edit(bytes, APPEND)).equals(bytes)) continue;
     for (const actions of [APPEND, PREPEND])
@@ -86,6 +86,7 @@ test('disclaimer: unusual structures and charsets: it is shown, and the content 
     `Content-Type: text/${subtype}; charset=${charset}\nContent-Transfer-Encoding: base64\n\n${iconv.encode(text, charset).toString('base64')}\n`;
   const shapes = [
     'Subject: no body\n',
+    'Content-Type: TEXT/PLAIN charset=US-ASCII\n\nHello\n',
     'Subject: empty body\n\n',
     file,
     multipart('mixed', file),

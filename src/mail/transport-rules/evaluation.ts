@@ -11,6 +11,7 @@ import type { MessageStructure } from '../message/mime.ts';
 import { domainOf } from '../transit/outgoing.ts';
 import { addressIn, guidIn } from '../transit/recipient-reference.ts';
 import { type ContentTest, ContentTester, contentTestsOf, type RuledContent } from './content-tests.ts';
+import { ruleLimits } from './limits.ts';
 import type { Conditions, TransportRule, UserScope } from './rule.ts';
 
 /** One address of a sender or recipient, in canonical form. */
@@ -46,6 +47,17 @@ export interface RuledMessage extends RuledContent {
   readonly isSameCustomer: (domain: string, otherDomain: string) => boolean;
 }
 
+/** The domains of a mailbox and of the aliases by which it was addressed, unless those are another customer's. */
+export function recipientDomains(
+  mailbox: string,
+  names: readonly string[],
+  isSameCustomer: RuledMessage['isSameCustomer'],
+): readonly string[] {
+  const own = domainOf(mailbox);
+  const named = names.filter((name) => name !== mailbox && name.includes('@')).map(domainOf);
+  return [own, ...named.filter((domain) => domain !== own && isSameCustomer(own, domain))];
+}
+
 type PartyTest = (party: Party, message: RuledMessage) => boolean | undefined;
 
 interface Tests {
@@ -78,10 +90,14 @@ export function compileRules(all: readonly TransportRule[]): RuleSet {
     excepted: testsOf(rule.exceptions, domain),
   }));
   const content = rules.flatMap(({ required, excepted }) => [...required.content, ...excepted.content]);
-  const groups = enabled
-    .flatMap(({ conditions, exceptions }) => [conditions, exceptions])
-    .flatMap(({ FromMemberOf = [], SentToMemberOf = [] }) => [...FromMemberOf, ...SentToMemberOf]);
-  return { domain, rules, fields: new FieldNames(content.map(({ field }) => field)), groups: [...new Set(groups)] };
+  return { domain, rules, fields: new FieldNames(content.map(({ field }) => field)), groups: groupsIn(enabled) };
+}
+
+export function groupsIn(rules: readonly TransportRule[]): readonly string[] {
+  const all = rules.flatMap(({ conditions, exceptions }) => [conditions, exceptions]);
+  return [
+    ...new Set(all.flatMap(({ FromMemberOf = [], SentToMemberOf = [] }) => [...FromMemberOf, ...SentToMemberOf])),
+  ];
 }
 
 function testsOf(conditions: Conditions, owner: string | undefined): Tests {
@@ -137,9 +153,14 @@ function inGroup(groups: readonly string[] | undefined): PartyTest[] {
   if (groups === undefined) return [];
   return [
     ({ identities }, { isMember }) => {
-      const has = (result: true | undefined) =>
-        groups.some((group) => identities.some((each) => isMember(group, each) === result));
-      return has(true) || (has(undefined) ? undefined : false);
+      let isKnown = true;
+      for (const group of groups)
+        for (const identity of identities) {
+          const result = isMember(group, identity);
+          if (result === true) return true;
+          isKnown &&= result !== undefined;
+        }
+      return isKnown ? false : undefined;
     },
   ];
 }
@@ -151,9 +172,6 @@ export function ownersOf(
 ): readonly (string | undefined)[] {
   return [undefined, ...new Set([sender, ...recipients].flatMap(({ domains }) => domains))];
 }
-
-/** About a millisecond of tests on recipients. */
-const TESTS_PER_TURN = 2_000;
 
 /**
  * The rules that apply to each recipient, in order. A domain's rules apply to all recipients of its own users' mail,
@@ -167,13 +185,14 @@ export function* matchRules(sets: readonly RuleSet[], message: RuledMessage): St
     const concerned = isForAll ? all : all.filter(({ party }) => party.domains.includes(domain));
     const tester = new ContentTester(message, yield* findFieldsInSteps(message.bytes, fields));
     for (const compiled of rules) {
+      if (++tests % ruleLimits.testsPerTurn === 0) yield;
       const forSender = holds(compiled, 'sender', message.sender, message);
       const { required, excepted } = compiled;
       if (forSender === false || required.content.some(tester.certainlyFails)) continue;
       const readsContent = required.content.length + excepted.content.length > 0;
       if (readsContent && !(yield* holdsForContent(compiled, tester))) continue;
       for (const { party, matched } of concerned) {
-        if (++tests % TESTS_PER_TURN === 0) yield;
+        if (++tests % ruleLimits.testsPerTurn === 0) yield;
         const forRecipient = !endsRules(matched.at(-1), domain) && holds(compiled, 'recipient', party, message);
         if (forRecipient === false) continue;
         if (forRecipient === undefined || forSender === undefined) return undefined;

@@ -4,6 +4,12 @@ import { KIB, MIB, SECOND_MS } from '../../base/units.ts';
 export const ruleLimits = {
   /** For the organisation, and for each domain. */
   rules: 100,
+  /** In all rules of one owner. A hub compiles them in one turn, and reads and caches each group. */
+  conditionCharacters: 100_000,
+  groups: 100,
+  journals: 20,
+  /** Each tests one rule on a sender or a recipient. */
+  testsPerTurn: 500,
   nameCharacters: 64,
   /** Words, patterns or addresses in one condition. */
   values: 100,
@@ -17,10 +23,12 @@ export const ruleLimits = {
   /** A message with a larger text, or with more alternatives, gets its disclaimer as a separate part. */
   editedPartBytes: MIB,
   editedParts: 4,
-  /** The memory for the edited versions and journal copies of one message. */
+  /** The bytes written for the edited versions and journal copies of one message. */
   versionsBytes: 256 * MIB,
   /** How long a hub uses the members of a group before it reads them again, and how soon after a failure. */
   membersMs: 30 * SECOND_MS,
   membersRetryMs: 5 * SECOND_MS,
+  /** How long mail waits for fresh members before the hub uses those that it has. */
+  membersWaitMs: 2 * SECOND_MS,
   cachedGroups: 1_000,
 };

@@ -70,6 +70,11 @@ interface Findings extends Pick<Delivery, 'coming'> {
 
 export class Acceptance {
   readonly #options: AcceptanceOptions;
+  /**
+   * By the id of an unanswered message, for as long as `ids` holds it. Changed rules would divide the recipients of the
+   * retry differently, and the outbox would take the new parts as new mail.
+   */
+  readonly #firstPolicies = new WeakMap<Buffer, MailPolicy>();
 
   constructor(options: AcceptanceOptions) {
     this.#options = options;
@@ -88,9 +93,11 @@ export class Acceptance {
     const { deliveryId, isRetry } = ids.idOf(sending);
     const { acceptedMs = clock.wallMs() } = message;
     const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
+    const policy = this.#firstPolicies.get(deliveryId) ?? message.policy ?? noPolicy;
     let responses: RecipientReplies | undefined;
     try {
-      responses = await this.#take(message, whole, parsed);
+      responses = await this.#take(message, whole, parsed, policy);
+      if (responses === undefined) this.#firstPolicies.set(deliveryId, policy);
     } finally {
       const isAnswered = isRetry ? responses?.values().some(isSuccess) : responses !== undefined;
       if (isAnswered !== true) ids.onUnanswered(sending, deliveryId);
@@ -121,10 +128,11 @@ export class Acceptance {
     message: IncomingMessage,
     whole: Delivery,
     parsed: MessageStructure,
+    policy: MailPolicy,
   ): Promise<RecipientReplies | undefined> {
-    const { recipients, login, policy = noPolicy } = message;
+    const { recipients, login } = message;
     const arrival = { delivery: whole, parsed, login: login?.address, recipients, policy };
-    const plan = policy === noPolicy ? undefined : await this.#options.rules?.plan(arrival);
+    const plan = policy.isEmpty ? undefined : await this.#options.rules?.plan(arrival);
     if (plan !== undefined && 'code' in plan) return toAll(whole, plan);
     if (plan?.versions.length === 0) return plan.rejections;
     const refusal = login && (await this.#options.refusalOf?.(message, whole));
@@ -138,9 +146,8 @@ export class Acceptance {
     const final =
       isMixed && message.hasOneReply ? await queueForRefused(parts, responses, whole.deliveryId) : responses;
     if (final === undefined || !plan?.followUps.length) return final;
-    return (await Promise.all(plan.followUps.map((each) => this.#sendFollowUp(each, final)))).every(Boolean)
-      ? final
-      : undefined;
+    const sent = await Promise.all(plan.followUps.map((each) => this.#sendFollowUp(each, final, policy)));
+    return sent.every(Boolean) ? final : undefined;
   }
 
   #deliver(parts: readonly Part<PartRoute>[]): Promise<RecipientReplies | undefined> {
@@ -149,9 +156,14 @@ export class Acceptance {
   }
 
   /** False if it is due, but neither delivered nor queued. The client then gets no reply, and retries with this id. */
-  async #sendFollowUp({ delivery, recipients, about }: FollowUp, final: RecipientReplies): Promise<boolean> {
+  async #sendFollowUp(
+    { delivery, recipients, about }: FollowUp,
+    final: RecipientReplies,
+    policy: MailPolicy,
+  ): Promise<boolean> {
     if (!about.some((address) => isSuccess(final.get(address) ?? replies.internal))) return true;
-    const parts = this.#partsOf(recipients, { ...delivery, recipients: addressesOf(recipients) });
+    const addressed = { ...delivery, recipients: addressesOf(recipients) };
+    const parts = this.#partsOfVersion({ recipients, delivery: addressed }, policy);
     const responses = await this.#deliver(parts);
     return responses !== undefined && (await queueForRefused(parts, responses, delivery.deliveryId)) !== undefined;
   }

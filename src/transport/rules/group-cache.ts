@@ -1,5 +1,6 @@
 /** The members of the groups that transport rules name. They are read when mail needs them, and outlive a failover. */
 import { SingleFlight } from '../../base/async/single-flight.ts';
+import { withTimeout } from '../../base/async/timeout.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -30,13 +31,22 @@ export class GroupCache {
     const all = new Map(groups.map((group) => [group, this.#known.get(group)]));
     const outdated = groups.filter((group) => (all.get(group)?.untilMs ?? nowMs) <= nowMs);
     if (outdated.length > 0)
-      await Promise.all(
-        outdated.map(async (group) => all.set(group, await this.#reading.run(group, () => this.#read(group)))),
-      );
+      await Promise.all(outdated.map(async (group) => all.set(group, await this.#refresh(group))));
     return (group, identity) => {
       const members = all.get(group);
       return members?.has(identity) || (members?.isComplete === true ? false : undefined);
     };
+  }
+
+  /** A copy that hangs must not hold up all mail. The read goes on, and its result serves later messages. */
+  #refresh(group: string): Promise<Members> {
+    const reading = this.#reading.run(group, () => this.#read(group));
+    return withTimeout(this.#clock, ruleLimits.membersWaitMs, reading, () => {
+      const before = this.#known.get(group) ?? { has: () => false, isComplete: false };
+      const kept = { ...before, untilMs: this.#clock.monotonicMs() + ruleLimits.membersRetryMs };
+      this.#known.set(group, kept);
+      return kept;
+    });
   }
 
   async #read(group: string): Promise<Members> {

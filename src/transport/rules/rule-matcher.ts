@@ -8,7 +8,7 @@ import type { MessageStructure } from '../../mail/message/mime.ts';
 import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { addressIn } from '../../mail/transit/recipient-reference.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import {
   authorsIn,
   compileRules,
@@ -16,6 +16,7 @@ import {
   matchRules,
   ownersOf,
   type RuledMessage,
+  recipientDomains,
 } from '../../mail/transport-rules/evaluation.ts';
 import { outcomeOf, type RuleOutcome } from '../../mail/transport-rules/outcome.ts';
 import { transportRules } from '../../mail/transport-rules/rule.ts';
@@ -49,6 +50,8 @@ export interface RuledRecipient extends RuleOutcome {
 export class RuleMatcher {
   readonly #options: MatcherOptions;
   readonly #groups: GroupCache;
+  readonly #isSameCustomer: RuledMessage['isSameCustomer'] = (one, other) =>
+    !areSeparated(this.#options.domainAdministrators?.() ?? {}, one, other);
 
   constructor(options: MatcherOptions) {
     this.#options = options;
@@ -58,7 +61,7 @@ export class RuleMatcher {
   /** Empty if no rule applies to any recipient. Undefined if the result depends on a group that cannot be read. */
   async match(arrival: Arrival): Promise<readonly RuledRecipient[] | undefined> {
     const { delivery, parsed, policy } = arrival;
-    const { clock, domainAdministrators } = this.#options;
+    const { clock, directory } = this.#options;
     const domains = this.#provenDomains(arrival);
     const distinct = this.#distinct(arrival.recipients);
     const sets = ownersOf({ domains }, distinct).flatMap(
@@ -66,7 +69,10 @@ export class RuleMatcher {
     );
     if (sets.length === 0) return [];
     const recipients = distinct.map(({ recipient, names, domains }) => {
-      return { recipient, names, domains, identities: this.#identities([addressIn(recipient.address), ...names]) };
+      const address = addressIn(recipient.address);
+      const own = identityOf(address, guidIn(recipient.address) ?? directory.guidFor(address));
+      const aliases = this.#identities(names.filter((name) => name !== address));
+      return { recipient, names, domains, identities: [own, ...aliases] };
     });
     const message: RuledMessage = {
       bytes: delivery.bytes,
@@ -75,7 +81,7 @@ export class RuleMatcher {
       sender: { domains, identities: this.#identities([delivery.sender, arrival.login ?? '', ...authorsIn(parsed)]) },
       recipients,
       isMember: await this.#groups.membership(sets.flatMap(({ groups }) => groups)),
-      isSameCustomer: (one, other) => !areSeparated(domainAdministrators?.() ?? {}, one, other),
+      isSameCustomer: this.#isSameCustomer,
     };
     const matched = await runInTurns(matchRules(sets, message), () => sleep(clock, 0));
     if (matched === undefined || matched.every(({ length }) => length === 0)) return matched && [];
@@ -88,15 +94,17 @@ export class RuleMatcher {
 
   /** Anybody can claim a sender address, so it counts only after a login or from a trusted device. */
   #provenDomains({ login, delivery: { sender, trace } }: Arrival): readonly string[] {
-    if (login === undefined && decodeTrace(trace).origin !== 'neighbour') return [];
+    const isDevice = trace.includes('neighbour') && decodeTrace(trace).origin === 'neighbour';
+    if (login === undefined && !isDevice) return [];
     return [login ?? '', sender].filter((address) => this.#isOurs(address)).map(domainOf);
   }
 
   #distinct(all: readonly NamedRecipient[]) {
     return [...Map.groupBy(all, ({ address }) => address)].map(([reference, same]) => {
       const [address, recipient] = [addressIn(reference), same[0] as NamedRecipient];
-      const domains = !recipient.isOutgoing || this.#isOurs(address) ? [domainOf(address)] : [];
-      return { recipient, domains, names: same.map(({ name = address }) => name) };
+      const names = same.map(({ name = address }) => name);
+      const isOurs = !recipient.isOutgoing || this.#isOurs(address);
+      return { recipient, names, domains: isOurs ? recipientDomains(address, names, this.#isSameCustomer) : [] };
     });
   }
 

@@ -66,7 +66,7 @@ export class RulePlanner {
     this.#matcher = new RuleMatcher(options);
   }
 
-  /** Undefined if no rule applies. A reply defers the whole message. */
+  /** Undefined if no rule applies. A reply refuses the whole message. */
   async plan(arrival: Arrival): Promise<RulePlan | Reply | undefined> {
     const all = await this.#matcher.match(arrival);
     if (all === undefined) return replies.rulesUndecided;
@@ -88,7 +88,8 @@ export class RulePlanner {
     const isCopied = accepted.some(({ rules }) => rules.some(({ actions }) => actions.BlindCopyTo));
     const { journals, marks } = isCopied ? journalsOf(arrival, accepted) : NO_JOURNALS;
     const eachBytes = Math.min(sizeOf(arrival.delivery), deliveryClientLimits.largeMessageBytes);
-    if ((alike.size + journals.size) * eachBytes > ruleLimits.versionsBytes) return replies.tooManyVersions;
+    const editedBytes = alike.values().reduce((sum, [first]) => sum + bytesToEdit(eachBytes, first?.edits), 0);
+    if (editedBytes + journals.size * eachBytes > ruleLimits.versionsBytes) return replies.tooManyVersions;
     const rejections = new Map<string, Reply>();
     for (const { recipient, rejection: message } of all)
       if (message !== undefined) rejections.set(recipient.address, refusalOf({ code: REJECTED, message }));
@@ -138,7 +139,9 @@ export class RulePlanner {
     const own = [...marks].flatMap(([{ domain }, mark]) => (owners.has(domain) ? mark : []));
     const copy = await journalCopy(arrival.delivery, names, own, this.#yieldTurn);
     const delivery = withOwnId({ ...copy, recipients: [target] }, 'journal', guidIn(target) !== undefined);
-    return [{ delivery, recipients, about: reasons.map((each) => each.ruled.recipient.address) }];
+    const quarantine = malwareMark(ruled.recipient);
+    const copied = recipients.map((each) => ({ ...each, quarantine }));
+    return [{ delivery, recipients: copied, about: reasons.map((each) => each.ruled.recipient.address) }];
   }
 
   /** Empty if there is no such recipient, and undefined if that is unknown. Mostly the address lists suffice. */
@@ -176,10 +179,19 @@ function journalsOf(arrival: Arrival, accepted: readonly RuledRecipient[]) {
   return { journals, marks };
 }
 
+/** Each disclaimer rewrites the text, which has grown by those before it. */
+function bytesToEdit(messageBytes: number, edits: readonly TransportRule[] = []): number {
+  const texts = edits.flatMap(({ actions }) => actions.ApplyHtmlDisclaimerText ?? []);
+  return Math.max(1, texts.length) * texts.reduce((sum, { length }) => sum + length, messageBytes);
+}
+
+function malwareMark({ quarantine }: MarkedRecipient): MarkedRecipient['quarantine'] {
+  return quarantine?.type === 'Malware' ? quarantine : undefined;
+}
+
 function marked({ recipient, quarantinedBy }: RuledRecipient): MarkedRecipient {
-  const { quarantine }: MarkedRecipient = recipient;
   // The administrator who releases the message must still learn that it has a virus.
-  if (quarantinedBy === undefined || quarantine?.type === 'Malware') return recipient;
+  if (quarantinedBy === undefined || malwareMark(recipient) !== undefined) return recipient;
   return { ...recipient, quarantine: { type: 'TransportRule', reason: ruleIdentity(quarantinedBy) } };
 }
 

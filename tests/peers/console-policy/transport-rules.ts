@@ -62,4 +62,8 @@ export const walk: Walk = async (page, demo, t) => {
   await row.getByRole('button', { name: 'Delete' }).click();
   await submit('Rule deleted.');
   await row.waitFor({ state: 'detached' });
+  for (const verb of ['New', 'Set', 'Disable', 'Remove']) {
+    const entries = await demo.cmdlet('Search-AdminAuditLog', { Cmdlets: [`${verb}-TransportRule`] });
+    assert.match(JSON.stringify(entries), /Secrets/, verb);
+  }
 };

@@ -28,6 +28,7 @@ export function TransportRules() {
           'Priority',
           { name: 'Conditions', label: 'Applies if', cell: conditionsOf },
           { name: 'Actions', label: 'Effect' },
+          { name: 'BlindCopyTo', label: 'Copies to' },
         ]}
         tasks={(rule) => [tasks.editRule(rule), tasks.switchRule(rule), tasks.deleteRule(rule)]}
       />

@@ -4,7 +4,8 @@ import { textOf } from '../labels.ts';
 import { type FieldSpec, onObject, type Task } from '../task.ts';
 import { actionFields, conditionFields, disclaimerFields } from './rule-fields.ts';
 
-const intro = 'A rule applies if all its conditions hold and none of its exceptions. Separate alternatives by commas.';
+const intro =
+  'A rule applies if all its conditions hold and none of its exceptions. Separate alternatives by commas. Mail to a group or a forwarding mailbox is judged by that address, not by where it goes next.';
 const naming: readonly FieldSpec[] = [
   { name: 'Name' },
   { name: 'Domain', help: 'Limits the rule to mail from and to this domain of yours.' },
