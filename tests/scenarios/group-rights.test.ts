@@ -160,3 +160,12 @@ test('group rights: a storage group is down, and only users have rights: a denia
   world.cluster.hosted(SECOND).stop();
   assert.equal((await open(CY)).outcome, 'wrong');
 });
+
+test('group senders: a limited group as a journal address: the rule is refused', async (t) => {
+  const { run, limit } = await start(t);
+  const journal = () => run('New-TransportRule', { Name: 'journal', BlindCopyTo: [TEAM] });
+  await limit({ RequireSenderAuthenticationEnabled: true });
+  await assert.rejects(journal(), /limits its senders/);
+  await limit({ RequireSenderAuthenticationEnabled: false });
+  await journal();
+});

@@ -82,6 +82,14 @@ export async function findGrantee(context: AdminContext, identity: string): Prom
   return found;
 }
 
+export function limitsSenders({
+  requiresLogin,
+  acceptedSenders,
+  acceptedGroups,
+}: ListedMailbox & Partial<FoundGroup['mailbox']>): boolean {
+  return (requiresLogin ?? acceptedSenders ?? acceptedGroups) !== undefined;
+}
+
 export function noGroup(identity: string): Problem {
   return new Problem(
     'GroupNotFound',

@@ -10,7 +10,7 @@ import type { Column, Row, Value } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { readPolicy } from '../policy/stored-policy.ts';
 import { parseSize, printSize } from '../quantities.ts';
-import { noGroup } from '../recipients/groups.ts';
+import { limitsSenders, noGroup } from '../recipients/groups.ts';
 import { noMailbox } from '../recipients/mailboxes.ts';
 import { isOutside, recipientsAt, refuseWithoutWay } from '../recipients/members-and-forwarding.ts';
 import { currentRecipients } from '../recipients/references.ts';
@@ -84,6 +84,11 @@ async function referencesTo(context: AdminContext, names: readonly string[], { k
     if (mailbox === undefined && parseAddress(name)?.domain.startsWith('[') !== false)
       throw new Problem('ParameterInvalid', `Cannot use ${name} in -${parameter}: it is not a mail address.`);
     if (kind === 'targets' && mailbox === undefined && !isOutside(context, name)) throw noMailbox(name);
+    if (kind === 'targets' && mailbox !== undefined && limitsSenders(mailbox))
+      throw new Problem(
+        'ParameterInvalid',
+        `Cannot use ${name} in -${parameter}: the group limits its senders, so it refuses journal copies. Name a mailbox or an open group.`,
+      );
     return referenceOrAddress(canonicalAddress(mailbox?.address ?? name), mailbox?.guid);
   });
   if (kind === 'targets')
