@@ -1,5 +1,6 @@
 /** Senders are blocked from a spreadsheet, the message size is limited, and a scanner may relay. */
 import assert from 'node:assert/strict';
+import { connect } from 'node:net';
 import type { Page } from 'playwright-core';
 import { MailSink } from '../../../src/transport/testing/mail-sink.ts';
 import { RawSmtpClient } from '../../../src/transport/testing/raw-smtp-client.ts';
@@ -91,9 +92,27 @@ async function relay(page: Page, demo: Demo, sink: MailSink): Promise<void> {
   });
   await send(demo, 'scanner@example.test', 'x@far.test');
   await untilTracked(demo, 'scanner@example.test', /"SEND"/);
+  assert.match(JSON.stringify(await demo.cmdlet('Test-ReplicationHealth')), /"MailPolicy","Result":"Passed"/);
+  await relayBehindBalancer(demo);
   await demo.cmdlet('Remove-ReceiveConnector', { Identity: 'Scanner' });
   assert.match(await send(demo, 'scanner@example.test', 'x@far.test'), /^550 5\.7\.1 Relaying denied/m);
   await demo.cmdlet('Remove-SendConnector', { Identity: 'scans' });
+}
+
+async function relayBehindBalancer(demo: Demo): Promise<void> {
+  const [port, localAddress] = [demo.description.ports.smtp, '127.0.0.77'];
+  await demo.cmdlet('Set-InternetConfig', { ProxyAddresses: [localAddress] });
+  const balancer = { Identity: 'Scanner', RemoteIPRanges: [localAddress] };
+  await assert.rejects(demo.cmdlet('Set-ReceiveConnector', balancer), /passes on mail from the internet/);
+  for (const [source, reply] of Object.entries({ '127.0.0.1': /^250/, '192.0.2.7': /^550/ })) {
+    const client = new RawSmtpClient(connect({ host: '127.0.0.1', port, localAddress }));
+    await client.ask(`PROXY TCP4 ${source} 127.0.0.1 40000 ${port}`);
+    await client.ask('EHLO client');
+    await client.ask('MAIL FROM:<scanner@example.test>');
+    assert.match(await client.ask('RCPT TO:<x@far.test>'), reply);
+    client.close();
+  }
+  await demo.cmdlet('Set-InternetConfig', { ProxyAddresses: ['none'] });
 }
 
 async function blockForUser(page: Page, demo: Demo): Promise<void> {
