@@ -87,7 +87,7 @@ test('console: daily jobs by mouse: each takes at most three clicks from the ove
     [
       'Forward mail',
       { User: anna, 'Forward to': 'user1' },
-      `${set} -ForwardingAddress user1 -DeliverToMailboxAndForward`,
+      `${set} -ForwardingAddress user1 -DeliverToMailboxAndForward:true`,
       'Forwarding saved.',
     ],
     [
@@ -96,7 +96,7 @@ test('console: daily jobs by mouse: each takes at most three clicks from the ove
       `Add-DistributionGroupMember -Member ${anna} -Identity all`,
       'Added',
     ],
-    ['Lock account', { User: anna }, `Set-Mailbox -AccountDisabled -Identity ${anna}`, 'Account locked.'],
+    ['Lock account', { User: anna }, `Set-Mailbox -AccountDisabled:true -Identity ${anna}`, 'Account locked.'],
   ];
   await atConsole(t, async (page) => {
     await page.getByText('To do: Create a connector for outbound mail').waitFor();
@@ -132,7 +132,7 @@ test('console: a user and a group by keyboard: from New to Delete and Restore', 
     await run('New user', named, `New-Mailbox -DisplayName Bo -Identity ${bo}`, 'User created.');
     await page.getByRole('heading', { name: 'Bo', exact: true }).waitFor();
     await settled(page);
-    await run('Lock account', {}, `${set} -AccountDisabled`, 'Account locked.');
+    await run('Lock account', {}, `${set} -AccountDisabled:true`, 'Account locked.');
     await run('Unlock account', {}, `${set} -AccountDisabled:false`, 'Account unlocked.');
     await run('Reset password', { 'New password': 'second' }, `${set} -Password …`, 'Password changed.');
     assert.equal(await page.evaluate('document.activeElement.textContent'), 'Reset password');
@@ -356,7 +356,7 @@ test('console: storage: default limits, a copy that is suspended and resumed, a 
 
 const places = `overview mailboxes mailboxes/user1@example.test deleted groups groups/everyone@example.test domains
   domains/example.test tracking queues connectors spam storage storage/${encodeURIComponent(STORAGE_GROUP)} copies
-  search history internet audit administrators commands`.split(/\s+/);
+  search history internet audit administrators account-policy commands`.split(/\s+/);
 /** Every button but those that change nothing in the cluster. */
 const CHANGING = /^(?!(Copy.*|Export|Refresh|Hide|Apply filter|Previous|Next)$)/;
 

@@ -17,11 +17,11 @@ export const walk: Walk = async (page, demo) => {
   await open(`storage/${encodeURIComponent(group)}`);
   await doJob(page, hands, {
     button: /^Edit default retention/,
-    typed: { 'Age limit for junk': '14' },
-    line: `Set-MailboxDatabase -Identity '${group}' -AgeLimitForJunk 14`,
+    typed: { 'Age limit for junk': '17' },
+    line: `Set-MailboxDatabase -Identity '${group}' -AgeLimitForJunk 17`,
     done: 'Retention saved.',
   });
-  await page.getByText('14d', { exact: true }).waitFor();
+  await page.getByText('17d', { exact: true }).waitFor();
   await demo.cmdlet('Set-MailboxDatabase', { Identity: group, AgeLimitForJunk: 'default' });
 
   await open(`mailboxes/${Identity}`);
@@ -33,7 +33,11 @@ export const walk: Walk = async (page, demo) => {
     done: 'Retention saved.',
   });
   await page.getByText('30d', { exact: true }).waitFor();
-  await doJob(page, hands, { button: /^Place on hold/, line: `${set} -LitigationHoldEnabled`, done: 'placed on hold' });
+  await doJob(page, hands, {
+    button: /^Place on hold/,
+    line: `${set} -LitigationHoldEnabled:true`,
+    done: 'placed on hold',
+  });
   await assert.rejects(demo.cmdlet('Remove-Mailbox', { Identity, Permanent: true }), /litigation hold/);
   await doJob(page, hands, { button: /^Lift hold/, line: `${set} -LitigationHoldEnabled:false`, done: 'Hold lifted.' });
 

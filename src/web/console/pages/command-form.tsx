@@ -32,6 +32,7 @@ export function CommandForm({ command, known }: { command: Command; known: Typed
     name,
   );
   const given = givenOf(parameters.properties, typed);
+  const line = commandLine(name, { ...given, ...givenOf(parameters.properties, fileNames) }, parameters.properties);
   // -Force stands for the consent of someone who has read the consequence. Here that is the second button.
   const hasForce = Object.hasOwn(parameters.properties, 'Force');
   const fields = Object.entries(parameters.properties).filter(([parameter]) => parameter !== 'Force');
@@ -60,7 +61,7 @@ export function CommandForm({ command, known }: { command: Command; known: Typed
           />
         ))}
         <div class="stretch">
-          <CommandLine line={commandLine(name, { ...given, ...givenOf(parameters.properties, fileNames) })} />
+          <CommandLine line={line} />
         </div>
         <BusyButton type="submit" isBusy={isBusy}>
           {changes ? 'Preview' : 'Run'}

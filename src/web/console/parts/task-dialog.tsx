@@ -61,7 +61,7 @@ function TaskForm(props: DialogProps & { command: Command }) {
   const [fileNames, setFileNames] = useState<Typed>({});
   const changes = changesOf(task, properties, typed);
   const given = { ...task.fixed, ...changes };
-  const line = commandLine(command.name, { ...given, ...givenOf(properties, fileNames) });
+  const line = commandLine(command.name, { ...given, ...givenOf(properties, fileNames) }, properties);
   const { cautions, isConfirming, fault, progress, run } = useRun(props, given, line);
   const submit = (event: Event): void => {
     event.preventDefault();

@@ -76,6 +76,7 @@ function Confirmation(props: DialogProps & { title: string; onConfirm: (given: G
   const [typed, setTyped] = useState<Typed>({});
   const given = { ...action.fixed, ...givenOf(properties, typed) };
   const names = users.slice(0, NAMED_USERS).map((user) => textOf(user['Identity']));
+  const Identity = users.length === 1 ? names[0] : 'ADDRESS';
   const submit = (event: Event): void => {
     event.preventDefault();
     onConfirm(given);
@@ -102,9 +103,7 @@ function Confirmation(props: DialogProps & { title: string; onConfirm: (given: G
             Cancel
           </button>
         </div>
-        <CommandLine
-          line={commandLine(action.command, { Identity: users.length === 1 ? names[0] : 'ADDRESS', ...given })}
-        />
+        <CommandLine line={commandLine(action.command, { Identity, ...given }, properties)} />
       </div>
     </form>
   );
