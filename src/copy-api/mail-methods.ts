@@ -18,10 +18,10 @@ const listing = {
   response: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
 };
 
-/** `appPasswords`: their hashes. */
 /** Absent if all are allowed, as they are below format level 8. */
 const disabledProtocols = v.optional(v.array(v.string()));
 
+/** `appPasswords`: their hashes. */
 const account = v.object({
   /** An id can be given again after a loss or a restore. Absent: the copy is of an earlier version. */
   guid: v.optional(v.string()),

@@ -12,6 +12,8 @@ export const SORT_KEYS = ['Name', 'PrimarySmtpAddress', 'TotalItemSize', 'LastLo
 export const DEFAULT_INACTIVE_DAYS = 90;
 const STATUS_ORDER = ['Active', 'Shared', 'NearlyFull', 'Full', 'Locked'] as const;
 
+type ValueKey = Exclude<(typeof SORT_KEYS)[number], 'Name'>;
+
 interface ListView {
   readonly Anr?: string | undefined;
   readonly Filter?: (typeof FILTERS)[number] | undefined;
@@ -33,12 +35,16 @@ export async function applyView(context: AdminContext, all: readonly FoundMailbo
   if (filter === 'Inactive' && logins !== undefined && (await lacksHost(context, logins)))
     context.reportProgress("Warning: a host's logins are missing, so active users may be listed as inactive.");
   const matching = await filtered(context, named, filter, { logins, sinceMs: nowMs - days * DAY_MS });
-  // The sort is stable, so equal values stay in the order of their names.
-  const ascending = matching
+  const ascending = key === 'Name' ? matching : sortedBy(key, matching, logins);
+  return { found: view.Descending ? ascending.toReversed() : ascending, logins };
+}
+
+/** The sort is stable, so equal values stay in the order of their names. */
+function sortedBy(key: ValueKey, all: readonly FoundMailbox[], logins?: LastLogins): readonly FoundMailbox[] {
+  return all
     .map((found) => ({ found, value: sortValue(found.mailbox, key, logins) }))
     .sort((one, other) => compare(one.value, other.value))
     .map(({ found }) => found);
-  return { found: view.Descending ? ascending.reverse() : ascending, logins };
 }
 
 async function filtered(
@@ -67,10 +73,8 @@ async function filtered(
   }
 }
 
-function sortValue(mailbox: ListedMailbox, key: (typeof SORT_KEYS)[number], logins?: LastLogins): string | number {
+function sortValue(mailbox: ListedMailbox, key: ValueKey, logins?: LastLogins): string | number {
   switch (key) {
-    case 'Name':
-      return 0;
     case 'PrimarySmtpAddress':
       return folded(mailbox.address);
     case 'TotalItemSize':
@@ -94,7 +98,7 @@ function lastLoginMs({ guid }: ListedMailbox, logins: LastLogins | undefined): n
 }
 
 function compare(one: string | number, other: string | number): number {
-  return Number(one > other) - Number(one < other);
+  return one < other ? -1 : Number(one !== other);
 }
 
 /** Müller is found by muller. */
