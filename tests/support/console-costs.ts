@@ -27,7 +27,7 @@ export async function costsOfPages(page: Page, costs: ClusterCosts): Promise<rea
     const refresh = page.getByRole('button', { name: 'Refresh', exact: true }).first();
     if (await refresh.isVisible()) loads.push(await measure(`${address} refreshed`, () => refresh.click()));
     for (const link of await page.evaluate<string[]>(`[...document.links].map((a) => a.getAttribute('href'))`)) {
-      const kind = /^#\w+\/?/.exec(link)?.[0];
+      const kind = /^#[\w-]+\/?/.exec(link)?.[0];
       if (kind !== undefined && !found.has(kind)) found.set(kind, link);
     }
   }

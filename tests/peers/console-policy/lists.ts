@@ -60,6 +60,7 @@ async function blockForOrganisation(page: Page, demo: Demo): Promise<void> {
     line: 'Set-SenderFilterConfig -Remove spam0.test',
     done: 'Entry removed.',
   });
+  await page.getByText('No matches.').waitFor();
   assert.match(await send(demo, 'x@spam0.test'), /^250 2\.0\.0 OK \w{32}/m);
   await demo.cmdlet('Set-SenderFilterConfig', { BlockedDomains: ['none'] });
 }
@@ -71,6 +72,8 @@ async function limitSize(page: Page, demo: Demo): Promise<void> {
     line: 'Set-TransportConfig -MaxReceiveSize 10KB -MaxSendSize 20KB',
     done: 'Settings saved.',
   });
+  // The refresh also empties the block list, which moves the buttons below it.
+  await page.getByText('No matches.').waitFor({ state: 'detached' });
   const body = '12345678\r\n'.repeat(1_500);
   assert.match(await send(demo, 'x@far.test', USER, body), /SIZE 10240\r.*^552 5\.3\.4/ms);
   await submitMail(demo, [USER], 'Fits', 0, body);
@@ -90,7 +93,10 @@ async function relay(page: Page, demo: Demo, sink: MailSink): Promise<void> {
     line: 'New-ReceiveConnector -Name Scanner -RemoteIPRanges 127.0.0.1',
     done: 'Devices added.',
   });
-  await send(demo, 'scanner@example.test', 'x@far.test');
+  await waitFor('the hub relays', async () => {
+    assert.match(await send(demo, 'scanner@example.test', 'x@far.test'), /^250 2\.0\.0 OK/m);
+    return true;
+  });
   await untilTracked(demo, 'scanner@example.test', /"SEND"/);
   assert.match(JSON.stringify(await demo.cmdlet('Test-ReplicationHealth')), /"MailPolicy","Result":"Passed"/);
   await relayBehindBalancer(demo);

@@ -29,6 +29,7 @@ export const walk: Walk = async (page, demo, t) => {
   await demo.cmdlet('Set-TransportConfig', { SpamFilter: 'none' });
   await demo.cmdlet('Set-ContentFilterConfig', { QuarantineMailbox: 'none' });
   await setUpGroup(page, demo);
+  await demo.cmdlet('Remove-DistributionGroup', { Identity: TEAM });
 };
 
 function mailOf({ description: { address, ports } }: Demo, login: string) {
@@ -57,6 +58,7 @@ async function reviewQuarantine(page: Page, demo: Demo): Promise<void> {
     line: `Delete-QuarantineMessage -Identity ${lottery}`,
     done: 'Message deleted.',
   });
+  await page.getByRole('link', { name: 'Lottery' }).waitFor({ state: 'detached' });
   await follow(page, mouseOn(), 'Invoice');
   await page.getByText(MARKUP).waitFor();
   assert.deepEqual(await mailOf(demo, USER), []);

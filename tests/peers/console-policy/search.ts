@@ -89,6 +89,7 @@ async function deleteFromQueue(page: Page, demo: Demo): Promise<void> {
   });
   assert.deepEqual(await senders(), [VICTIM]);
   await demo.cmdlet('Resume-Queue', { Identity: 'spammed.test' });
+  await waitFor('the queue is empty', async () => (await demo.cmdlet('Get-Message')).length === 0 || undefined);
 }
 
 async function counters(demo: Demo): Promise<{ readonly sent: number; readonly rejected: number }> {

@@ -8,11 +8,7 @@ import { waitFor } from '../../support/wait.ts';
 
 const [SENDER, READER] = ['user1@example.test', 'user2@example.test'];
 
-export const walk: Walk = async (page, demo, t) => {
-  t.after(async () => {
-    for (const { Identity } of await demo.cmdlet('Get-TransportRule'))
-      await demo.cmdlet('Remove-TransportRule', { Identity });
-  });
+export const walk: Walk = async (page, demo) => {
   const [hands, dialog] = [mouseOn(), page.getByRole('dialog')];
   const submit = async (done: string): Promise<void> => {
     await dialog.locator('[type=submit]').click();
@@ -59,6 +55,7 @@ export const walk: Walk = async (page, demo, t) => {
   await page.getByText('Recipient is located: outside the organisation').waitFor();
   await row.getByRole('button', { name: 'Disable' }).click();
   await submit('Rule disabled.');
+  await row.getByRole('button', { name: 'Enable' }).waitFor();
   await row.getByRole('button', { name: 'Delete' }).click();
   await submit('Rule deleted.');
   await row.waitFor({ state: 'detached' });
@@ -66,4 +63,6 @@ export const walk: Walk = async (page, demo, t) => {
     const entries = await demo.cmdlet('Search-AdminAuditLog', { Cmdlets: [`${verb}-TransportRule`] });
     assert.match(JSON.stringify(entries), /Secrets/, verb);
   }
+  for (const { Identity } of await demo.cmdlet('Get-TransportRule'))
+    await demo.cmdlet('Remove-TransportRule', { Identity });
 };

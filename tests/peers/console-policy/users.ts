@@ -13,6 +13,9 @@ const [USER1, USER2] = ['user1@example.test', 'user2@example.test'];
 const mouse = mouseOn();
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
+/** Waits for all panels. One that loads late can move a button between the press and the release of a click. */
+const open = (page: Page, demo: Demo, place: string) => leave(page, () => page.goto(consoleUrl(demo, place)));
+
 export const walk: Walk = async (page, demo) => {
   await submitMail(demo, [USER2], 'fills the mailbox');
   await waitFor('it has arrived', async () => (await itemCount(demo)) === 1 || undefined);
@@ -36,14 +39,14 @@ async function itemCount(demo: Demo): Promise<unknown> {
 }
 
 async function setPolicy(page: Page, demo: Demo): Promise<void> {
-  await leave(page, () => page.goto(consoleUrl(demo, 'account-policy')));
+  await open(page, demo, 'account-policy');
   await button(page, 'Edit account policy').click();
   await page.getByLabel('Minimum password length').fill('20');
   await page.getByLabel('Quota warnings by mail').selectOption('Daily');
   await page.getByText('-MinPasswordLength 20 -QuotaNotificationSchedule Daily').waitFor();
   await button(page, 'Save').click();
   await page.getByText('Account policy saved.').waitFor();
-  await page.goto(consoleUrl(demo, 'mailboxes/user3@example.test'));
+  await open(page, demo, 'mailboxes/user3@example.test');
   await button(page, 'Reset password').click();
   await page.getByLabel('New password').fill('1');
   await button(page, 'Save').click();
@@ -61,7 +64,7 @@ async function setProtocols(page: Page, demo: Demo): Promise<void> {
   const connect = () => ImapClient.open(demo.description.address, demo.description.ports.imap);
   const session = await connect();
   await session.login(USER1, 'demo');
-  await page.goto(consoleUrl(demo, `mailboxes/${USER1}`));
+  await open(page, demo, `mailboxes/${USER1}`);
   await button(page, `Edit protocols ${USER1}`).click();
   await page.getByLabel('Allow IMAP').uncheck();
   await page.getByLabel('Refuse SMTP submission').check();
@@ -79,9 +82,15 @@ async function setProtocols(page: Page, demo: Demo): Promise<void> {
   await assert.rejects(submitMail(demo, [USER2], 'refused'), /535 5.7.1 SMTP submission is disabled/);
 }
 
-async function confirm(page: Page, hands: Hands, title: string, result: string): Promise<void> {
+/** Waits for any result, so that another one fails at once and shows its reasons. */
+async function expectResult(page: Page, result: string): Promise<void> {
+  const shown = page.getByRole('dialog').getByText(/^\d+ done, /);
+  assert.equal(await shown.textContent(), result);
+}
+
+async function confirm(page: Page, hands: Hands, title: string): Promise<void> {
   await hands.press(button(page, title));
-  await page.getByRole('dialog').getByText(result).waitFor();
+  await expectResult(page, '1 done, 0 failed.');
   await page.keyboard.press('Enter');
   await page.getByRole('dialog').waitFor({ state: 'detached' });
 }
@@ -105,7 +114,7 @@ async function actByKeyboard(page: Page, demo: Demo): Promise<void> {
   await page.getByText('0 selected').waitFor();
   await selectAll();
   await keys.press(button(page, 'Lock: selected users'));
-  await confirm(page, keys, 'Lock 1 user', '1 done, 0 failed.');
+  await confirm(page, keys, 'Lock 1 user');
   await page
     .getByRole('row', { name: /user2.*Locked/ })
     .getByRole('link')
@@ -114,24 +123,26 @@ async function actByKeyboard(page: Page, demo: Demo): Promise<void> {
   await page.goBack();
   await selectAll();
   await keys.press(button(page, 'Unlock: selected users'));
-  await confirm(page, keys, 'Unlock 1 user', '1 done, 0 failed.');
+  await confirm(page, keys, 'Unlock 1 user');
   await page.getByRole('cell', { name: 'Mailbox full' }).waitFor();
   await tick('Select this page');
+  await page.getByText('1 selected').waitFor();
   await keys.press(button(page, 'Move: selected users'));
   await page.getByLabel('Storage group').selectOption('mbx01\\Selected');
-  await confirm(page, keys, 'Move 1 user', '1 done, 0 failed.');
+  await confirm(page, keys, 'Move 1 user');
   assert.equal((await demo.cmdlet('Get-Mailbox', { StorageGroup: 'Selected' }))[0]?.['Identity'], USER2);
 }
 
 async function actOnAllPages(page: Page, demo: Demo): Promise<void> {
   const guests = Array.from({ length: 52 }, (_, index) => `guest${10 + index}@example.test`);
   await demo.cmdlet('New-Mailbox', { FromCsv: ['EmailAddress', ...guests].join('\n') });
-  await page.goto(consoleUrl(demo, 'mailboxes?search=guest&order=descending'));
+  await open(page, demo, 'mailboxes?search=guest&order=descending');
   await page.getByLabel('Select guest61@').check();
   await button(page, 'Next').click();
   await page.getByLabel('Select guest10@').check();
   const line = 'Set-Mailbox -Identity ADDRESS -ProhibitSendReceiveQuota 3GB';
-  await doJob(page, mouse, { button: 'Set quota: selected users', typed: { Quota: '3GB' }, line, done: '2 done' });
+  await doJob(page, mouse, { button: 'Set quota: selected users', typed: { Quota: '3GB' }, line, done: 'done,' });
+  await expectResult(page, '2 done, 0 failed.');
   await button(page, 'Close').click();
   await page.getByRole('row', { name: /guest10.*of 3 GB/ }).waitFor();
 
@@ -144,9 +155,11 @@ async function actOnAllPages(page: Page, demo: Demo): Promise<void> {
   await page.getByText('0 of 52.').waitFor();
   await button(page, 'Stop').click();
   stopped.resolve();
-  await page.getByText('3 done, 0 failed, 49 not tried.').waitFor();
+  await expectResult(page, '3 done, 0 failed, 49 not tried.');
+  // The second page is now empty, so the list reloads twice.
+  await page.getByText('49 results').waitFor();
   for (const name of ['Close', 'Delete: selected users', 'Delete 49 users']) await button(page, name).click();
-  await page.getByText('48 done, 1 failed.').waitFor();
+  await expectResult(page, '48 done, 1 failed.');
   await page.getByText(`${guests[5]} has a new owner`).waitFor();
   assert.deepEqual(await barriers(page), []);
   await button(page, 'Close').click();

@@ -1,7 +1,7 @@
 /** One user: account, addresses, forwarding, limits, groups, and who else gets in. */
 import type { Row } from '../../../admin/command.ts';
 import { CommandLine } from '../../parts/copy.tsx';
-import { Facts, Fault, PageHead, Panel } from '../../parts/layout.tsx';
+import { Facts, Fault, Loading, PageHead, Panel } from '../../parts/layout.tsx';
 import { commandLine } from '../command-line.ts';
 import { shownValue, textOf } from '../labels.ts';
 import { FormLink } from '../parts/advice.tsx';
@@ -81,7 +81,7 @@ export function UserPage({ detail }: PageProps) {
 }
 
 function Account({ user }: { user: Row }) {
-  const { answer, fault } = useQuery('Get-MailboxStatistics', { Identity: user['Identity'] });
+  const { answer, fault, isLoading } = useQuery('Get-MailboxStatistics', { Identity: user['Identity'] });
   const statistics = answer?.rows[0];
   const from = textOf(statistics?.['LastLogonAddress']);
   const storageGroup = textOf(user['StorageGroup']);
@@ -96,7 +96,7 @@ function Account({ user }: { user: Row }) {
           Type: isShared(user) ? 'Shared mailbox' : 'User mailbox',
           Status: <UserStatus user={{ ...statistics, ...user }} />,
           ...(scheme !== '' && { Password: `Imported ${scheme} hash, until the first login` }),
-          Size: statistics && <Usage user={statistics} />,
+          Size: statistics ? <Usage user={statistics} /> : isLoading && 'Loading…',
           Messages: textOf(user['ItemCount']),
           'Last login': statistics && `${lastLogin(statistics)}${from && ` from ${from}`}`,
           ...(hasStorage && { 'Storage group': <a href={addressOf('storage', storageGroup)}>{storageGroup}</a> }),
@@ -108,8 +108,9 @@ function Account({ user }: { user: Row }) {
 }
 
 function AutoReply({ user }: { user: Row }) {
-  const current = useQuery('Get-MailboxAutoReplyConfiguration', { Identity: user['Identity'] }).answer?.rows[0];
-  if (current === undefined) return null;
+  const { answer, isLoading } = useQuery('Get-MailboxAutoReplyConfiguration', { Identity: user['Identity'] });
+  const current = answer?.rows[0];
+  if (current === undefined) return isLoading ? <Loading /> : null;
   // A script from a mail program can send replies while this state is Disabled.
   const script = textOf(current['OtherScript']);
   const before = script === '' ? {} : { "User's own script": script };
@@ -117,8 +118,10 @@ function AutoReply({ user }: { user: Row }) {
 }
 
 function Protocols({ user }: { user: Row }) {
-  const current = useQuery('Get-CASMailbox', { Identity: user['Identity'] }).answer?.rows[0];
-  return current === undefined ? null : <SettingsPanel title="Protocols" task={editProtocols(current)} />;
+  const query = useQuery('Get-CASMailbox', { Identity: user['Identity'] });
+  return (
+    <Loaded query={query}>{(current) => <SettingsPanel title="Protocols" task={editProtocols(current)} />}</Loaded>
+  );
 }
 
 function Delegates({ mailbox }: { mailbox: Row }) {
