@@ -40,7 +40,9 @@ test('lists: every command with -ResultSize: says so when it cuts, and only then
   const cluster = clusterWithThreeOfEach();
   const commands = registry.commands.filter(({ parameters }) => 'ResultSize' in parameters.shape);
   assert.ok(commands.length >= 4);
-  for (const { name } of commands) {
+  // These need real stores. Their scenarios check the cut.
+  const inScenarios = ['Get-QuarantineMessage', 'Search-Mailbox'];
+  for (const { name } of commands.filter((each) => !inScenarios.includes(each.name))) {
     const given = name === 'Get-RecoverableItems' ? { Identity: 'anna@example.test' } : {};
     assert.deepEqual(await run(cluster, name, { ...given, ResultSize: 3 }), { count: 3, said: '' }, name);
     const { count, said } = await run(cluster, name, { ...given, ResultSize: 2 });

@@ -49,6 +49,7 @@ for (const [shell, ask] of Object.entries(shells)) {
       'Get-MailboxAccess',
       'Get-MailboxAutoReplyConfiguration',
       'Get-MailboxDatabase',
+      'Get-MailboxErasure',
       'Get-MailboxPermission',
       'Get-MailboxServer',
       'Get-MailboxStatistics',

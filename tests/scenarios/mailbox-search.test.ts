@@ -116,7 +116,9 @@ test('mailbox search: deletion: it needs a criterion, and is always recoverable'
   assert.deepEqual(await search(DELETE), [`${BERT} 1 0 0`, `${ANNA} 1 1 1`]);
   assert.match(world.cluster.progress.join('\n'), /^Warning: bert@b.test: Nothing was deleted/m);
   await world.execute(OPERATOR, 'Set-Mailbox', { Identity: BERT, RetainDeletedItemsFor: '14' });
+  assert.doesNotMatch(world.cluster.progress.join('\n'), /^Not shown/m);
   assert.deepEqual(await search({ ...DELETE, ResultSize: 1 }), [`${ANNA} 1 0 1`]);
+  assert.match(world.cluster.progress.join('\n'), /^Not shown: 1 of 2 mailboxes .*-ResultSize/m);
   await world.execute(OPERATOR, 'Restore-RecoverableItems', { Identity: ANNA });
   assert.deepEqual([at(ANNA).folder.messageCount, at(BERT).folder.messageCount], [2, 1]);
 });

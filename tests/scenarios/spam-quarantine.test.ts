@@ -39,11 +39,14 @@ async function start(t: TestContext) {
 }
 
 test('spam quarantine: its mailbox is full, forwards, is renamed and moved: a release has the original bytes', async (t) => {
-  const { run, send, list, releaseAll, messagesOf } = await start(t);
+  const { world, run, send, list, releaseAll, messagesOf } = await start(t);
   await run('Set-Mailbox', { Identity: HELD, MessageLimit: '1', ForwardingAddress: EVA });
   const subjects = ['mail-1', `mail-2\r\n\r\n${'a long line\r\n'.repeat(90_000)}`];
   for (const subject of subjects) await send('anna+tag@a.test', subject);
-  const ids = await list('Identity');
+  const ids = await list('Identity', OPERATOR, { ResultSize: 2 });
+  assert.doesNotMatch(world.cluster.progress.join('\n'), /^Not shown/m);
+  assert.equal((await list('Identity', OPERATOR, { ResultSize: 1 })).length, 1);
+  assert.match(world.cluster.progress.join('\n'), /^Not shown: .* cut at 1\. .*-ResultSize/m);
   await run('Set-Mailbox', { Identity: HELD, EmailAddresses: ['SMTP:kept@b.test'] });
   await run('Set-Mailbox', { Identity: 'kept@b.test', RemoveEmailAddress: [HELD] });
   await run('Move-Mailbox', { Identity: ['kept@b.test'], TargetDatabase: SECOND });

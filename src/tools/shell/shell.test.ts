@@ -35,6 +35,7 @@ test('shell: Get-Command and Get-Help: answered without a cluster', async () => 
     [
       'Connect-Mailbox',
       'Export-Mailbox',
+      'Get-CASMailbox',
       'Get-Mailbox',
       'Import-Mailbox',
       'Move-Mailbox',
@@ -42,6 +43,7 @@ test('shell: Get-Command and Get-Help: answered without a cluster', async () => 
       'Remove-Mailbox',
       'Restore-Mailbox',
       'Search-Mailbox',
+      'Set-CASMailbox',
       'Set-Mailbox',
     ],
   );
