@@ -8,7 +8,8 @@ import { runTool } from '../support/program.ts';
 test('types: every source file: is checked, and has no error', async () => {
   const checked = new Set<string>();
   for (const project of globSync(['tsconfig.json', 'src/**/tsconfig.json']).map(dirname)) {
-    await runTool('tsc', '-p', project);
+    // Each thread checks the shared types again, and other tests need the cores.
+    await runTool('tsc', '-p', project, '--singleThreaded');
     for (const file of (await runTool('tsc', '-p', project, '--listFilesOnly')).split('\n')) checked.add(file);
   }
   const sources = globSync('{src,scripts,bench}/**/*.{ts,tsx,mjs}', { exclude: ['**/*.test.ts'] });
