@@ -116,6 +116,7 @@ function ownParameters(command: Command): Row {
     ...(name === 'Set-CASMailbox' && { PopEnabled: false }),
     ...(name.includes('SenderFilter') && { Mailbox: ANNA }),
     ...(name === 'Set-SenderFilterConfig' && { Block: 'spam.test' }),
+    ...(name === 'New-TransportRule' && { Priority: 0 }),
     ...(name === 'Test-TransportRule' && { Sender: ANNA, Recipients: [BO] }),
     ...(name === 'Set-SieveScript' && { Script: 'keep;' }),
     ...(/^Remove-(AppPassword|Passkey)$/.test(name) && { All: true }),

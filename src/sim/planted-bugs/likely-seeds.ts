@@ -55,10 +55,11 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'expired base takes its chunks along': 16,
   'refused batch counts as archived': 2,
   'batch dated by the wall clock alone': 3,
-  'bases expire by their dates': 4,
+  'bases expire by their dates': 9,
   'archive compared by LSN alone': 5,
   'failed sync tried again': 5,
   'lease from receipt': 3,
   'does not step down': 3,
   'heartbeats decide': 4,
+  'seed not synced': 5,
 };
