@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { gatherServiceFacts } from '../../src/admin/cluster/service-state.ts';
 import { contextFor } from '../../src/admin/confinement/confinement.ts';
 import { organisationChecks, spreadOrganisation } from '../../src/admin/organisation.ts';
-import { changePolicy, readPolicy } from '../../src/admin/policy/stored-policy.ts';
+import { changePolicy, readPolicy } from '../../src/admin/policy-storage/stored-policy.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
 import { HIGHEST_LEVEL, neededLevel } from '../../src/base/format-levels.ts';

@@ -39,7 +39,7 @@ import {
 } from '../hosting/domain-view.ts';
 import { trackingMethods } from '../mailflow/tracking-methods.ts';
 import { findStorageGroup } from '../objects.ts';
-import { publishPolicy } from '../policy/stored-policy.ts';
+import { publishPolicy } from '../policy-storage/stored-policy.ts';
 import { openSessionsMethod } from '../recipients/access/session-methods.ts';
 import { lastLoginsMethod } from '../recipients/login-methods.ts';
 import { connectRemoved } from '../recipients/removed-mailboxes.ts';

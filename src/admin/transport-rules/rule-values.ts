@@ -8,7 +8,7 @@ import { actionNamesOf } from '../../mail/transport-rules/outcome.ts';
 import { ruleIdentity, type TransportRule } from '../../mail/transport-rules/rule.ts';
 import type { Column, Row, Value } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { readPolicy } from '../policy/stored-policy.ts';
+import { readPolicy } from '../policy-storage/stored-policy.ts';
 import { parseSize, printSize } from '../quantities.ts';
 import { limitsSenders, noGroup } from '../recipients/groups.ts';
 import { noMailbox } from '../recipients/mailboxes.ts';

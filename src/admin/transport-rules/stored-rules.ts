@@ -10,7 +10,7 @@ import { ruleIdentity, type TransportRule, transportRules } from '../../mail/tra
 import type { AdminContext } from '../context.ts';
 import { askOrganisation } from '../organisation.ts';
 import type { Permission } from '../permissions.ts';
-import { changePolicy, readPolicy } from '../policy/stored-policy.ts';
+import { changePolicy, readPolicy } from '../policy-storage/stored-policy.ts';
 import { name } from '../schemas.ts';
 
 type Rules = readonly TransportRule[];

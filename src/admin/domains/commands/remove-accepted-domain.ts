@@ -8,7 +8,7 @@ import type { AdminContext } from '../../context.ts';
 import { changeKey, listKeys } from '../../mailflow/dkim-keys.ts';
 import { setDomainType } from '../../mailflow/relay-domains.ts';
 import { storageGroupsOf } from '../../objects.ts';
-import { removeDomainPolicy } from '../../policy/stored-policy.ts';
+import { removeDomainPolicy } from '../../policy-storage/stored-policy.ts';
 import { groupsIn } from '../../recipients/groups.ts';
 import { addressesOf, mailboxNamesIn } from '../../recipients/mailboxes.ts';
 import {

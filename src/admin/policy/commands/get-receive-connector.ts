@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { receiveConnectorsPart } from '../../../mail/policy/receive-connectors.ts';
 import { declareCommand } from '../../command.ts';
+import { readPolicy } from '../../policy-storage/stored-policy.ts';
 import { connectorAmong, receiveConnectorName } from '../receive-connectors.ts';
-import { readPolicy } from '../stored-policy.ts';
 
 export const getReceiveConnector = declareCommand({
   name: 'Get-ReceiveConnector',

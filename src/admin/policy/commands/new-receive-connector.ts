@@ -4,8 +4,8 @@ import { Problem } from '../../../base/problem.ts';
 import { receiveConnectorsPart } from '../../../mail/policy/receive-connectors.ts';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
+import { changePolicy } from '../../policy-storage/stored-policy.ts';
 import { checkedRanges, isNamed, receiveConnectorName, remoteRanges } from '../receive-connectors.ts';
-import { changePolicy } from '../stored-policy.ts';
 
 export const newReceiveConnector = declareCommand({
   name: 'New-ReceiveConnector',

@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { receiveConnectorsPart } from '../../../mail/policy/receive-connectors.ts';
 import { declareCommand } from '../../command.ts';
+import { changePolicy } from '../../policy-storage/stored-policy.ts';
 import { connectorAmong, receiveConnectorName } from '../receive-connectors.ts';
-import { changePolicy } from '../stored-policy.ts';
 
 export const removeReceiveConnector = declareCommand({
   name: 'Remove-ReceiveConnector',

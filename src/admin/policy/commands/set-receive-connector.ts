@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { receiveConnectorsPart } from '../../../mail/policy/receive-connectors.ts';
 import { declareCommand } from '../../command.ts';
+import { changePolicy } from '../../policy-storage/stored-policy.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
 import { checkedRanges, connectorAmong, receiveConnectorName, remoteRanges } from '../receive-connectors.ts';
-import { changePolicy } from '../stored-policy.ts';
 
 export const setReceiveConnector = declareCommand({
   name: 'Set-ReceiveConnector',

@@ -1,7 +1,7 @@
 /** Get-ContentFilterConfig: the settings of the spam quarantine. */
 import { contentFilterPart } from '../../../mail/policy/content-filter.ts';
 import { declareCommand } from '../../command.ts';
-import { readPolicy } from '../../policy/stored-policy.ts';
+import { readPolicy } from '../../policy-storage/stored-policy.ts';
 import { currentRecipients } from '../../recipients/references.ts';
 
 export const getContentFilterConfig = declareCommand({

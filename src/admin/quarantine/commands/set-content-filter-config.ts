@@ -9,7 +9,7 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { customersOf } from '../../hosting/domain-owners.ts';
 import { quarantineMailboxes } from '../../hosting/quarantine-mailboxes.ts';
-import { changePolicy } from '../../policy/stored-policy.ts';
+import { changePolicy } from '../../policy-storage/stored-policy.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';
 import { name } from '../../schemas.ts';
 import { nothingGiven } from '../../setting-parameters.ts';

@@ -10,7 +10,7 @@ import type { Column, Row } from '../../command.ts';
 import type { AdminContext, CopyReport } from '../../context.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../../objects.ts';
-import { readPolicy } from '../../policy/stored-policy.ts';
+import { readPolicy } from '../../policy-storage/stored-policy.ts';
 
 type Erasure = ResponseOf<typeof retentionMethods.erasures>[number] & { readonly group: StorageGroup };
 
