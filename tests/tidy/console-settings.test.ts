@@ -1,10 +1,12 @@
 /** What the console knows about commands, checked against the registry, which the console itself may not import. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseArguments } from '../../src/admin/arguments.ts';
 import { parametersOf, parametersSchema } from '../../src/admin/parameters.ts';
 import { executeLocally, registry } from '../../src/admin/registry.ts';
 import { keyFileText } from '../../src/replication/archive/archive-key.ts';
 import * as browserKey from '../../src/web/console/archive-key.ts';
+import { commandLine } from '../../src/web/console/command-line.ts';
 import { searchCommands } from '../../src/web/console/command-search.ts';
 import { changesBetween, settingsIn, settingsSources } from '../../src/web/console/settings.ts';
 import type { Task } from '../../src/web/console/task.ts';
@@ -93,6 +95,7 @@ test('console: search among the commands: finds them by the words of the job, th
     ['Reset', 'Set-Mailbox'],
     ['spam', 'Set-TransportConfig'],
     ['block', 'Set-SenderFilterConfig'],
+    ['phishing', 'Search-Mailbox'],
     ['printer', 'New-ReceiveConnector'],
     ['user', 'Get-Mailbox'],
     [' new  user ', 'New-Mailbox'],
@@ -100,4 +103,14 @@ test('console: search among the commands: finds them by the words of the job, th
     assert.ok(found(text).slice(0, 5).includes(wanted), `${text}: ${found(text).join(', ')}`);
   assert.deepEqual(found('(.*'), []);
   assert.equal(found('').length, commands.length);
+});
+
+test('console: the command line: booleans and switches: the shell reads both values', () => {
+  const command = registry.find('Set-Mailbox');
+  for (const value of [true, false]) {
+    const given = { Identity: 'anna', AccountDisabled: value, LitigationHoldEnabled: value, RemovePassword: value };
+    const line = commandLine(command.name, given, parametersSchema(command).properties);
+    assert.deepEqual(parseArguments(command, line.split(' ').slice(2)).parameters, given);
+    assert.equal(line.endsWith(' -RemovePassword'), value);
+  }
 });

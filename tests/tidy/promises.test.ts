@@ -22,6 +22,7 @@ const DUMPSTERS = 'src/transport/queue/dumpster-story.test.ts';
 const HOST_CHECKS = 'src/admin/monitoring/commands/host-conditions.test.ts';
 const FORCE = 'src/admin/cluster/commands/decisions.test.ts';
 const RULES = 'src/store/rules/rules.test.ts';
+const POLICY = 'tests/scenarios/mail-policy.test.ts';
 const ARCHIVE = 'tests/scenarios/archive.test.ts';
 const ARCHIVE_FORK = 'tests/scenarios/archive-fork.test.ts';
 const ARCHIVE_CLOCKS = 'src/transfer/restore/archive-clocks.test.ts';
@@ -270,6 +271,13 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['A restore from a snapshot', REAL_ETCD, 'it is restored to a time when a copy that has fallen behind'],
   ['Any other rollback', ETCD, 'etcd: it forgets a takeover'],
   ['Either stops all hosts', ETCD, 'etcd: it forgets a takeover'],
+  ['A hub that lacks the current sender lists', POLICY, 'mail policy: out of reach:'],
+  [
+    'After a lossy failover, restore, revert',
+    'src/service/organisation/organisation-sync.test.ts',
+    'organisation: logs end within a change of the policy',
+  ],
+  ['Test-ReplicationHealth names those that it waits for', POLICY, 'only an offline storage group can have it:'],
 ];
 
 function read(path: string): string {

@@ -1,5 +1,5 @@
 /**
- * Keeps the organisation's settings (connectors, keys, directory, mail policy) equal in all storage groups. They contain
+ * Keeps the organisation's settings (connectors, keys, directory, mail policy) equal in all storage groups. They hold
  * secrets and the register may be on a witness's share, so they are changed in the log of one storage group, the home,
  * and the register only names the current version. Every other storage group caches them in its own log: its copy
  * passes them to the hubs with the mail, its backups contain them, and it works while all others are offline.

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { parseArguments } from '../../admin/arguments.ts';
-import { parametersSchema } from '../../admin/parameters.ts';
-import { registry } from '../../admin/registry.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { overviewOf } from '../../admin/testing/overview-of.ts';
 import { size } from '../parts/sizes.ts';
@@ -42,16 +39,6 @@ test('console: the command line: a shell reads it as it was typed in the form', 
     'holdfast Set-Mailbox -Identity a@b.test -Password … -Force -EmailAddresses x@b.test,y@b.test',
   );
   assert.equal(commandLine('Set-Archive', { SecretAccessKey: 'hush' }), 'holdfast Set-Archive -SecretAccessKey …');
-});
-
-test('console: the command line: booleans and switches: the shell reads both values', () => {
-  const command = registry.find('Set-Mailbox');
-  for (const value of [true, false]) {
-    const given = { Identity: 'anna', AccountDisabled: value, LitigationHoldEnabled: value, RemovePassword: value };
-    const line = commandLine(command.name, given, parametersSchema(command).properties);
-    assert.deepEqual(parseArguments(command, line.split(' ').slice(2)).parameters, given);
-    assert.equal(line.endsWith(' -RemovePassword'), value);
-  }
 });
 
 test('console: a takeover: told as it goes', async () => {
