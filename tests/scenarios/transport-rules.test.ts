@@ -274,7 +274,7 @@ test('transport rules: malware: its journal copy is quarantined too, and can be 
   const { run, rule, send, subjects } = await start(t);
   await run('Set-ContentFilterConfig', { QuarantineMailbox: LOG });
   await rule('Journal', { BlindCopyTo: [BO] });
-  const { accept } = Acceptance.prototype;
+  const accept = Reflect.get(Acceptance.prototype, 'accept');
   const quarantine = { type: 'Malware', reason: 'Eicar' } as const;
   t.mock.method(Acceptance.prototype, 'accept', function (this: Acceptance, message: Parameters<typeof accept>[0]) {
     return accept.call(this, { ...message, recipients: message.recipients.map((each) => ({ ...each, quarantine })) });
@@ -290,7 +290,7 @@ test('transport rules: too much work for a hub: the rule or the message is refus
   const many = async (name: string, count: number, parametersOf: (index: number) => object) => {
     for (let index = 0; index < count; index++) await rule(`${name}${index}`, parametersOf(index));
   };
-  const journals = (index: number) => ({ BlindCopyTo: [...'abcdefg'].map((each) => `${each}${index}@near.test`) });
+  const journals = (index: number) => ({ BlindCopyTo: 'abcdefg'.split('').map((each) => `${each}${index}@near.test`) });
   await assert.rejects(many('Copy', 3, journals), /Copy2: .* 20 journal addresses/);
   const patterns = () => ({ SubjectMatchesPatterns: Array(100).fill('a'.repeat(128)), ...REJECT });
   await assert.rejects(many('Long', 8, patterns), /Long7: .* characters in conditions/);

@@ -262,7 +262,11 @@ test('organisation: logs end within a change of the policy, or the register goes
       org.document = present(documents[published], 'It was kept');
       for (const [index, name] of NAMES.entries()) org.lose(name, lost[index] ?? 0);
       await org.calm();
-      assert.deepEqual([...new Set(org.digests)], [org.document.organisation?.policy], `${lost} of ${published}`);
+      assert.deepEqual(
+        [...new Set(org.digests)],
+        [org.document.organisation?.policy],
+        `${lost.join()} of ${published}`,
+      );
     }
   }
 });

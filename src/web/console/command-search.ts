@@ -27,7 +27,7 @@ const keywords: readonly (readonly [command: RegExp, words: string])[] = [
   [/^New-TransportRule$/, 'block'],
   [/^Set-DistributionGroup$/, 'restrict limit senders members only internal'],
   [/-(Mailbox|AD)Permission$/, 'shared delegate team'],
-  [/-QuarantineMessage$|-ContentFilterConfig$/, 'quarantine held phishing false positive'],
+  [/-QuarantineMessage$|-ContentFilterConfig$/, 'quarantine held false positive'],
   [/SendConnector$/, 'relay smarthost outbound outgoing'],
   [/MessageTrackingLog$/, 'trace delivery bounce'],
   [/^Search-Mailbox$/, 'phishing malware recall purge remove ediscovery'],
