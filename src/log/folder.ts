@@ -6,7 +6,7 @@
  * prepared names, or in files that follow `E00.log`. Each header identifies its predecessor.
  */
 import { isProblem, type Problem } from '../base/problem.ts';
-import { type Disk, joinName } from './disk.ts';
+import { type Disk, joinName, readFile } from './disk.ts';
 import {
   closedGeneration,
   closedName,
@@ -115,6 +115,11 @@ export async function settleNames(disk: Disk, folder: string, listed?: readonly 
   // Damage, which is told by the file's name.
   if (files.some(({ name, header }) => name === OPEN_NAME && header === undefined)) return false;
   const last = files.at(-1);
+  // Its header may be only in the page cache, and the new names depend on it. A failed fsync needs a rewrite.
+  if (last !== undefined && isPreparedName(last.name)) {
+    const path = joinName(folder, last.name);
+    await disk.writeSynced(path, 0, await readFile(disk, path));
+  }
   let hasRenamed = false;
   for (const { name, generation } of files.slice(0, -1)) {
     if (closedGeneration(name) !== undefined || generation === undefined) continue;

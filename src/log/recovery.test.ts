@@ -6,6 +6,8 @@ import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { SAMPLE_STEP, sampled } from '../base/testing/sample.ts';
 import { LogDamaged } from './damage.ts';
+import { listLogFiles } from './folder.ts';
+import { isPreparedName } from './log-file.ts';
 import { encodeRecord, saltOf } from './record.ts';
 import { assertRecovers, prefixLength, RECORDS, standardLoad } from './testing/crash-story.ts';
 import { FOLDER, KIND, openWorld, payloadOf, writtenWorld } from './testing/log-story.ts';
@@ -38,6 +40,25 @@ test('recovery: the machine stops at every step of a load, anything unsynced may
     }
   }
   assert.ok(states > sampled(1000), `${states} states`);
+});
+
+test('recovery: the process dies in a new file, and the power fails during its restart: the log opens', async () => {
+  let states = 0;
+  for (let stop = 0; stop < 100; stop++) {
+    const disk = new MemoryDisk();
+    disk.stopBefore(stop);
+    const promised = { lsn: 0, count: 0 };
+    await Promise.race([standardLoad(disk, promised), disk.stopped]);
+    const last = (await listLogFiles(disk.forNewProcess(), FOLDER)).at(-1);
+    if (disk.unsynced === 0 || !isPreparedName(last?.name ?? '')) continue;
+    for (let second = 0; second < 40; second++, states++) {
+      const restarted = disk.forNewProcess();
+      restarted.stopBefore(second);
+      await Promise.race([openWorld(restarted), restarted.stopped]);
+      await assertRecovers(restarted.afterCrash(new SeededRandom(1), 'none'), promised, `stops ${stop}, ${second}`);
+    }
+  }
+  assert.ok(states > 0);
 });
 
 test('recovery: an in-sync passive copy stops at every step: all it acknowledged is there, a torn batch is no damage', async () => {
