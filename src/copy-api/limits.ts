@@ -173,7 +173,7 @@ export const searchLimits = {
   pageMatches: 250,
   pageMs: 500,
   rowsPerRead: 128,
-  /** Of a subject or sender in a result. */
+  /** The maximum length of a subject or sender in a result. */
   shownCharacters: 200,
   /** Up to this size, a message is read on the serving thread, and a folder without the content index. */
   smallBytes: 64 * KIB,

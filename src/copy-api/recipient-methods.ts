@@ -195,7 +195,7 @@ export const recipientMethods = {
   setSenders: defineMethod('set-senders', { ...since6, request: v.strictObject({ address, senders: guids }) }),
 
   groups: defineMethod('groups', { ...since6, response: v.array(group) }),
-  /** Who may send to a group. An omitted setting is unchanged, and null removes one. */
+  /** A group's sender restrictions. An omitted setting is unchanged, and null removes one. */
   limitSenders: defineMethod('limit-senders', {
     ...since8,
     request: v.strictObject({

@@ -61,11 +61,11 @@ export interface InternalSettings {
   readonly domainIds: Readonly<Record<string, string>>;
   /** A domain administrator has locked the account. Any other lock is the operator's. */
   readonly isLockedByCustomer: true;
-  /** Of a group: who may send to it. The lists hold references (mail/transit/recipient-reference.ts). */
+  /** A group's sender restrictions. The lists hold references (mail/transit/recipient-reference.ts). */
   readonly requiresLogin: true;
   readonly acceptedSenders: readonly string[];
   readonly acceptedGroups: readonly string[];
-  /** Of the spam quarantine's mailbox: how long it keeps a message. */
+  /** How long the spam quarantine's mailbox keeps a message. */
   readonly quarantineAgeLimitMs: number;
   /** The user's block list and allow list (mail/policy/sender-lists.ts). */
   readonly senderLists: { readonly blocked: readonly string[]; readonly allowed: readonly string[] };

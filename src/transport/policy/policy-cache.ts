@@ -19,7 +19,7 @@ import { MailPolicy, noPolicy } from './mail-policy.ts';
 /** From the register. Empty if the cluster has no policy. */
 export interface PublishedPolicy {
   readonly digest?: string;
-  /** Of the organisation's settings. */
+  /** The version of the organisation's settings. */
   readonly version?: number;
   readonly domainIds?: DomainIds;
 }

@@ -72,7 +72,7 @@ function contentOf({ bytes, coming }: Delivery): Pieces {
   return coming ?? piecesOf(bytes);
 }
 
-/** Of a large message, only the header and a little more come into memory. */
+/** Reads only a large message's header, and a little more, into memory. */
 async function withContent(delivery: Delivery, content: Pieces, yieldTurn: YieldTurn): Promise<Delivery> {
   const isLarge = content.sizeBytes >= deliveryClientLimits.largeMessageBytes;
   const whole = isLarge ? undefined : await content.read(0, content.sizeBytes);

@@ -10,7 +10,7 @@ const WAL_HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
 
 export interface WipeRequest {
-  /** Of the database file. It stays open: closing any descriptor of a file drops the process's POSIX locks on it. */
+  /** The database file's descriptor. It stays open, because closing any would drop the process's POSIX locks. */
   readonly descriptor: number;
   readonly walPath: string;
   /** The pages before it are wiped. */
