@@ -1,0 +1,83 @@
+/**
+ * A mailbox as JMAP sees it (RFC 8621): emails, threads, counts, states and changes, limited to the folders that one
+ * user may read. Messages with one EMAILID are one email, and messages with \Deleted are left out. Email and thread
+ * ids are those of IMAP ("M…", "T…"). Folder ids are the store's numbers.
+ */
+import type { Steps } from '../../base/async/turns.ts';
+import type { MessageRow } from '../mail-store.ts';
+
+export interface EmailMessage extends MessageRow {
+  readonly folderId: number;
+}
+
+export interface Email {
+  readonly id: string;
+  readonly threadId: string;
+  /** The internal date of the message that was indexed first, rounded down to a second. */
+  readonly receivedMs: number;
+  readonly sizeBytes: number;
+  readonly bodyId: number;
+  readonly folderIds: readonly number[];
+  /** The union over its messages, in lower case, with $seen, $flagged, $answered and $draft for the system flags. */
+  readonly keywords: readonly string[];
+  /** At least one. A folder may hold several. */
+  readonly messages: readonly EmailMessage[];
+}
+
+export interface FolderCounts {
+  readonly totalEmails: number;
+  readonly unreadEmails: number;
+  readonly totalThreads: number;
+  readonly unreadThreads: number;
+}
+
+export type StateType = 'Email' | 'Thread' | 'EmailDelivery';
+
+/** A JMAP Mailbox as one user sees it. */
+export interface OutlineEntry {
+  readonly id: string;
+  /** Undefined for a parent that exists only as part of its children's names. */
+  readonly folderId: number | undefined;
+  /** Every property except the four counts, as a JSON value. */
+  readonly properties: unknown;
+}
+
+export interface Changes {
+  readonly newState: string;
+  readonly hasMoreChanges: boolean;
+  readonly created: readonly string[];
+  readonly updated: readonly string[];
+  readonly destroyed: readonly string[];
+}
+
+export interface MailboxChanges extends Changes {
+  readonly hasOnlyCounts: boolean;
+}
+
+export interface Emails {
+  /** Indexes all changes made so far. Call it after a write and after yielding. It is cheap if nothing has changed. */
+  refresh(): Promise<void>;
+  state(type: StateType): string;
+  /** Accepts any text as the id. */
+  email(id: string): Email | undefined;
+  /** The ids of a thread's emails, oldest first. Empty if there is no such thread. */
+  thread(id: string): readonly string[];
+  /** Zeros for a folder that the user may not read. */
+  counts(folderId: number): Promise<FolderCounts>;
+  /** Undefined if the changes cannot be calculated from that state. */
+  changes(type: 'Email' | 'Thread', sinceState: string, maxChanges: number): Promise<Changes | undefined>;
+  /** `outline` lists all Mailboxes that the user sees. */
+  mailboxState(outline: readonly OutlineEntry[]): Promise<string>;
+  mailboxChanges(
+    outline: readonly OutlineEntry[],
+    sinceState: string,
+    maxChanges: number,
+  ): Promise<MailboxChanges | undefined>;
+}
+
+/** The caller's share of the thread. */
+export interface Pacer {
+  isOver(): boolean;
+  step(): Promise<void>;
+  through<T>(steps: Steps<T>): Promise<T>;
+}
