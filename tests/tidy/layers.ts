@@ -147,6 +147,7 @@ const pureLayers = new Set([
   'cluster',
   'replication',
   'assembly',
+  'jmap',
 ]);
 
 /** The parts of the front ends that touch sockets; the rest of them runs in both worlds. */

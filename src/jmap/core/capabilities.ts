@@ -1,0 +1,29 @@
+/** The capabilities that the session resource announces (RFC 8620 2, RFC 8621 1.3). */
+import type { JsonObject } from './json.ts';
+import { coreLimits } from './limits.ts';
+import { type AccountContext, CORE, MAIL, SUBMISSION, VACATION } from './method.ts';
+
+export const serverCapabilities: JsonObject = {
+  [CORE]: { ...coreLimits, collationAlgorithms: ['i;ascii-casemap', 'i;unicode-casemap'] },
+  [MAIL]: {},
+  [SUBMISSION]: {},
+  [VACATION]: {},
+};
+
+export const mailCapability = {
+  maxMailboxesPerEmail: null,
+  maxSizeAttachmentsPerEmail: coreLimits.maxSizeUpload,
+
+  maxMailboxDepth: null,
+  maxSizeMailboxName: 255,
+
+  emailQuerySortOptions: ['receivedAt'],
+};
+
+export const submissionCapability = { maxDelayedSend: 0, submissionExtensions: {} };
+
+/** A method of any other capability fails with `accountNotSupportedByMethod`. */
+export function accountCapabilities(role: AccountContext['role']): JsonObject {
+  const mail = { [CORE]: {}, [MAIL]: { ...mailCapability, mayCreateTopLevelMailbox: role !== 'grantee' } };
+  return role === 'grantee' ? mail : { ...mail, [SUBMISSION]: submissionCapability, [VACATION]: {} };
+}

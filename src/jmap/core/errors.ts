@@ -1,0 +1,61 @@
+/** The errors of a method call (RFC 8620 3.6.2) and of one record in a /set (5.3). */
+import { isProblem } from '../../base/problem.ts';
+import { type JsonObject, ownValue } from './json.ts';
+
+class JmapError extends Error {
+  readonly type: string;
+  readonly #details: JsonObject;
+
+  /** The client sees `description`. `details` are further members, such as `existingId`. */
+  constructor(type: string, description: string, details: JsonObject = {}) {
+    super(description);
+    this.type = type;
+    this.#details = details;
+  }
+
+  toJSON(): JsonObject {
+    return { type: this.type, description: this.message, ...this.#details };
+  }
+}
+
+/** Fails the whole call, which must not have changed anything. */
+export class MethodError extends JmapError {
+  override name = 'MethodError';
+}
+
+/** Fails the change of one record. */
+export class SetError extends JmapError {
+  override name = 'SetError';
+}
+
+export function invalidArguments(description: string): MethodError {
+  return new MethodError('invalidArguments', description);
+}
+
+export function invalidProperties(properties: readonly string[], description?: string): SetError {
+  const text = description ?? 'Cannot save the record: the listed properties are invalid.';
+  return new SetError('invalidProperties', text, { properties });
+}
+
+export function notFound(): SetError {
+  return new SetError('notFound', 'Cannot change the record: it does not exist.');
+}
+
+const setErrorTypes: Readonly<Record<string, string>> = {
+  NotPermitted: 'forbidden',
+  MailboxFull: 'overQuota',
+  FolderFull: 'overQuota',
+  TooManyFolders: 'overQuota',
+  MessageTooLarge: 'tooLarge',
+  FolderNotFound: 'notFound',
+  MessageNotFound: 'notFound',
+};
+
+/** Also translates the store's refusals. Any other error is thrown again. */
+export function toSetError(error: unknown): SetError {
+  if (error instanceof SetError) return error;
+  if (!isProblem(error)) throw error;
+  const type = ownValue(setErrorTypes, error.code);
+  if (type === undefined) throw error;
+  return new SetError(type, error.message);
+}
