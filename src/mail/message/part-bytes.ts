@@ -1,0 +1,50 @@
+/** The content of a message's parts without their transfer encoding, for messages of any size. */
+import type { YieldTurn } from '../../base/async/turns.ts';
+import { type Pieces, partOf } from '../../base/pieces.ts';
+import { KIB } from '../../base/units.ts';
+import { leavesOf } from './body-parts.ts';
+import { decodedPart } from './decoded-part.ts';
+import { type MessageStructure, type Part, parseMessageInTurns } from './mime.ts';
+
+/** A longer part in regular base64 is measured by its two ends. */
+const MAX_SCANNED_BYTES = 128 * KIB;
+const SAMPLE_BYTES = KIB;
+
+/**
+ * `path` has the number of a leaf, from 1, for the message and for each attached message on the way. The call reads the
+ * whole part once, so keep the result for further ranges. Undefined if there is no such part.
+ */
+export async function partBytes(
+  message: Pieces,
+  path: readonly number[],
+  yieldTurn: YieldTurn,
+  structure?: MessageStructure,
+): Promise<Pieces | undefined> {
+  let bytes = message;
+  for (const [depth, number] of path.entries()) {
+    const { root } = (depth === 0 && structure) || (await parseMessageInTurns(bytes, yieldTurn));
+    const part = leavesOf(root)[number - 1];
+    if (part === undefined) return undefined;
+    bytes = await decodedPart(partOf(bytes, part.bodyStart, part.bodyEnd), part.encoding, yieldTurn);
+  }
+  return bytes;
+}
+
+/** The size of a part's decoded content. Listing a message's attachments must not cost reading them. */
+export async function decodedSize(message: Pieces, part: Part, yieldTurn: YieldTurn): Promise<number> {
+  const encoded = partOf(message, part.bodyStart, part.bodyEnd);
+  const isLongBase64 = part.encoding === 'base64' && part.sizeBytes > MAX_SCANNED_BYTES;
+  const computed = isLongBase64 ? await regularBase64Size(encoded, part.lines) : undefined;
+  return computed ?? (await decodedPart(encoded, part.encoding, yieldTurn)).sizeBytes;
+}
+
+/** Undefined unless the size and the number of lines show that the lines before the tail are like the first one. */
+async function regularBase64Size({ sizeBytes, read }: Pieces, lines: number): Promise<number | undefined> {
+  const firstLine = /^(?:[A-Za-z0-9+/]{4})+\r\n/.exec((await read(0, SAMPLE_BYTES)).toString('latin1'))?.[0];
+  if (firstLine === undefined) return undefined;
+  const fullLines = Math.floor((sizeBytes - SAMPLE_BYTES) / firstLine.length);
+  const tail = (await read(fullLines * firstLine.length - 1, 3 * SAMPLE_BYTES)).toString('latin1');
+  if (!/^\n[A-Za-z0-9+/\r\n]+(?:=[=\r\n]*)?$/.test(tail)) return undefined;
+  if (fullLines + tail.slice(1).split('\n').length - 1 !== lines) return undefined;
+  return (fullLines * (firstLine.length - 2) * 3) / 4 + Buffer.from(tail, 'base64').length;
+}
