@@ -123,10 +123,7 @@ const { outputFiles } = await build({
 const forBrowsers = await build({
   ...compilerOptions,
   absWorkingDir: root,
-  entryPoints: ['console', 'self-service'].flatMap((name) => [
-    `src/web/${name}/${name}.tsx`,
-    `src/web/${name}/${name}.css`,
-  ]),
+  entryPoints: ['console', 'webmail'].flatMap((name) => [`src/web/${name}/${name}.tsx`, `src/web/${name}/${name}.css`]),
   entryNames: '[name]',
   outdir: target,
   bundle: true,

@@ -30,7 +30,7 @@ function hasOwnTimer(text: string): boolean {
 
 test('tidy: timers: periodic work has no timer of its own', () => {
   const isShipped = (path: string) =>
-    !isTestFile(path) && !/\/testing\/|^src\/(sim|web\/(parts|console|self-service))\//.test(path);
+    !isTestFile(path) && !/\/testing\/|^src\/(sim|web\/(parts|console|self-service|webmail))\//.test(path);
   const found = readSources('src').filter(({ path, text }) => isShipped(path) && hasOwnTimer(text));
   const advice = 'Use base/async/ticks.ts. EXEMPT must list exactly the files that do not, each with its reason';
   assert.deepEqual(found.map(({ path }) => path).sort(), Object.keys(EXEMPT).sort(), advice);

@@ -1,8 +1,8 @@
 /**
- * The self-service page's entry point: the login, and the views behind it. When a session ends, the view is hidden and
+ * The login of the users' page, and the frame of the settings behind it. When a session ends, the view is hidden and
  * not removed, so that a half-written note survives the next login of the same person.
  */
-import { type FunctionComponent, render } from 'preact';
+import type { ComponentChildren, FunctionComponent } from 'preact';
 import { Icon, Logo } from '../parts/icon.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
 import { Menu, type MenuSections, useAddress } from '../parts/menu.tsx';
@@ -49,7 +49,7 @@ const menu: MenuSections = {
   ],
 };
 
-function SelfService() {
+export function SignedIn({ children }: { children: (mailbox: Mailbox, isCurrent: boolean) => ComponentChildren }) {
   const isLoggedIn = useSession() !== '';
   const { answer: mailbox, fault, isCurrent } = useAnswer('mailbox');
   return (
@@ -59,14 +59,14 @@ function SelfService() {
       {mailbox !== undefined && (
         // The key discards what one person has seen and typed when another logs in, even at the same address.
         <div key={mailbox.guid} hidden={!isCurrent}>
-          <Shell mailbox={mailbox} />
+          {children(mailbox, isCurrent)}
         </div>
       )}
     </>
   );
 }
 
-function Shell({ mailbox }: { mailbox: Mailbox }) {
+export function Settings({ mailbox }: { mailbox: Mailbox }) {
   const { address, count } = useAddress();
   const name = views.has(address.slice(1)) ? address.slice(1) : 'overview';
   const View = views.get(name) ?? OverviewView;
@@ -90,6 +90,3 @@ function Shell({ mailbox }: { mailbox: Mailbox }) {
     </div>
   );
 }
-
-const place = document.getElementById('self-service');
-if (place !== null) render(<SelfService />, place);

@@ -63,7 +63,7 @@ export function addPageFiles(app: FastifyInstance, { name }: Page, { script, sty
 }
 
 export const selfServicePage: Page = {
-  name: 'self-service',
+  name: 'webmail',
   title: 'My mailbox',
   withoutScript: 'This page needs JavaScript.',
 };

@@ -1,0 +1,66 @@
+/** Uploads and downloads (RFC 8620, section 6). */
+import { session } from './jmap.ts';
+import {
+  chunksOf,
+  fetchOk,
+  httpError,
+  localUrl,
+  type RequestHeaders,
+  withIdleTimeout,
+  withRetries,
+} from './transport.ts';
+
+export interface Uploaded {
+  readonly blobId: string;
+  readonly type: string;
+  readonly size: number;
+}
+
+interface UploadOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** From 0 to 1. It starts again with a retry. */
+  readonly onProgress?: (fraction: number) => void;
+}
+
+const BINARY = 'application/octet-stream';
+
+export function upload(accountId: string, content: Blob, options: UploadOptions = {}): Promise<Uploaded> {
+  const attempt = (headers: RequestHeaders) =>
+    withIdleTimeout(options, (signal, onProgress) => {
+      const { promise, resolve, reject } = Promise.withResolvers<Uploaded>();
+      // `fetch` does not report the progress of an upload.
+      const http = new XMLHttpRequest();
+      http.open('POST', localUrl(session().uploadUrl, { accountId }));
+      http.responseType = 'json';
+      for (const [name, value] of Object.entries(headers)) http.setRequestHeader(name, value);
+      http.setRequestHeader('content-type', content.type || BINARY);
+      http.upload.onprogress = ({ loaded, total }) => {
+        onProgress();
+        options.onProgress?.(loaded / Math.max(1, total));
+      };
+      http.onloadend = () => {
+        if (http.status === 0) reject(signal.reason ?? new Error('The upload was interrupted.'));
+        else if (http.status < 300) resolve(http.response as Uploaded);
+        else reject(httpError(http.status, http.response));
+      };
+      signal.addEventListener('abort', () => http.abort());
+      http.send(content);
+      return promise;
+    });
+  return withRetries(attempt, { ...options, mayBeSlow: true });
+}
+
+/** The result is always application/octet-stream, so that an object URL of it cannot run in the page's origin. */
+export function download(accountId: string, blobId: string, options: { signal?: AbortSignal } = {}): Promise<Blob> {
+  const url = localUrl(session().downloadUrl, { accountId, blobId, name: 'download', type: BINARY });
+  const attempt = (headers: RequestHeaders) =>
+    withIdleTimeout(options, async (signal, onProgress) => {
+      const chunks: BlobPart[] = [];
+      for await (const chunk of chunksOf(await fetchOk(url, { headers, signal }))) {
+        chunks.push(chunk);
+        onProgress();
+      }
+      return new Blob(chunks, { type: BINARY });
+    });
+  return withRetries(attempt, { ...options, mayBeSlow: true });
+}

@@ -1,0 +1,73 @@
+/** The JMAP session resource and API requests (RFC 8620, sections 2 and 3). */
+import { limits } from '../limits.ts';
+import { Observable, Value } from './observable.ts';
+import { JmapError, Responses } from './responses.ts';
+import { fetchOk, localUrl, type RetryOptions, withIdleTimeout, withRetries } from './transport.ts';
+import type { Invocation, Session, SetError } from './types.ts';
+
+export const CORE = 'urn:ietf:params:jmap:core';
+export const MAIL = 'urn:ietf:params:jmap:mail';
+export const SUBMISSION = 'urn:ietf:params:jmap:submission';
+
+/** Undefined until it is loaded, and null if JMAP is off. */
+export const currentSession = new Value<Session | null | undefined>(undefined);
+/** Notifies after each of this page's writes, so that views need not wait for the push. */
+export const writes = new Observable();
+const running = new Value(0);
+
+/** For the mail views, which are rendered only with a session. */
+export function session(): Session {
+  if (!currentSession.value) throw new JmapError({ type: 'accountNotFound' });
+  return currentSession.value;
+}
+
+export function ownAccountId(): string {
+  return session().primaryAccounts[MAIL] ?? '';
+}
+
+function fetchJson<T>(url: string, init: RequestInit, options: RetryOptions = {}): Promise<T> {
+  return withIdleTimeout(options, async (signal) => (await fetchOk(url, { ...init, signal })).json() as Promise<T>);
+}
+
+export async function loadSession(): Promise<void> {
+  try {
+    currentSession.set(await withRetries((headers) => fetchJson<Session>('/.well-known/jmap', { headers })));
+  } catch (error) {
+    if (!(error instanceof JmapError && [403, 404].includes(error.status))) throw error;
+    // A page that already shows mail keeps doing so: it may hold an unsent message.
+    currentSession.set(currentSession.value ?? null);
+  }
+}
+
+export async function request(methodCalls: readonly Invocation[], options: RetryOptions = {}): Promise<Responses> {
+  const using = [CORE, MAIL, SUBMISSION].filter((capability) => capability in session().capabilities);
+  const body = JSON.stringify({ using, methodCalls });
+  const { methodResponses, sessionState } = await withRetries(async (headers) => {
+    const init = { method: 'POST', body, headers: { ...headers, 'content-type': 'application/json' } };
+    const response = await post(init, options);
+    const errors = response.methodResponses.filter(([name]) => name === 'error').map(([, error]) => error as SetError);
+    const unavailable = errors.find(({ type }) => type === 'serverUnavailable');
+    if (unavailable) throw new JmapError(unavailable);
+    return response;
+  }, options);
+  // If this fails, the next response triggers it again.
+  if (sessionState !== session().state) loadSession().catch(console.warn);
+  if (methodCalls.some(([name]) => /\/(set|import|copy)$/.test(name))) writes.notify();
+  return new Responses(methodResponses);
+}
+
+async function post(init: RequestInit, options: RetryOptions) {
+  while (running.value >= limits.concurrentRequests) await running.nextChange();
+  running.set(running.value + 1);
+  try {
+    const url = localUrl(session().apiUrl);
+    return await fetchJson<{ methodResponses: Invocation[]; sessionState: string }>(url, init, options);
+  } finally {
+    running.set(running.value - 1);
+  }
+}
+
+/** A request with one method call. */
+export async function call<T>(method: string, args: object, options?: RetryOptions): Promise<T> {
+  return (await request([[method, args, 'call']], options)).get<T>('call');
+}

@@ -1,0 +1,100 @@
+/** Sends authenticated HTTP requests, and retries them through a failover or a new login. */
+import { keepSession, keptSession } from '../../self-service/server.ts';
+import { limits } from '../limits.ts';
+import { Value } from './observable.ts';
+import { isTemporary, JmapError } from './responses.ts';
+
+/** True while the session is known to belong to the user who loaded the page. Requests wait until it is. */
+export const isSignedIn = new Value(false);
+/** The number of requests that are being retried or are slow. */
+export const delayedRequests = new Value(0);
+
+export type RequestHeaders = Readonly<Record<string, string>>;
+
+export interface RetryOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The default is a new key. Pass one to repeat the same request after this function has given up. */
+  readonly idempotencyKey?: string | undefined;
+  /** For transfers, which may take long on a healthy connection. */
+  readonly mayBeSlow?: boolean;
+}
+
+export function sleep(delayMs: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, delayMs));
+}
+
+/** Every attempt gets the same idempotency key, so a write takes effect once. */
+export async function withRetries<T>(attempt: (headers: RequestHeaders) => Promise<T>, options: RetryOptions = {}) {
+  const { signal, idempotencyKey = crypto.randomUUID(), mayBeSlow } = options;
+  const deadlineMs = Date.now() + limits.retryWindowMs;
+  let isDelayed = false;
+  const reportDelay = (): void => {
+    if (!isDelayed) delayedRequests.set(delayedRequests.value + 1);
+    isDelayed = true;
+  };
+  const timer = mayBeSlow ? undefined : setTimeout(reportDelay, limits.slowMs);
+  try {
+    for (let failures = 0; ; failures++) {
+      while (!isSignedIn.value || keptSession() === '') await isSignedIn.nextChange();
+      signal?.throwIfAborted();
+      const token = keptSession();
+      try {
+        return await attempt({ authorization: `Bearer ${token}`, 'idempotency-key': idempotencyKey });
+      } catch (error) {
+        const hasExpired = error instanceof JmapError && error.status === 401;
+        if (hasExpired && token === keptSession()) keepSession('');
+        if (signal?.aborted || !(hasExpired || (isTemporary(error) && Date.now() < deadlineMs))) throw error;
+      }
+      reportDelay();
+      await sleep(Math.min(limits.longestRetryMs, limits.firstRetryMs * 2 ** failures) * (0.5 + Math.random() / 2));
+    }
+  } finally {
+    clearTimeout(timer);
+    if (isDelayed) delayedRequests.set(delayedRequests.value - 1);
+  }
+}
+
+/** Fills in a URL template of the session. The origin is dropped, so that the token goes only to the page's own. */
+export function localUrl(template: string, values: Readonly<Record<string, string>> = {}): string {
+  const path = template.replace(/^(https?:\/\/[^/]*)?\/*/, '/');
+  return path.replace(/\{(\w+)\}/g, (_match, name: string) => encodeURIComponent(values[name] ?? ''));
+}
+
+/** `body` is a problem details object (RFC 7807), unless a proxy has responded. */
+export function httpError(status: number, body: unknown): JmapError {
+  const { type = '', detail = `HTTP ${status}`, limit } = (body ?? {}) as Record<string, string | undefined>;
+  // Other tabs count against these limits, so a later attempt can succeed.
+  const name = limit?.startsWith('maxConcurrent') ? 'serverUnavailable' : type.slice(type.lastIndexOf(':') + 1);
+  return new JmapError({ type: name, description: detail }, status);
+}
+
+export async function fetchOk(url: string, init: RequestInit): Promise<Response> {
+  const response = await fetch(url, init);
+  if (!response.ok) throw httpError(response.status, await response.json().catch(() => null));
+  return response;
+}
+
+/** Aborts `work` if it does not call `onProgress` for `idleMs`. A host that loses power closes no connection. */
+export async function withIdleTimeout<T>(
+  { signal, idleMs = limits.attemptMs }: { signal?: AbortSignal | undefined; idleMs?: number },
+  work: (signal: AbortSignal, onProgress: () => void) => Promise<T>,
+): Promise<T> {
+  const idle = new AbortController();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const onProgress = (): void => {
+    clearTimeout(timer);
+    timer = setTimeout(() => idle.abort(), idleMs);
+  };
+  onProgress();
+  try {
+    return await work(signal ? AbortSignal.any([signal, idle.signal]) : idle.signal, onProgress);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Safari cannot iterate over a stream. */
+export async function* chunksOf(response: Response): AsyncGenerator<Uint8Array<ArrayBuffer>> {
+  const reader = response.body!.getReader();
+  for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+}

@@ -1,0 +1,33 @@
+/** What the frame passes to the conversation view and to the composer. */
+import type { EmailAddress, EmailSummary } from './client/types.ts';
+
+/** `move` asks for the folder. `delete` moves to the trash, and from there deletes for good after a question. */
+export type MailAction = 'archive' | 'delete' | 'move' | 'junk' | 'notJunk' | 'read' | 'unread' | 'flag' | 'unflag';
+
+/** These show their result at once, offer undo, and report their own errors. */
+export interface MessageActions {
+  /** Whether the action would change something, and the folders' rights allow it. */
+  readonly can: (action: MailAction, emails: readonly EmailSummary[]) => boolean;
+  readonly run: (action: MailAction, emails: readonly EmailSummary[]) => void;
+  /** Undefined in a shared account: the block list applies only to the user's own mail. */
+  readonly blockSender: ((email: EmailSummary) => void) | undefined;
+}
+
+export interface ConversationProps {
+  readonly accountId: string;
+  /** Oldest first, never empty, and live. The frame marks them as read after the first render. */
+  readonly emails: readonly EmailSummary[];
+  /** The email that a search has found. */
+  readonly matchId: string | undefined;
+  readonly actions: MessageActions;
+}
+
+export type ComposeRequest =
+  | {
+      readonly mode: 'new';
+      readonly accountId?: string;
+      readonly to?: readonly EmailAddress[];
+      readonly subject?: string;
+      readonly body?: string;
+    }
+  | { readonly mode: 'reply' | 'replyAll' | 'forward' | 'draft'; readonly accountId: string; readonly emailId: string };

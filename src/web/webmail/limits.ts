@@ -1,0 +1,26 @@
+/** The webmail's bounds and delays. */
+
+export const limits = {
+  /** The front end itself waits for a failover, and responds sooner than this. */
+  attemptMs: 40_000,
+  /** A request that takes longer shows the "reconnecting" notice. */
+  slowMs: 5_000,
+  /** How long a request is retried. */
+  retryWindowMs: 120_000,
+  firstRetryMs: 250,
+  longestRetryMs: 4_000,
+  /** RFC 8620 suggests that servers allow at least four. */
+  concurrentRequests: 4,
+  pingSeconds: 30,
+  eventCharacters: 1_000_000,
+  /** Per account. */
+  cachedEmails: 10_000,
+  /** With more changes than this, reloading the visible rows is cheaper. */
+  changes: 250,
+  /** Ids in one /get or /set. RFC 8620 suggests that servers allow at least 500. */
+  batchIds: 250,
+  pageRows: 30,
+  searchCharacters: 500,
+  toasts: 3,
+  toastMs: 8_000,
+} as const;

@@ -1,0 +1,58 @@
+/** Short notices at the bottom of the page, optionally with an undo button. */
+import { t } from '../../parts/texts/common.ts';
+import { useObserved, Value } from '../client/observable.ts';
+import { errorText } from '../client/responses.ts';
+import { limits } from '../limits.ts';
+import { IconButton } from './controls.tsx';
+
+export interface Toast {
+  readonly text: string;
+  readonly undo?: (() => void) | undefined;
+  /** An error stays until it is closed. */
+  readonly isError?: boolean;
+  /** `Infinity` keeps it until it is closed. */
+  readonly durationMs?: number;
+}
+
+const toasts = new Value<readonly Toast[]>([]);
+
+function dismiss(toast: Toast): void {
+  toasts.set(toasts.value.filter((other) => other !== toast));
+}
+
+/** Returns the function that closes it. */
+export function showToast(toast: Toast): () => void {
+  const { durationMs = toast.isError ? Infinity : limits.toastMs } = toast;
+  toasts.set([...toasts.value, toast].slice(-limits.toasts));
+  if (durationMs !== Infinity) setTimeout(() => dismiss(toast), durationMs);
+  return () => dismiss(toast);
+}
+
+export function showError(error: unknown): void {
+  showToast({ text: errorText(error), isError: true });
+}
+
+/** The default is the latest toast that offers it. */
+export function undo(toast = toasts.value.findLast((each) => each.undo)): void {
+  if (toast === undefined) return;
+  dismiss(toast);
+  toast.undo?.();
+}
+
+export function Toasts() {
+  return (
+    <section class="snackbars" aria-label={t.notifications} aria-live="polite">
+      {useObserved(toasts).value.map((toast) => (
+        <div key={toast} class="snackbar" role={toast.isError ? 'alert' : 'status'}>
+          <p>{toast.text}</p>
+          {toast.undo && (
+            <button type="button" onClick={() => undo(toast)}>
+              {t.undo}
+            </button>
+          )}
+          <IconButton icon="close" label={t.close} onClick={() => dismiss(toast)} />
+        </div>
+      ))}
+    </section>
+  );
+}
