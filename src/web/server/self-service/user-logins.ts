@@ -147,7 +147,7 @@ export class UserLogins {
     const watch = (end: () => void) => this.#options.watch(login, end);
     return {
       session: this.#sessions.begin(
-        { address: login.address, mailbox, directoryName: phc === null ? name : undefined },
+        { address: login.address, mailbox, login, directoryName: phc === null ? name : undefined },
         watch,
       ),
     };

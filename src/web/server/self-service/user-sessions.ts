@@ -5,6 +5,7 @@
  */
 import type { Cancel, Clock } from '../../../base/clock.ts';
 import type { Random } from '../../../base/random.ts';
+import type { LoginResult } from '../../../directory/login/authentication.ts';
 import type { OwnMailbox } from '../../../directory/own-mailbox.ts';
 import { keyOfSession, newSession } from '../sessions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
@@ -13,6 +14,7 @@ export interface SessionUser {
   /** As at the login. It is for the log: the mailbox is not found by it. */
   readonly address: string;
   readonly mailbox: OwnMailbox;
+  readonly login: LoginResult;
   /** The name by which a directory has accepted the user. Absent: the password is stored here. */
   readonly directoryName?: string | undefined;
 }
