@@ -8,6 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
+import { programPath } from '../../scripts/peers.ts';
 import type { ClusterOverview } from '../../src/admin/monitoring/cluster-overview.ts';
 import { ClusterWatch } from '../../src/admin/monitoring/cluster-watch.ts';
 import { type History, noHistory, withReading } from '../../src/admin/monitoring/history.ts';
@@ -102,9 +103,9 @@ export async function serveConsole(
   return { app, port, close: () => app.close() };
 }
 
-/** The system's own. */
+/** The headless shell is the same engine without the browser's own interface, and needs much less CPU time. */
 export function openBrowser(): Promise<Browser> {
-  const executablePath = spawnSync('/bin/sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).stdout.trim();
+  const executablePath = programPath('chromium-headless-shell') ?? programPath('chromium') ?? 'chromium';
   return chromium.launch({ executablePath, chromiumSandbox: process.getuid?.() !== 0, timeout: HANG_LIMIT_MS });
 }
 
@@ -149,13 +150,19 @@ const MOST_TABS = 150;
 /** Reaches everything by the Tab key alone. */
 export function keyboardOn(page: Page): Hands {
   const reach = async (target: Locator): Promise<void> => {
-    for (let tabs = 0; !(await target.evaluate((element) => element.matches(':focus'))); tabs++) {
-      assert.ok(tabs < MOST_TABS, `The Tab key does not reach ${target.toString()}`);
-      const isBehind = await target.evaluate(
-        (element) => element.compareDocumentPosition(element.ownerDocument.activeElement) === 4,
-      );
-      await page.keyboard.press(isBehind ? 'Shift+Tab' : 'Tab');
+    // A locator searches the whole page at each use, so the element is kept until the page replaces it.
+    let handle = await target.elementHandle();
+    for (let tabs = 0; tabs < MOST_TABS; tabs++) {
+      const step = await handle?.evaluate((element) => {
+        if (!element.isConnected) return undefined;
+        if (element.matches(':focus')) return 'done';
+        return element.compareDocumentPosition(element.ownerDocument.activeElement) === 4 ? 'Shift+Tab' : 'Tab';
+      });
+      if (step === 'done') return;
+      if (step === undefined) handle = await target.elementHandle();
+      else await page.keyboard.press(step);
     }
+    assert.fail(`The Tab key does not reach ${target.toString()}`);
   };
   return {
     press: async (target) => {
