@@ -3,10 +3,13 @@
 /** What the host refused, in its words. */
 export class Refusal extends Error {
   readonly status: number;
+  /** The code of the server's Problem, or empty. */
+  readonly code: string;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, code = '') {
     super(message);
     this.status = status;
+    this.code = code;
   }
 }
 
@@ -32,13 +35,14 @@ export async function ask(method: string, path: string, request: Request): Promi
     ...(signal && { signal }),
   });
   if (response.ok) return response;
-  throw new Refusal(response.status, await messageIn(response));
+  throw await refusalIn(response);
 }
 
-async function messageIn(response: Response): Promise<string> {
+async function refusalIn(response: Response): Promise<Refusal> {
   try {
-    return ((await response.json()) as { error: { message: string } }).error.message;
+    const { error } = (await response.json()) as { error: { message: string; code: string } };
+    return new Refusal(response.status, error.message, error.code);
   } catch {
-    return `The host returned HTTP status ${response.status}.`;
+    return new Refusal(response.status, `The host returned HTTP status ${response.status}.`);
   }
 }

@@ -144,7 +144,8 @@ export function openApp(options: ServerOptions): { app: FastifyInstance; bounds:
   });
   app.removeContentTypeParser('text/plain');
   app.addHook('onSend', async (_request, reply) => {
-    reply.header('x-content-type-options', 'nosniff').header('cache-control', 'no-store');
+    reply.header('x-content-type-options', 'nosniff');
+    if (!reply.hasHeader('cache-control')) reply.header('cache-control', 'no-store');
   });
   app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options.logger));
   if (options.site !== undefined) addPublicRoutes(app, options.site);

@@ -1,8 +1,9 @@
 /**
- * Serves the files of the console and the self-service page. They hold no secret and need no login. A page fetches its
+ * Serves the files of the console and the webmail. They hold no secret and need no login. A page fetches its
  * data with a session in a header, so there is no cookie that a foreign page could exploit.
  */
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { staticFile } from './static-file.ts';
 
 /** What a browser loads; made from a folder of src/web when the program is built. */
 export interface PageFiles {
@@ -16,25 +17,39 @@ export interface Page {
   readonly name: string;
   readonly title: string;
   readonly withoutScript: string;
+  /** Other base names under which its files are served. */
+  readonly aliases?: readonly string[];
+  /** The directives that differ from the default policy. */
+  readonly policy?: Policy;
 }
 
-/** Nothing from elsewhere, nothing inline, and no text that could become a script. */
-const POLICY = [
-  "default-src 'none'",
-  "script-src 'self'",
-  "style-src 'self'",
-  "connect-src 'self'",
-  'img-src data:',
-  "base-uri 'none'",
-  "form-action 'none'",
-  "frame-ancestors 'none'",
-  "require-trusted-types-for 'script'",
-  "trusted-types 'none'",
-].join('; ');
+/** A content security policy, by directive. */
+type Policy = Readonly<Record<string, string>>;
 
-export function sendPage(reply: FastifyReply, { name, title, withoutScript }: Page): FastifyReply {
+const DENY_ALL: Policy = { 'default-src': "'none'", 'base-uri': "'none'", 'form-action': "'none'" };
+
+/** Nothing from elsewhere, nothing inline, and no text that could become a script. */
+const PAGE_POLICY: Policy = {
+  ...DENY_ALL,
+  'script-src': "'self'",
+  'style-src': "'self'",
+  'connect-src': "'self'",
+  'img-src': 'data:',
+  'frame-ancestors': "'none'",
+  'require-trusted-types-for': "'script'",
+  'trusted-types': "'none'",
+};
+
+function printPolicy(policy: Policy): string {
+  return Object.entries(policy)
+    .map((directive) => directive.join(' '))
+    .join('; ');
+}
+
+export function sendPage(reply: FastifyReply, { name, title, withoutScript, policy }: Page): FastifyReply {
   return reply
-    .header('content-security-policy', POLICY)
+    .header('content-security-policy', printPolicy({ ...PAGE_POLICY, ...policy }))
+    .header('x-dns-prefetch-control', 'off')
     .header('referrer-policy', 'no-referrer')
     .header('cross-origin-opener-policy', 'same-origin')
     .type('text/html; charset=utf-8')
@@ -57,13 +72,51 @@ export function sendPage(reply: FastifyReply, { name, title, withoutScript }: Pa
 `);
 }
 
-export function addPageFiles(app: FastifyInstance, { name }: Page, { script, style }: PageFiles): void {
-  app.get(`/${name}.js`, async (_request, reply) => reply.type('text/javascript; charset=utf-8').send(script));
-  app.get(`/${name}.css`, async (_request, reply) => reply.type('text/css; charset=utf-8').send(style));
+export function addPageFiles(app: FastifyInstance, { name, aliases = [] }: Page, files: PageFiles): void {
+  const [script, style] = [staticFile('text/javascript', files.script), staticFile('text/css', files.style)];
+  for (const baseName of [name, ...aliases]) {
+    app.get(`/${baseName}.js`, script);
+    app.get(`/${baseName}.css`, style);
+  }
+}
+
+/**
+ * The empty documents that the webmail fills with sanitised mail. A `srcdoc` frame would inherit the page's policy, so
+ * it could neither forbid the page's own scripts nor allow remote pictures.
+ */
+export function addMailFrames(app: FastifyInstance): void {
+  const pictureSources = { '/frame/local': 'data: blob:', '/frame/remote': 'data: blob: https: http:' };
+  for (const [path, sources] of Object.entries(pictureSources)) {
+    const policy = printPolicy({
+      ...DENY_ALL,
+      'style-src': "'unsafe-inline'",
+      'img-src': sources,
+      'frame-ancestors': "'self'",
+      // Printing needs allow-modals.
+      sandbox: 'allow-same-origin allow-popups allow-popups-to-escape-sandbox allow-modals',
+    });
+    app.get(path, async (_request, reply) =>
+      reply
+        .header('content-security-policy', policy)
+        .header('referrer-policy', 'no-referrer')
+        .header('x-dns-prefetch-control', 'off')
+        .header('cache-control', 'max-age=3600')
+        .type('text/html; charset=utf-8')
+        .send('<!doctype html><html id="mail-frame"></html>'),
+    );
+  }
 }
 
 export const selfServicePage: Page = {
   name: 'webmail',
   title: 'My mailbox',
   withoutScript: 'This page needs JavaScript.',
+  aliases: ['self-service'],
+  policy: {
+    // The sanitiser's inert document and the editor are under this policy too, and mail needs its inline styles.
+    'style-src': "'self' 'unsafe-inline'",
+    'img-src': 'data: blob:',
+    'frame-src': "'self'",
+    'trusted-types': 'dompurify',
+  },
 };

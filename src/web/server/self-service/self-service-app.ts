@@ -14,7 +14,7 @@ import type { Random } from '../../../base/random.ts';
 import { bearerTokenOf, openApp, type ServerOptions } from '../http.ts';
 import { connectionKey } from '../http-server.ts';
 import { foreignRequest, type OwnHost } from '../own-host.ts';
-import { addPageFiles, type PageFiles, selfServicePage, sendPage } from '../pages.ts';
+import { addMailFrames, addPageFiles, type PageFiles, selfServicePage, sendPage } from '../pages.ts';
 import { isPublic } from '../public/public-routes.ts';
 import { placeOf } from '../session-routes.ts';
 import { type Action, type ActionParts, actions, entrances, type Visit } from './actions.ts';
@@ -48,6 +48,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   app.get('/', async (_request, reply) => sendPage(reply, selfServicePage));
   app.get('/account', async (_request, reply) => reply.redirect('/'));
   if (files !== undefined) addPageFiles(app, selfServicePage, files);
+  addMailFrames(app);
   for (const [name, entrance] of Object.entries(entrances))
     app.post(`/my/${name}`, (request) => answer(entrance, { logins, place: placeOf(request) }, request, logger));
   addActions(app, { ...options, logins }, sessions, (request) => bounds.trusted(connectionKey(request.raw.socket)));

@@ -1,0 +1,70 @@
+/** The steps that the webmail's walks in Chromium share. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import type { Browser, Page } from 'playwright-core';
+import { HANG_LIMIT_MS } from '../../../src/base/testing/hang-limit.ts';
+import { barriers } from '../console-page.ts';
+import type { Demo } from '../demo.ts';
+
+/** Starts on a blank page, with empty mailboxes. It must undo its changes to the shared cluster's settings. */
+export type Walk = (page: Page, demo: Demo, t: TestContext) => Promise<void>;
+
+export const USER = 'user1@example.test';
+export const DESKTOP = { width: 1_360, height: 850 };
+export const PHONE = { width: 375, height: 740 };
+
+const screenshotFolder = process.env['HOLDFAST_SCREENSHOTS'];
+
+/** Fails on a script error. Any failure reports what the page showed. */
+export async function withWebmail(browser: Browser, steps: (page: Page) => Promise<void>): Promise<void> {
+  const context = await browser.newContext({ ignoreHTTPSErrors: true, viewport: DESKTOP, locale: 'en-GB' });
+  context.setDefaultTimeout(Number(process.env['HOLDFAST_PAGE_TIMEOUT_MS'] ?? HANG_LIMIT_MS));
+  const errors: string[] = [];
+  context.on('weberror', (error) => errors.push(String(error.error().stack)));
+  const page = await context.newPage();
+  try {
+    await steps(page);
+    assert.deepEqual(errors, []);
+  } catch (cause) {
+    await screenshot(page, 'failure');
+    const shown = await page.locator('body').ariaSnapshot();
+    throw new Error([String(cause), ...errors, 'The page showed:', shown].join('\n'), { cause });
+  } finally {
+    await context.close();
+  }
+}
+
+export function webmailUrl(demo: Demo, fragment = ''): string {
+  return `https://localhost:${demo.description.ports.selfService}/${fragment}`;
+}
+
+export async function logIn(page: Page, demo: Demo, user = USER, fragment = ''): Promise<void> {
+  await page.goto(webmailUrl(demo, fragment));
+  await page.getByLabel('Email address').fill(user);
+  await page.getByLabel('Password', { exact: true }).fill('demo');
+  await page.getByRole('button', { name: 'Log in', exact: true }).click();
+  await page.locator('main.login').waitFor({ state: 'detached' });
+}
+
+async function screenshot(page: Page, name: string): Promise<void> {
+  if (screenshotFolder) await page.screenshot({ path: join(screenshotFolder, `${name}.png`), caret: 'initial' });
+}
+
+/** Checks that the view passes axe and fits a phone. */
+export async function checkView(page: Page, name: string): Promise<void> {
+  const size = page.viewportSize() ?? DESKTOP;
+  if (screenshotFolder) {
+    await screenshot(page, name);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    await screenshot(page, `${name}-dark`);
+    await page.emulateMedia({ colorScheme: 'light' });
+  }
+  const found = await barriers(page);
+  await page.setViewportSize(PHONE);
+  await page.evaluate('new Promise(requestAnimationFrame)');
+  await screenshot(page, `${name}-phone`);
+  const fitsPhone = (await page.evaluate<number>('document.documentElement.scrollWidth')) <= PHONE.width;
+  await page.setViewportSize(size);
+  assert.deepEqual({ name, found, fitsPhone }, { name, found: [], fitsPhone: true });
+}
