@@ -264,7 +264,7 @@ test('demo summary: what listens, how to log in, three commands that can be past
   const [, , hub] = configurationsOf('/x y', demoSpecification(2_000, { mode: 'sync' }), '');
   assert.ok(hub?.clients);
   const text = summaryText({
-    clients: hub.clients,
+    clients: { ...hub.clients, selfService: 2444 },
     otherFrontEnds: ['127.0.0.2', '127.0.0.3'],
     movingAddresses: ['127.0.0.10'],
     users: ['user1@example.test', 'user2@example.test'],
@@ -283,6 +283,7 @@ test('demo summary: what listens, how to log in, three commands that can be past
     'password demo',
     'process group 77, active',
     'http://127.0.0.1:2080/#login/secret',
+    'https://127.0.0.10:2444/?user=user1@example.test',
   ]) {
     assert.ok(text.includes(part), part);
   }

@@ -31,6 +31,7 @@ import { firstGroup, makeLocalCopy, setFence } from './first-group.ts';
 import { killHost, machinesOf, startHost } from './host-commands.ts';
 import { DemoHosts } from './hosts.ts';
 import { demoLimits } from './limits.ts';
+import { shareNodeCertificate } from './node-certificate.ts';
 import { DEFAULT_BASE_PORT, type DemoOptions, demoUsage, parseDemoOptions } from './options.ts';
 import {
   checkPorts,
@@ -184,6 +185,7 @@ async function prepare(
   process.stdout.write(`Forming a cluster in ${folder}\n`);
   for (const warning of networkFindings(specification).warnings) process.stdout.write(`Warning: ${warning}\n`);
   const { clusterId } = await form(folder, specification, hosts);
+  await shareNodeCertificate(folder, specification);
   return configurationsOf(folder, specification, clusterId);
 }
 

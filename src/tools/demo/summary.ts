@@ -44,7 +44,14 @@ export function summaryText(summary: Summary): string {
       .join('  ')
       .trimEnd(),
   );
-  return `\n${lines.join('\n')}\n\n`;
+  return `\n${lines.join('\n')}\n\n${mailboxLink(summary)}`;
+}
+
+/** The floating address follows a failover. Without one, the link leads to the hub, which outlives the nodes. */
+function mailboxLink({ clients, movingAddresses, users: [user] }: Summary): string {
+  if (clients.selfService === undefined || user === undefined) return '';
+  return `Open a mailbox: https://${movingAddresses[0] ?? clients.address}:${clients.selfService}/?user=${user}
+The password is "${PASSWORD}". The browser warns once, because the demo signs its own certificate.\n\n`;
 }
 
 type TableRow = readonly [string, string, string];
@@ -59,7 +66,7 @@ const services = [
   ['pop3', 'POP3', ''],
   ['pop3s', 'POP3S', ''],
   ['sieve', 'ManageSieve', ''],
-  ['selfService', 'Self-service', 'https://'],
+  ['selfService', 'Webmail, JMAP', 'https://'],
   ['api', 'API', 'http://'],
   ['apiTls', 'API, TLS', 'https://'],
 ] as const;
