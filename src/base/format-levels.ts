@@ -234,6 +234,8 @@ export const neededLevel = {
   // Schema 20: [age limits, litigation hold](docs/guide/retention-and-hold.md) and [erasure](docs/guide/erasure.md).
   // Below: their parameters are refused.
   retention: 8,
+  // Schema 21: the index of emails and threads, and its change log. Below: JMAP is not offered.
+  emailIndex: 8,
 };
 
 /** This version of the software writes at any level up to it. */

@@ -5,6 +5,7 @@
  * A record at or below the applied LSN is skipped, and one that leaves a gap is refused. A record that fails halfway
  * leaves inconsistent rows, so the applier then refuses everything until the database is rolled back.
  */
+
 import { epochOf, formatLsn, numberOf } from '../base/lsn.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import { IncomingMessages } from './bodies/incoming-messages.ts';
@@ -12,6 +13,7 @@ import type { Packs } from './bodies/packs.ts';
 import { PURGED_ROWS } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS, SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
+import { emailHandlers } from './emails/apply-emails.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
 import type { ImportedFact } from './imported/imported-facts.ts';
 import { migrateAnnotations } from './legacy-rows/migrate-annotations.ts';
@@ -64,6 +66,7 @@ export class Applier {
     const settings = new SettingsWriter(database);
     this.#handlers = {
       ...mailHandlers(folders, messages, retained, settings),
+      ...emailHandlers(database, queries.emails),
       ...outgoingHandlers(new OutgoingWriter(database, queries, messages)),
       ...recipientHandlers(new RecipientWriter(database, queries, PURGED_ROWS)),
       ...accessHandlers((fact) => queries.access.apply(fact)),

@@ -6,6 +6,7 @@
  * A number keeps its meaning and layout forever, because logs outlive programs. A changed layout gets a new number. A
  * record with an unknown number is refused before it has any effect.
  */
+
 import { present } from '../base/assert.ts';
 import * as b from '../base/binary.ts';
 import { ByteWriter } from '../base/bytes.ts';
@@ -14,6 +15,7 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { framedPiece, pieceKinds } from './bodies/piece-facts.ts';
 import { type FactsOf, guid, id, type Kind, optionalString, uidOrZero } from './database/fact-fields.ts';
 import { deliveredWithFlags, deliveredWithHeads, deliveredWithoutHeads } from './delivery/delivery-facts.ts';
+import { emailKinds } from './emails/email-facts.ts';
 import { importedKinds } from './imported/imported-facts.ts';
 import { settingsKinds } from './mailbox-settings/settings-facts.ts';
 import { type AppendCommand, appendedByCommand, appendedWithoutCommand } from './messages/append-facts.ts';
@@ -64,6 +66,7 @@ const kinds = {
   MessageDelivered: deliveredWithoutHeads,
   MessagesAppended: appendedWithoutCommand,
   ...messageKinds,
+  ...emailKinds,
   ...retentionKinds,
   ...settingsKinds,
   ...movingKinds,

@@ -18,6 +18,7 @@ import type { MailboxData } from './data/mailbox-data.ts';
 import type { GroupLookup } from './delivery/group-senders.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
 import type { Discovery } from './discovery/discovery.ts';
+import type { EmailIndex } from './emails/email-index.ts';
 import type { ImportedMail } from './imported/imported-mail.ts';
 import type { FolderMatches, TextQuery } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-state.ts';
@@ -150,6 +151,7 @@ export interface MailStore {
   readonly scripts: Scripts;
   readonly recentMarks: Pick<RecentMarks, 'begin' | 'untoldFrom' | 'note'>;
   readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
+  readonly emailIndex: EmailIndex;
   /** The UIDs and POP3 ids of mail that was imported from another server. */
   readonly imported: ImportedMail;
   /** Administrators' searches. */
@@ -251,6 +253,8 @@ export interface MailStore {
 
   /** Listeners run synchronously, in log order, before the change is committed. The result unsubscribes. */
   listen(folderId: number, listener: (event: FolderEvent) => void): () => void;
+  /** Like `listen`, for all present and future folders of a mailbox. */
+  listenToFolders(mailboxId: number, listener: (event: FolderEvent) => void): () => void;
   /** Like `listen`, for changes to a mailbox's visible folders, its subscriptions or their metadata. */
   listenToOutline(mailboxId: number, listener: (lsn: number) => void): () => void;
 }

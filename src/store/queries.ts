@@ -15,6 +15,7 @@ import type { Database, Prepared, Tally } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SCHEMA_VERSION } from './database/schema.ts';
+import { EmailRows } from './emails/email-rows.ts';
 import { ImportedRows } from './imported/imported-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
 import { SettingRows } from './mailbox-settings/setting-rows.ts';
@@ -94,6 +95,7 @@ export class Queries {
   readonly rules: RuleRows;
   readonly addressChanges: AddressChanges = new AddressChanges(this);
   readonly messageIdentities: IdentityTable;
+  readonly emails: EmailRows;
   readonly saveDates: SaveDates;
   readonly ages: MessageAges;
   readonly former: FormerMailboxes;
@@ -114,6 +116,7 @@ export class Queries {
     this.rules = new RuleRows(database);
     this.sentCounts = new SentCounts(database);
     this.messageIdentities = new IdentityTable(database);
+    this.emails = new EmailRows(database);
     this.saveDates = new SaveDates(database);
     this.ages = new MessageAges(database);
     this.former = new FormerMailboxes(database);

@@ -3,6 +3,7 @@
  * database, expressed as facts and handed to the ChangeRecorder, all in one synchronous step. Every copy that replays
  * those facts gets the same rows. This class assembles the parts of the store and keeps their caches up to date.
  */
+
 import { present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
@@ -26,6 +27,7 @@ import { Deliverer } from './delivery/deliver.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
 import { planReturn } from './delivery/plan-return.ts';
 import { Discovery } from './discovery/discovery.ts';
+import { EmailIndex } from './emails/email-index.ts';
 import type { Fact } from './facts.ts';
 import { ImportedMail } from './imported/imported-mail.ts';
 import type { ContentIndex, FolderMatches, TextQuery } from './index/content-index.ts';
@@ -108,6 +110,7 @@ export class StorageGroup implements MailStore {
   readonly recentMarks: RecentMarks;
   readonly quotaWarnings: QuotaWarnings;
   readonly messageIdentities: MessageIdentities;
+  readonly emailIndex: EmailIndex;
   readonly imported: ImportedMail;
   readonly discovery: Discovery;
   readonly outbox: Outbox;
@@ -144,7 +147,10 @@ export class StorageGroup implements MailStore {
       onRecorded: (facts, lsn) => this.#onRecorded(facts, lsn),
     });
     this.stored = new StoredMessages(this.#queries, packs);
-    this.#listeners = new Listeners(logger, this.stored.note);
+    this.#listeners = new Listeners(logger, (event) => {
+      this.stored.note(event);
+      this.emailIndex.noteEvent(event);
+    });
     this.#mailboxState = new MailboxStateQueries(database);
     this.#plain = new PlainMailboxes(this.#queries, this.#mailboxState);
     this.#keywords = new FolderKeywords(this.#queries);
@@ -169,6 +175,7 @@ export class StorageGroup implements MailStore {
     this.recentMarks = new RecentMarks(port);
     this.quotaWarnings = new QuotaWarnings(port, clock);
     this.messageIdentities = new MessageIdentities(port, packs);
+    this.emailIndex = new EmailIndex({ port, queries: this.#queries, random, store: this });
     this.imported = new ImportedMail(port);
     this.discovery = new Discovery(port, database, this);
     this.departing = new DepartingMailboxes(port, packs, this.recentMarks);
@@ -379,6 +386,10 @@ export class StorageGroup implements MailStore {
     return this.#listeners.add(folderId, listener);
   }
 
+  listenToFolders(mailboxId: number, listener: FolderListener): () => void {
+    return this.#listeners.addForFolders(mailboxId, this.folders(mailboxId), listener);
+  }
+
   listenToOutline(mailboxId: number, listener: (lsn: number) => void): () => void {
     return this.#listeners.addForOutline(mailboxId, listener);
   }
@@ -397,6 +408,7 @@ export class StorageGroup implements MailStore {
   /** Updates the caches, then notifies the listeners of mailboxes. `lsn` belongs to the last fact. */
   #onRecorded(facts: readonly Fact[], lsn: number): void {
     for (const fact of facts) this.#keywords.note(fact);
+    for (const fact of facts) this.emailIndex.noteFact(fact);
     this.#plain.note(facts);
     this.scripts.note(facts);
     this.#lastChanges.note(facts, lsn);

@@ -63,6 +63,8 @@ export type MailQueries = Pick<
   | 'stored'
   | 'searchTexts'
   | 'messageIdentities'
+  | 'emailIndex'
+  | 'listenToFolders'
   | 'formatLevel'
   | 'commandsRecordedAt'
   | 'responseTo'

@@ -77,6 +77,14 @@ export const importedFolders: DataKind = {
   ...ONLY_MOVED,
 };
 
+/** It is derived from the mail, so the target of a move builds its own. */
+export const emailIndex: DataKind = {
+  name: 'email index',
+  tables: { email_message: BY_MAILBOX, email_folder: BY_MAILBOX, email_change: BY_MAILBOX, email_outline: BY_MAILBOX },
+  move: 'stays',
+  ...ONLY_MOVED,
+};
+
 /** Each storage group counts its own time, so the ages travel as durations. */
 export const messageAges: DataKind = {
   name: 'ages of messages',

@@ -27,6 +27,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   scriptData.scriptMarks,
   mailData.mail,
   mailData.importedFolders,
+  mailData.emailIndex,
   mailData.messageAges,
   mailData.deletedItems,
   mailData.deliveryIds,

@@ -56,6 +56,13 @@ export const MIGRATED_TABLES = {
   imported_message: table('folder uid', 'flags keywords uid_kind uidl'),
   age_mark: table('folder last_uid', 'lsn age_ms'),
   former_mailbox: table('id', 'guid erased_ms purged_lsn'),
+  email_message: table(
+    'mailbox folder uid',
+    'body email_id thread_id received_ms size_bytes flags keywords is_unread has_duplicates',
+  ),
+  email_folder: table('mailbox folder', 'validity modseq emails unread_emails threads unread_threads positions'),
+  email_change: table('mailbox sequence', 'nonce folder impact email_id thread_id transitions'),
+  email_outline: table('mailbox hash', 'lsn entries'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -74,6 +81,14 @@ export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;
 export const SCHEMA_VERSION_WITH_RECIPIENT_GUIDS = 17;
 /** From this version on, records and packs may hold frames (bodies/frames.ts), which earlier programs would misread. */
 export const SCHEMA_VERSION_WITH_FRAMES = 19;
+
+/** Derived from the messages (emails/email-index.ts). Repair empties them, and the next reader fills them again. */
+export const EMAIL_INDEX_TABLES: readonly MigratedTable[] = [
+  'email_message',
+  'email_folder',
+  'email_change',
+  'email_outline',
+];
 
 /** Versions and levels ascend. */
 export const MIGRATIONS: readonly Migration[] = [
@@ -250,6 +265,23 @@ ${created('former_mailbox', 'id INTEGER, guid TEXT NOT NULL, erased_ms INTEGER, 
 CREATE INDEX former_mailbox_guid ON former_mailbox (guid);
 CREATE INDEX former_mailbox_erasing ON former_mailbox (id) WHERE purged_lsn IS NULL;
 CREATE INDEX recipient_elsewhere_member ON recipient_elsewhere (${MEMBER_KEY});
+`,
+  },
+  {
+    version: 21,
+    level: neededLevel.emailIndex,
+    tables: EMAIL_INDEX_TABLES,
+    // 17 = FLAG_SEEN | FLAG_DRAFT
+    sql: `
+${created('email_message', 'mailbox INTEGER, folder INTEGER, uid INTEGER, body INTEGER NOT NULL, email_id TEXT NOT NULL, thread_id TEXT NOT NULL, received_ms INTEGER NOT NULL, size_bytes INTEGER NOT NULL, flags INTEGER NOT NULL, keywords TEXT, is_unread INTEGER NOT NULL, has_duplicates INTEGER NOT NULL')}
+CREATE INDEX email_by_id ON email_message (mailbox, email_id);
+CREATE INDEX email_by_thread ON email_message (mailbox, thread_id, folder, is_unread);
+CREATE INDEX email_by_date ON email_message (mailbox, received_ms, email_id);
+CREATE INDEX email_by_folder_date ON email_message (mailbox, folder, received_ms, email_id);
+CREATE INDEX email_read_elsewhere ON email_message (mailbox, folder, uid) WHERE flags & 17 = 0 AND NOT is_unread;
+${created('email_folder', 'mailbox INTEGER, folder INTEGER, validity INTEGER NOT NULL, modseq INTEGER NOT NULL, emails INTEGER NOT NULL, unread_emails INTEGER NOT NULL, threads INTEGER NOT NULL, unread_threads INTEGER NOT NULL, positions TEXT NOT NULL')}
+${created('email_change', 'mailbox INTEGER, sequence INTEGER, nonce INTEGER NOT NULL, folder INTEGER NOT NULL, impact INTEGER NOT NULL, email_id TEXT NOT NULL, thread_id TEXT NOT NULL, transitions TEXT NOT NULL')}
+${created('email_outline', 'mailbox INTEGER, hash TEXT, lsn INTEGER NOT NULL, entries TEXT NOT NULL')}
 `,
   },
 ];

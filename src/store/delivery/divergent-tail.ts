@@ -334,6 +334,8 @@ const SILENT_TYPES = [
   'SchemaMigrated',
   'MessagesIdentified',
   'MessagesSaved',
+  'EmailsIndexed',
+  'OutlineSaved',
   'MessagesAged',
   'SentCounted',
   'MarksSet',

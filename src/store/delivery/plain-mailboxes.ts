@@ -27,6 +27,8 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'MarksSet',
   'MessagesIdentified',
   'MessagesSaved',
+  'EmailsIndexed',
+  'OutlineSaved',
   'MessagesAged',
   'MessagesImported',
   'OutgoingAccepted',

@@ -3,7 +3,6 @@
  * user may read. Messages with one EMAILID are one email, and messages with \Deleted are left out. Email and thread
  * ids are those of IMAP ("M…", "T…"). Folder ids are the store's numbers.
  */
-import type { Steps } from '../../base/async/turns.ts';
 import type { MessageRow } from '../mail-store.ts';
 
 export interface EmailMessage extends MessageRow {
@@ -30,6 +29,8 @@ export interface FolderCounts {
   readonly totalThreads: number;
   readonly unreadThreads: number;
 }
+
+export const NO_COUNTS: FolderCounts = { totalEmails: 0, unreadEmails: 0, totalThreads: 0, unreadThreads: 0 };
 
 export type StateType = 'Email' | 'Thread' | 'EmailDelivery';
 
@@ -61,7 +62,7 @@ export interface Emails {
   /** Accepts any text as the id. */
   email(id: string): Email | undefined;
   /** The ids of a thread's emails, oldest first. Empty if there is no such thread. */
-  thread(id: string): readonly string[];
+  thread(id: string): Promise<readonly string[]>;
   /** Zeros for a folder that the user may not read. */
   counts(folderId: number): Promise<FolderCounts>;
   /** Undefined if the changes cannot be calculated from that state. */
@@ -79,5 +80,4 @@ export interface Emails {
 export interface Pacer {
   isOver(): boolean;
   step(): Promise<void>;
-  through<T>(steps: Steps<T>): Promise<T>;
 }

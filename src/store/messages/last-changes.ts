@@ -70,6 +70,9 @@ export class LastChanges {
       case 'MessagesCopied':
       case 'MessagesMoved':
         return [this.#mailboxOf(fact.sourceFolderId), this.#mailboxOf(fact.targetFolderId)];
+      case 'EmailsIndexed':
+      case 'OutlineSaved':
+        return [fact.mailboxId];
       case 'AnnotationsSet':
         return [fact.folderId === WHOLE_MAILBOX ? undefined : fact.mailboxId];
       case 'MessagePiece':

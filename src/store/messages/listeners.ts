@@ -11,6 +11,7 @@ export type FolderListener = (event: FolderEvent) => void;
 export class Listeners {
   readonly #byFolder = new Map<number, Set<FolderListener>>();
   readonly #byMailbox = new Map<number, Set<(lsn: number) => void>>();
+  readonly #forNewFolders = new Map<number, Set<(folder: { id: number }) => void>>();
   readonly #logger: Logger;
   readonly #first: FolderListener;
 
@@ -25,14 +26,25 @@ export class Listeners {
     return addTo(this.#byFolder, folderId, (event) => listener(event));
   }
 
+  /** Listens to `folders`, and to those that the mailbox gets later. */
+  addForFolders(mailboxId: number, folders: readonly { id: number }[], listener: FolderListener): () => void {
+    const stops = folders.map(({ id }) => this.add(id, listener));
+    stops.push(addTo(this.#forNewFolders, mailboxId, ({ id }) => void stops.push(this.add(id, listener))));
+    return () => {
+      for (const stop of stops) stop();
+    };
+  }
+
   addForOutline(mailboxId: number, listener: (lsn: number) => void): () => void {
     return addTo(this.#byMailbox, mailboxId, (lsn) => listener(lsn));
   }
 
   /** `lsn`: of the first of the facts. */
   notifyOutlines(facts: readonly Fact[], lsn: number): void {
-    if (this.#byMailbox.size === 0) return;
+    if (this.#byMailbox.size + this.#forNewFolders.size === 0) return;
     for (const fact of facts) {
+      if (fact.type === 'FoldersCreated')
+        for (const follow of this.#forNewFolders.get(fact.mailboxId) ?? []) fact.folders.forEach(follow);
       const whose = outlineChangedBy(fact);
       if (whose === undefined) continue;
       for (const listeners of whose === ANYONE ? this.#byMailbox.values() : [this.#byMailbox.get(whose) ?? []])

@@ -1,5 +1,7 @@
 /** Plans the removal, restoration and purge of messages. The active copy dates a removal once, for all copies. */
+
 import { runsOf } from '../database/uid-ranges.ts';
+import { planIndexRemoval } from '../emails/plan-emails.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
@@ -55,6 +57,8 @@ export function planEndOfMailbox(
   }
   const folderIds = folders.slice(0, CHANGE_SLICE_MESSAGES).map(({ id }) => id);
   if (folderIds.length > 0) return { facts: [{ type: 'FoldersDeleted', folderIds }], size: folderIds.length };
+  const indexed = planIndexRemoval(state.queries, mailboxId);
+  if (indexed !== undefined) return { facts: [indexed], size: indexed.removedUids.length };
   const held = rightsEndingWith(state, mailboxId).slice(0, CHANGE_SLICE_MESSAGES);
   if (held.length > 0) return { facts: held.map(removalOf), size: held.length };
   return { facts: [{ type: 'MailboxPurged', mailboxId }], size: 1 };

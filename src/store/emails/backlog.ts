@@ -1,0 +1,88 @@
+/**
+ * The UID ranges of one mailbox that may differ from its email index. The backlog exists only in memory and only saves
+ * time: without it, every folder whose MODSEQ differs from the index is compared as a whole.
+ */
+import { MAX_UID } from '../../mail/limits.ts';
+import type { Folder, FolderEvent } from '../mail-store.ts';
+import type { Comparison, IndexedFolder } from './email-rows.ts';
+import { emailLimits } from './limits.ts';
+
+export interface PendingRange extends Comparison {
+  /** The earliest change in the range, or 0 if that is unknown. */
+  readonly lsn: number;
+}
+
+export class Backlog {
+  /** The folders whose events must be passed to `note`. */
+  folderIds: ReadonlySet<number> = new Set();
+  /** `setFolders` must be called before `next`. */
+  needsFolders = true;
+  /** Folders with a message that could not be read. They are not recorded as complete, so a later scan retries. */
+  readonly damagedFolderIds = new Set<number>();
+  readonly #invalidated = new Set<number>();
+  #ranges: PendingRange[] = [];
+
+  /** `folders` carry their own UIDVALIDITY. */
+  setFolders(folders: readonly Folder[], indexed: readonly IndexedFolder[]): void {
+    const current = new Map(folders.map((folder) => [folder.id, folder]));
+    const known = new Map(indexed.map((folder) => [folder.folderId, folder]));
+    const folderIds = new Set([...current.keys(), ...known.keys()]);
+    for (const folderId of folderIds.difference(this.folderIds.difference(this.#invalidated))) {
+      const [folder, row] = [current.get(folderId), known.get(folderId)];
+      if (folder?.highestModseq === row?.modseq && folder?.uidValidity === row?.validity) continue;
+      const whole = { folderId, first: 1, lsn: 0 };
+      if (folder !== undefined) this.#ranges.push({ ...whole, kind: 'changed', last: folder.uidNext });
+      if (row !== undefined) this.#ranges.push({ ...whole, kind: 'removed', last: MAX_UID });
+    }
+    this.folderIds = folderIds;
+    this.#invalidated.clear();
+    this.needsFolders = false;
+  }
+
+  note(event: FolderEvent): void {
+    const { type, folderId, lsn } = event;
+    if ('uids' in event) {
+      const first = event.uids.reduce((min, uid) => Math.min(min, uid), MAX_UID);
+      const last = event.uids.reduce((max, uid) => Math.max(max, uid), 0);
+      this.#ranges.push({ kind: type === 'expunged' ? 'removed' : 'changed', folderId, first, last, lsn });
+      if (this.#ranges.length > emailLimits.pendingRanges + 4 * this.folderIds.size) this.#merge();
+    } else if (type !== 'renamed') {
+      this.#invalidated.add(folderId);
+      this.needsFolders = true;
+    }
+  }
+
+  rescan(): void {
+    for (const folderId of this.folderIds) this.#invalidated.add(folderId);
+    this.needsFolders = true;
+  }
+
+  /** Removals come last, so that a moved email is not destroyed and created again. */
+  next(throughLsn: number): PendingRange | undefined {
+    const isDue = ({ lsn }: PendingRange): boolean => lsn <= throughLsn;
+    return this.#ranges.find((range) => isDue(range) && range.kind === 'changed') ?? this.#ranges.find(isDue);
+  }
+
+  /** Whether the folder matches the index once `range` is done up to `throughUid`. */
+  completes(range: PendingRange, throughUid: number): boolean {
+    if (throughUid < range.last || this.damagedFolderIds.has(range.folderId)) return false;
+    return !this.#ranges.some((other) => other !== range && other.folderId === range.folderId);
+  }
+
+  advance(range: PendingRange, throughUid: number): void {
+    const rest = throughUid < range.last ? [{ ...range, first: throughUid + 1 }] : [];
+    this.#ranges.splice(this.#ranges.indexOf(range), 1, ...rest);
+  }
+
+  /** Whole scans stay apart, because new changes would otherwise send them back to their start again and again. */
+  #merge(): void {
+    const groups = Map.groupBy(this.#ranges, ({ kind, folderId, lsn }) => `${kind} ${folderId} ${lsn === 0}`);
+    this.#ranges = [...groups.values()].map((ranges) =>
+      ranges.reduce((all, { first, last }) => ({
+        ...all,
+        first: Math.min(all.first, first),
+        last: Math.max(all.last, last),
+      })),
+    );
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * Keeps the email index of a storage group up to date. A mailbox is indexed only when it is read through JMAP: the
+ * reader compares the messages with the index and records the differences. Other changes merely note their UID range.
+ * The reasons are in docs/internals/design.md.
+ */
+import { assert } from '../../base/assert.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import type { MessageIdentity } from '../../mail/message/identity.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import type { Fact } from '../facts.ts';
+import type { FolderEvent, MailStore } from '../mail-store.ts';
+import type { Queries } from '../queries.ts';
+import { Backlog, type PendingRange } from './backlog.ts';
+import { ALL_FOLDERS } from './email-rows.ts';
+import type { Pacer } from './emails.ts';
+import { emailLimits } from './limits.ts';
+import { planDifferences } from './plan-emails.ts';
+
+const NONCE_BYTES = 6;
+
+interface EmailIndexOptions {
+  readonly port: ChangePort;
+  readonly queries: Queries;
+  readonly random: Random;
+  readonly store: Pick<MailStore, 'messageIdentities'> & { migrate(): Promise<void> };
+}
+
+export class EmailIndex {
+  readonly queries: Pick<Queries, 'emails' | 'message' | 'folders'>;
+  readonly #options: EmailIndexOptions;
+  readonly #byFolder = new Map<number, Backlog>();
+  readonly #byMailbox = new BoundedMap<number, Backlog>(emailLimits.trackedFolders, {
+    weightOf: ({ folderIds }) => emailLimits.mailboxWeight + folderIds.size,
+    onEvict: (mailboxId, backlog) => this.#forget(mailboxId, backlog),
+  });
+
+  constructor(options: EmailIndexOptions) {
+    this.queries = options.queries;
+    this.#options = options;
+  }
+
+  noteEvent(event: FolderEvent): void {
+    this.#byFolder.get(event.folderId)?.note(event);
+  }
+
+  noteFact(fact: Fact): void {
+    const backlog = fact.type === 'FoldersCreated' ? this.#byMailbox.get(fact.mailboxId) : undefined;
+    if (backlog !== undefined) backlog.needsFolders = true;
+  }
+
+  /**
+   * Indexes the changes made before the call. While the storage group is read-only, an existing index stays as it is,
+   * so that users can still read. Throws the journal's other Problems.
+   */
+  async catchUp(mailboxId: number, pacer: Pacer): Promise<void> {
+    const { port, queries, store } = this.#options;
+    const throughLsn = queries.tally.appliedLsn;
+    if (!queries.emails.hasTables) await store.migrate();
+    assert(queries.emails.hasTables, 'JMAP is offered only at a format level that has the index');
+    try {
+      while (this.#backlogOf(mailboxId).next(throughLsn) !== undefined) {
+        await pacer.step();
+        await port.change(() => {
+          const backlog = this.#backlogOf(mailboxId);
+          const range = backlog.next(throughLsn);
+          if (range !== undefined) this.#compare(mailboxId, backlog, range);
+        });
+      }
+    } catch (error) {
+      if (!isReadOnly(error) || queries.emails.folder(mailboxId, ALL_FOLDERS) === undefined) throw error;
+    }
+  }
+
+  /** While the storage group is read-only nothing is saved, and changes from that outline cannot be calculated. */
+  async saveOutline(mailboxId: number, hash: string, entries: string): Promise<void> {
+    const { port, queries } = this.#options;
+    if (queries.emails.outline(mailboxId, hash) !== undefined) return;
+    const { min, max, bytes } = emailLimits.outlines;
+    const keptCount = Math.max(min, Math.min(max, Math.floor(bytes / entries.length)));
+    try {
+      await port.change(() => {
+        if (queries.mailboxById(mailboxId))
+          port.record([{ type: 'OutlineSaved', mailboxId, hash, entries, keptCount }]);
+      });
+    } catch (error) {
+      if (!isReadOnly(error)) throw error;
+    }
+  }
+
+  #compare(mailboxId: number, backlog: Backlog, range: PendingRange): void {
+    const { port, queries, random } = this.#options;
+    const { folderId } = range;
+    const { uids, throughUid } = queries.emails.differences(mailboxId, range);
+    const plan = planDifferences(queries, { mailboxId, folderId, uids }, (bodyId) => {
+      const identity = this.#identify(bodyId);
+      if (identity === undefined) backlog.damagedFolderIds.add(folderId);
+      return identity;
+    });
+    const folder = queries.folderById(folderId);
+    const known = queries.emails.folder(mailboxId, folderId);
+    const validity = folder === undefined ? 0 : queries.imported.ownValidity(folder);
+    const modseq = folder !== undefined && backlog.completes(range, throughUid) ? folder.highestModseq : 0;
+    const hasRows = plan.messages.length + plan.removedUids.length > 0;
+    if (hasRows || validity !== (known?.validity ?? 0) || (modseq !== 0 && modseq !== known?.modseq)) {
+      const nonce = random.bytes(NONCE_BYTES).readUIntBE(0, NONCE_BYTES);
+      port.record([{ type: 'EmailsIndexed', mailboxId, folderId, validity, modseq, nonce, ...plan }]);
+    }
+    backlog.advance(range, throughUid);
+    if (plan.needsRescan) backlog.rescan();
+  }
+
+  /** One damaged message must not make the whole mailbox unreadable. */
+  #identify(bodyId: number): MessageIdentity | undefined {
+    try {
+      return this.#options.store.messageIdentities.of(bodyId);
+    } catch (error) {
+      if (isProblem(error, 'BodyDamaged')) return undefined;
+      throw error;
+    }
+  }
+
+  #backlogOf(mailboxId: number): Backlog {
+    const { queries } = this.#options;
+    const backlog = this.#byMailbox.get(mailboxId) ?? new Backlog();
+    if (backlog.needsFolders) {
+      this.#forget(mailboxId, backlog);
+      backlog.setFolders(queries.ownFolders(mailboxId), queries.emails.folders(mailboxId));
+      for (const folderId of backlog.folderIds) this.#byFolder.set(folderId, backlog);
+    }
+    this.#byMailbox.set(mailboxId, backlog);
+    return backlog;
+  }
+
+  #forget(mailboxId: number, backlog: Backlog): void {
+    this.#byMailbox.delete(mailboxId);
+    for (const folderId of backlog.folderIds) this.#byFolder.delete(folderId);
+  }
+}
+
+function isReadOnly(error: unknown): boolean {
+  return isProblem(error, 'DiskFull') || isProblem(error, 'NotRedundant');
+}

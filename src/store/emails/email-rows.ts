@@ -1,0 +1,268 @@
+/** Reads the tables of the email index. They exist from the first record of email-facts.ts at the latest. */
+import type { StatementSync } from 'node:sqlite';
+import type { UidRange } from '../../mail/uid-set.ts';
+import type { Database } from '../database/database.ts';
+import type { MigratedTable } from '../database/migrations.ts';
+import { type Column, type Row, wholeRow } from '../database/row-sum.ts';
+import type { FolderCounts } from './emails.ts';
+import { emailLimits } from './limits.ts';
+
+/** In place of a folder id: the mailbox as a whole. */
+export const ALL_FOLDERS = 0;
+
+/** How much a change affects. Each level includes the lower ones. */
+export const IMPACT = { keywords: 0, counts: 1, membership: 2, arrival: 3 } as const;
+
+export interface IndexedMessage {
+  readonly folderId: number;
+  readonly uid: number;
+  readonly bodyId: number;
+  readonly emailId: string;
+  readonly threadId: string;
+  readonly receivedMs: number;
+  readonly sizeBytes: number;
+  readonly flags: number;
+  readonly keywords: readonly string[];
+  /** These two describe the email, across all folders. */
+  readonly isUnread: boolean;
+  readonly hasDuplicates: boolean;
+}
+
+export interface IndexedFolder {
+  readonly folderId: number;
+  readonly validity: number;
+  readonly modseq: number;
+  readonly counts: FolderCounts;
+  /** By IMPACT: the position of the last change that had at least this impact. */
+  readonly positions: readonly string[];
+}
+
+/** The folders of an email or a thread before and after a change. */
+export type Transition = readonly [before: readonly number[], after: readonly number[]];
+
+/** One email has changed in one folder. */
+export interface LoggedChange {
+  readonly position: string;
+  readonly folderId: number;
+  readonly impact: number;
+  readonly emailId: string;
+  readonly threadId: string;
+  readonly email: Transition;
+  readonly thread: Transition;
+}
+
+/** A position in the change log is an entry's sequence number and its record's nonce. */
+export function positionOf(sequence: number, nonce: number): string {
+  return `${sequence}-${nonce.toString(36)}`;
+}
+
+export function sequenceOf(position: string): number {
+  return Number.parseInt(position, 10) || 0;
+}
+
+const select = (table: MigratedTable, rest: string): string => `SELECT ${wholeRow(table)} FROM ${table} ${rest}`;
+/** Without statistics, SQLite often prefers the primary key, which would scan the mailbox. */
+const using = (index: string, rest: string): string =>
+  select('email_message', `INDEXED BY ${index} WHERE mailbox = ?1 AND ${rest}`);
+const PAGE = `LIMIT ${emailLimits.pageRows}`;
+const IN_RANGE = 'folder = ?2 AND uid BETWEEN ?3 AND ?4 ORDER BY uid';
+const byDate = (index: string, condition: string) => ({
+  ascending: using(index, `${condition} AND (received_ms, email_id) > (?3, ?4) ORDER BY received_ms, email_id ${PAGE}`),
+  descending: using(
+    index,
+    `${condition} AND (received_ms, email_id) < (?3, ?4) ORDER BY received_ms DESC, email_id DESC ${PAGE}`,
+  ),
+});
+
+const SQL = {
+  message: select('email_message', 'WHERE mailbox = ? AND folder = ? AND uid = ?'),
+  first: select('email_message', `WHERE mailbox = ? ORDER BY folder, uid ${PAGE}`),
+  ofEmail: using('email_by_id', 'email_id = ?2 ORDER BY folder, uid'),
+  ofThread: using(
+    'email_by_thread',
+    `thread_id = ?2 AND (folder, is_unread, uid) > (?3, ?4, ?5) ORDER BY folder, is_unread, uid ${PAGE}`,
+  ),
+  threadFolder: `SELECT folder, is_unread FROM email_message INDEXED BY email_by_thread
+    WHERE mailbox = ? AND thread_id = ? AND folder < ? ORDER BY folder DESC, is_unread DESC LIMIT 1`,
+  readElsewhere: using(
+    'email_read_elsewhere',
+    `flags & 17 = 0 AND NOT is_unread AND folder = ?2 AND uid > ?3 ORDER BY uid ${PAGE}`,
+  ),
+  folderByDate: byDate('email_by_folder_date', 'folder = ?2'),
+  mailboxByDate: byDate('email_by_date', 'true'),
+  folder: select('email_folder', 'WHERE mailbox = ? AND folder = ?'),
+  folders: select('email_folder', `WHERE mailbox = ? AND folder > ${ALL_FOLDERS}`),
+  changes: select('email_change', `WHERE mailbox = ? AND sequence BETWEEN ? AND ? ORDER BY sequence ${PAGE}`),
+  outline: select('email_outline', 'WHERE mailbox = ? AND hash = ?'),
+};
+
+/** `changed` finds messages that the index lacks or has in another state, and `removed` finds the reverse. */
+const COMPARISONS = {
+  changed: {
+    end: `SELECT uid FROM message WHERE ${IN_RANGE} LIMIT 1 OFFSET ${emailLimits.comparedRows}`,
+    uids: `SELECT m.uid FROM message m
+      LEFT JOIN email_message e ON e.mailbox = ?1 AND e.folder = m.folder AND e.uid = m.uid
+      WHERE m.folder = ?2 AND m.uid BETWEEN ?3 AND ?4
+      AND iif(e.uid IS NULL, m.flags & 8 = 0, (e.body, e.flags, e.keywords) IS NOT (m.body, m.flags, m.keywords))
+      ORDER BY m.uid LIMIT ${emailLimits.messagesPerRecord}`,
+  },
+  removed: {
+    end: `SELECT uid FROM email_message WHERE mailbox = ?1 AND ${IN_RANGE} LIMIT 1 OFFSET ${emailLimits.comparedRows}`,
+    uids: `SELECT uid FROM email_message e
+      WHERE NOT EXISTS (SELECT 1 FROM message m WHERE m.folder = e.folder AND m.uid = e.uid)
+      AND mailbox = ?1 AND ${IN_RANGE} LIMIT ${emailLimits.messagesPerRecord}`,
+  },
+};
+
+export interface Comparison extends UidRange {
+  readonly kind: keyof typeof COMPARISONS;
+  readonly folderId: number;
+}
+
+export class EmailRows {
+  readonly #database: Database;
+  readonly #statements = new Map<string, StatementSync>();
+
+  constructor(database: Database) {
+    this.#database = database;
+  }
+
+  message(mailboxId: number, folderId: number, uid: number): IndexedMessage | undefined {
+    return this.#messages(SQL.message, mailboxId, folderId, uid)[0];
+  }
+
+  firstMessages(mailboxId: number): IndexedMessage[] {
+    return this.#messages(SQL.first, mailboxId);
+  }
+
+  ofEmail(mailboxId: number, emailId: string): IndexedMessage[] {
+    return this.#messages(SQL.ofEmail, mailboxId, emailId);
+  }
+
+  /** Like the other generators, it reads page by page, and the caller may yield between any two rows. */
+  ofThread(mailboxId: number, threadId: string): Generator<IndexedMessage> {
+    return paged((last) => {
+      const after = last === undefined ? [0, 0, 0] : [last.folderId, Number(last.isUnread), last.uid];
+      return this.#messages(SQL.ofThread, mailboxId, threadId, ...after);
+    });
+  }
+
+  /** At least one message of each email, ordered by date and email id. */
+  byDate(mailboxId: number, folderId: number, isAscending: boolean): Generator<IndexedMessage> {
+    const { ascending, descending } = folderId === ALL_FOLDERS ? SQL.mailboxByDate : SQL.folderByDate;
+    const [sql, startMs] = isAscending ? [ascending, Number.MIN_SAFE_INTEGER] : [descending, Number.MAX_SAFE_INTEGER];
+    return paged((last) => this.#messages(sql, mailboxId, folderId, last?.receivedMs ?? startMs, last?.emailId ?? ''));
+  }
+
+  /** Unread messages whose email counts as read because of a duplicate. */
+  readElsewhere(mailboxId: number, folderId: number): Generator<IndexedMessage> {
+    return paged((last) => this.#messages(SQL.readElsewhere, mailboxId, folderId, last?.uid ?? 0));
+  }
+
+  /** Maps a thread's folders to whether it has an unread email there. One lookup per folder, however long it is. */
+  threadFolders(mailboxId: number, threadId: string): Map<number, boolean> {
+    const folders = new Map<number, boolean>();
+    const below = (folderId: number) => this.#values(SQL.threadFolder, mailboxId, threadId, folderId)[0];
+    for (let row = below(Number.MAX_SAFE_INTEGER); row !== undefined; row = below(Number(row[0])))
+      folders.set(Number(row[0]), row[1] === 1);
+    return folders;
+  }
+
+  /** Compares the beginning of a range, up to `throughUid`. */
+  differences(mailboxId: number, { kind, folderId, first, last }: Comparison): { uids: number[]; throughUid: number } {
+    const sql = COMPARISONS[kind];
+    const endUid = Number(this.#values(sql.end, mailboxId, folderId, first, last)[0]?.[0] ?? last);
+    const uids = this.#values(sql.uids, mailboxId, folderId, first, endUid).map(([uid]) => Number(uid));
+    return { uids, throughUid: uids[emailLimits.messagesPerRecord - 1] ?? endUid };
+  }
+
+  folder(mailboxId: number, folderId: number): IndexedFolder | undefined {
+    return this.#checked('email_folder', SQL.folder, mailboxId, folderId).map(folderOf)[0];
+  }
+
+  folders(mailboxId: number): IndexedFolder[] {
+    return this.#checked('email_folder', SQL.folders, mailboxId).map(folderOf);
+  }
+
+  /** One page of the entries between two sequence numbers, inclusive. */
+  changes(mailboxId: number, first: number, last: number): LoggedChange[] {
+    return this.#checked('email_change', SQL.changes, mailboxId, first, last).map(changeOf);
+  }
+
+  outline(mailboxId: number, hash: string): string | undefined {
+    return this.#checked('email_outline', SQL.outline, mailboxId, hash)[0]?.[3] as string | undefined;
+  }
+
+  get hasTables(): boolean {
+    return this.#database.has('email_message');
+  }
+
+  #messages(sql: string, ...values: Column[]): IndexedMessage[] {
+    return this.#checked('email_message', sql, ...values).map(messageOf);
+  }
+
+  #checked(table: MigratedTable, sql: string, ...values: Column[]): readonly Row[] {
+    return this.hasTables ? this.#database.rows.all(table, this.#statement(sql), ...values) : [];
+  }
+
+  #values(sql: string, ...values: Column[]): readonly Row[] {
+    return this.#statement(sql).all(...values) as unknown as readonly Row[];
+  }
+
+  #statement(sql: string): StatementSync {
+    const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
+    this.#statements.set(sql, statement);
+    return statement;
+  }
+}
+
+function* paged(read: (last?: IndexedMessage) => IndexedMessage[]): Generator<IndexedMessage> {
+  for (let page = read(); ; page = read(page.at(-1))) {
+    yield* page;
+    if (page.length < emailLimits.pageRows) return;
+  }
+}
+
+function messageOf(row: Row): IndexedMessage {
+  return {
+    folderId: Number(row[1]),
+    uid: Number(row[2]),
+    bodyId: Number(row[3]),
+    emailId: String(row[4]),
+    threadId: String(row[5]),
+    receivedMs: Number(row[6]),
+    sizeBytes: Number(row[7]),
+    flags: Number(row[8]),
+    keywords: row[9] === null ? [] : String(row[9]).split(' '),
+    isUnread: row[10] === 1,
+    hasDuplicates: row[11] === 1,
+  };
+}
+
+function folderOf(row: Row): IndexedFolder {
+  return {
+    folderId: Number(row[1]),
+    validity: Number(row[2]),
+    modseq: Number(row[3]),
+    counts: {
+      totalEmails: Number(row[4]),
+      unreadEmails: Number(row[5]),
+      totalThreads: Number(row[6]),
+      unreadThreads: Number(row[7]),
+    },
+    positions: String(row[8]).split(' '),
+  };
+}
+
+function changeOf(row: Row): LoggedChange {
+  const [email, thread] = JSON.parse(String(row[7])) as [Transition, Transition];
+  return {
+    position: positionOf(Number(row[1]), Number(row[2])),
+    folderId: Number(row[3]),
+    impact: Number(row[4]),
+    emailId: String(row[5]),
+    threadId: String(row[6]),
+    email,
+    thread,
+  };
+}

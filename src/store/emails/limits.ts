@@ -1,0 +1,21 @@
+/** The bounds of the email index. */
+import { MIB } from '../../base/units.ts';
+
+export const emailLimits = {
+  /** One step compares this many rows with the index, and records at most `messagesPerRecord` differences. */
+  comparedRows: 1_024,
+  messagesPerRecord: 32,
+  /** Rows that a reader fetches between two chances to yield. */
+  pageRows: 128,
+  /** Further duplicates stay out of the index until there is room, because each change of an email reads them all. */
+  messagesPerEmail: 256,
+  /** Entries in one mailbox's change log. Replay uses it, so another value needs a new kind of record. */
+  changes: 20_000,
+  /** Earlier lists of Mailboxes that are stored for one mailbox: as many as fit into `bytes`, within these counts. */
+  outlines: { min: 4, max: 200, bytes: MIB },
+  /** Pending UID ranges of one mailbox. More are merged into one range per folder. */
+  pendingRanges: 256,
+  /** Folders whose changes are tracked in memory. Each mailbox counts as `mailboxWeight` additional folders. */
+  trackedFolders: 200_000,
+  mailboxWeight: 100,
+};

@@ -1,0 +1,76 @@
+/**
+ * The states and changes of JMAP Mailboxes. Their properties have many sources and differ by user, so they are not
+ * logged: a state names a stored list of them by its hash, and two lists are compared. Counts follow the change log.
+ *
+ *   state         HASH_LOGSTATE
+ *   within pages  FROM.TO.OFFSET, where FROM and TO are states, and OFFSET counts the changes already reported
+ */
+import { type ChangeLog, classify, type Existence, IMPACT_OF, shortHash } from './change-log.ts';
+import type { EmailIndex } from './email-index.ts';
+import type { MailboxChanges, OutlineEntry } from './emails.ts';
+
+type SavedEntry = readonly [id: string, value: readonly [folderId: number, propertiesHash: string]];
+
+export class MailboxStates {
+  readonly #index: EmailIndex;
+  readonly #log: ChangeLog;
+  readonly #mailboxId: number;
+
+  constructor(index: EmailIndex, log: ChangeLog, mailboxId: number) {
+    this.#index = index;
+    this.#log = log;
+    this.#mailboxId = mailboxId;
+  }
+
+  async state(outline: readonly OutlineEntry[]): Promise<string> {
+    const saved = outline.map(
+      ({ id, folderId = 0, properties }): SavedEntry => [id, [folderId, shortHash(JSON.stringify(properties))]],
+    );
+    const entries = JSON.stringify(saved);
+    const [hash, logState] = [shortHash(entries), this.#log.state('Mailbox')];
+    await this.#index.saveOutline(this.#mailboxId, hash, entries);
+    return `${hash}_${logState}`;
+  }
+
+  async changes(current: string, sinceState: string, maxChanges: number): Promise<MailboxChanges | undefined> {
+    const [, from = sinceState, to = current, offset = 0] = /^([\w-]+)\.([\w-]+)\.(\d+)$/.exec(sinceState) ?? [];
+    const all = from === current && to === current ? [] : await this.#between(from, to);
+    if (all === undefined) return undefined;
+    const end = Number(offset) + maxChanges;
+    const page = all.slice(Number(offset), end);
+    const newState = end < all.length ? `${from}.${to}.${end}` : to;
+    return {
+      newState,
+      hasMoreChanges: newState !== current,
+      hasOnlyCounts: page.length > 0 && page.every(({ isSame }) => isSame),
+      ...classify(page.map(({ id, existence }) => [id, existence])),
+    };
+  }
+
+  async #between(from: string, to: string) {
+    const [before, after] = [this.#load(from), this.#load(to)];
+    if (before === undefined || after === undefined || !this.#log.hasSameFolders(to)) return undefined;
+    const counted = new Set<number>();
+    // After a change of rights, any count may differ.
+    const hasNewRights = !this.#log.hasSameFolders(from);
+    const isKnown =
+      hasNewRights ||
+      (await this.#log.read(before.logState, after.logState, ({ impact, email }) => {
+        if (impact >= IMPACT_OF.Mailbox) for (const id of email.flat()) if (this.#log.isReadable(id)) counted.add(id);
+        return true;
+      }));
+    if (!isKnown) return undefined;
+    return [...new Set([...before.entries.keys(), ...after.entries.keys()])].flatMap((id) => {
+      const [old, now] = [before.entries.get(id), after.entries.get(id)];
+      const isSame = old?.join() === now?.join();
+      const existence: Existence = [old !== undefined, now !== undefined];
+      return isSame && !hasNewRights && !counted.has(now?.[0] ?? 0) ? [] : { id, isSame, existence };
+    });
+  }
+
+  #load(state: string) {
+    const [, hash = '', logState = ''] = /^([0-9a-f]+)_(.+)$/.exec(state) ?? [];
+    const text = this.#index.queries.emails.outline(this.#mailboxId, hash);
+    return text === undefined ? undefined : { logState, entries: new Map(JSON.parse(text) as SavedEntry[]) };
+  }
+}
