@@ -1,13 +1,21 @@
 /** Everything that the data types contribute to the JMAP service of a copy. */
+import { mailChanges, mailTypes } from './changes/mail-changes.ts';
 import type { AccountContext, BlobContent, JmapMethod, PushedType } from './core/method.ts';
+import { emailQuery } from './query/email-query.ts';
+import { emailQueryChanges } from './query/email-query-changes.ts';
+import { threadGet } from './threads/thread-get.ts';
 
 export const jmapMethods: readonly JmapMethod[] = [
   // Mailboxes and sending
   // Emails
   // Queries, threads and changes
+  emailQuery,
+  emailQueryChanges,
+  threadGet,
+  ...mailChanges,
 ];
 
-export const pushedTypes: readonly PushedType[] = [];
+export const pushedTypes: readonly PushedType[] = [...mailTypes];
 
 /** Each returns undefined for an id that is not of its kind. */
 export const blobSources: readonly ((context: AccountContext, blobId: string) => Promise<BlobContent | undefined>)[] =

@@ -4,7 +4,7 @@ import { coreLimits } from './limits.ts';
 import { type AccountContext, CORE, MAIL, SUBMISSION, VACATION } from './method.ts';
 
 export const serverCapabilities: JsonObject = {
-  [CORE]: { ...coreLimits, collationAlgorithms: ['i;ascii-casemap', 'i;unicode-casemap'] },
+  [CORE]: { ...coreLimits, collationAlgorithms: ['i;unicode-casemap'] },
   [MAIL]: {},
   [SUBMISSION]: {},
   [VACATION]: {},
@@ -17,7 +17,17 @@ export const mailCapability = {
   maxMailboxDepth: null,
   maxSizeMailboxName: 255,
 
-  emailQuerySortOptions: ['receivedAt'],
+  emailQuerySortOptions: [
+    'receivedAt',
+    'size',
+    'from',
+    'to',
+    'subject',
+    'sentAt',
+    'hasKeyword',
+    'allInThreadHaveKeyword',
+    'someInThreadHaveKeyword',
+  ],
 };
 
 export const submissionCapability = { maxDelayedSend: 0, submissionExtensions: {} };

@@ -31,7 +31,10 @@ export function emailHandlers(database: Database, rows: EmailRows) {
     outlines: new TableRows(database, 'email_outline'),
   };
   return {
-    EmailsIndexed: (fact: Indexed): void => new IndexUpdate(tables, rows, fact).apply(),
+    EmailsIndexed: (fact: Indexed): void => {
+      // After a repair has emptied the index, the remaining records would mark incomplete folders as complete.
+      if (fact.position === rows.position(fact.mailboxId)) new IndexUpdate(tables, rows, fact).apply();
+    },
     OutlineSaved: ({ mailboxId, hash, entries, keptCount }: FactOf<'OutlineSaved'>, lsn: number): void => {
       tables.outlines.put(mailboxId, hash, lsn, entries);
       const newest = 'SELECT lsn FROM email_outline WHERE mailbox = ?1 ORDER BY lsn DESC LIMIT +?2';
@@ -53,7 +56,7 @@ class IndexUpdate {
     this.#tables = tables;
     this.#rows = rows;
     this.#fact = fact;
-    this.#position = rows.folder(fact.mailboxId, ALL_FOLDERS)?.positions[IMPACT.keywords] ?? '';
+    this.#position = fact.position;
   }
 
   apply(): void {

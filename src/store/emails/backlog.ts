@@ -78,8 +78,10 @@ export class Backlog {
   #merge(): void {
     const groups = Map.groupBy(this.#ranges, ({ kind, folderId, lsn }) => `${kind} ${folderId} ${lsn === 0}`);
     this.#ranges = [...groups.values()].map((ranges) =>
-      ranges.reduce((all, { first, last }) => ({
-        ...all,
+      ranges.reduce((all, { kind, folderId, first, last }) => ({
+        kind,
+        folderId,
+        lsn: all.lsn,
         first: Math.min(all.first, first),
         last: Math.max(all.last, last),
       })),

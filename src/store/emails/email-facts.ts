@@ -22,6 +22,8 @@ export const emailKinds = {
     level: neededLevel.emailIndex,
     fields: {
       mailboxId: id,
+      /** The end of the mailbox's change log before this record. */
+      position: b.string,
       folderId: id,
       /** The folder's own UIDVALIDITY, which is part of its JMAP id. 0 if the folder was deleted. */
       validity: b.u32,

@@ -13,7 +13,6 @@ import type { Fact } from '../facts.ts';
 import type { FolderEvent, MailStore } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 import { Backlog, type PendingRange } from './backlog.ts';
-import { ALL_FOLDERS } from './email-rows.ts';
 import type { Pacer } from './emails.ts';
 import { emailLimits } from './limits.ts';
 import { planDifferences } from './plan-emails.ts';
@@ -69,7 +68,7 @@ export class EmailIndex {
         });
       }
     } catch (error) {
-      if (!isReadOnly(error) || queries.emails.folder(mailboxId, ALL_FOLDERS) === undefined) throw error;
+      if (!isReadOnly(error) || queries.emails.position(mailboxId) === '') throw error;
     }
   }
 
@@ -105,7 +104,8 @@ export class EmailIndex {
     const hasRows = plan.messages.length + plan.removedUids.length > 0;
     if (hasRows || validity !== (known?.validity ?? 0) || (modseq !== 0 && modseq !== known?.modseq)) {
       const nonce = random.bytes(NONCE_BYTES).readUIntBE(0, NONCE_BYTES);
-      port.record([{ type: 'EmailsIndexed', mailboxId, folderId, validity, modseq, nonce, ...plan }]);
+      const position = queries.emails.position(mailboxId);
+      port.record([{ type: 'EmailsIndexed', mailboxId, position, folderId, validity, modseq, nonce, ...plan }]);
     }
     backlog.advance(range, throughUid);
     if (plan.needsRescan) backlog.rescan();

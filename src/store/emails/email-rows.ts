@@ -184,6 +184,11 @@ export class EmailRows {
     return this.#checked('email_folder', SQL.folders, mailboxId).map(folderOf);
   }
 
+  /** The end of the change log. Empty before the mailbox's first record. */
+  position(mailboxId: number): string {
+    return this.folder(mailboxId, ALL_FOLDERS)?.positions[IMPACT.keywords] ?? '';
+  }
+
   /** One page of the entries between two sequence numbers, inclusive. */
   changes(mailboxId: number, first: number, last: number): LoggedChange[] {
     return this.#checked('email_change', SQL.changes, mailboxId, first, last).map(changeOf);

@@ -1,4 +1,5 @@
 /** Implements `Emails` on a mailbox's index. The index covers all folders, and each read leaves out the unreadable ones. */
+import { runInTurns, type Steps } from '../../base/async/turns.ts';
 import { ChangeLog, type Scope } from './change-log.ts';
 import type { EmailIndex } from './email-index.ts';
 import { isUnread, keywordsOf } from './email-keywords.ts';
@@ -61,7 +62,17 @@ export class EmailView implements Emails {
   }
 
   async thread(id: string): Promise<readonly string[]> {
-    return [...new Set((await this.threadMessages(id)).sort(compareDates).map(({ emailId }) => emailId))];
+    const members = await runInTurns(this.threadMembers(id), this.#scope.pacer.step);
+    return members.flatMap(([first]) => first?.emailId ?? []);
+  }
+
+  async ids(key: 'emailId' | 'threadId', limit: number): Promise<readonly string[]> {
+    const ids = new Set<string>();
+    for (const [first] of this.byDate(false)) {
+      if (first !== undefined && ids.add(first[key]).size >= limit) break;
+      await this.#scope.pacer.step();
+    }
+    return [...ids];
   }
 
   async counts(folderId: number): Promise<FolderCounts> {
@@ -109,14 +120,14 @@ export class EmailView implements Emails {
     return this.#rows.ofEmail(this.mailboxId, emailId).filter(({ folderId }) => this.#log.isReadable(folderId));
   }
 
-  async threadMessages(threadId: string): Promise<IndexedMessage[]> {
-    const { pacer } = this.#scope;
+  /** The readable messages of each email in a thread, oldest first. */
+  *threadMembers(threadId: string): Steps<IndexedMessage[][]> {
     const messages: IndexedMessage[] = [];
     for (const row of this.#rows.ofThread(this.mailboxId, threadId)) {
       if (this.#log.isReadable(row.folderId)) messages.push(row);
-      if (pacer.isOver()) await pacer.step();
+      if (this.#scope.pacer.isOver()) yield;
     }
-    return messages;
+    return [...Map.groupBy(messages.sort(compareDates), ({ emailId }) => emailId).values()];
   }
 
   /** The readable messages of each email, in the order of `compareDates`. An empty list is only a chance to yield. */

@@ -63,6 +63,8 @@ export interface Emails {
   email(id: string): Email | undefined;
   /** The ids of a thread's emails, oldest first. Empty if there is no such thread. */
   thread(id: string): Promise<readonly string[]>;
+  /** The newest emails or threads. */
+  ids(key: 'emailId' | 'threadId', limit: number): Promise<readonly string[]>;
   /** Zeros for a folder that the user may not read. */
   counts(folderId: number): Promise<FolderCounts>;
   /** Undefined if the changes cannot be calculated from that state. */
@@ -79,5 +81,5 @@ export interface Emails {
 /** The caller's share of the thread. */
 export interface Pacer {
   isOver(): boolean;
-  step(): Promise<void>;
+  readonly step: () => Promise<void>;
 }

@@ -49,7 +49,14 @@ export function planIndexRemoval(queries: Queries, mailboxId: number): Indexed |
   if (folderId === undefined) return undefined;
   const removedUids = rows.filter((row) => row.folderId === folderId).map(({ uid }) => uid);
   const unused = { validity: 0, modseq: 0, nonce: 0, needsRescan: false, messages: [] };
-  return { type: 'EmailsIndexed', mailboxId, folderId, removedUids, ...unused };
+  return {
+    type: 'EmailsIndexed',
+    mailboxId,
+    position: queries.emails.position(mailboxId),
+    folderId,
+    removedUids,
+    ...unused,
+  };
 }
 
 function hex(bytes: Uint8Array): string {

@@ -1,0 +1,40 @@
+/** The /changes methods and pushed states of Mailbox, Thread and Email (RFC 8621 1.5, 2.2, 3.2, 4.3). */
+import { openEmails } from '../../mailbox/account/emails.ts';
+import { MethodError } from '../core/errors.ts';
+import { jmapLimits } from '../core/limits.ts';
+import { defineJmapMethod, type JmapMethod, MAIL, type PushedType } from '../core/method.ts';
+import { changesArguments } from '../core/query.ts';
+
+export const mailChanges: readonly JmapMethod[] = [loggedChanges('Thread'), loggedChanges('Email')];
+
+export const mailTypes: readonly PushedType[] = (['Thread', 'Email', 'EmailDelivery'] as const).map((name) => ({
+  name,
+  capability: MAIL,
+  async state(context) {
+    const emails = await openEmails(context.account, context.mailbox.id);
+    return emails.state(name);
+  },
+}));
+
+function loggedChanges(type: 'Thread' | 'Email'): JmapMethod {
+  return defineJmapMethod(`${type}/changes`, {
+    capability: MAIL,
+    arguments: changesArguments,
+    async run({ sinceState, maxChanges }, { account, mailbox }) {
+      const emails = await openEmails(account, mailbox.id);
+      return { oldState: sinceState, ...known(await emails.changes(type, sinceState, pageSize(maxChanges))) };
+    },
+  });
+}
+
+function pageSize(maxChanges: number | null): number {
+  return Math.min(maxChanges ?? Infinity, jmapLimits.pageIds);
+}
+
+function known<T>(changes: T | undefined): T {
+  if (changes !== undefined) return changes;
+  throw new MethodError(
+    'cannotCalculateChanges',
+    'Cannot calculate the changes: the state is unknown or too old. Fetch the records again.',
+  );
+}

@@ -1,0 +1,55 @@
+/** Checks the filter and sort of a query, and decides how much of the index it has to read. */
+import * as v from 'valibot';
+import { readableFolders } from '../../mailbox/account/emails.ts';
+import { folderObjectId } from '../../mailbox/account/object-ids.ts';
+import { ALL_FOLDERS } from '../../store/emails/email-rows.ts';
+import { MethodError } from '../core/errors.ts';
+import { type ArgumentsOf, type MethodContext, resolveId } from '../core/method.ts';
+import { parseFilter, type queryArguments } from '../core/query.ts';
+import { allConditions, parseCondition, requiredParts } from './email-filter.ts';
+import { parseComparator } from './email-sort.ts';
+import { queryLimits } from './limits.ts';
+
+export const collapseThreads = v.nullish(v.boolean(), false);
+
+/** Stands for an unknown or unreadable Mailbox, which has no emails. */
+const NO_FOLDER = -1;
+
+type Selection = Pick<ArgumentsOf<typeof queryArguments>, 'filter' | 'sort'> & { readonly collapseThreads: boolean };
+export type QueryPlan = ReturnType<typeof planQuery>;
+
+/** MethodError('invalidArguments' | 'unsupportedFilter' | 'unsupportedSort') */
+export function planQuery(args: Selection, context: MethodContext) {
+  const { account, mailbox } = context;
+  const folders = readableFolders(account, mailbox.id);
+  const folderIds = new Map(folders.map((folder) => [folderObjectId(account.store, folder), folder.id]));
+  const folderIdOf = (id: string): number => folderIds.get(resolveId(context, id)) ?? NO_FOLDER;
+  const filter = parseFilter(args.filter, (condition) => parseCondition(condition, folderIdOf));
+  const comparators = args.sort.map((comparator) => parseComparator(comparator, account.store));
+  const conditions = allConditions(filter);
+  if (conditions.flatMap(({ searchKeys }) => searchKeys).length > queryLimits.terms)
+    throw new MethodError('unsupportedFilter', `Cannot search for over ${queryLimits.terms} words. Use fewer.`);
+  const parts = requiredParts(filter);
+  const required = parts.flatMap((part) => ('condition' in part ? part.condition : []));
+  const filtered = conditions.flatMap(({ names }) => names);
+  const names = [...filtered, ...comparators.map(({ property }) => property)];
+  const isByDate = comparators.every(({ property }) => property === 'receivedAt');
+  return {
+    filter,
+    comparators,
+    collapsesThreads: args.collapseThreads,
+    /** The conditions that every result matches. */
+    required,
+    searches: conditions.filter(({ searchKeys }) => searchKeys.length > 0),
+    /** Every result is in this folder. */
+    folderId: required.find(({ folderId }) => folderId !== undefined)?.folderId ?? ALL_FOLDERS,
+    /** The results are all emails of that folder, so its stored counts give the total. */
+    isWholeFolder: parts.length === required.length && ['', 'inMailbox'].includes(filtered.join()),
+    /** The index has the results in order, so reading can stop early. The default is newest first. */
+    isByDate,
+    isAscending: isByDate && comparators[0]?.isAscending === true,
+    usesKeywords: names.some((name) => name.endsWith('Keyword')),
+    usesThreads: names.some((name) => name.includes('InThread')),
+    usesFolders: names.some((name) => name.startsWith('inMailbox')),
+  };
+}

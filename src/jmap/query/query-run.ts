@@ -1,0 +1,167 @@
+/** Finds the results of a planned query in order. Texts go through the folder search and its content index. */
+import type { Steps } from '../../base/async/turns.ts';
+import { isProblem } from '../../base/problem.ts';
+import { hasAttachment } from '../../mail/message/body-parts.ts';
+import type { Account } from '../../mailbox/account/account.ts';
+import { readableFolders } from '../../mailbox/account/emails.ts';
+import { searchFolder } from '../../mailbox/account/folder-search.ts';
+import { FolderView } from '../../mailbox/account/folder-view.ts';
+import { keywordsOf } from '../../store/emails/email-keywords.ts';
+import { ALL_FOLDERS, type IndexedMessage } from '../../store/emails/email-rows.ts';
+import { compareDates, type EmailView } from '../../store/emails/email-view.ts';
+import { UidList } from '../../store/messages/uid-list.ts';
+import { matchesFilter } from '../core/query.ts';
+import { type Candidate, type Condition, matchesIndex, type ThreadKeywords } from './email-filter.ts';
+import { type SortKey, sortedIndexes } from './email-sort.ts';
+import { queryLimits } from './limits.ts';
+import type { QueryPlan } from './query-plan.ts';
+
+export interface Result {
+  readonly emailId: string;
+  readonly threadId: string;
+  /** Empty if the plan is by date. */
+  readonly keys: readonly SortKey[];
+}
+
+/** Returns whether it needs further results. */
+type Visitor = (result: Result) => boolean;
+
+export class QueryRun {
+  readonly plan: QueryPlan;
+  readonly emails: EmailView;
+  /** The state at the start. */
+  readonly state: string;
+  readonly #account: Account;
+  /** The messages that contain a condition's texts, by folder. */
+  readonly #hits = new Map<Condition, Map<number, UidList>>();
+  readonly #longThreads = new Map<string, ThreadKeywords>();
+  #hasMissingBody = false;
+
+  constructor(account: Account, emails: EmailView, plan: QueryPlan) {
+    this.plan = plan;
+    this.emails = emails;
+    this.state = emails.state('Email');
+    this.#account = account;
+  }
+
+  /** Undefined if the results have to be counted. */
+  get storedTotal(): number | undefined {
+    const counts = this.plan.isWholeFolder ? this.emails.storedCounts(this.plan.folderId) : undefined;
+    return this.plan.collapsesThreads ? counts?.totalThreads : counts?.totalEmails;
+  }
+
+  /** Whether the results belong to `state`. The mailbox may have changed while the query yielded. */
+  async isConsistent(): Promise<boolean> {
+    // Searches read the folders themselves, which can be ahead of the index.
+    if (this.#hits.size > 0) await this.emails.refresh();
+    return !this.#hasMissingBody && this.emails.state('Email') === this.state;
+  }
+
+  /** Must precede `visit` and `test`. */
+  async searchTexts(): Promise<void> {
+    const { searches, folderId } = this.plan;
+    for (const condition of searches) {
+      const hits = new Map<number, UidList>();
+      this.#hits.set(condition, hits);
+      for (const folder of readableFolders(this.#account, this.emails.mailboxId)) {
+        if (folder.messageCount === 0 || (folderId !== ALL_FOLDERS && folderId !== folder.id)) continue;
+        await this.#account.slice.step();
+        const view = new FolderView(this.#account, folder);
+        const search = searchFolder(this.#account, view, { key: 'and', children: condition.searchKeys });
+        hits.set(folder.id, new UidList(await search.finally(() => view.leave())));
+      }
+    }
+  }
+
+  visit(visitor: Visitor): Promise<void> {
+    const { slice } = this.#account;
+    const threadIds = new Set<string>();
+    const collapsing: Visitor = (result) => {
+      if (threadIds.has(result.threadId)) return true;
+      threadIds.add(result.threadId);
+      return visitor(result);
+    };
+    const chosen = this.plan.collapsesThreads ? collapsing : visitor;
+    return this.plan.isByDate
+      ? slice.through(this.#byDate(chosen))
+      : slice.throughAlone(ALL_FOLDERS, this.#sorted(chosen));
+  }
+
+  /** Undefined unless the email with these messages matches the filter. */
+  *test(messages: readonly IndexedMessage[]): Steps<Result | undefined> {
+    const { filter, comparators, isByDate, usesThreads } = this.plan;
+    const [first] = messages;
+    if (this.#account.slice.isOver()) yield;
+    if (first === undefined) return undefined;
+    const { emailId, threadId } = first;
+    const email = { first, messages, thread: usesThreads ? yield* this.#threadKeywords(threadId) : undefined };
+    try {
+      if (!matchesFilter(filter, (condition) => this.#matches(condition, email))) return undefined;
+      return { emailId, threadId, keys: isByDate ? [] : comparators.map((comparator) => comparator.keyOf(email)) };
+    } catch (error) {
+      // The message was removed after the index had caught up.
+      if (!isProblem(error, 'BodyNotFound')) throw error;
+      this.#hasMissingBody = true;
+      return undefined;
+    }
+  }
+
+  #matches(condition: Condition, email: Candidate): boolean {
+    if (!matchesIndex(condition, email)) return false;
+    const hits = this.#hits.get(condition);
+    if (hits && email.messages.every(({ folderId, uid }) => hits.get(folderId)?.sequenceOf(uid) === undefined))
+      return false;
+    const wanted = condition.hasAttachment;
+    return wanted === undefined || wanted === hasAttachment(this.#account.store.structure(email.first.bodyId).root);
+  }
+
+  *#byDate(visitor: Visitor): Steps<void> {
+    const { isAscending, folderId } = this.plan;
+    for (const messages of (yield* this.#fewHits()) ?? this.emails.byDate(isAscending, folderId)) {
+      const result = yield* this.test(messages);
+      if (result !== undefined && !visitor(result)) return;
+    }
+  }
+
+  *#sorted(visitor: Visitor): Steps<void> {
+    const results: Result[] = [];
+    yield* this.#byDate((result) => results.push(result) > 0);
+    for (const index of yield* sortedIndexes(results, this.plan.comparators)) {
+      if (!visitor(results[index] as Result)) return;
+      if (this.#account.slice.isOver()) yield;
+    }
+  }
+
+  /** The emails that contain a required text, by date. Undefined unless they are few. */
+  *#fewHits(): Steps<Iterable<IndexedMessage[]> | undefined> {
+    const hits = this.plan.required
+      .map((condition) => this.#hits.get(condition))
+      .find((each) => each && each.values().reduce((sum, { length }) => sum + length, 0) <= queryLimits.sortedHits);
+    if (hits === undefined) return undefined;
+    const byEmail = new Map<string, IndexedMessage>();
+    for (const [folderId, uids] of hits)
+      for (const uid of uids.all) {
+        const row = this.emails.message(folderId, uid);
+        if (row !== undefined) byEmail.set(row.emailId, row);
+        yield;
+      }
+    const rows = [...byEmail.values()].sort(compareDates);
+    if (!this.plan.isAscending) rows.reverse();
+    return rows.values().map((row) => (row.hasDuplicates ? this.emails.messagesOf(row.emailId) : [row]));
+  }
+
+  *#threadKeywords(threadId: string): Steps<ThreadKeywords> {
+    const known = this.#longThreads.get(threadId);
+    if (known !== undefined) return known;
+    const members = yield* this.emails.threadMembers(threadId);
+    const keywords = { some: new Set<string>(), all: new Set(keywordsOf(members[0] ?? [])) };
+    for (const messages of members) {
+      const own = new Set(keywordsOf(messages));
+      for (const name of own) keywords.some.add(name);
+      keywords.all = keywords.all.intersection(own);
+      if (this.#account.slice.isOver()) yield;
+    }
+    if (members.length >= queryLimits.longThreadEmails) this.#longThreads.set(threadId, keywords);
+    return keywords;
+  }
+}
