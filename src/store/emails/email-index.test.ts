@@ -32,7 +32,11 @@ async function start(messages = 0) {
   return { ...world, mailbox, inbox: inbox.id, archive: world.store.folderByName(MAILBOX, 'Archive')?.id ?? 0 };
 }
 
-async function open({ store }: World, folderIds?: readonly number[], step = () => Promise.resolve()): Promise<EmailView> {
+async function open(
+  { store }: World,
+  folderIds?: readonly number[],
+  step = () => Promise.resolve(),
+): Promise<EmailView> {
   const scope = {
     mailboxId: MAILBOX,
     folderIds: folderIds && new Set(folderIds),
