@@ -15,6 +15,7 @@ const paths = {
   download: 'M12 4v11M7 11l5 5 5-5M5 20h14',
   edit: 'M4 20l1-5L16 4l4 4L9 19zM14 6l4 4',
   file: 'M6 3h8l5 5v13H6zM14 3v5h5',
+  filter: 'M4 7h16M7 12h10M10 17h4',
   flag: 'M5 21V4h14l-3 4.5 3 4.5H5',
   folder: 'M3 5h6l2 3h10v11H3z',
   forward: 'M14 6l6 6-6 6M20 12H9a5 5 0 0 0-5 5v1',

@@ -19,6 +19,8 @@ export interface ConversationProps {
   readonly emails: readonly EmailSummary[];
   /** The email that a search has found. */
   readonly matchId: string | undefined;
+  /** The words and phrases to highlight. */
+  readonly terms: readonly string[];
   readonly actions: MessageActions;
 }
 

@@ -21,6 +21,8 @@ export const limits = {
   batchIds: 250,
   pageRows: 30,
   searchCharacters: 500,
+  /** Leaving the page needs a confirmation once a change has been unsaved for this long. */
+  unsavedWarningMs: 1_000,
   toasts: 3,
   toastMs: 8_000,
 } as const;

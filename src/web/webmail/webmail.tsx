@@ -1,6 +1,72 @@
-/** The entry point of the users' page. */
+/** The entry point of the users' page: mail and settings, or only the settings if JMAP is off. */
 import { render } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { useAddress } from '../parts/menu.tsx';
+import { language } from '../parts/texts/catalogue.ts';
+import { t } from '../parts/texts/mail.ts';
 import { Settings, SignedIn } from '../self-service/self-service.tsx';
+import type { Mailbox } from '../self-service/server.ts';
+import { progress } from './actions/run.ts';
+import { followChanges } from './client/accounts.ts';
+import { currentSession, loadSession } from './client/jmap.ts';
+import { useObserved } from './client/observable.ts';
+import { delayedRequests, isSignedIn } from './client/transport.ts';
+import { MailView } from './mail-view.tsx';
+import { CurrentDialog } from './ui/dialogs.tsx';
+import { Pending } from './ui/placeholder.tsx';
+import { parseRoute } from './ui/routes.ts';
+import { Toasts } from './ui/toasts.tsx';
 
+let firstUserGuid: string | undefined;
+
+/** Caches, drafts and waiting requests belong to the first user, so another user gets a fresh page. */
+function pageOf(mailbox: Mailbox, isCurrent: boolean) {
+  firstUserGuid ??= mailbox.guid;
+  if (mailbox.guid === firstUserGuid) return <Page mailbox={mailbox} isCurrent={isCurrent} />;
+  if (parseRoute(location.hash)) history.replaceState(null, '', '/');
+  location.reload();
+  return null;
+}
+
+function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) {
+  const session = useObserved(currentSession).value;
+  const hasMail = Boolean(session);
+  const route = parseRoute(useAddress().address);
+  const [error, setError] = useState<unknown>();
+  const load = (): void => {
+    setError(undefined);
+    loadSession().catch(setError);
+  };
+  useLayoutEffect(() => isSignedIn.set(isCurrent), [isCurrent]);
+  useLayoutEffect(load, []);
+  useLayoutEffect(() => (hasMail ? followChanges() : undefined), [hasMail]);
+  return (
+    <>
+      {(route === undefined || session === null) && <Settings mailbox={mailbox} />}
+      {route && session === undefined && (
+        <main class="starting">
+          <Pending error={error} onRetry={load} />
+        </main>
+      )}
+      {route && hasMail && <MailView route={route} />}
+      <Activity />
+      <Toasts />
+      <CurrentDialog />
+    </>
+  );
+}
+
+function Activity() {
+  const isDelayed = useObserved(delayedRequests).value > 0;
+  const work = useObserved(progress).value;
+  const text = isDelayed ? t.reconnecting : work;
+  return (
+    <p class="activity" aria-live="polite">
+      {text && <span>{text}</span>}
+    </p>
+  );
+}
+
+document.documentElement.lang = language;
 const root = document.getElementById('webmail');
-if (root !== null) render(<SignedIn>{(mailbox) => <Settings mailbox={mailbox} />}</SignedIn>, root);
+if (root !== null) render(<SignedIn>{pageOf}</SignedIn>, root);

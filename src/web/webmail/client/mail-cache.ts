@@ -58,7 +58,9 @@ export class MailCache extends Observable {
 
   /** Oldest first. Undefined if it is not loaded, and empty if it does not exist. */
   thread(threadId: string): EmailSummary[] | undefined {
-    const emails = this.#threads.get(threadId)?.emailIds.flatMap((id) => this.#emails.get(id) ?? []);
+    const thread = this.#threads.get(threadId);
+    const emails = thread?.emailIds.flatMap((id) => this.#emails.get(id) ?? []);
+    if (thread?.isStale && emails?.length === 0) return undefined;
     return emails?.map((email) =>
       [...this.#overlays].reduce((result, patches) => applyPatch(result, patches.get(email.id) ?? {}), email),
     );

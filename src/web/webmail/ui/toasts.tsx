@@ -12,6 +12,8 @@ export interface Toast {
   readonly isError?: boolean;
   /** `Infinity` keeps it until it is closed. */
   readonly durationMs?: number;
+  /** The duration starts when this resolves. */
+  readonly after?: Promise<void>;
 }
 
 const toasts = new Value<readonly Toast[]>([]);
@@ -24,7 +26,8 @@ function dismiss(toast: Toast): void {
 export function showToast(toast: Toast): () => void {
   const { durationMs = toast.isError ? Infinity : limits.toastMs } = toast;
   toasts.set([...toasts.value, toast].slice(-limits.toasts));
-  if (durationMs !== Infinity) setTimeout(() => dismiss(toast), durationMs);
+  if (durationMs !== Infinity)
+    void Promise.resolve(toast.after).then(() => setTimeout(() => dismiss(toast), durationMs));
   return () => dismiss(toast);
 }
 

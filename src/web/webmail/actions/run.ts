@@ -1,0 +1,167 @@
+/** Carries out actions on emails: shows the result at once, saves it, and offers undo. */
+import { actionLabels, markedTexts, t } from '../../parts/texts/mail.ts';
+import { ask, errorMessageOf } from '../../self-service/server.ts';
+import { ensureMailbox } from '../client/accounts.ts';
+import { folderName, folderTree } from '../client/folder-tree.ts';
+import { ownAccountId } from '../client/jmap.ts';
+import { batches, type MailCache } from '../client/mail-cache.ts';
+import { Value } from '../client/observable.ts';
+import { type EmailState, invertPatch, type Patch } from '../client/patches.ts';
+import { queryRange } from '../client/queries.ts';
+import { JmapError } from '../client/responses.ts';
+import type { EmailSummary, SetResponse } from '../client/types.ts';
+import type { MailAction } from '../contracts.ts';
+import { limits } from '../limits.ts';
+import { confirmAction } from '../ui/dialogs.tsx';
+import { pickFolder } from '../ui/folder-picker.tsx';
+import { showError, showToast } from '../ui/toasts.tsx';
+import {
+  canRun,
+  deletesPermanently,
+  isMark,
+  type Place,
+  planDestroy,
+  planMark,
+  planMove,
+  targetRoles,
+} from './plan.ts';
+
+type Patches = ReadonlyMap<string, Patch>;
+
+/** Describes a long action while it runs. */
+export const progress = new Value('');
+
+/** Saves run in order, so that an undo cannot overtake its action. */
+let lastSave: Promise<unknown> = Promise.resolve();
+let closeLastToast: (() => void) | undefined;
+
+export class Actions {
+  readonly #cache: MailCache;
+  readonly #folderId: string | undefined;
+
+  constructor(cache: MailCache, folderId: string | undefined) {
+    this.#cache = cache;
+    this.#folderId = folderId;
+  }
+
+  get #place(): Place {
+    const { mailboxes = [], accountId } = this.#cache;
+    return { mailboxes, folderId: this.#folderId, isOwn: accountId === ownAccountId() };
+  }
+
+  can(action: MailAction, emails: readonly EmailState[]): boolean {
+    return canRun(action, emails, this.#place);
+  }
+
+  /** Resolves when the result is shown, which is before it is saved. False means that nothing was done. */
+  async run(action: MailAction, emails: readonly EmailState[], targetId?: string): Promise<boolean> {
+    if (!this.can(action, emails)) return false;
+    if (isMark(action)) return this.#saveWithUndo(planMark(action, emails, this.#place), markedTexts[action]);
+    if (action === 'delete' && deletesPermanently(emails, this.#place)) return this.destroy(emails);
+    const target = this.#cache.mailbox(targetId ?? (await this.#targetId(action)));
+    if (target === undefined) return false;
+    const patches = planMove(target, emails, this.#place);
+    return this.#saveWithUndo(patches, t.moved(patches.size, folderName(target)));
+  }
+
+  /** For a conversation that was opened: there is no toast. */
+  markRead(emails: readonly EmailState[]): void {
+    const patches = planMark('read', emails, this.#place);
+    if (patches.size > 0) save(this.#cache, patches).catch(showError);
+  }
+
+  async destroy(emails: readonly EmailState[]): Promise<boolean> {
+    const { patches, destroyIds } = planDestroy(emails, this.#place);
+    if (!(await confirmAction(t.destroy, t.confirmDestroy(patches.size), actionLabels.delete))) return false;
+    closeLastToast?.();
+    save(this.#cache, patches, destroyIds).then(() => showToast({ text: t.destroyed(patches.size) }), showError);
+    return true;
+  }
+
+  /** Every email that matches, oldest first. */
+  async collect(filter: object | null): Promise<EmailState[]> {
+    progress.set(t.collecting);
+    try {
+      // An email whose undo is still being saved must not be deleted with the trash.
+      await lastSave;
+      return (await queryRange(this.#cache, { filter })).reverse();
+    } finally {
+      progress.set('');
+    }
+  }
+
+  async #targetId(action: 'move' | keyof typeof targetRoles): Promise<string | undefined> {
+    if (action === 'notJunk') return this.#cache.withRole('inbox')?.id;
+    if (action !== 'move') return ensureMailbox(this.#cache.accountId, targetRoles[action]);
+    const choices = folderTree(this.#cache.mailboxes).filter(
+      ({ mailbox }) => mailbox.myRights.mayAddItems && mailbox.id !== this.#folderId,
+    );
+    return (await pickFolder(actionLabels.move, choices))?.mailbox?.id;
+  }
+
+  #saveWithUndo(patches: Patches, text: string): boolean {
+    if (patches.size === 0) return false;
+    const undo = (): void => {
+      save(this.#cache, new Map([...patches].map(([id, patch]) => [id, invertPatch(patch)]))).catch(showError);
+    };
+    // Only the latest action can be undone: an earlier one's inverse may no longer fit the emails.
+    closeLastToast?.();
+    const saved = save(this.#cache, patches).catch((error: unknown) => {
+      close();
+      showError(error);
+    });
+    const close = showToast({ text, undo, after: saved });
+    closeLastToast = close;
+    return true;
+  }
+}
+
+async function save(cache: MailCache, patches: Patches, destroyIds: ReadonlySet<string> = new Set()): Promise<void> {
+  const removeOverlay = cache.overlay(patches);
+  const warn = (event: Event): void => event.preventDefault();
+  const timer = setTimeout(() => addEventListener('beforeunload', warn), limits.unsavedWarningMs);
+  const saved = lastSave.then(() => send(cache, patches, destroyIds));
+  lastSave = Promise.allSettled([saved]);
+  try {
+    await saved;
+  } finally {
+    clearTimeout(timer);
+    removeEventListener('beforeunload', warn);
+    progress.set('');
+    void cache.sync().then(removeOverlay);
+  }
+}
+
+async function send(cache: MailCache, patches: Patches, destroyIds: ReadonlySet<string>): Promise<void> {
+  const all = batches([...patches]);
+  for (const [index, batch] of all.entries()) {
+    if (all.length > 1) progress.set(t.working(Math.round((100 * index) / all.length)));
+    const { notUpdated, notDestroyed } = await cache.call<SetResponse>('Email/set', {
+      update: Object.fromEntries(batch.filter(([id]) => !destroyIds.has(id))),
+      destroy: batch.map(([id]) => id).filter((id) => destroyIds.has(id)),
+    });
+    // An email that another client has deleted is no reason to stop.
+    const error = Object.values({ ...notUpdated, ...notDestroyed }).find(({ type }) => type !== 'notFound');
+    if (error) throw new JmapError(error);
+  }
+}
+
+export function blockSender({ from }: EmailSummary): void {
+  const entry = from?.[0]?.email.toLowerCase() ?? '';
+  // Without a local part, the entry would block a whole domain.
+  if (!/^[^\s@,;*]+@[^\s@,;*]+$/.test(entry)) return void showToast({ text: t.cannotBlock, isError: true });
+  const report = (error: unknown) => showToast({ text: errorMessageOf(error), isError: true });
+  const block = async (): Promise<void> => {
+    const { blocked, allowed } = await ask('senders', {});
+    await ask('add-senders', { list: 'blocked', text: entry });
+    const restore = async (): Promise<void> => {
+      await ask('remove-sender', { list: 'blocked', entry });
+      if (allowed.includes(entry)) await ask('add-senders', { list: 'allowed', text: entry });
+    };
+    showToast({
+      text: t.blocked(entry),
+      undo: blocked.includes(entry) ? undefined : () => void restore().catch(report),
+    });
+  };
+  block().catch(report);
+}

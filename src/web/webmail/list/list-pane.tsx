@@ -1,0 +1,77 @@
+/** The middle pane: the list with its heading, its states and its keys. */
+import { t } from '../../parts/texts/mail.ts';
+import type { MailAction } from '../contracts.ts';
+import { folderIcon } from '../ui/folder-picker.tsx';
+import { Pending, Placeholder } from '../ui/placeholder.tsx';
+import type { Route } from '../ui/routes.ts';
+import { useShortcuts } from '../ui/shortcuts.ts';
+import { ActionBar } from './action-bar.tsx';
+import { type ListController, openThread } from './list-controller.ts';
+import { ALL, NONE } from './selection.ts';
+import { VirtualList } from './virtual-list.tsx';
+
+export function ListPane({ controller, route, title }: { controller: ListController; route: Route; title: string }) {
+  const { list, selectedCount } = controller;
+  const { total } = list.page;
+  const folder = list.cache.mailbox(list.scope.folderId);
+  const isReady = list.isLoaded && list.error === undefined;
+  useListShortcuts(controller);
+  return (
+    <section class="list-pane" aria-label={title}>
+      <div class="pane-bar">
+        <label class="row-check" title={t.selectAll}>
+          <input
+            type="checkbox"
+            aria-label={t.selectAll}
+            disabled={total === 0}
+            checked={selectedCount > 0}
+            indeterminate={selectedCount > 0 && selectedCount < total}
+            onClick={() => controller.select(selectedCount > 0 ? NONE : ALL)}
+          />
+        </label>
+        <strong aria-live="polite">{selectedCount > 0 ? t.selected(selectedCount) : title}</strong>
+        {folder && !folder.myRights.mayRemoveItems && !folder.myRights.maySetKeywords && (
+          <span class="badge">{t.readOnly}</span>
+        )}
+        {selectedCount > 0 && <ActionBar controller={controller} isCompact />}
+        {selectedCount === 0 && total > 0 && <span class="quiet">{t.conversationCount(total)}</span>}
+      </div>
+      <VirtualList controller={controller} route={route} />
+      {!isReady && <Pending error={list.error} onRetry={() => list.retry()} />}
+      {isReady &&
+        total === 0 &&
+        (list.scope.isSearch ? (
+          <Placeholder icon="search" title={t.noResults}>
+            {t.noResultsHint}
+          </Placeholder>
+        ) : (
+          <Placeholder icon={folderIcon(folder)} title={t.isEmpty} />
+        ))}
+    </section>
+  );
+}
+
+function useListShortcuts(controller: ListController): void {
+  const runFirst =
+    (...actions: MailAction[]) =>
+    (): void => {
+      const action = actions.find((each) => controller.can(each));
+      if (action) controller.run(action);
+    };
+  useShortcuts({
+    j: () => controller.step(1),
+    k: () => controller.step(-1),
+    o: () => openThread(controller.cursorId),
+    u: () => openThread(undefined),
+    Escape: () => (controller.selectedCount > 0 ? controller.select(NONE) : openThread(undefined)),
+    x: () => controller.cursorId && controller.toggle(controller.cursorId),
+    '*': () => controller.select(ALL),
+    e: runFirst('archive'),
+    '#': runFirst('delete'),
+    Delete: runFirst('delete'),
+    v: runFirst('move'),
+    '!': runFirst('junk', 'notJunk'),
+    s: runFirst('flag', 'unflag'),
+    m: runFirst('read', 'unread'),
+  });
+}

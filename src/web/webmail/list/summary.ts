@@ -1,0 +1,39 @@
+/** Decides which emails of a conversation are shown, and what its row says. */
+import { t } from '../../parts/texts/mail.ts';
+import { isTrashOrJunk } from '../client/folder-tree.ts';
+import type { EmailAddress, EmailSummary, Mailbox } from '../client/types.ts';
+import { isInScope, type Scope } from './search.ts';
+
+/** A conversation includes its emails in other folders, such as Sent. Trash and Junk are kept apart from the rest. */
+export function visibleEmails(thread: readonly EmailSummary[], scope: Scope, mailboxes: readonly Mailbox[] = []) {
+  const apart = new Set<string | undefined>(mailboxes.filter(isTrashOrJunk).map(({ id }) => id));
+  const isRegular = ({ mailboxIds }: EmailSummary): boolean => Object.keys(mailboxIds).some((id) => !apart.has(id));
+  return thread.filter((email) => isInScope(scope, email) || (!apart.has(scope.folderId) && isRegular(email)));
+}
+
+export type Summary = NonNullable<ReturnType<typeof summarise>>;
+
+export function summarise(emails: readonly EmailSummary[], matchId: string, scope: Scope, ownAddress: string) {
+  const listed = emails.filter((email) => isInScope(scope, email));
+  const email = listed.find(({ id }) => id === matchId) ?? listed.at(-1);
+  if (email === undefined) return undefined;
+  const isMe = (address: EmailAddress): boolean => address.email.toLowerCase() === ownAddress.toLowerCase();
+  const isOutgoing = listed.every(({ from, keywords }) => keywords['$draft'] || from?.some(isMe));
+  const addresses = isOutgoing ? (email.to ?? []) : emails.flatMap(({ from }) => from ?? []);
+  const people = [...new Map(addresses.map((address) => [address.email.toLowerCase(), address])).values()];
+  const nameOf = (address: EmailAddress): string => {
+    const name = isMe(address) ? t.me : address.name?.trim() || address.email;
+    return people.length > 1 ? name.split(/[\s,@]/)[0]! : name;
+  };
+  const names = people.map(nameOf).join(', ') || t.nobody;
+  return {
+    email,
+    names: isOutgoing ? `${t.to}: ${names}` : names,
+    person: (isOutgoing ? email.to : email.from)?.[0],
+    count: emails.length,
+    isUnread: listed.some(({ keywords }) => !keywords['$seen'] && !keywords['$draft']),
+    isFlagged: listed.some(({ keywords }) => keywords['$flagged']),
+    hasDraft: emails.some(({ keywords }) => keywords['$draft']),
+    hasAttachment: emails.some(({ hasAttachment }) => hasAttachment),
+  };
+}

@@ -1,0 +1,138 @@
+/** The mail view: folders, list and conversation, as the URL selects them. */
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { Icon } from '../parts/icon.tsx';
+import { t } from '../parts/texts/mail.ts';
+import { cacheOf } from './client/accounts.ts';
+import { folderName, folderTree } from './client/folder-tree.ts';
+import { MAIL, ownAccountId, session } from './client/jmap.ts';
+import type { MailCache } from './client/mail-cache.ts';
+import { useObserved } from './client/observable.ts';
+import type { Mailbox } from './client/types.ts';
+import { AccountFolders } from './folders/account-folders.tsx';
+import { limits } from './limits.ts';
+import { ListController } from './list/list-controller.ts';
+import { ListPane } from './list/list-pane.tsx';
+import { ListWindow } from './list/list-window.ts';
+import { folderScope, parseSearch, type Scope } from './list/search.ts';
+import { ReaderPane } from './reader-pane.tsx';
+import { showShortcuts } from './shortcut-help.tsx';
+import { TopBar } from './top-bar.tsx';
+import { pickFolder } from './ui/folder-picker.tsx';
+import { Pending, Placeholder } from './ui/placeholder.tsx';
+import { navigate, type Route } from './ui/routes.ts';
+import { useShortcuts } from './ui/shortcuts.ts';
+import { undo } from './ui/toasts.tsx';
+
+export function MailView({ route }: { route: Route }) {
+  const { accounts } = session();
+  const mailAccounts = Object.keys(accounts).filter((id) => MAIL in accounts[id]!.accountCapabilities);
+  const accountIds = [...new Set([ownAccountId(), ...mailAccounts])];
+  const cache = useObserved(cacheOf(accountIds.find((id) => id === route.account) ?? ownAccountId()));
+  const folder = route.folder === undefined ? cache.withRole('inbox') : cache.mailbox(route.folder);
+  const title = route.search ? t.results : folder ? folderName(folder) : t.mail;
+  const drawer = useDrawer();
+  const compose = (): void => undefined;
+  const goToFolder = async (): Promise<void> => {
+    const choice = await pickFolder(t.goToFolder, folderTree(cache.mailboxes));
+    if (choice) navigate({ account: route.account, folder: choice.mailbox?.id });
+  };
+  useTitle(title);
+  useShortcuts({ c: compose, g: () => void goToFolder(), z: () => undo(), '?': showShortcuts });
+  return (
+    <div class="mail-view" data-reading={route.thread !== undefined} data-drawer={drawer.isOpen}>
+      <TopBar route={route} onFolders={() => drawer.setIsOpen(!drawer.isOpen)} />
+      <nav class="sidebar" aria-label={t.folders} onKeyDown={drawer.onKeyDown}>
+        <button type="button" class="primary new-message" onClick={compose}>
+          <Icon name="edit" /> {t.compose}
+        </button>
+        <div class="folder-lists" ref={drawer.element}>
+          {accountIds.map((id) => (
+            <AccountFolders
+              key={id}
+              accountId={id}
+              currentId={id === cache.accountId && !route.search ? folder?.id : undefined}
+              onOpen={drawer.close}
+            />
+          ))}
+        </div>
+        <button type="button" class="scrim" aria-label={t.closeFolders} onClick={drawer.close} />
+      </nav>
+      <main class="panes">
+        <h1 class="unseen">{title}</h1>
+        <Content cache={cache} route={route} title={title} folder={folder} />
+      </main>
+    </div>
+  );
+}
+
+/** On a narrow screen the folders slide over the list. */
+function useDrawer() {
+  const [isOpen, setIsOpen] = useState(false);
+  const element = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (!isOpen) return undefined;
+    const opener = document.activeElement as HTMLElement | null;
+    element.current?.querySelector('a')?.focus();
+    return () => opener?.focus();
+  }, [isOpen]);
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (!isOpen || event.key !== 'Escape') return;
+    event.stopPropagation();
+    setIsOpen(false);
+  };
+  return { isOpen, setIsOpen, element, onKeyDown, close: () => setIsOpen(false) };
+}
+
+function useTitle(title: string): void {
+  const unread = useObserved(cacheOf(ownAccountId())).withRole('inbox')?.unreadEmails;
+  useLayoutEffect(() => {
+    const before = document.title;
+    document.title = `${unread ? `(${unread}) ` : ''}${title} – ${session().username}`;
+    return () => {
+      document.title = before;
+    };
+  }, [title, unread]);
+}
+
+interface PanesProps {
+  readonly cache: MailCache;
+  readonly route: Route;
+  readonly title: string;
+}
+
+function Content({ folder, ...props }: PanesProps & { folder: Mailbox | undefined }) {
+  const { cache, route } = props;
+  if (cache.mailboxes === undefined) return <Pending error={cache.error} onRetry={() => void cache.sync()} />;
+  const search = route.search?.slice(0, limits.searchCharacters);
+  const scope = search ? parseSearch(search, cache.mailboxes) : folder && folderScope(folder.id);
+  if (scope === undefined || (route.account ?? cache.accountId) !== cache.accountId) {
+    return (
+      <Placeholder icon="folder" title={t.folderGone}>
+        <a href="#mail">{t.toInbox}</a>
+      </Placeholder>
+    );
+  }
+  if ('filter' in scope) return <Panes key={JSON.stringify([cache.accountId, scope])} scope={scope} {...props} />;
+  return (
+    <Placeholder icon="search" title={t.badSearch(scope.invalidTerm)}>
+      {t.badSearchHint}
+    </Placeholder>
+  );
+}
+
+function Panes({ cache, scope, route, title }: PanesProps & { scope: Scope }) {
+  const [controller] = useState(() => new ListController(new ListWindow(cache, scope)));
+  useObserved(controller);
+  useObserved(controller.list);
+  useLayoutEffect(() => {
+    // Closing a conversation returns the focus to its row.
+    if (route.thread === undefined) controller.setCursor(controller.cursorId, true);
+    else if (route.thread !== controller.cursorId) controller.setCursor(route.thread);
+  }, [route.thread]);
+  return (
+    <>
+      <ListPane controller={controller} route={route} title={title} />
+      <ReaderPane controller={controller} threadId={route.thread} />
+    </>
+  );
+}

@@ -1,0 +1,89 @@
+/** The right pane: loads the open conversation, marks it as read, and shows it below its toolbar. */
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { t } from '../parts/texts/mail.ts';
+import { blockSender } from './actions/run.ts';
+import { ownAccountId } from './client/jmap.ts';
+import type { EmailSummary } from './client/types.ts';
+import type { MessageActions } from './contracts.ts';
+import { ActionBar } from './list/action-bar.tsx';
+import { type ListController, onePane, openThread } from './list/list-controller.ts';
+import { NONE } from './list/selection.ts';
+import { visibleEmails } from './list/summary.ts';
+import { IconButton } from './ui/controls.tsx';
+import { Pending, Placeholder } from './ui/placeholder.tsx';
+
+export function ReaderPane({ controller, threadId }: { controller: ListController; threadId: string | undefined }) {
+  const { selectedCount } = controller;
+  return (
+    <section class="reader-pane" aria-label={t.conversation}>
+      {selectedCount > 0 ? (
+        <Placeholder icon="check" title={t.selected(selectedCount)}>
+          <button type="button" onClick={() => controller.select(NONE)}>
+            {t.clearSelection}
+          </button>
+        </Placeholder>
+      ) : threadId === undefined ? (
+        <Placeholder icon="mailOpen" title={t.nothingOpen}>
+          {t.nothingOpenHint}
+        </Placeholder>
+      ) : (
+        <Reader key={threadId} controller={controller} threadId={threadId} />
+      )}
+    </section>
+  );
+}
+
+function Reader({ controller, threadId }: { controller: ListController; threadId: string }) {
+  const { cache, scope, page } = controller.list;
+  const body = useRef<HTMLDivElement>(null);
+  const [error, setError] = useState<unknown>();
+  const thread = cache.thread(threadId);
+  const load = (): void => {
+    setError(undefined);
+    cache.loadThreads([threadId]).catch(setError);
+  };
+  useLayoutEffect(load, [cache.revision, thread === undefined]);
+  useLayoutEffect(() => {
+    if (onePane.matches) body.current?.focus();
+  }, []);
+  const visible = visibleEmails(thread ?? [], scope, cache.mailboxes);
+  // An old link still shows a conversation that is now in the trash.
+  const emails = visible.length > 0 ? visible : (thread ?? []);
+  useMarkRead(controller, emails);
+  const actions: MessageActions = {
+    can: (action, some) => controller.actions.can(action, some),
+    run: (action, some) => controller.run(action, some),
+    blockSender: cache.accountId === ownAccountId() ? blockSender : undefined,
+  };
+  const matchId = scope.isSearch ? page.rows.find((row) => row.threadId === threadId)?.id : undefined;
+  return (
+    <>
+      <div class="pane-bar">
+        <IconButton icon="back" label={t.back} onClick={() => openThread(undefined)} />
+        <ActionBar controller={controller} />
+      </div>
+      <div class="reader-body" ref={body} tabIndex={-1}>
+        {thread === undefined && <Pending error={error} onRetry={load} />}
+        {thread?.length === 0 && <Placeholder icon="mail" title={t.conversationGone} />}
+        {emails.length > 0 && (
+          <h2>{emails[0]?.subject}</h2>
+        )}
+      </div>
+    </>
+  );
+}
+
+/** Marks each email once, so that it can be made unread again, and only while the tab is visible. */
+function useMarkRead({ actions }: ListController, emails: readonly EmailSummary[]): void {
+  const handled = useRef(new Set<string>()).current;
+  useEffect(() => {
+    const mark = (): void => {
+      if (document.hidden) return;
+      actions.markRead(emails.filter(({ id }) => !handled.has(id)));
+      for (const { id } of emails) handled.add(id);
+    };
+    mark();
+    document.addEventListener('visibilitychange', mark);
+    return () => document.removeEventListener('visibilitychange', mark);
+  });
+}
