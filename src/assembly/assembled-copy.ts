@@ -28,6 +28,8 @@ export interface AssemblyOptions extends Omit<CopyOptions, 'copies' | 'returnMai
   readonly track?: CopyServiceOptions['track'];
   readonly searchReader?: CopyServiceOptions['searchReader'];
   readonly sessions: Sessions;
+  /** Absent in tests that have no JMAP clients. */
+  readonly jmap?: Sessions | undefined;
   /** Takes the channel of another copy that requests a replacement for a damaged body. */
   readonly acceptRepair: (channel: Channel) => void;
   /** Hooks with which the simulation observes and plants bugs where two parts have no port between them. */
@@ -68,11 +70,12 @@ export class AssembledCopy {
   }
 
   #onServing(serving: Serving | undefined): void {
-    const { wrapOffer, sessions, onServing } = this.#options;
+    const { wrapOffer, sessions, jmap, onServing } = this.#options;
     const offer = serving && (wrapOffer?.(serving) ?? serving);
     if (offer === undefined) this.#mail.deactivate(this.copy.view().epochSeen);
     else this.#mail.activate({ ...offer, lossy: offer.lossy || offer.isUnverified === true });
     sessions.serve(offer?.store);
+    jmap?.serve(offer?.store);
     onServing(serving);
   }
 }

@@ -9,6 +9,7 @@ import {
   copyServiceCallers,
   decodeHello,
   IMAP_SERVICE,
+  JMAP_SERVICE,
   LANES_SERVICE,
   MAIL_SERVICE,
   MANAGESIEVE_SERVICE,
@@ -32,6 +33,7 @@ interface CopyListenerParts {
   readonly copy: Copy;
   readonly mail: CopyService;
   readonly sessions: Sessions;
+  readonly jmap?: Sessions | undefined;
   readonly acceptRepair: (channel: Channel) => void;
   readonly gate: Gate;
   readonly logger: Logger;
@@ -68,6 +70,8 @@ export class CopyListener {
       case POP3_SERVICE:
       case MANAGESIEVE_SERVICE:
         return this.#parts.sessions.join(channel, hello);
+      case JMAP_SERVICE:
+        return this.#parts.jmap ? this.#parts.jmap.join(channel, hello) : channel.close('JMAP is not served here');
       case LANES_SERVICE:
         return acceptLanes(channel, (lane) => this.accept(lane));
       case 'replication':

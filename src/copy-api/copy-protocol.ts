@@ -23,6 +23,7 @@ export const MAIL_SERVICE = 'mail';
 export const IMAP_SERVICE = 'imap';
 export const POP3_SERVICE = 'pop3';
 export const MANAGESIEVE_SERVICE = 'managesieve';
+export const JMAP_SERVICE = 'jmap';
 /** Many channels in one, each with a hello of its own. The copy answers with a frame. Unknown to earlier copies. */
 export const LANES_SERVICE = 'lanes';
 /** Another copy asks for bodies that are damaged there. */
@@ -33,6 +34,7 @@ export const copyServiceCallers: Readonly<Record<string, readonly CallerRole[]>>
   [IMAP_SERVICE]: ['access'],
   [POP3_SERVICE]: ['access'],
   [MANAGESIEVE_SERVICE]: ['access'],
+  [JMAP_SERVICE]: ['access'],
   [LANES_SERVICE]: ['access'],
   replication: ['mailbox'],
   seed: ['mailbox'],

@@ -2,6 +2,7 @@
  * The process of one copy. It holds the database and the sessions that use it, and takes commands from the cluster
  * service through a pipe. It exits with the service, because without it the copy cannot know whether it is the owner.
  */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { allSessions } from '../access/all-sessions.ts';
@@ -12,6 +13,7 @@ import { messageOf, Problem } from '../base/problem.ts';
 import { silenceReasons } from '../base/wire/network.ts';
 import { formatRange } from '../cluster/register/format-level.ts';
 import { defaultTiming } from '../cluster/timing.ts';
+import { JmapService } from '../jmap/jmap-service.ts';
 import { identityFolders, readIdentity } from '../platform/certificates/identity.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
@@ -156,18 +158,21 @@ async function openFolder(args: CopyArguments, root: string, logger: Logger): Pr
 }
 
 function openSessions(
-  { dataFolder, storageGroup }: CopyArguments,
+  args: CopyArguments,
   link: ServiceLink,
   settings: () => TransportSettings,
   logger: Logger,
-): Pick<AssemblyOptions, 'sessions' | 'searchReader'> {
+): Pick<AssemblyOptions, 'sessions' | 'jmap' | 'searchReader'> {
+  const { dataFolder, storageGroup } = args;
   const openFile = tempFilesIn(hostFiles.uploads(dataFolder, storageGroup));
   const searchReader = new ThreadSearchReader(machineClock, logger).search;
   const teacher = new SpamTrainer({ controller: spamControllerOf(dataFolder, settings), post: httpPost, logger });
   link.lessons = () => teacher.counts();
   const domainAdministrators = localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock);
   const parts = { clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, domainAdministrators };
-  return { sessions: allSessions(parts), searchReader };
+  const sessions = allSessions(parts);
+  const jmap = new JmapService({ ...parts, turns: sessions.turns, random: machineRandom, site: siteOf(args) });
+  return { sessions, jmap, searchReader };
 }
 
 function spamControllerOf(dataFolder: string, settings: () => TransportSettings): () => SpamController | undefined {

@@ -16,6 +16,12 @@ export const protocolSettings = {
     name: 'ManageSieveEnabled',
     description: 'Whether ManageSieve logins are allowed. Existing rules run either way.',
   },
+  isJmapEnabled: {
+    ...common,
+    level: neededLevel.jmap,
+    name: 'JmapEnabled',
+    description: 'Whether JMAP and webmail are allowed. The settings on the self-service page work either way.',
+  },
   isSmtpDisabled: {
     ...common,
     name: 'SmtpClientAuthenticationDisabled',
@@ -25,13 +31,14 @@ export const protocolSettings = {
 } as const satisfies Settings;
 
 export type ProtocolSettings = ValuesOf<typeof protocolSettings>;
-export type LoginProtocol = 'IMAP' | 'POP3' | 'ManageSieve' | 'SMTP';
+export type LoginProtocol = 'IMAP' | 'POP3' | 'ManageSieve' | 'JMAP' | 'SMTP';
 
 export function disabledProtocolsOf(settings: Partial<ProtocolSettings>): readonly LoginProtocol[] {
   const disabled: LoginProtocol[] = [];
   if (settings.isImapEnabled === false) disabled.push('IMAP');
   if (settings.isPopEnabled === false) disabled.push('POP3');
   if (settings.isManageSieveEnabled === false) disabled.push('ManageSieve');
+  if (settings.isJmapEnabled === false) disabled.push('JMAP');
   if (settings.isSmtpDisabled === true) disabled.push('SMTP');
   return disabled;
 }

@@ -12,6 +12,13 @@ export const selfServiceSettings = {
     byDefault: false,
     description: 'true: every access host serves the page. false: its port is closed, and all sessions end.',
   },
+  isJmapEnabled: {
+    name: 'JmapEnabled',
+    kind: 'truth',
+    level: neededLevel.jmap,
+    byDefault: false,
+    description: "true: the page's port also serves JMAP, and the page has webmail. It needs -Enabled:true.",
+  },
   passwordUrl: {
     name: 'ChangePasswordUrl',
     kind: 'link',

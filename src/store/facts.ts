@@ -28,6 +28,7 @@ import { accountKinds } from './recipients/account-facts.ts';
 import { recipientKinds } from './recipients/recipient-facts.ts';
 import { retentionKinds } from './retention/retention-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
+import { temporaryKinds } from './temporary/temporary-facts.ts';
 
 const kinds = {
   /** First record of an epoch. */
@@ -76,6 +77,7 @@ const kinds = {
   ...accessKinds,
   ...pieceKinds,
   ...commandKinds,
+  ...temporaryKinds,
   ...ruleKinds,
   ...importedKinds,
 };

@@ -243,3 +243,17 @@ export const IMPORTED_IDS = {
   /** A MODSEQ of the old server that lies fewer epochs ahead could soon be mistaken for one of ours. */
   modseqEpochsAhead: 100,
 };
+
+/** JMAP's uploads and call results (temporary/temporary-data.ts). */
+export const TEMPORARY = {
+  lifetimeMs: DAY_MS,
+  /** Of one user in one mailbox. */
+  uploads: 1_000,
+  uploadBytes: 200_000_000,
+  movedUploadBytes: 8 * MIB,
+  /** Of one mailbox. Each result counts `resultRowBytes` more than its JSON. */
+  resultBytes: 2 * MIB,
+  resultRowBytes: 128,
+  purgedAtOnce: 100,
+  purgedBytesAtOnce: 16 * MIB,
+};

@@ -35,6 +35,7 @@ import type { Outbox } from './outbox/outbox.ts';
 import type { Recipients } from './recipients/recipients.ts';
 import type { Scripts } from './rules/scripts.ts';
 import type { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
+import type { TemporaryData } from './temporary/temporary-data.ts';
 
 export interface Mailbox {
   readonly id: number;
@@ -154,6 +155,8 @@ export interface MailStore {
   readonly emailIndex: EmailIndex;
   /** The UIDs and POP3 ids of mail that was imported from another server. */
   readonly imported: ImportedMail;
+  /** JMAP's uploads and call results. */
+  readonly temporary: TemporaryData;
   /** Administrators' searches. */
   readonly discovery: Discovery;
   readonly outbox: Outbox;

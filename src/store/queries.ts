@@ -34,6 +34,7 @@ import { FormerMailboxes } from './retention/former-mailboxes.ts';
 import { MessageAges } from './retention/message-ages.ts';
 import { type RowsBySchema, rowsBySchema } from './rows-by-schema.ts';
 import { RuleRows } from './rules/rule-rows.ts';
+import { TemporaryRows } from './temporary/temporary-rows.ts';
 
 const MAILBOX = wholeRow('mailbox');
 const FOLDER = `${wholeRow('folder', 'f')},
@@ -97,6 +98,7 @@ export class Queries {
   readonly messageIdentities: IdentityTable;
   readonly emails: EmailRows;
   readonly saveDates: SaveDates;
+  readonly temporary: TemporaryRows;
   readonly ages: MessageAges;
   readonly former: FormerMailboxes;
   readonly imported: ImportedRows;
@@ -118,6 +120,7 @@ export class Queries {
     this.messageIdentities = new IdentityTable(database);
     this.emails = new EmailRows(database);
     this.saveDates = new SaveDates(database);
+    this.temporary = new TemporaryRows(database);
     this.ages = new MessageAges(database);
     this.former = new FormerMailboxes(database);
     this.imported = new ImportedRows(database);

@@ -87,6 +87,7 @@ import { StoredDeletedItems } from './retention/deleted-items.ts';
 import { StoredScripts } from './rules/scripts.ts';
 import { deliverToQuarantine } from './spam-quarantine/plan-quarantine.ts';
 import { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
+import { TemporaryData } from './temporary/temporary-data.ts';
 
 export interface StorageGroupOptions {
   readonly database: Database;
@@ -106,6 +107,7 @@ export class StorageGroup implements MailStore {
   readonly settings: MailboxSettings;
   readonly recipients: Recipients;
   readonly data: MailboxData;
+  readonly temporary: TemporaryData;
   readonly scripts: StoredScripts;
   readonly recentMarks: RecentMarks;
   readonly quotaWarnings: QuotaWarnings;
@@ -171,6 +173,7 @@ export class StorageGroup implements MailStore {
     this.settings = new StoredSettings(port);
     this.recipients = new StoredRecipients(port, random);
     this.data = new MailboxData(port);
+    this.temporary = new TemporaryData(port);
     this.scripts = new StoredScripts(port);
     this.recentMarks = new RecentMarks(port);
     this.quotaWarnings = new QuotaWarnings(port, clock);

@@ -45,16 +45,17 @@ export interface CopySessionsOptions
 }
 
 export class CopySessions {
+  /** JMAP requests share it. */
+  readonly turns: SessionScheduler;
   readonly #options: CopySessionsOptions;
   readonly #protocols: readonly SessionProtocol[];
   readonly #open = new Set<Channel>();
-  readonly #turns: SessionScheduler;
   #store: MailStore | undefined;
 
   constructor(options: CopySessionsOptions, protocols: readonly SessionProtocol[]) {
     this.#options = options;
     this.#protocols = protocols;
-    this.#turns = new SessionScheduler({ ...options, sliceMs: accountLimits.sliceMs });
+    this.turns = new SessionScheduler({ ...options, sliceMs: accountLimits.sliceMs });
   }
 
   /** New sessions use `store`. Sessions on the previous store are closed. */
@@ -81,7 +82,7 @@ export class CopySessions {
       if (resume !== undefined) channel.send(Buffer.from(protocol.front.farewell('The mailbox was removed')));
       throw new Problem('MailboxNotFound', 'Cannot open a session: the mailbox was removed');
     }
-    const account = new Account({ ...this.#options, store, mailboxId, isDelegate, turns: this.#turns });
+    const account = new Account({ ...this.#options, store, mailboxId, isDelegate, turns: this.turns });
     const { session, begun } = protocol.open({ account, hello, ...this.#linkOver(channel, parsed.output) });
     // An inbox is deleted only together with its mailbox.
     const forget = store.listen(inbox.id, ({ type }) => {

@@ -1,5 +1,5 @@
 /** The bounds of JMAP. */
-import { MIB } from '../../base/units.ts';
+import { KIB, MIB, MINUTE_MS, SECOND_MS } from '../../base/units.ts';
 
 /** Announced in the session resource under these names (RFC 8620 2). Sizes are in bytes. */
 export const coreLimits = {
@@ -17,4 +17,30 @@ export const jmapLimits = {
   pageIds: coreLimits.maxObjectsInGet,
   /** The JSON of all responses to one request. */
   responseBytes: 32 * MIB,
+  /** A request's JSON. They keep parsing short, and printing within the stack. */
+  jsonDepth: 300,
+  jsonValues: 200_000,
+  /** The values that the result references of one call may visit. */
+  referenceSteps: 100_000,
+  /** Listed in one session resource. */
+  accounts: 200,
+  /** How long a front end reuses a user's list of accounts for `sessionState`. Rights are never cached. */
+  accountListMs: 30 * SECOND_MS,
+  cachedAccounts: 20_000,
+  /** Uploads and downloads travel between a front end and a copy in chunks of this size. */
+  chunkBytes: 512 * KIB,
+  /** The blobs that a copy keeps open between two chunks, and for how long. */
+  openBlobBytes: 256 * MIB,
+  openBlobMs: 30 * SECOND_MS,
+  /** How long a front end retries during a failover or a mailbox move. */
+  retryMs: 20 * SECOND_MS,
+  firstRetryPauseMs: 10,
+  maxRetryPauseMs: 500,
+  callTimeoutMs: 2 * MINUTE_MS,
+  /** For a storage group that may have further accounts, and must not delay the user's own. */
+  listTimeoutMs: 3 * SECOND_MS,
+  /** A copy answers a wait for new states after this time, even without a change. */
+  stateWaitMs: 30 * SECOND_MS,
+  /** Between two looks at one account's states for one event stream. */
+  pushPauseMs: 100,
 } as const;

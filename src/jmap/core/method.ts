@@ -2,9 +2,11 @@
  * Declares a JMAP method. It runs in the active copy of its account. The engine has resolved result references and
  * checked `accountId` before, and waits for the commit afterwards.
  */
+
 import * as v from 'valibot';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Pieces } from '../../base/pieces.ts';
 import type { Random } from '../../base/random.ts';
 import type { Peer } from '../../base/wire/method.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
@@ -27,11 +29,7 @@ export interface JmapPorts {
   readonly site?: MailSite | undefined;
 }
 
-export interface BlobContent {
-  readonly sizeBytes: number;
-  /** `end` is exclusive, and at most `sizeBytes`. */
-  read(start: number, end: number): Buffer;
-}
+export type BlobContent = Pieces;
 
 /** One user's access to one JMAP account. */
 export interface AccountContext {

@@ -60,6 +60,14 @@ async function fill(world: World): Promise<Mailbox> {
     await store.imported.append(folderId, [{ ...newMessage('old'), ids: { uid: 4, uidKind: 'old', uidl: 'old-4' } }]);
     await store.imported.finish(folderId, { ...old, lastUid: 4, displaced: [] });
   }
+  if (store.formatLevel >= neededLevel.jmap) {
+    await store.temporary.extendUpload(
+      { mailboxId: id, uploadId: 'c'.repeat(32), userGuid: mailbox.guid },
+      0,
+      Buffer.from('file'),
+    );
+    await store.temporary.storeResult(id, 'd'.repeat(32), '{}');
+  }
   await store.setSubscribed(id, 'Junk', false);
   await settings.setRights(inbox.id, { granteeId: ANYONE, rights: 'lr' });
   await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });

@@ -2,6 +2,7 @@
  * All kinds of a mailbox's data (data-kind.ts), and the operations that derive from them. A feature that stores
  * something for a mailbox adds one declaration to this list. A test fails for a table that has none.
  */
+
 import * as v from 'valibot';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Table } from '../database/schema.ts';
@@ -11,6 +12,7 @@ import type { Mailbox } from '../mail-store.ts';
 import { mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import * as accountData from './account-data.ts';
 import type { DataKind, DataSource, ExportedFile, FolderPlace, Part, Revocation } from './data-kind.ts';
+import * as jmapData from './jmap-data.ts';
 import * as mailData from './mail-data.ts';
 import * as scriptData from './script-data.ts';
 
@@ -35,6 +37,8 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   mailData.folderRights,
   mailData.grantedRights,
   mailData.annotations,
+  jmapData.uploads,
+  jmapData.callResults,
   accountData.whereabouts,
   accountData.names,
 ];

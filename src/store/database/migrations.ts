@@ -63,6 +63,9 @@ export const MIGRATED_TABLES = {
   email_folder: table('mailbox folder', 'validity modseq emails unread_emails threads unread_threads positions'),
   email_change: table('mailbox sequence', 'nonce folder impact email_id thread_id transitions'),
   email_outline: table('mailbox hash', 'lsn entries'),
+  upload: table('mailbox id', 'user_guid size until_ms'),
+  upload_chunk: table('mailbox id start', 'bytes'),
+  call_result: table('mailbox position', 'key until_ms json'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -282,6 +285,19 @@ CREATE INDEX email_read_elsewhere ON email_message (mailbox, folder, uid) WHERE 
 ${created('email_folder', 'mailbox INTEGER, folder INTEGER, validity INTEGER NOT NULL, modseq INTEGER NOT NULL, emails INTEGER NOT NULL, unread_emails INTEGER NOT NULL, threads INTEGER NOT NULL, unread_threads INTEGER NOT NULL, positions TEXT NOT NULL')}
 ${created('email_change', 'mailbox INTEGER, sequence INTEGER, nonce INTEGER NOT NULL, folder INTEGER NOT NULL, impact INTEGER NOT NULL, email_id TEXT NOT NULL, thread_id TEXT NOT NULL, transitions TEXT NOT NULL')}
 ${created('email_outline', 'mailbox INTEGER, hash TEXT, lsn INTEGER NOT NULL, entries TEXT NOT NULL')}
+`,
+  },
+  {
+    version: 22,
+    level: neededLevel.jmap,
+    tables: ['upload', 'upload_chunk', 'call_result'],
+    sql: `
+${created('upload', 'mailbox INTEGER, id TEXT, user_guid TEXT NOT NULL, size INTEGER NOT NULL, until_ms INTEGER NOT NULL')}
+CREATE INDEX upload_until ON upload (until_ms);
+${created('upload_chunk', 'mailbox INTEGER, id TEXT, start INTEGER, bytes BLOB NOT NULL')}
+${created('call_result', 'mailbox INTEGER, position INTEGER, key TEXT NOT NULL, until_ms INTEGER NOT NULL, json TEXT NOT NULL')}
+CREATE UNIQUE INDEX call_result_key ON call_result (mailbox, key);
+CREATE INDEX call_result_until ON call_result (until_ms);
 `,
   },
 ];

@@ -47,7 +47,9 @@ async function append(port: Port, given: AppendRequest): Promise<AppendResult> {
     const { once } = request;
     const known = knownResponse(state, once);
     if (known !== undefined) return { facts: planReplaced(state, request), result: known };
-    return once?.saidSinceLsn === undefined ? plan(state, request, 0) : planAgain(state, request, once);
+    return once?.mayBeRetry || once?.saidSinceLsn !== undefined
+      ? planAgain(state, request, once)
+      : plan(state, request, 0);
   });
   return { uidValidity, uids: uidsOf(pairs, 'target') };
 }

@@ -22,6 +22,8 @@ export interface IdempotencyKey {
   readonly id: Buffer;
   /** Another copy may have executed the command after this LSN. Absent on the first attempt. */
   readonly saidSinceLsn?: number;
+  /** The client may have sent it through another front end before, so no attempt is known to be the first. */
+  readonly mayBeRetry?: boolean;
   /** Numbers the changes of a command that takes several. */
   readonly part?: number;
 }

@@ -72,6 +72,9 @@ export class LastChanges {
         return [this.#mailboxOf(fact.sourceFolderId), this.#mailboxOf(fact.targetFolderId)];
       case 'EmailsIndexed':
       case 'OutlineSaved':
+      case 'UploadExtended':
+      case 'UploadRemoved':
+      case 'CallResultsChanged':
         return [fact.mailboxId];
       case 'AnnotationsSet':
         return [fact.folderId === WHOLE_MAILBOX ? undefined : fact.mailboxId];

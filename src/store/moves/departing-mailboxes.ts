@@ -4,6 +4,7 @@
  * which the last arrivals are read and the move can be undone.
  */
 
+import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
 import { HOUR_MS, MIB } from '../../base/units.ts';
@@ -61,6 +62,7 @@ export class DepartingMailboxes {
   readonly #port: ChangePort;
   readonly #packs: Pick<Packs, 'read'>;
   readonly #told: Pick<RecentMarks, 'untoldFrom'>;
+  readonly #exclusive = new KeyedSemaphore<string>();
 
   constructor(port: ChangePort, packs: Pick<Packs, 'read'>, told: Pick<RecentMarks, 'untoldFrom'>) {
     this.#port = port;
@@ -162,14 +164,20 @@ export class DepartingMailboxes {
    * sent on to `storageGroup`, its sessions end, and nobody can log in to it here.
    */
   leave(guid: string, digest: string, storageGroup: string): Promise<boolean> {
-    return this.#port.change((state) => {
+    const step = (state: PlanContext): boolean => {
       const { mailbox, leftFor, digest: present } = this.describe(guid);
       if (leftFor !== null) return leftFor === storageGroup;
       if (present !== digest && !present.startsWith(`${digest}${FOLDERS_APART}`)) return false;
       const id = state.queries.mailboxByGuid(guid)?.mailbox.id ?? 0;
       this.#port.record(planDeparture(state, { id, address: mailbox.address }, storageGroup));
       return true;
-    });
+    };
+    return this.exclusively(guid, () => this.#port.change(step));
+  }
+
+  /** Runs a change of several steps. Until it ends, the mailbox does not leave and no other such change of it starts. */
+  exclusively<T>(guid: string, change: () => Promise<T>): Promise<T> {
+    return this.#exclusive.run(guid, change);
   }
 
   #folders(state: PlanContext, mailboxId: number, hasLeft: boolean): MovedFolder[] {

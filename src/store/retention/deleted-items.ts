@@ -17,6 +17,7 @@ import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { type PlanContext, planFolder, validName } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
+import { purgeTemporary } from '../temporary/temporary-data.ts';
 import { Erasure } from './erasure.ts';
 import { Expiry } from './expiry.ts';
 import { planEndOfMailbox, planPurge, planRestore } from './plan-retention.ts';
@@ -95,7 +96,8 @@ export class StoredDeletedItems implements DeletedItems {
         return purged < PURGED_AT_ONCE ? this.#queries.nextWithDeletedItems(mailboxId) : undefined;
       });
     }
-    return purged > 0 ? purged : await this.#port.change((state) => this.#purgeMailbox(state, periods));
+    if (purged > 0) return purged;
+    return await this.#port.change((state) => this.#purgeMailbox(state, periods) + purgeTemporary(this.#port));
   }
 
   /** One step towards the end of a mailbox that was removed long ago. */

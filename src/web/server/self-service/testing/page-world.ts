@@ -26,7 +26,12 @@ export async function pageWorld() {
   const ports = { smtp: 25, submission: 587, imap: 143, imaps: 993, api: 80, selfService: 444 };
   const settings = () => ({ ...defaultInternetSettings, fqdn: 'mail.example.test' });
   const site = { settings, acceptedDomains, ports, isServing: async () => true };
-  const pageSettings = { isEnabled: true, passwordUrl: 'https://id.example.test/password', confirmsPassword: false };
+  const pageSettings = {
+    isEnabled: true,
+    isJmapEnabled: false,
+    passwordUrl: 'https://id.example.test/password',
+    confirmsPassword: false,
+  };
   const accountPolicy = { ...defaultAccountPolicy };
   const app = createSelfService(
     {

@@ -1,0 +1,143 @@
+/**
+ * Runs a request's consecutive calls for one account, in the active copy (RFC 8620 3.6 to 3.10). A temporary failure
+ * fails the whole run, and the front end sends it again. Reads then run again, and writes return their stored outcome.
+ */
+import { isProblem, messageOf } from '../base/problem.ts';
+import type { Peer, ResponseOf } from '../base/wire/method.ts';
+import { liveMailbox } from './accounts.ts';
+import { blobCopy } from './blobs/uploads.ts';
+import { accountCapabilities } from './core/capabilities.ts';
+import { invalidArguments, MethodError } from './core/errors.ts';
+import { responseTooLarge } from './core/get.ts';
+import type { JsonObject } from './core/json.ts';
+import { jmapLimits } from './core/limits.ts';
+import type { AccountContext, JmapMethod, MethodContext } from './core/method.ts';
+import type { copyMethods, Invocation, PendingCall, Run } from './core/protocol.ts';
+import { referencesIn, resolveReferences } from './core/references.ts';
+import { sessionMethods } from './core/session-methods.ts';
+import { otherAccounts, retrySupport } from './method-context.ts';
+import { jmapMethods } from './registry.ts';
+
+const methods = new Map([...sessionMethods, blobCopy, ...jmapMethods].map((method) => [method.name, method]));
+
+/** It is stored as JSON, which later versions must be able to read. */
+interface Outcome {
+  readonly name: string;
+  readonly result: JsonObject;
+  readonly createdIds?: readonly (readonly [string, string])[];
+  readonly implicit?: readonly (readonly [string, JsonObject])[];
+}
+
+export class CallRunner {
+  hasWritten = false;
+  readonly #context: AccountContext;
+  readonly #frontEnd: Peer;
+  readonly #run: Run;
+  readonly #responses: Invocation[] = [];
+  readonly #createdIds: Map<string, string>;
+  #responseBytes: number;
+
+  constructor(context: AccountContext, frontEnd: Peer, run: Run) {
+    this.#context = context;
+    this.#frontEnd = frontEnd;
+    this.#run = run;
+    this.#createdIds = new Map(run.createdIds);
+    this.#responseBytes = run.responseBytes;
+  }
+
+  async run(): Promise<ResponseOf<typeof copyMethods.run>> {
+    const { account, accountId } = this.#context;
+    const rest = [...this.#run.calls];
+    for (let next = rest.shift(); next !== undefined; next = rest.shift()) {
+      const {
+        step,
+        call: [, , callId],
+      } = next;
+      await account.slice.step();
+      const { name, result, createdIds = [], implicit = [] } = await this.#outcomeOf(next);
+      this.#responses.push([name, result, callId]);
+      for (const [creationId, id] of createdIds) this.#createdIds.set(creationId, id);
+      rest.unshift(
+        ...implicit.map((call, index): PendingCall => ({ call: [...call, callId], step: `${step}.${index}` })),
+      );
+      if (implicit.some(([, args]) => args['accountId'] !== accountId)) break;
+    }
+    return { responses: this.#responses, rest, createdIds: [...this.#createdIds], responseBytes: this.#responseBytes };
+  }
+
+  async #outcomeOf({ call: [name, args], step }: PendingCall): Promise<Outcome> {
+    const method = methods.get(name);
+    const isImplicit = step.includes('.');
+    if (method === undefined || !(isImplicit || this.#run.using.includes(method.capability))) {
+      const state = method === undefined ? 'it is unknown' : `"using" lacks ${method.capability}`;
+      return failure(new MethodError('unknownMethod', `Cannot run the method: ${state}.`));
+    }
+    const isFull = (): boolean => this.#responseBytes > jmapLimits.responseBytes;
+    if (isFull() && !isImplicit) return failure(responseTooLarge());
+    const { store, mailbox } = this.#context;
+    const callKey = `${this.#run.key} ${step}`;
+    const write = (): Promise<Outcome> => {
+      this.hasWritten = true;
+      liveMailbox(store, mailbox.guid);
+      const retry = retrySupport(this.#context, callKey);
+      return retry.remember('outcome', () => this.#invoke(method, args, retry));
+    };
+    const outcome = await (method.writes
+      ? store.departing.exclusively(mailbox.guid, write)
+      : this.#invoke(method, args, retrySupport(this.#context, callKey)));
+    this.#responseBytes += Buffer.byteLength(JSON.stringify(outcome.result));
+    return isFull() && !method.writes ? failure(responseTooLarge()) : outcome;
+  }
+
+  async #invoke(method: JmapMethod, given: JsonObject, retry: ReturnType<typeof retrySupport>): Promise<Outcome> {
+    const { accountId, role } = this.#context;
+    const implicit: [string, JsonObject][] = [];
+    const context: MethodContext = {
+      ...this.#context,
+      ...retry,
+      ...otherAccounts(this.#frontEnd, this.#run),
+      frontEnd: this.#frontEnd,
+      remoteAddress: this.#run.remoteAddress,
+      createdIds: new Map(this.#createdIds),
+      callAfter: (name, args) => void implicit.push([name, { accountId, ...args }]),
+    };
+    try {
+      const { name, capability } = method;
+      const args = await this.#resolve(given, method, context);
+      if (sessionMethods.includes(method)) return { name, result: { ...(await method.run(args, context)) } };
+      if (args['accountId'] !== accountId)
+        throw invalidArguments('Cannot run the method: accountId is missing or invalid.');
+      if (!Object.hasOwn(accountCapabilities(role), capability))
+        throw new MethodError('accountNotSupportedByMethod', `Cannot run the method: the account lacks ${capability}.`);
+      const result = { accountId, ...(await method.run(args, context)) };
+      const createdIds = [...context.createdIds].filter(([creationId, id]) => this.#createdIds.get(creationId) !== id);
+      return { name, result, createdIds, implicit };
+    } catch (error) {
+      return failure(this.#methodErrorOf(error, method));
+    }
+  }
+
+  async #resolve(args: JsonObject, method: JmapMethod, context: MethodContext): Promise<JsonObject> {
+    if (referencesIn(args).length === 0) return args;
+    const resolve = () => resolveReferences(args, [...this.#run.earlier, ...this.#responses]);
+    // An interrupted write may have changed what the earlier calls return, such as the ten oldest emails to destroy.
+    const resolved = method.writes ? await context.remember('references', resolve) : resolve();
+    return { ...Object.fromEntries(Object.entries(args).filter(([name]) => !name.startsWith('#'))), ...resolved };
+  }
+
+  #methodErrorOf(error: unknown, { name, writes }: JmapMethod): MethodError {
+    const { store, mailbox, ports } = this.#context;
+    if (error instanceof MethodError) return error;
+    if (isProblem(error) && error.temporary && error.code !== 'BodyDamaged') throw error;
+    liveMailbox(store, mailbox.guid);
+    if (isProblem(error, 'NotPermitted')) return new MethodError('forbidden', error.message);
+    ports.logger.error({ method: name, mailbox: mailbox.address, reason: messageOf(error) }, 'a JMAP method failed');
+    const description =
+      "Cannot finish the method: an internal error occurred. Ask an administrator to check the server's log.";
+    return new MethodError(writes ? 'serverPartialFail' : 'serverFail', description);
+  }
+}
+
+function failure(error: MethodError): Outcome {
+  return { name: 'error', result: error.toJSON() };
+}

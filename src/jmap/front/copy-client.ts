@@ -1,0 +1,127 @@
+/** Sends a front end's JMAP requests to the active copy of an account, and retries across failovers and mailbox moves. */
+import { backoffMs, retry } from '../../base/async/retry.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import { call, handler, handlersOf, type Method, type MethodHandler } from '../../base/wire/method.ts';
+import type { Network } from '../../base/wire/network.ts';
+import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
+import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
+import { copyEndpoint, encodeHello, JMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { findMembership } from '../../directory/group-membership.ts';
+import { locateGuids } from '../../directory/guid-locator.ts';
+import { jmapLimits } from '../core/limits.ts';
+import { type Access, accountNotFound, copyMethods, frontEndMethods, guidOfAccount } from '../core/protocol.ts';
+
+export interface CopyClientOptions {
+  /** Its owner adds and removes storage groups in place. */
+  readonly finders: readonly CopyFinder[];
+  readonly network: Pick<Network, 'connect'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Serve further requests that methods send to `context.frontEnd`. */
+  readonly handlers?: readonly MethodHandler<undefined>[];
+}
+
+export class CopyClient {
+  readonly #options: CopyClientOptions;
+  readonly #handlers: Record<string, RpcHandler>;
+  readonly #connections = new Map<ActiveCopy, Promise<Rpc>>();
+  /** By account. A wrong entry costs one refused request. */
+  readonly #locations = new BoundedMap<string, CopyFinder>(jmapLimits.cachedAccounts);
+  #isClosed = false;
+
+  constructor(options: CopyClientOptions) {
+    this.#options = options;
+    const relays = [
+      handler(frontEndMethods.run, (run) => this.call(run, copyMethods.run, run)),
+      handler(frontEndMethods.download, (request) => this.call(request, copyMethods.download, request)),
+      handler(frontEndMethods.isMember, async ({ userGuid, groups }) => {
+        const path = await findMembership(options.finders, userGuid, groups);
+        return path === 'undecided' ? null : path !== 'denied';
+      }),
+    ];
+    this.#handlers = handlersOf(
+      [...relays, ...(options.handlers ?? [])],
+      () => undefined,
+      () => undefined,
+    );
+  }
+
+  call<Q, A>(access: Access, method: Method<Q, A>, request: NoInfer<Q>): Promise<A> {
+    return this.withCopy(access, (rpc) => call(rpc, method, request));
+  }
+
+  /** After a temporary Problem the outcome of `work` is unknown. Problem('AccountNotFound') */
+  withCopy<T>(access: Access, work: (rpc: Rpc, finder: CopyFinder) => Promise<T>): Promise<T> {
+    const { clock } = this.#options;
+    let deadlineMs: number | undefined;
+    const attempt = async (): Promise<T> => {
+      const finder = await this.#locate(access);
+      return await work(await this.connection(finder, jmapLimits.maxRetryPauseMs), finder);
+    };
+    return retry(clock, attempt, (error, retries) => {
+      if (!isProblem(error) || !error.temporary || ['Internal', 'TimedOut'].includes(error.code)) return undefined;
+      // A mailbox may have left a storage group before that went down.
+      if (['MailboxMoved', 'NoActiveCopy'].includes(error.code)) this.#locations.delete(access.accountId);
+      deadlineMs ??= clock.monotonicMs() + jmapLimits.retryMs;
+      if (this.#isClosed || clock.monotonicMs() >= deadlineMs) return undefined;
+      return backoffMs(retries, jmapLimits.firstRetryPauseMs, jmapLimits.maxRetryPauseMs);
+    });
+  }
+
+  /** Waits up to `waitMs` for an active copy. Problem('NoActiveCopy' | 'Unreachable') */
+  async connection(finder: CopyFinder, waitMs: number): Promise<Rpc> {
+    const copy = await finder.whenActive(waitMs);
+    if (copy === undefined || this.#isClosed)
+      throw temporaryProblem('NoActiveCopy', `Cannot reach ${finder.storageGroup}: no copy is active.`);
+    const connection = this.#connections.get(copy) ?? this.#connect(finder, copy);
+    this.#connections.set(copy, connection);
+    return await connection;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const each of await Promise.allSettled(this.#connections.values()))
+      if (each.status === 'fulfilled') each.value.channel.close('no longer needed');
+  }
+
+  /** A separate channel, so that attachments do not delay logins. */
+  async #connect(finder: CopyFinder, copy: ActiveCopy): Promise<Rpc> {
+    const { network, clock, logger } = this.#options;
+    const endpoint = copyEndpoint(copy.host, finder.storageGroup);
+    const channel = await network.connect(endpoint, directoryLimits.connectTimeoutMs).catch((error: unknown) => {
+      this.#connections.delete(copy);
+      throw error;
+    });
+    // A host that has lost power closes nothing, and requests would wait for their timeout.
+    const abandon = (): void => channel.close('the active copy has changed');
+    const unsubscribe = finder.onChange(abandon);
+    const rpc = new Rpc(channel, {
+      clock,
+      handlers: this.#handlers,
+      onClose: () => {
+        unsubscribe();
+        this.#connections.delete(copy);
+      },
+      onInternalError: (method, error) => logger.error({ method, reason: messageOf(error) }, 'a JMAP request failed'),
+    });
+    channel.send(encodeHello({ service: JMAP_SERVICE }));
+    if (finder.active() !== copy) abandon();
+    return rpc;
+  }
+
+  async #locate({ user, accountId }: Access): Promise<CopyFinder> {
+    const known = this.#locations.get(accountId);
+    if (known !== undefined) return known;
+    const guid = guidOfAccount(accountId);
+    const found = (await locateGuids(this.#options.finders, [{ guid, address: user.address }])).get(guid);
+    if (found === undefined || found === 'unknown') throw accountNotFound();
+    if (found === 'undecided')
+      throw temporaryProblem('Busy', 'Cannot find the mailbox: it is being moved, or its storage group is offline.');
+    this.#locations.set(accountId, found);
+    return found;
+  }
+}

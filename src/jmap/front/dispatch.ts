@@ -1,0 +1,84 @@
+/** Splits a request into runs of consecutive calls for one account, and sends them to their copies in order. */
+import { isProblem } from '../../base/problem.ts';
+import { MethodError } from '../core/errors.ts';
+import { isObject } from '../core/json.ts';
+import { accountIdOf, copyMethods, type Invocation, type PendingCall, type Run } from '../core/protocol.ts';
+import { referencesIn, resolveReferences } from '../core/references.ts';
+import type { CopyClient } from './copy-client.ts';
+import type { JmapRequest } from './request.ts';
+
+/** `isRepeatable`: the client has given an idempotency key, so it can safely send the request again. */
+type Origin = Pick<Run, 'user' | 'key' | 'remoteAddress'> & { readonly isRepeatable: boolean };
+
+export async function dispatch(copies: CopyClient, request: JmapRequest, { isRepeatable, ...origin }: Origin) {
+  const pending = request.methodCalls.map((call, index): PendingCall => ({ call, step: String(index) }));
+  const responses: Invocation[] = [];
+  let progress: Pick<Run, 'createdIds' | 'responseBytes'> = {
+    createdIds: Object.entries(request.createdIds ?? {}),
+    responseBytes: 0,
+  };
+  // The user's own copy also answers the calls that name no account.
+  const accountOf = ({ call }: PendingCall): string => namedAccount(call, responses) ?? accountIdOf(origin.user);
+  for (let first = pending[0]; first !== undefined; first = pending[0]) {
+    const accountId = accountOf(first);
+    const end = pending.findIndex(
+      (each, index) => index > 0 && ('#accountId' in each.call[1] || accountOf(each) !== accountId),
+    );
+    const calls = pending.splice(0, end === -1 ? pending.length : end);
+    const run = {
+      ...origin,
+      ...progress,
+      accountId,
+      using: request.using,
+      calls,
+      earlier: referencedBy(calls, responses),
+    };
+    try {
+      const { responses: added, rest, ...after } = await copies.call(run, copyMethods.run, run);
+      responses.push(...added);
+      pending.unshift(...rest);
+      progress = after;
+    } catch (error) {
+      const isWholeRequest = responses.length + pending.length === 0;
+      if (isWholeRequest && !isProblem(error, 'AccountNotFound')) throw error;
+      const append = ({ call: [name, , callId] }: PendingCall) =>
+        responses.push(['error', errorOf(error, name, isRepeatable).toJSON(), callId]);
+      calls.forEach(append);
+    }
+  }
+  return {
+    methodResponses: responses,
+    ...(request.createdIds && { createdIds: Object.fromEntries(progress.createdIds) }),
+  };
+}
+
+function namedAccount([name, args]: Invocation, responses: readonly Invocation[]): string | undefined {
+  if (/^(Core|PushSubscription)\//.test(name)) return undefined;
+  try {
+    const { accountId } =
+      '#accountId' in args ? resolveReferences({ '#accountId': args['#accountId'] }, responses) : args;
+    return typeof accountId === 'string' ? accountId : undefined;
+  } catch (error) {
+    // The copy reports it.
+    if (error instanceof MethodError) return undefined;
+    throw error;
+  }
+}
+
+function referencedBy(calls: readonly PendingCall[], responses: readonly Invocation[]): Invocation[] {
+  const references = calls.flatMap(({ call: [, args] }) => referencesIn(args));
+  const callIds = new Set(references.map(([, reference]) => isObject(reference) && reference['resultOf']));
+  return responses.filter(([, , callId]) => callIds.has(callId));
+}
+
+function errorOf(error: unknown, method: string, isRepeatable: boolean): MethodError {
+  if (!isProblem(error)) throw error;
+  if (error.code === 'AccountNotFound') return new MethodError('accountNotFound', error.message);
+  if (!error.temporary) throw error;
+  if (isRepeatable || !/\/(set|copy|import)$/.test(method))
+    return new MethodError('serverUnavailable', 'Cannot reach the mailbox at the moment. Try again in a few seconds.');
+  return new MethodError(
+    'serverPartialFail',
+    'Cannot confirm the changes: the mailbox is unreachable. Resynchronise before you retry.',
+  );
+}

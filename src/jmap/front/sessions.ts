@@ -1,0 +1,105 @@
+/** Collects a user's accounts from all storage groups, and builds the session resource from them (RFC 8620 2). */
+import { SingleFlight } from '../../base/async/single-flight.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
+import { sha256 } from '../../base/checksum.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { call } from '../../base/wire/method.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { membershipsOf } from '../../directory/group-membership.ts';
+import { accountCapabilities, serverCapabilities } from '../core/capabilities.ts';
+import { jmapLimits } from '../core/limits.ts';
+import { CORE } from '../core/method.ts';
+import { accountIdOf, copyMethods, type JmapUser, type ListedAccount } from '../core/protocol.ts';
+import type { CopyClient, CopyClientOptions } from './copy-client.ts';
+
+type Session = ReturnType<typeof sessionOf>;
+
+interface Loaded {
+  readonly session: Session;
+  readonly byStorageGroup: ReadonlyMap<CopyFinder, readonly ListedAccount[]>;
+  readonly loadedMs: number;
+}
+
+export class Sessions {
+  readonly #copies: CopyClient;
+  readonly #options: CopyClientOptions;
+  readonly #loading = new SingleFlight<string, Session>();
+  readonly #loaded = new BoundedMap<string, Loaded>(jmapLimits.cachedAccounts, {
+    weightOf: ({ session }) => Object.keys(session.accounts).length,
+  });
+
+  constructor(copies: CopyClient, options: CopyClientOptions) {
+    this.#copies = copies;
+    this.#options = options;
+  }
+
+  /** The session resource without its URLs. */
+  async current(user: JmapUser): Promise<Session> {
+    const { finders, clock } = this.#options;
+    const groups = [...(await membershipsOf(finders, [user.guid])).paths.keys()];
+    const [home, own] = await this.#copies.withCopy({ user, accountId: accountIdOf(user) }, async (rpc, finder) => {
+      return [finder, await call(rpc, copyMethods.accounts, { user, groups, isHome: true })] as const;
+    });
+    const listOf = async (finder: CopyFinder) =>
+      [finder, finder === home ? own : await this.#listElsewhere(finder, user, groups)] as const;
+    const byStorageGroup = new Map(await Promise.all(finders.map(listOf)));
+    const session = sessionOf(user, [...byStorageGroup.values()].flat());
+    this.#loaded.set(user.guid, { session, byStorageGroup, loadedMs: clock.monotonicMs() });
+    return session;
+  }
+
+  /** An outdated session is renewed in the background, so that no request waits for unrelated storage groups. */
+  async cached(user: JmapUser): Promise<Session> {
+    const { clock, logger } = this.#options;
+    const load = () => this.#loading.run(user.guid, () => this.current(user));
+    const loaded = this.#loaded.get(user.guid);
+    if (loaded === undefined) return await load();
+    if (clock.monotonicMs() - loaded.loadedMs >= jmapLimits.accountListMs)
+      load().catch((error: unknown) =>
+        logger.warn({ user: user.address, reason: messageOf(error) }, 'cannot list JMAP accounts'),
+      );
+    return loaded.session;
+  }
+
+  /** While a storage group is offline, its last list stands: clients discard what they have of an account that is gone. */
+  async #listElsewhere(
+    finder: CopyFinder,
+    user: JmapUser,
+    groups: readonly string[],
+  ): Promise<readonly ListedAccount[]> {
+    try {
+      const rpc = await this.#copies.connection(finder, 0);
+      return await call(rpc, copyMethods.accounts, { user, groups, isHome: false }, jmapLimits.listTimeoutMs);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return this.#loaded.get(user.guid)?.byStorageGroup.get(finder) ?? [];
+    }
+  }
+}
+
+/** The order is fixed, so that every front end computes the same state. */
+function sessionOf(user: JmapUser, listed: readonly ListedAccount[]) {
+  const sortKey = ({ role, name }: ListedAccount): string =>
+    `${['owner', 'delegate', 'grantee'].indexOf(role)} ${name}`;
+  const sorted = listed
+    .toSorted((one, other) => (sortKey(one) < sortKey(other) ? -1 : 1))
+    .slice(0, jmapLimits.accounts);
+  const accounts = sorted.map(({ accountId, name, role, isReadOnly }) => {
+    return [
+      accountId,
+      { name, isPersonal: role === 'owner', isReadOnly, accountCapabilities: accountCapabilities(role) },
+    ] as const;
+  });
+  const withAccounts = Object.keys(serverCapabilities).filter((capability) => capability !== CORE);
+  const session = {
+    capabilities: serverCapabilities,
+    accounts: Object.fromEntries(accounts),
+    primaryAccounts: Object.fromEntries(withAccounts.map((capability) => [capability, accountIdOf(user)])),
+    username: sorted[0]?.name ?? user.address,
+  };
+  return { ...session, state: digestOf(session) };
+}
+
+export function digestOf(value: object): string {
+  return sha256(Buffer.from(JSON.stringify(value))).toString('hex', 0, 12);
+}

@@ -1,0 +1,113 @@
+/** The JMAP service of a copy's process. It serves front ends (core/protocol.ts) while the copy is active. */
+import { decode } from '../base/binary.ts';
+import { neededLevel } from '../base/format-levels.ts';
+import { messageOf, temporaryProblem } from '../base/problem.ts';
+import { handler, handlersOf, type MethodHandler } from '../base/wire/method.ts';
+import type { Channel } from '../base/wire/network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
+import type { MailStore } from '../store/mail-store.ts';
+import { type AccountSource, listAccounts, liveMailbox, openAccount, type ServicePorts } from './accounts.ts';
+import { Downloads } from './blobs/downloads.ts';
+import { extendUpload, uploadName } from './blobs/uploads.ts';
+import { CallRunner } from './call-runner.ts';
+import type { AccountContext } from './core/method.ts';
+import { type Access, copyMethods, STREAM_ENDED, uploadChunk } from './core/protocol.ts';
+import { StateWaits, statesOf } from './state-waits.ts';
+
+interface Activation {
+  readonly store: MailStore;
+  readonly downloads: Downloads;
+  readonly waits: StateWaits;
+}
+
+type Served = Activation & AccountSource;
+
+export class JmapService {
+  readonly #ports: ServicePorts;
+  readonly #channels = new Set<Channel>();
+  #activation: Activation | undefined;
+
+  constructor(ports: ServicePorts) {
+    this.#ports = ports;
+  }
+
+  /** Closes the channels that use the previous store, so that their requests go to the new active copy. */
+  serve(store: MailStore | undefined): void {
+    if (this.#activation?.store === store) return;
+    this.#activation = store && { store, downloads: new Downloads(), waits: new StateWaits() };
+    for (const channel of this.#channels) channel.close('this copy no longer serves');
+  }
+
+  /** The caller has checked that the channel comes from an access host. Problem('NotActive') */
+  join(channel: Channel): void {
+    const [activation, ports] = [this.#activation, this.#ports];
+    if (activation === undefined || activation.store.formatLevel < neededLevel.jmap)
+      throw temporaryProblem(
+        'NotActive',
+        `Cannot serve JMAP: this copy is not active at format level ${neededLevel.jmap}`,
+      );
+    const frontEnd: Rpc = new Rpc(channel, {
+      clock: ports.clock,
+      handlers: handlersOf(
+        handlers,
+        () => undefined,
+        () => ({ ...activation, ports, frontEnd }),
+      ),
+      notices: { [STREAM_ENDED]: (streamId) => activation.waits.wake(streamId.toString()) },
+      onClose: () => {
+        this.#channels.delete(channel);
+        activation.waits.wake(frontEnd);
+      },
+      onInternalError: (method, error) =>
+        ports.logger.error({ method, reason: messageOf(error) }, 'a JMAP request failed'),
+    });
+    this.#channels.add(channel);
+  }
+}
+
+const handlers: readonly MethodHandler<Served>[] = [
+  handler(copyMethods.accounts, async ({ user, groups, isHome }, served: Served) => {
+    try {
+      if (isHome) liveMailbox(served.store, user.guid);
+      return listAccounts(served, user, groups);
+    } finally {
+      await served.store.settled();
+    }
+  }),
+  handler(copyMethods.run, (run, served: Served) =>
+    inAccount(served, run, async (context) => {
+      const runner = new CallRunner(context, served.frontEnd, run);
+      const response = await runner.run();
+      if (runner.hasWritten) served.waits.wake(run.accountId);
+      return response;
+    }),
+  ),
+  handler(copyMethods.upload, (body, served: Served) => {
+    const { uploadId, offset, bytes, ...access } = decode(uploadChunk, body);
+    return inAccount(served, access, (context) => extendUpload(context, uploadId, offset, bytes));
+  }),
+  handler(copyMethods.abortUpload, ({ uploadId, ...access }, served: Served) =>
+    inAccount(served, access, (context) => served.store.temporary.removeUpload(uploadName(context, uploadId))),
+  ),
+  handler(copyMethods.download, ({ blobId, offset, ...access }, served: Served) =>
+    inAccount(served, access, (context) => served.downloads.chunk(context, blobId, offset)),
+  ),
+  handler(copyMethods.states, async (request, served: Served) => {
+    if (request.known !== null)
+      await inAccount(served, request, (context) => served.waits.wait(context, request, served.frontEnd));
+    // The user may have lost access during the wait.
+    return await inAccount(served, request, (context) => statesOf(context, request.types));
+  }),
+];
+
+/** Applies the commit rule, to refusals too. What was read from a mailbox that left meanwhile is discarded. */
+async function inAccount<T>(served: Served, access: Access, work: (context: AccountContext) => Promise<T>): Promise<T> {
+  let context: AccountContext | undefined;
+  try {
+    context = await openAccount(served, access);
+    return await work(context);
+  } finally {
+    if (context !== undefined) liveMailbox(served.store, context.mailbox.guid);
+    await (context?.account ?? served.store).settled();
+  }
+}

@@ -1,0 +1,207 @@
+/** Two storage groups in memory with the real JMAP service, and a front end that reaches them over a memory network. */
+import type { TestContext } from 'node:test';
+import { setImmediate as yieldTurn } from 'node:timers/promises';
+import { present } from '../../base/assert.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import { type Logger, silentLogger } from '../../base/logger.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { SeededRandom } from '../../base/random.ts';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
+import { Copies } from '../../mailbox/testing/copies.ts';
+import { searchHere } from '../../mailbox/testing/search-here.ts';
+import type { StoredRecord } from '../../store/apply.ts';
+import { Packs } from '../../store/bodies/packs.ts';
+import { Database } from '../../store/database/database.ts';
+import { encodeFact } from '../../store/facts.ts';
+import type { Folder, Mailbox } from '../../store/mail-store.ts';
+import { Replayer } from '../../store/replay.ts';
+import { StorageGroup } from '../../store/storage-group.ts';
+import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { MemoryPacks } from '../../store/testing/memory-packs.ts';
+import { makeMailbox, SIGNATURE } from '../../store/testing/store-world.ts';
+import type { ServicePorts } from '../accounts.ts';
+import { serverCapabilities } from '../core/capabilities.ts';
+import { accountIdOf, type JmapUser } from '../core/protocol.ts';
+import { JmapFrontEnd, type JmapFrontEndOptions } from '../front/front-end.ts';
+import { JmapService } from '../jmap-service.ts';
+
+/** Parsed JSON, which tests read without declaring its shape. */
+export type Json = ReturnType<typeof JSON.parse>;
+
+interface WorldOptions {
+  readonly ports?: Partial<ServicePorts>;
+  readonly handlers?: (world: JmapWorld) => NonNullable<JmapFrontEndOptions['handlers']>;
+}
+
+class Group {
+  readonly copies: Copies;
+  store!: StorageGroup;
+  journal!: MemoryJournal;
+  readonly #ports: ServicePorts;
+  readonly #service: JmapService;
+
+  constructor(copies: Copies, ports: ServicePorts, epoch: number) {
+    this.copies = copies;
+    this.#ports = ports;
+    this.#service = new JmapService(ports);
+    copies.onOther = (_hello, channel) => this.#service.join(channel);
+    this.#activate([], epoch);
+  }
+
+  /** The other host takes over with a database that is rebuilt from the log, without its last `lostRecords`. */
+  failOver(lostRecords = 0): void {
+    const { records } = this.journal;
+    this.journal.depose();
+    this.#activate(records.slice(0, records.length - lostRecords), this.copies.epoch + 1);
+  }
+
+  #activate(records: readonly StoredRecord[], epoch: number): void {
+    const host = epoch % 2 === 1 ? 'node1' : 'node2';
+    const journal = new MemoryJournal({ epoch, formatLevel: HIGHEST_LEVEL });
+    for (const record of records) journal.records.push(record);
+    const previous = { previousEndLsn: records.at(-1)?.lsn ?? 0, previousChain: 0 };
+    const started = encodeFact({
+      type: 'EpochStarted',
+      epoch,
+      ...previous,
+      host,
+      incarnation: 1,
+      timeMs: 0,
+      uidJump: 0,
+    });
+    journal.append(started.kind, started.payload);
+    const files = {
+      database: new Database({ path: ':memory:', signature: SIGNATURE }),
+      packs: new Packs(new MemoryPacks()),
+    };
+    const replayer = new Replayer(files);
+    for (const record of journal.records) replayer.apply(record);
+    this.journal = journal;
+    this.store = new StorageGroup({ ...this.#ports, ...files, journal });
+    this.#service.serve(this.store);
+    this.copies.activate(host, this.store, false, epoch);
+  }
+}
+
+/** The store yields with a timer of no length, which must not wait for the test. */
+class YieldingClock extends ManualClock {
+  override after(delayMs: number, fire: () => void): () => void {
+    if (delayMs > 0) return super.after(delayMs, fire);
+    const immediate = setImmediate(fire);
+    return () => clearImmediate(immediate);
+  }
+}
+
+export class JmapWorld {
+  /** The copies' clock. The front end's retries take real time. */
+  readonly clock: ManualClock = new YieldingClock();
+  readonly groups: readonly [Group, Group];
+  readonly finders: readonly CopyFinder[];
+  readonly frontOptions: JmapFrontEndOptions;
+  readonly front: JmapFrontEnd;
+
+  constructor(logger: Logger, options: WorldOptions) {
+    const { clock } = this;
+    const [network, random] = [new MemoryNetwork(), new SeededRandom(1)];
+    const turns = new SessionScheduler({ clock, sliceMs: 5, yieldTurn });
+    const ports = { clock, random, logger, turns, searchReader: searchHere, ...options.ports };
+    const open = (name: string, epoch: number) =>
+      new Group(new Copies(stallProofClock, network, name, ports.site), ports, epoch);
+    // A mailbox can move only to a storage group with a higher epoch.
+    this.groups = [open('First Storage Group', 1), open('Second Storage Group', 1_001)];
+    this.finders = this.groups.map(({ copies }) => copies.finder('access'));
+    const handlers = options.handlers?.(this) ?? [];
+    this.frontOptions = {
+      finders: this.finders,
+      network: network.host('access'),
+      clock: stallProofClock,
+      random,
+      logger,
+      handlers,
+    };
+    this.front = new JmapFrontEnd(this.frontOptions);
+  }
+
+  static async start(t: Pick<TestContext, 'after' | 'diagnostic'>, options: WorldOptions = {}): Promise<JmapWorld> {
+    const error = (fields: object, message: unknown): void =>
+      t.diagnostic(`${messageOf(message)} ${JSON.stringify(fields)}`);
+    const world = new JmapWorld({ ...silentLogger, error }, options);
+    t.after(async () => {
+      await world.front.close();
+      for (const finder of world.finders) finder.close();
+    });
+    for (const { store } of world.groups) await store.migrate();
+    await Promise.all(world.finders.map((finder) => finder.whenActive(10_000)));
+    return world;
+  }
+
+  async addUser(address: string, group: 0 | 1 = 0): Promise<TestUser> {
+    const { mailbox } = await makeMailbox(this.groups[group].store, address);
+    return new TestUser(this, { guid: mailbox.guid, address });
+  }
+
+  failOver(lostRecords = 0): void {
+    this.groups[0].failOver(lostRecords);
+  }
+}
+
+export class TestUser {
+  readonly user: JmapUser;
+  readonly accountId: string;
+  readonly #world: JmapWorld;
+
+  constructor(world: JmapWorld, user: JmapUser) {
+    this.#world = world;
+    this.user = user;
+    this.accountId = accountIdOf(user);
+  }
+
+  get store(): StorageGroup {
+    return present(
+      this.#world.groups.find(({ store }) => store.recipients.withGuid(this.user.guid)),
+      'The user exists',
+    ).store;
+  }
+
+  get mailbox(): Mailbox {
+    return present(this.store.recipients.withGuid(this.user.guid), 'The user exists');
+  }
+
+  get inbox(): Folder {
+    return present(this.store.folderByName(this.mailbox.id, 'INBOX'), 'Every mailbox has an inbox');
+  }
+
+  /** Returns the arguments of the first response, or of the error. */
+  async call(name: string, args: object = {}): Promise<Json> {
+    return (await this.request([[name, args, '0']])).methodResponses[0][1];
+  }
+
+  /** `accountId` defaults to the user's own. */
+  async request(
+    calls: readonly (readonly [string, object, string])[],
+    { idempotencyKey, ...rest }: { idempotencyKey?: string; using?: readonly string[]; createdIds?: object } = {},
+  ): Promise<Json> {
+    const methodCalls = calls.map(([name, args, id]) => [name, { accountId: this.accountId, ...args }, id]);
+    const body = Buffer.from(JSON.stringify({ using: Object.keys(serverCapabilities), methodCalls, ...rest }));
+    return await this.#world.front.request({ user: this.user, remoteAddress: '192.0.2.1', idempotencyKey }, body);
+  }
+
+  async upload(bytes: Buffer | string, accountId = this.accountId): Promise<string> {
+    return (await this.#world.front.upload({ user: this.user, accountId }, [Buffer.from(bytes)])).blobId;
+  }
+
+  /** Undefined if there is no such blob. */
+  async download(blobId: string, accountId = this.accountId): Promise<Buffer | undefined> {
+    try {
+      const { chunks } = await this.#world.front.download({ user: this.user, accountId }, blobId);
+      return Buffer.concat(await Array.fromAsync(chunks));
+    } catch (error) {
+      if (isProblem(error, 'BlobNotFound')) return undefined;
+      throw error;
+    }
+  }
+}

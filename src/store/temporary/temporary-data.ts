@@ -1,0 +1,94 @@
+/**
+ * A mailbox's short-lived JMAP data: uploads, and the results of calls that a retry must not run again. Both go through
+ * the log, so they survive a failover. Neither counts against the quota: each has its own cap, and the oldest go first.
+ */
+import { Problem } from '../../base/problem.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { TEMPORARY } from '../limits.ts';
+import { mailboxOrProblem } from '../messages/plan-folders.ts';
+import { removalOf, type Upload } from './temporary-rows.ts';
+
+type UploadName = Pick<Upload, 'mailboxId' | 'uploadId' | 'userGuid'>;
+
+export class TemporaryData {
+  readonly #port: ChangePort;
+
+  constructor(port: ChangePort) {
+    this.#port = port;
+  }
+
+  /** Undefined if it has expired or belongs to another user. */
+  upload({ mailboxId, uploadId, userGuid }: UploadName): Upload | undefined {
+    const { queries, wallMs } = this.#port.state();
+    const upload = queries.temporary.upload(mailboxId, uploadId);
+    return upload?.userGuid === userGuid && upload.untilMs > wallMs ? upload : undefined;
+  }
+
+  /** Problem('UploadLost') */
+  read(upload: Upload, start: number, end: number): Buffer {
+    const bytes = this.#port.state().queries.temporary.read(upload, start, end);
+    if (bytes.length < Math.min(end, upload.sizeBytes) - start) throw uploadLost();
+    return bytes;
+  }
+
+  /** Can be repeated. Problem('UploadLost' | 'MailboxNotFound') */
+  extendUpload(name: UploadName, offset: number, bytes: Buffer): Promise<void> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, name.mailboxId);
+      const storedBytes = this.upload(name)?.sizeBytes;
+      let totalBytes = offset + bytes.length;
+      if (storedBytes !== undefined && storedBytes >= totalBytes) return;
+      if ((storedBytes ?? 0) !== offset) throw uploadLost();
+      const evicted = state.queries.temporary
+        .uploadsOf(name.mailboxId)
+        .filter(({ userGuid, uploadId }) => userGuid === name.userGuid && uploadId !== name.uploadId)
+        .filter(({ sizeBytes }, index) => {
+          totalBytes += sizeBytes;
+          return totalBytes > TEMPORARY.uploadBytes || index + 1 >= TEMPORARY.uploads;
+        });
+      const untilMs = Math.floor(state.wallMs) + TEMPORARY.lifetimeMs;
+      this.#port.record([...evicted.map(removalOf), { type: 'UploadExtended', ...name, untilMs, offset, bytes }]);
+    });
+  }
+
+  removeUpload(name: UploadName): Promise<void> {
+    return this.#port.change(() => {
+      if (this.upload(name) !== undefined) this.#port.record([removalOf(name)]);
+    });
+  }
+
+  /** `key` has 32 hex digits. */
+  result(mailboxId: number, key: string): string | undefined {
+    return this.#port.state().queries.temporary.result(mailboxId, key)?.json;
+  }
+
+  /** Problem('MailboxNotFound') */
+  storeResult(mailboxId: number, key: string, json: string): Promise<void> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, mailboxId);
+      const position =
+        state.queries.temporary.lastPosition(mailboxId) + TEMPORARY.resultRowBytes + Buffer.byteLength(json);
+      const added = [{ key, position, untilMs: Math.floor(state.wallMs) + TEMPORARY.lifetimeMs, json }];
+      const keptFrom = Math.max(0, position - TEMPORARY.resultBytes);
+      this.#port.record([{ type: 'CallResultsChanged', mailboxId, keptFrom, added }]);
+    });
+  }
+}
+
+/** Removes some of what has expired, and returns the number of records that it took. */
+export function purgeTemporary(port: ChangePort): number {
+  const { queries, wallMs } = port.state();
+  let records = 0;
+  for (let freedBytes = 0; records < TEMPORARY.purgedAtOnce && freedBytes < TEMPORARY.purgedBytesAtOnce; records++) {
+    const fact = queries.temporary.nextExpiry(wallMs);
+    if (fact === undefined) break;
+    if (fact.type === 'UploadRemoved')
+      freedBytes += queries.temporary.upload(fact.mailboxId, fact.uploadId)?.sizeBytes ?? 0;
+    port.record([fact]);
+  }
+  return records;
+}
+
+function uploadLost(): Problem {
+  return new Problem('UploadLost', 'Cannot use the upload: it is no longer stored. Upload the file again.');
+}
