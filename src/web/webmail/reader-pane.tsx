@@ -65,9 +65,7 @@ function Reader({ controller, threadId }: { controller: ListController; threadId
       <div class="reader-body" ref={body} tabIndex={-1}>
         {thread === undefined && <Pending error={error} onRetry={load} />}
         {thread?.length === 0 && <Placeholder icon="mail" title={t.conversationGone} />}
-        {emails.length > 0 && (
-          <h2>{emails[0]?.subject}</h2>
-        )}
+        {emails.length > 0 && <h2>{emails[0]?.subject}</h2>}
       </div>
     </>
   );

@@ -24,6 +24,10 @@ export const t = defineTexts({
   newFolder: ['New folder', 'Neuer Ordner'],
   newSubfolder: ['New subfolder', 'Neuer Unterordner'],
   name: ['Name', 'Name'],
+  slashInName: [
+    'A folder name cannot contain “/”. Choose another.',
+    'Ein Ordnername darf kein „/“ enthalten. Wählen Sie einen anderen.',
+  ],
   save: ['Save', 'Speichern'],
   rename: ['Rename', 'Umbenennen'],
   moveFolder: ['Move folder', 'Ordner verschieben'],

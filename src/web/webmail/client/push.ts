@@ -1,19 +1,8 @@
 /** Listens for changes (RFC 8620, section 7.3). It uses `fetch`, because `EventSource` cannot send a bearer token. */
 import { limits } from '../limits.ts';
 import { session } from './jmap.ts';
+import { stateEventParser } from './state-events.ts';
 import { chunksOf, fetchOk, localUrl, type RequestHeaders, sleep, withIdleTimeout, withRetries } from './transport.ts';
-
-/** Returns a function that takes a stream's text, split anywhere, and returns the data of complete `state` events. */
-export function stateEventParser(): (text: string) => string[] {
-  let rest = '';
-  return (text) => {
-    const events = (rest + text.replaceAll('\r', '')).split('\n\n');
-    rest = events.pop() ?? '';
-    if (rest.length > limits.eventCharacters) throw new RangeError('A push event is too long.');
-    const states = events.filter((event) => /^event: ?state$/m.test(event));
-    return states.map((event) => [...event.matchAll(/^data: ?(.*)$/gm)].map(([, data]) => data).join('\n'));
-  };
-}
 
 /** Runs until `stop` is aborted. After each connect it reports all accounts, because events may have been missed. */
 export async function listenForChanges(onChange: (accountId: string) => void, stop: AbortSignal): Promise<void> {

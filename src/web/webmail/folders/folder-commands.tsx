@@ -84,6 +84,7 @@ function NameForm({ initial, save, close }: { initial: string; save: SaveName; c
   const [{ isBusy, fault }, setStatus] = useState({ isBusy: false, fault: '' });
   const submit = (event: Event): void => {
     event.preventDefault();
+    if (name.includes('/')) return setStatus({ isBusy: false, fault: t.slashInName });
     setStatus({ isBusy: true, fault: '' });
     save(name.trim().normalize()).then(close, (error: unknown) =>
       setStatus({ isBusy: false, fault: errorText(error) }),

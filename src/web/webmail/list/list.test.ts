@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MailCache } from '../client/mail-cache.ts';
+import { limits } from '../limits.ts';
+import { email, mailboxes } from '../testing/fixtures.ts';
+import { LargeInbox } from '../testing/large-inbox.ts';
+import { ListWindow, rowShift } from './list-window.ts';
+import { folderScope } from './search.ts';
+import { ALL, isSelected, NONE, selectedCount, withSelected } from './selection.ts';
+import { visibleEmails } from './summary.ts';
+
+async function open(first: number) {
+  const server = new LargeInbox();
+  const cache = new MailCache('account', async (calls) => server.respond(calls));
+  const list = new ListWindow(cache, folderScope('inbox'));
+  const refresh = async (): Promise<void> => {
+    await cache.sync();
+    await list.show(first, first + 10);
+  };
+  await refresh();
+  return { server, cache, list, refresh };
+}
+
+test('webmail list: a jump into 100,000 rows: loads only the rows nearby, and once', async () => {
+  const { server, list } = await open(70_000);
+  const { requests } = server;
+  await list.show(70_005, 70_015);
+  assert.equal((await list.rowsBetween(70_000, 70_000))[0]?.id, '30000');
+  assert.deepEqual([list.page.total, list.page.rows.length, server.requests], [100_000, 70, requests]);
+  assert.equal((await list.rowsBetween(10, 609)).length, 600);
+});
+
+test('webmail list: much new mail and a lost state: the window follows its rows and reloads them', async () => {
+  const { server, list, refresh } = await open(500);
+  const before = list.page;
+  server.count += 1_000;
+  server.keywords = ['$seen'];
+  await refresh();
+  assert.equal(rowShift(before, list.page, 500), 1_000);
+  assert.deepEqual(list.emailsOf('99500')?.[0]?.keywords, { $seen: true });
+});
+
+test('webmail list: the folder shrinks below the window: the new total is loaded', async () => {
+  const { server, list, refresh } = await open(500);
+  server.count = 3;
+  await refresh();
+  assert.deepEqual([list.error, list.page.total], [undefined, 3]);
+});
+
+test('webmail list: an unsaved move: hides the row until its overlay is removed', async () => {
+  const { cache, list } = await open(0);
+  const before = list.page;
+  const remove = cache.overlay(new Map([['100000', { 'mailboxIds/inbox': null }]]));
+  assert.deepEqual([list.page.total, rowShift(before, list.page, 5)], [99_999, -1]);
+  remove();
+  assert.deepEqual(list.page, before);
+});
+
+test('webmail list: long scrolling: evicts the conversations that were shown first', async () => {
+  const { cache, list } = await open(0);
+  for (let first = 200; first <= limits.cachedEmails; first += 200) await list.show(first, first + 200);
+  assert.deepEqual([cache.thread('100000'), cache.thread('99000')?.length], [undefined, 1]);
+});
+
+test('webmail list: selection: counts rows that are not loaded, less the exceptions', () => {
+  const most = withSelected(withSelected(ALL, ['a', 'b'], false), ['b'], true);
+  assert.deepEqual([isSelected(most, 'a'), isSelected(most, 'b'), selectedCount(most, 1_000)], [false, true, 999]);
+  assert.equal(selectedCount(withSelected(NONE, ['a', 'a', 'b'], true), 1_000), 2);
+});
+
+test('webmail list: a conversation: includes sent mail, and keeps the trash apart', () => {
+  const thread = ['inbox', 'sent', 'trash'].map((folder) => email(folder, [folder]));
+  const shownIn = (folder: string) => visibleEmails(thread, folderScope(folder), mailboxes).map(({ id }) => id);
+  assert.deepEqual([shownIn('inbox'), shownIn('trash')], [['inbox', 'sent'], ['trash']]);
+});

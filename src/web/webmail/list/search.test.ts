@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { mailboxes } from '../testing/fixtures.ts';
+import { parseSearch, type Scope, snippetParts } from './search.ts';
+
+const parse = (text: string) => parseSearch(text, mailboxes) as Scope;
+
+test('webmail search: words, phrases, operators and negation: all must match, outside Junk and Trash', () => {
+  const { filter, terms } = parse('From: mara „floor plan“ -lunch is:unread has:attachment http://x.test');
+  const conditions = [
+    { from: 'mara' },
+    { text: '"floor plan"' },
+    { operator: 'NOT', conditions: [{ text: 'lunch' }] },
+    { notKeyword: '$seen' },
+    { hasAttachment: true },
+    { text: 'http://x.test' },
+    { inMailboxOtherThan: ['junk', 'trash'] },
+  ];
+  assert.deepEqual(filter, { operator: 'AND', conditions });
+  assert.deepEqual(terms, ['floor plan', 'http://x.test']);
+});
+
+test('webmail search: in: takes a role, a name, a path or anywhere', () => {
+  const folderIds = ['in:Trash', 'in:plans', 'in:"work/plans"', '-in:work'].map((text) => parse(text).folderId);
+  assert.deepEqual(folderIds, ['trash', 'plans', 'plans', undefined]);
+  assert.deepEqual(parse('in:trash').filter, { inMailbox: 'trash' });
+  assert.equal(parse('in:anywhere').filter, null);
+});
+
+test('webmail search: a date: means local midnight, without fractions of a second', () => {
+  const after = `${new Date(2026, 1, 3).toISOString().slice(0, 19)}Z`;
+  for (const date of ['2026-02-03', '3.2.2026']) assert.deepEqual(parse(`in:anywhere after:${date}`).filter, { after });
+});
+
+test('webmail search: an invalid value: is reported, not ignored', () => {
+  for (const invalidTerm of ['before:2026-02-30', 'after:soon', 'is:constructor', 'in:nowhere'])
+    assert.deepEqual(parse(`word ${invalidTerm}`), { invalidTerm });
+});
+
+test('webmail search: any input: gives a filter, or names a part of the input', () => {
+  const unit = fc.constantFrom('"', '-', ' ', 'in:', 'from:', 'after:', 'work', '1.', '2026', '\\');
+  const holds = (text: string): boolean => {
+    const result = parseSearch(text, mailboxes);
+    return 'invalidTerm' in result ? text.includes(result.invalidTerm) : !result.terms.includes('');
+  };
+  fc.assert(fc.property(fc.string({ unit }), holds));
+});
+
+test('webmail search: a snippet: is decoded once, and only its marks are markup', () => {
+  assert.deepEqual(snippetParts('&lt;mark&gt; <b><mark>R&amp;D</mark> &amp;lt;'), ['<mark> <b>', 'R&D', ' &lt;']);
+});

@@ -1,0 +1,44 @@
+/** A JMAP peer with a computed inbox, too large to deliver in a test. Its emails are numbered from the oldest. */
+import { Responses } from '../client/responses.ts';
+import type { Invocation } from '../client/types.ts';
+import { email, mailboxes } from './fixtures.ts';
+
+interface Arguments {
+  readonly ids?: string[];
+  readonly position?: number;
+  readonly limit?: number;
+  readonly anchor?: string;
+  readonly anchorOffset?: number;
+}
+
+export class LargeInbox {
+  count = 100_000;
+  keywords: readonly string[] = [];
+  requests = 0;
+  #found: string[] = [];
+
+  respond(calls: readonly Invocation[]): Responses {
+    this.requests++;
+    return new Responses(
+      calls.map(([name, args, id]) => {
+        const result = this.#run(name, args);
+        return ['type' in result ? 'error' : name, result, id];
+      }),
+    );
+  }
+
+  #run(name: string, { ids = this.#found, position = 0, limit = 0, anchor, anchorOffset = 0 }: Arguments): object {
+    if (name === 'Mailbox/get') return { list: mailboxes };
+    if (name === 'Email/changes') return { type: 'cannotCalculateChanges' };
+    if (name === 'Thread/get') return { list: ids.map((id) => ({ id, emailIds: [id] })) };
+    if (name === 'Email/get')
+      return {
+        state: 'state',
+        list: ids.map((id) => ({ ...email(id, ['inbox'], this.keywords), threadId: id })).reverse(),
+      };
+    if (Number(anchor) > this.count) return { type: 'anchorNotFound' };
+    const start = anchor === undefined ? position : this.count - Number(anchor) + anchorOffset;
+    this.#found = Array.from({ length: Math.min(limit, this.count - start) }, (_, n) => String(this.count - start - n));
+    return { ids: this.#found, position: start, total: this.count };
+  }
+}
