@@ -1,6 +1,7 @@
 /** Text to copy: DNS records, and the shell command behind every list and form. */
 import { useState } from 'preact/hooks';
 import { Icon } from './icon.tsx';
+import { t } from './texts/parts.ts';
 
 const SHOWN_CHARACTERS = 300;
 
@@ -10,7 +11,7 @@ export function shortened(line: string): string {
 }
 
 /** With `what` it is an icon, and `what` tells a screen reader which of many it is. */
-export function CopyButton({ text, what, label = 'Copy' }: { text: string; what?: string; label?: string }) {
+export function CopyButton({ text, what, label = t.copy }: { text: string; what?: string; label?: string }) {
   const [copied, setCopied] = useState<string>();
   // Browsers offer the clipboard only over HTTPS and on localhost.
   const { clipboard } = navigator as { clipboard?: Clipboard };
@@ -19,7 +20,7 @@ export function CopyButton({ text, what, label = 'Copy' }: { text: string; what?
     await clipboard.writeText(text);
     setCopied(text);
   };
-  const shown = copied === text ? 'Copied' : label;
+  const shown = copied === text ? t.copied : label;
   if (what !== undefined) {
     return (
       <button

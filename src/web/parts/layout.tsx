@@ -1,6 +1,7 @@
 /** What every page is laid out with: its heading, panels, lists of properties, an error and a wait. */
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { t } from './texts/parts.ts';
 
 interface HeadProps {
   readonly title: string;
@@ -56,7 +57,7 @@ export function Facts({ facts }: { facts: Readonly<Record<string, ComponentChild
       {Object.entries(facts).map(([label, value]) => (
         <div key={label}>
           <dt>{label}</dt>
-          <dd>{value === '' ? <span class="quiet">Not set</span> : value}</dd>
+          <dd>{value === '' ? <span class="quiet">{t.notSet}</span> : value}</dd>
         </div>
       ))}
     </dl>
@@ -74,5 +75,5 @@ export function Fault({ text }: { text: string }) {
 }
 
 export function Loading() {
-  return <p class="empty">Loading…</p>;
+  return <p class="empty">{t.loading}</p>;
 }

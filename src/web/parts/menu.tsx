@@ -1,6 +1,7 @@
 /** The menu, and the address that says which page is open. On a narrow screen the menu folds behind a button. */
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { Icon, type IconName } from './icon.tsx';
+import { t } from './texts/parts.ts';
 
 /** By heading; '' has none. */
 export type MenuSections = Readonly<
@@ -11,9 +12,9 @@ export function Menu({ sections, page, address }: { sections: MenuSections; page
   const [isOpen, setIsOpen] = useState(false);
   useLayoutEffect(() => setIsOpen(false), [address]);
   return (
-    <nav aria-label="Pages">
+    <nav aria-label={t.pages}>
       <button type="button" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
-        <Icon name="menu" /> Menu
+        <Icon name="menu" /> {t.menu}
       </button>
       <div class="menu">
         {Object.entries(sections).map(([section, entries]) => (

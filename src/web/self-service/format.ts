@@ -1,7 +1,8 @@
-/** Times and counts as people read and type them. Times are in the zone of the browser; the server knows none. */
+/** Times as people read and type them. Times are in the zone of the browser; the server knows none. */
+import { formatDateTime } from '../parts/texts/catalogue.ts';
 
 export function moment(ms: number): string {
-  return new Date(ms).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+  return formatDateTime(ms);
 }
 
 export function timeZone(): string {
@@ -16,8 +17,4 @@ export function localText(ms: number | null): string {
 /** A date with a time and no zone is local time in ECMAScript. */
 export function msOf(local: string): number | null {
   return local === '' ? null : new Date(local).getTime();
-}
-
-export function counted(count: number, thing: string): string {
-  return `${count.toLocaleString()} ${thing}${count === 1 ? '' : 's'}`;
 }

@@ -6,6 +6,7 @@ import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
 import { BusyButton } from '../parts/focus.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
+import { t } from '../parts/texts/settings.ts';
 import type { Mailbox } from './server.ts';
 import type { Asked, Change } from './state.ts';
 
@@ -106,8 +107,8 @@ export function useConfirmation({ confirmsPassword, address }: Mailbox) {
       {/* It tells a password manager which entry to fill in. */}
       <input hidden readOnly autoComplete="username" value={address} />
       <TextField
-        label="Your password"
-        help="Confirm that it is you."
+        label={t.yourPassword}
+        help={t.yourPasswordHelp}
         type="password"
         autoComplete="current-password"
         required
@@ -145,7 +146,7 @@ export function Form({ change, button, onSubmit, onCancel, children }: FormProps
         </BusyButton>
         {onCancel && (
           <button type="button" onClick={onCancel}>
-            Cancel
+            {t.cancel}
           </button>
         )}
       </div>
@@ -176,7 +177,7 @@ export function Answered<T>({ asked, children }: { asked: Asked<T>; children: (a
 /** For what cannot be undone: the first press asks, in the same place. */
 export function RemoveButton({ verb, what, onRemove }: { verb: string; what: string; onRemove: () => void }) {
   const [isAsking, setIsAsking] = useState(false);
-  const label = isAsking ? `Yes, ${verb.toLowerCase()}` : verb;
+  const label = isAsking ? t.confirm(verb) : verb;
   const press = (): void => {
     setIsAsking(!isAsking);
     if (isAsking) onRemove();
@@ -188,7 +189,7 @@ export function RemoveButton({ verb, what, onRemove }: { verb: string; what: str
       </button>
       {isAsking && (
         <button type="button" class="small" onClick={() => setIsAsking(false)}>
-          Keep
+          {t.keep}
         </button>
       )}
     </>

@@ -3,12 +3,16 @@
  * not removed, so that a half-written note survives the next login of the same person.
  */
 import type { ComponentChildren, FunctionComponent } from 'preact';
+import { useLayoutEffect } from 'preact/hooks';
 import { Icon, Logo } from '../parts/icon.tsx';
 import { Fault, Loading } from '../parts/layout.tsx';
 import { Menu, type MenuSections, useAddress } from '../parts/menu.tsx';
+import { t } from '../parts/texts/settings.ts';
 import { logOut, type Mailbox } from './server.ts';
 import { useAnswer, useSession } from './state.ts';
+import { applyTheme } from './theme.ts';
 import { AppPasswordsView } from './views/app-passwords.tsx';
+import { AppearanceView } from './views/appearance.tsx';
 import { DeletedView } from './views/deleted.tsx';
 import { DeviceView } from './views/device.tsx';
 import { ForwardingView } from './views/forwarding.tsx';
@@ -21,6 +25,7 @@ import { RulesView } from './views/rules.tsx';
 import { SendersView } from './views/senders.tsx';
 
 const views = new Map<string, FunctionComponent<{ mailbox: Mailbox }>>([
+  ['appearance', AppearanceView],
   ['replies', RepliesView],
   ['rules', RulesView],
   ['forwarding', ForwardingView],
@@ -32,24 +37,29 @@ const views = new Map<string, FunctionComponent<{ mailbox: Mailbox }>>([
   ['logins', LoginsView],
 ]);
 
-const menu: MenuSections = {
-  '': [['overview', 'Overview', 'tiles']],
-  Mail: [
-    ['replies', 'Automatic replies', 'send'],
-    ['rules', 'Rules', 'list'],
-    ['forwarding', 'Forwarding', 'forward'],
-    ['senders', 'Blocked senders', 'shield'],
-    ['deleted', 'Deleted mail', 'tray'],
+const menuOf = (hasMail: boolean): MenuSections => ({
+  '': [
+    ['overview', t.overview, 'tiles'],
+    ['appearance', t.appearance, 'globe'],
   ],
-  Account: [
-    ['password', 'Password', 'lock'],
-    ['app-passwords', 'App passwords', 'key'],
-    ['device', 'Set up a device', 'download'],
-    ['logins', 'Recent logins', 'shield'],
+  [t.mail]: [
+    ...(hasMail ? [['identities', t.identities, 'edit'] as const] : []),
+    ['replies', t.replies, 'send'],
+    ['rules', t.rules, 'list'],
+    ['forwarding', t.forwarding, 'forward'],
+    ['senders', t.blockedSenders, 'block'],
+    ['deleted', t.deletedMail, 'tray'],
   ],
-};
+  [t.account]: [
+    ['password', t.password, 'lock'],
+    ['app-passwords', t.appPasswords, 'key'],
+    ['device', t.device, 'download'],
+    ['logins', t.logins, 'shield'],
+  ],
+});
 
 export function SignedIn({ children }: { children: (mailbox: Mailbox, isCurrent: boolean) => ComponentChildren }) {
+  useLayoutEffect(applyTheme, []);
   const isLoggedIn = useSession() !== '';
   const { answer: mailbox, fault, isCurrent } = useAnswer('mailbox');
   return (
@@ -66,24 +76,38 @@ export function SignedIn({ children }: { children: (mailbox: Mailbox, isCurrent:
   );
 }
 
-export function Settings({ mailbox }: { mailbox: Mailbox }) {
+interface SettingsProps {
+  readonly mailbox: Mailbox;
+  /** The views that need JMAP. Undefined while it is off. */
+  readonly mailViews?: { readonly identities: FunctionComponent } | undefined;
+}
+
+export function Settings({ mailbox, mailViews }: SettingsProps) {
   const { address, count } = useAddress();
-  const name = views.has(address.slice(1)) ? address.slice(1) : 'overview';
-  const View = views.get(name) ?? OverviewView;
+  const available = new Map(views);
+  if (mailViews) available.set('identities', mailViews.identities);
+  const name = available.has(address.slice(1)) ? address.slice(1) : 'overview';
+  const View = available.get(name) ?? OverviewView;
   return (
     <div class="shell">
       <header>
-        <a class="brand" href="#overview">
-          <Logo /> My mailbox
-        </a>
+        {mailViews ? (
+          <a class="brand" href="#mail">
+            <Icon name="back" /> {t.backToMail}
+          </a>
+        ) : (
+          <a class="brand" href="#overview">
+            <Logo /> {t.myMailbox}
+          </a>
+        )}
         <p class="me">
           <Icon name="user" /> <span>{mailbox.address}</span>
         </p>
         <button type="button" onClick={() => void logOut()}>
-          Log out
+          {t.logOut}
         </button>
       </header>
-      <Menu sections={menu} page={name} address={address} />
+      <Menu sections={menuOf(mailViews !== undefined)} page={name} address={address} />
       <main>
         <View key={count} mailbox={mailbox} />
       </main>

@@ -3,6 +3,8 @@
  * on a shared computer discards it.
  */
 import { Refusal, ask as request } from '../parts/request.ts';
+import { serverErrorText } from '../parts/texts/server-errors.ts';
+import { t } from '../parts/texts/settings.ts';
 import type { ActionName, InputOf, OutputOf } from '../server/self-service/actions.ts';
 
 export type { InputOf, OutputOf };
@@ -64,7 +66,7 @@ export function isTemporary(error: unknown): boolean {
 
 /** For people; a host that is gone makes `fetch` throw an error that says little. */
 export function errorMessageOf(error: unknown): string {
-  if (!(error instanceof Refusal)) return 'The server is not responding. Try again in a few seconds.';
+  if (!(error instanceof Refusal)) return t.notResponding;
   // It is read after the next login.
-  return error.status === 401 ? 'Your session had ended, so nothing was done. Try again.' : error.message;
+  return error.status === 401 ? t.sessionEnded : serverErrorText(error);
 }

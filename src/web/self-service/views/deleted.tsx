@@ -3,7 +3,8 @@ import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/layout.tsx';
-import { counted, moment } from '../format.ts';
+import { t } from '../../parts/texts/settings.ts';
+import { moment } from '../format.ts';
 import { Answered, Outcome } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { type Change, useAnswer, useChange } from '../state.ts';
@@ -16,12 +17,11 @@ export function DeletedView({ mailbox: { retentionMs } }: { mailbox: Mailbox }) 
   const asked = useAnswer('deleted');
   const change = useChange(asked.reload);
   const days = Math.floor(retentionMs / DAY_MS);
-  const kept = days > 0 && days < 10_000 ? ` is kept for ${counted(days, 'day')} and` : '';
   return (
     <>
       <PageHead
-        title="Deleted mail"
-        about={`Mail that you deleted permanently${kept} can be restored to the folder that it was in.`}
+        title={t.deletedMail}
+        about={days > 0 && days < 10_000 ? `${t.deletedAbout} ${t.keptFor(days)}` : t.deletedAbout}
       />
       <Outcome change={change} />
       <Answered asked={asked}>{(response) => <DeletedList {...response} change={change} />}</Answered>
@@ -42,9 +42,9 @@ function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: C
   const restore = async (): Promise<string> => {
     const { restored } = await ask('restore', { items: chosen.map(({ folderId, uid }) => ({ folderId, uid })) });
     setPicked(new Set());
-    return `Restored ${counted(restored, 'message')}.`;
+    return t.restored(restored);
   };
-  if (items.length === 0) return <p class="panel empty">There is no deleted mail to restore.</p>;
+  if (items.length === 0) return <p class="panel empty">{t.nothingDeleted}</p>;
   const isAll = chosen.length > 0 && chosen.length === shown.length;
   return (
     <div class="panel">
@@ -53,25 +53,23 @@ function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: C
           <Icon name="search" />
           <input
             type="search"
-            aria-label="Search"
-            placeholder="Subject, sender or folder"
+            aria-label={t.search}
+            placeholder={t.searchHint}
             value={search}
             onInput={(event) => setSearch(event.currentTarget.value)}
           />
         </div>
         <div class="actions">
           <button type="button" onClick={() => setPicked(new Set(isAll ? [] : shown.map(keyOf)))}>
-            {isAll ? 'Select none' : 'Select all'}
+            {isAll ? t.selectNone : t.selectAll}
           </button>
           <BusyButton class="primary" isBusy={change.isBusy || chosen.length === 0} onClick={() => change.run(restore)}>
-            Restore{chosen.length > 0 && ` ${chosen.length}`}
+            {chosen.length > 0 ? t.restoreSome(chosen.length) : t.restore}
           </BusyButton>
         </div>
       </div>
-      {isCut && (
-        <p class="notice weak">These are the newest {items.length}. Your administrator can restore older ones.</p>
-      )}
-      {shown.length === 0 && <p class="empty">No deleted message matches.</p>}
+      {isCut && <p class="notice weak">{t.onlyNewest(items.length)}</p>}
+      {shown.length === 0 && <p class="empty">{t.noMatch}</p>}
       <ul class="items">
         {shown.map((item) => (
           <DeletedItem
@@ -93,10 +91,10 @@ function DeletedItem({ item, isPicked, onToggle }: { item: Item; isPicked: boole
       <label class="pick">
         <input type="checkbox" checked={isPicked} onChange={onToggle} />
         <span>
-          <strong>{subject || '(No subject)'}</strong>
+          <strong>{subject || t.noSubject}</strong>
           <span class="quiet">
-            {from !== '' && <bdi>{from} · </bdi>}Deleted from {folderName === 'INBOX' ? 'Inbox' : folderName} on{' '}
-            {moment(removedMs)}
+            {from !== '' && <bdi>{from} · </bdi>}
+            {t.deletedFrom(folderName === 'INBOX' ? t.inbox : folderName, moment(removedMs))}
           </span>
         </span>
       </label>

@@ -1,29 +1,30 @@
 /** What a mail program needs to know. With a public name most find it out by themselves. */
 import { Copyable } from '../../parts/copy.tsx';
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
+import { t } from '../../parts/texts/settings.ts';
 import type { Mailbox } from '../server.ts';
 
 export function DeviceView({ mailbox: { address, server, ports } }: { mailbox: Mailbox }) {
-  const port = (tls: number | undefined, startTls?: number): string =>
-    [tls && `${tls} with TLS`, startTls && `${startTls} with STARTTLS`].filter(Boolean).join(', or ');
+  const port = (tls: number | undefined, startTls?: number): string[] =>
+    [tls ? t.portWith(tls, 'TLS') : '', startTls ? t.portWith(startTls, 'STARTTLS') : ''].filter(Boolean);
   const ways = {
-    'Incoming (IMAP)': port(ports.imaps, ports.imap),
-    'Outgoing (SMTP)': port(ports.submissions, ports.submission),
-    'Incoming (POP3)': port(ports.pop3s),
-    'Filters (ManageSieve)': port(undefined, ports.sieve),
+    [t.imap]: port(ports.imaps, ports.imap),
+    [t.smtp]: port(ports.submissions, ports.submission),
+    [t.pop]: port(ports.pop3s),
+    [t.sieve]: port(undefined, ports.sieve),
   };
-  const open = Object.entries(ways).filter(([, text]) => text !== '');
+  const open = Object.entries(ways).filter(([, choices]) => choices.length > 0);
   return (
     <>
-      <PageHead title="Set up a device" />
+      <PageHead title={t.device} />
       {server !== '' && <Automatic address={address} />}
-      <Panel title="Settings for any mail program">
+      <Panel title={t.anyProgram}>
         <Facts
           facts={{
-            'User name': <Copyable text={address} what="user name" />,
-            Password: <a href="#app-passwords">Create an app password, or use your own</a>,
-            Server: <Copyable text={server || location.hostname} what="server" />,
-            ...Object.fromEntries(open.map(([label, text]) => [label, `Port ${text}`])),
+            [t.userName]: <Copyable text={address} what={t.userName} />,
+            [t.password]: <a href="#app-passwords">{t.whichPassword}</a>,
+            [t.server]: <Copyable text={server || location.hostname} what={t.server} />,
+            ...Object.fromEntries(open.map(([label, choices]) => [label, t.ports(choices)])),
           }}
         />
       </Panel>
@@ -34,17 +35,14 @@ export function DeviceView({ mailbox: { address, server, ports } }: { mailbox: M
 function Automatic({ address }: { address: string }) {
   return (
     <>
-      <Panel title="Thunderbird, Outlook and Android">
-        <p class="inset">
-          Add an account with your address and password. Most programs find the other settings by themselves. If you are
-          asked for the type of account, choose IMAP.
-        </p>
+      <Panel title={t.commonPrograms}>
+        <p class="inset">{t.commonProgramsHelp}</p>
       </Panel>
-      <Panel title="iPhone, iPad and Mac">
+      <Panel title={t.apple}>
         <div class="inset stack">
-          <p>Download the profile in Safari. Then open Settings, install it, and enter your password.</p>
+          <p>{t.appleHelp}</p>
           <a class="button" href={`/mail.mobileconfig?emailaddress=${encodeURIComponent(address)}`}>
-            Download profile
+            {t.downloadProfile}
           </a>
         </div>
       </Panel>

@@ -1,5 +1,6 @@
 /** Forwarding of all new mail. The server decides which addresses are allowed; the page only says it beforehand. */
 import { PageHead } from '../../parts/layout.tsx';
+import { t } from '../../parts/texts/settings.ts';
 import { Answered, CheckField, Form, TextField, useConfirmation, useFields } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
@@ -10,10 +11,8 @@ export function ForwardingView({ mailbox }: { mailbox: Mailbox }) {
   const asked = useAnswer('rules');
   return (
     <>
-      <PageHead title="Forwarding" about="Forward all new mail to other addresses." />
-      {forwardedTo !== null && (
-        <p class="notice weak">Your administrator forwards your mail to {forwardedTo}. You cannot change that here.</p>
-      )}
+      <PageHead title={t.forwarding} about={t.forwardingAbout} />
+      {forwardedTo !== null && <p class="notice weak">{t.administratorForwards(forwardedTo)}</p>}
       <Answered asked={asked}>{(response) => <ForwardingForm mailbox={mailbox} answer={response} />}</Answered>
     </>
   );
@@ -27,23 +26,22 @@ function ForwardingForm({ mailbox, answer }: { mailbox: Mailbox; answer: OutputO
   const save = async (): Promise<string> => {
     const to = [...new Set(values.to.split(/[\s,;]+/).filter(Boolean))];
     await ask('set-forwarding', { ...values, to, ...confirmation.take() });
-    return values.isOn ? `Saved. New mail is forwarded to ${to.join(', ')}.` : 'Saved. Forwarding is off.';
+    return values.isOn ? t.forwardingOn(to.join(', ')) : t.forwardingOff;
   };
-  const allowed = redirectsOutside ? '' : ' Your administrator allows only addresses within your organisation.';
   return (
     <>
       <OtherScriptNote other={other} />
       <div class="panel">
-        <Form change={change} button="Save" onSubmit={save}>
-          <CheckField label="Forward my mail" {...field('isOn')} />
+        <Form change={change} button={t.save} onSubmit={save}>
+          <CheckField label={t.forwardMail} {...field('isOn')} />
           <TextField
-            label="To"
-            help={`Up to ten addresses, separated by commas.${allowed}`}
+            label={t.to}
+            help={redirectsOutside ? t.toHelp : `${t.toHelp} ${t.onlyInternal}`}
             isLiteral
             required={values.isOn}
             {...field('to')}
           />
-          <CheckField label="Keep a copy in my mailbox" {...field('keepsCopy')} />
+          <CheckField label={t.keepCopy} {...field('keepsCopy')} />
           {values.isOn && confirmation.field}
         </Form>
       </div>

@@ -1,7 +1,7 @@
 /** The first view: what happens to new mail, and how much space is used. Forwarding that a thief has set shows here. */
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
-import { binarySize } from '../../parts/sizes.ts';
-import { counted } from '../format.ts';
+import { formatSize } from '../../parts/texts/parts.ts';
+import { t } from '../../parts/texts/settings.ts';
 import { Answered } from '../forms.tsx';
 import type { Mailbox, OutputOf } from '../server.ts';
 import { useAnswer } from '../state.ts';
@@ -16,21 +16,21 @@ export function OverviewView({ mailbox: first }: { mailbox: Mailbox }) {
   return (
     <>
       <PageHead title={displayName || address} about={[address, ...otherAddresses].join(', ')} />
-      <Panel title="New mail">
+      <Panel title={t.newMail}>
         <Answered asked={rules}>
           {(response) => <NewMail answer={response} forwardedTo={mailbox.forwardedTo} />}
         </Answered>
       </Panel>
-      <Panel title="Space">
+      <Panel title={t.space}>
         <Space mailbox={mailbox} />
       </Panel>
-      <Panel title="Help with a device">
+      <Panel title={t.deviceHelp}>
         <div class="inset actions">
           <a class="button" href="#device">
-            Set up a mail program
+            {t.setUpProgram}
           </a>
           <a class="button" href="#app-passwords">
-            Lock out a lost device
+            {t.lockOutDevice}
           </a>
         </div>
       </Panel>
@@ -41,30 +41,29 @@ export function OverviewView({ mailbox: first }: { mailbox: Mailbox }) {
 function NewMail({ answer, forwardedTo }: { answer: OutputOf<'rules'>; forwardedTo: string | null }) {
   const { absence, forwarding, rules } = answer.rules;
   const active = rules.filter(({ isOn }) => isOn).length;
-  const own = active === 0 ? 'None active' : `${active} active`;
+  const own = t.activeRules(active);
   return (
     <Facts
       facts={{
-        'Automatic replies': <a href="#replies">{absenceInWords(absence)}</a>,
-        Rules: <a href="#rules">{answer.other === null ? own : `${own}, and a script from another program`}</a>,
-        Forwarding: <a href="#forwarding">{forwarding.isOn ? `To ${forwarding.to.join(', ')}` : 'Off'}</a>,
-        ...(forwardedTo !== null && { 'Set by your administrator': `Mail is forwarded to ${forwardedTo}` }),
+        [t.replies]: <a href="#replies">{absenceInWords(absence)}</a>,
+        [t.rules]: <a href="#rules">{answer.other === null ? own : t.andOtherScript(own)}</a>,
+        [t.forwarding]: <a href="#forwarding">{forwarding.isOn ? t.toAddresses(forwarding.to.join(', ')) : t.off}</a>,
+        ...(forwardedTo !== null && { [t.setByAdministrator]: t.forwardedTo(forwardedTo) }),
       }}
     />
   );
 }
 
 function Space({ mailbox: { usedBytes, usedMessages, quotaBytes } }: { mailbox: Mailbox }) {
-  const used = `${binarySize(usedBytes)}${quotaBytes === null ? '' : ` of ${binarySize(quotaBytes)}`} used`;
+  const used =
+    quotaBytes === null ? t.used(formatSize(usedBytes)) : t.usedOf(formatSize(usedBytes), formatSize(quotaBytes));
   return (
     <div class="inset stack">
       <p>
-        <strong>{used}</strong> by {counted(usedMessages, 'message')}
+        <strong>{used}</strong> {t.byMessages(usedMessages)}
       </p>
-      {quotaBytes !== null && <progress max={quotaBytes} value={usedBytes} aria-label="Space used" />}
-      {quotaBytes !== null && usedBytes >= NEARLY_FULL * quotaBytes && (
-        <p class="notice weak">A full mailbox receives no mail. Delete large messages, and empty the trash.</p>
-      )}
+      {quotaBytes !== null && <progress max={quotaBytes} value={usedBytes} aria-label={t.spaceUsed} />}
+      {quotaBytes !== null && usedBytes >= NEARLY_FULL * quotaBytes && <p class="notice weak">{t.nearlyFull}</p>}
     </div>
   );
 }

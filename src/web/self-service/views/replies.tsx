@@ -1,5 +1,6 @@
 /** Automatic replies and their schedule. */
 import { PageHead } from '../../parts/layout.tsx';
+import { t } from '../../parts/texts/settings.ts';
 import { localText, moment, msOf, timeZone } from '../format.ts';
 import { Answered, CheckField, Form, TextField, useFields } from '../forms.tsx';
 import { ask, type InputOf, type OutputOf } from '../server.ts';
@@ -7,20 +8,17 @@ import { useAnswer, useChange } from '../state.ts';
 import { OtherScriptNote } from './other-script.tsx';
 
 export function absenceInWords({ isOn, fromMs, untilMs }: InputOf<'set-absence'>): string {
-  if (!isOn) return 'Off';
-  if (untilMs !== null && untilMs <= Date.now()) return `Ended on ${moment(untilMs)}`;
-  const until = untilMs === null ? '' : ` until ${moment(untilMs)}`;
-  return fromMs !== null && fromMs > Date.now() ? `Scheduled from ${moment(fromMs)}${until}` : `On${until}`;
+  if (!isOn) return t.off;
+  if (untilMs !== null && untilMs <= Date.now()) return t.endedOn(moment(untilMs));
+  const state = fromMs !== null && fromMs > Date.now() ? t.scheduledFrom(moment(fromMs)) : t.on;
+  return untilMs === null ? state : t.stateUntil(state, moment(untilMs));
 }
 
 export function RepliesView() {
   const asked = useAnswer('rules');
   return (
     <>
-      <PageHead
-        title="Automatic replies"
-        about="Tell people that you are away. Each sender gets one reply a week; mailing lists and spam get none."
-      />
+      <PageHead title={t.replies} about={t.repliesAbout} />
       <Answered asked={asked}>{(response) => <RepliesForm answer={response} />}</Answered>
     </>
   );
@@ -34,35 +32,25 @@ function RepliesForm({ answer: { rules, limits, other } }: { answer: OutputOf<'r
     const { from, until, ...rest } = values;
     const absence = { ...rest, fromMs: msOf(from), untilMs: msOf(until) };
     await ask('set-absence', absence);
-    return `Saved. Automatic replies: ${absenceInWords(absence)}.`;
+    return t.repliesSaved(absenceInWords(absence));
   };
   const note = { rows: 5, maxLength: limits.noteCharacters };
   return (
     <>
       <OtherScriptNote other={other} />
       <div class="panel">
-        <Form change={change} button="Save" onSubmit={save}>
-          <CheckField label="Send automatic replies" {...field('isOn')} />
+        <Form change={change} button={t.save} onSubmit={save}>
+          <CheckField label={t.sendReplies} {...field('isOn')} />
           <div class="pair">
-            <TextField label="From" type="datetime-local" {...field('from')} />
-            <TextField label="Until" type="datetime-local" {...field('until')} />
+            <TextField label={t.from} type="datetime-local" {...field('from')} />
+            <TextField label={t.until} type="datetime-local" {...field('until')} />
           </div>
-          <p class="quiet">Both are optional. Times are in the time zone of this device, {timeZone()}.</p>
-          <TextField
-            label="Subject"
-            help="Leave it empty to reply under the subject of the message."
-            maxLength={limits.lineCharacters}
-            {...field('subject')}
-          />
-          <TextField label="Message" required={values.isOn} {...note} {...field('internal')} />
-          <CheckField label="Also reply to people outside my organisation" {...field('answersOthers')} />
+          <p class="quiet">{t.timesHelp(timeZone())}</p>
+          <TextField label={t.subject} help={t.subjectHelp} maxLength={limits.lineCharacters} {...field('subject')} />
+          <TextField label={t.message} required={values.isOn} {...note} {...field('internal')} />
+          <CheckField label={t.replyOutside} {...field('answersOthers')} />
           {values.answersOthers && (
-            <TextField
-              label="Message for people outside"
-              help="Leave it empty to send them the message above."
-              {...note}
-              {...field('external')}
-            />
+            <TextField label={t.outsideMessage} help={t.outsideHelp} {...note} {...field('external')} />
           )}
         </Form>
       </div>

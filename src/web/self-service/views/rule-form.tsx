@@ -1,6 +1,7 @@
 /** One simple rule: as a form, and as a sentence. */
 import { useState } from 'preact/hooks';
 import { PageHead } from '../../parts/layout.tsx';
+import { t } from '../../parts/texts/rules.ts';
 import { CheckField, ChoiceField, Form, TextField, useFields } from '../forms.tsx';
 import type { OutputOf } from '../server.ts';
 import { type Change, useAnswer } from '../state.ts';
@@ -21,23 +22,19 @@ export const NEW_RULE: Rule = {
 };
 
 const fields: Readonly<Record<Condition['field'], string>> = {
-  from: 'Sender',
-  to: 'To or Cc',
-  subject: 'Subject',
-  list: 'Mailing list',
-  body: 'Body',
+  from: t.sender,
+  to: t.recipient,
+  subject: t.subject,
+  list: t.list,
+  body: t.body,
 };
-const tests: Readonly<Record<Condition['test'], string>> = { contains: 'contains', lacks: 'does not contain' };
+const tests: Readonly<Record<Condition['test'], string>> = { contains: t.contains, lacks: t.lacks };
 const choicesOf = <T extends string>(titles: Readonly<Record<T, string>>) => Object.entries(titles) as [T, string][];
 
 export function ruleInWords({ conditions, needsAll, folder, marksRead, flags }: Rule): string {
-  const wanted = conditions.map(({ field, test, text }) => `${fields[field]} ${tests[test]} “${text}”`);
-  const done = [
-    folder === null ? 'keep in the inbox' : `move to ${folder}`,
-    marksRead && 'mark as read',
-    flags && 'flag',
-  ];
-  return `${wanted.join(needsAll ? ' and ' : ' or ')}: ${done.filter(Boolean).join(', ')}`;
+  const wanted = conditions.map(({ field, test, text }) => `${fields[field]} ${tests[test]} ${t.quoted(text)}`);
+  const done = [folder === null ? t.keepsInInbox : t.movesTo(folder), marksRead && t.marksRead, flags && t.flags];
+  return `${wanted.join(needsAll ? t.and : t.or)}: ${done.filter(Boolean).join(', ')}`;
 }
 
 interface RuleFormProps {
@@ -52,18 +49,18 @@ export function RuleForm({ rule, limits, change, onSave, onCancel }: RuleFormPro
   const { values, field } = useFields(rule);
   return (
     <>
-      <PageHead title={rule === NEW_RULE ? 'New rule' : 'Edit rule'} />
+      <PageHead title={rule === NEW_RULE ? t.newRule : t.editRule} />
       <div class="panel">
-        <Form change={change} button="Save" onSubmit={() => onSave(values)} onCancel={onCancel}>
-          <TextField label="Name" required maxLength={limits.lineCharacters} {...field('name')} />
+        <Form change={change} button={t.save} onSubmit={() => onSave(values)} onCancel={onCancel}>
+          <TextField label={t.name} required maxLength={limits.lineCharacters} {...field('name')} />
           <Conditions limits={limits} {...field('conditions')} />
           {values.conditions.length > 1 && (
-            <CheckField label="All conditions must match" help="Otherwise one is enough." {...field('needsAll')} />
+            <CheckField label={t.needsAll} help={t.needsAllHelp} {...field('needsAll')} />
           )}
           <FolderField {...field('folder')} />
-          <CheckField label="Mark it as read" {...field('marksRead')} />
-          <CheckField label="Flag it" {...field('flags')} />
-          <CheckField label="This rule is on" {...field('isOn')} />
+          <CheckField label={t.markRead} {...field('marksRead')} />
+          <CheckField label={t.flag} {...field('flags')} />
+          <CheckField label={t.isOn} {...field('isOn')} />
         </Form>
       </div>
     </>
@@ -85,20 +82,20 @@ function Conditions({ limits, value: all, onChange }: ConditionsProps) {
     <>
       {all.map((condition, index) => (
         <fieldset class="condition" key={index}>
-          <legend>Condition {index + 1}</legend>
-          <ChoiceField label="Look at" choices={choicesOf(fields)} {...part(index, condition, 'field')} />
-          <ChoiceField label="Test" choices={choicesOf(tests)} {...part(index, condition, 'test')} />
-          <TextField label="Text" required maxLength={limits.lineCharacters} {...part(index, condition, 'text')} />
+          <legend>{t.condition(index + 1)}</legend>
+          <ChoiceField label={t.field} choices={choicesOf(fields)} {...part(index, condition, 'field')} />
+          <ChoiceField label={t.test} choices={choicesOf(tests)} {...part(index, condition, 'test')} />
+          <TextField label={t.text} required maxLength={limits.lineCharacters} {...part(index, condition, 'text')} />
           {all.length > 1 && (
             <button type="button" class="small" onClick={() => onChange(all.toSpliced(index, 1))}>
-              Remove condition
+              {t.removeCondition}
             </button>
           )}
         </fieldset>
       ))}
       {all.length < limits.conditions && (
         <button type="button" class="small" onClick={() => onChange([...all, NEW_CONDITION])}>
-          Add a condition
+          {t.addCondition}
         </button>
       )}
     </>
@@ -119,15 +116,15 @@ function FolderField({ value, onChange }: { value: string | null; onChange: (fol
   return (
     <>
       <ChoiceField
-        label="Put the message in"
-        choices={[['', 'Inbox'], ...names.map((name) => [name, name] as const), [NEW_FOLDER, 'A new folder…']]}
+        label={t.folder}
+        choices={[['', t.inbox], ...names.map((name) => [name, name] as const), [NEW_FOLDER, t.newFolder]]}
         value={isNew ? NEW_FOLDER : (value ?? '')}
         onChange={choose}
       />
       {isNew && (
         <TextField
-          label="Folder name"
-          help="The folder is created when the first message arrives."
+          label={t.folderName}
+          help={t.folderHelp}
           required
           maxLength={200}
           value={value ?? ''}

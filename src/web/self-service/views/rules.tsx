@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/layout.tsx';
+import { t } from '../../parts/texts/rules.ts';
 import { Answered, Outcome, RemoveButton } from '../forms.tsx';
 import { ask, type OutputOf } from '../server.ts';
 import { type Change, useAnswer, useChange } from '../state.ts';
@@ -24,7 +25,7 @@ export function RulesView() {
     const save = async (rule: Rule): Promise<string> => {
       await ask('set-rules', { rules: rules.toSpliced(edited, 1, rule) });
       setEdited(undefined);
-      return 'The rule is saved. It applies to mail that arrives from now on.';
+      return t.saved;
     };
     return (
       <RuleForm
@@ -39,10 +40,10 @@ export function RulesView() {
   const count = answer?.rules.rules.length ?? 0;
   return (
     <>
-      <PageHead title="Rules" about="Sort new mail as it arrives. The first rule that matches a message applies.">
+      <PageHead title={t.rules} about={t.about}>
         {answer !== undefined && count < answer.limits.rules && (
           <BusyButton class="primary" isBusy={change.isBusy} onClick={() => edit(count)}>
-            <Icon name="plus" /> New rule
+            <Icon name="plus" /> {t.newRule}
           </BusyButton>
         )}
       </PageHead>
@@ -69,21 +70,21 @@ function RuleList(props: { answer: OutputOf<'rules'>; change: Change; onEdit: (i
   return (
     <>
       <div class="panel">
-        {rules.length === 0 && <p class="empty">You have no rules.</p>}
+        {rules.length === 0 && <p class="empty">{t.noRules}</p>}
         <ol class="items">
           {rules.map((rule, index) => (
             <li key={`${index} ${rule.name}`}>
               <div>
-                <strong>{rule.name}</strong> {!rule.isOn && <span class="badge weak">Off</span>}
+                <strong>{rule.name}</strong> {!rule.isOn && <span class="badge weak">{t.off}</span>}
                 <p class="quiet">{ruleInWords(rule)}</p>
               </div>
               <div class="actions">
-                {index > 0 && button('Move up', rule, () => save(raised(rule, index), 'The new order is saved.'))}
-                {button('Edit', rule, () => onEdit(index))}
+                {index > 0 && button(t.moveUp, rule, () => save(raised(rule, index), t.reordered))}
+                {button(t.edit, rule, () => onEdit(index))}
                 <RemoveButton
-                  verb="Delete"
+                  verb={t.delete}
                   what={rule.name}
-                  onRemove={() => save(rules.toSpliced(index, 1), 'The rule is deleted.')}
+                  onRemove={() => save(rules.toSpliced(index, 1), t.deleted)}
                 />
               </div>
             </li>

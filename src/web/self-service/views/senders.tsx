@@ -1,5 +1,6 @@
 /** The user's block list and allow list. */
 import { PageHead, Panel } from '../../parts/layout.tsx';
+import { senderListTexts, t } from '../../parts/texts/settings.ts';
 import { Answered, Form, RemoveButton, TextField, useFields } from '../forms.tsx';
 import { ask, type OutputOf } from '../server.ts';
 import { type Asked, useAnswer, useChange } from '../state.ts';
@@ -8,43 +9,41 @@ export function SendersView() {
   const asked = useAnswer('senders');
   return (
     <>
-      <PageHead
-        title="Blocked and allowed senders"
-        about="Mail from blocked senders goes to Junk. Mail from allowed senders stays out of Junk, if the sender can be verified."
-      />
-      <SenderList asked={asked} list="blocked" verb="Block" />
-      <SenderList asked={asked} list="allowed" verb="Allow" />
+      <PageHead title={t.senders} about={t.sendersAbout} />
+      <SenderList asked={asked} list="blocked" />
+      <SenderList asked={asked} list="allowed" />
     </>
   );
 }
 
 type Lists = OutputOf<'senders'>;
 
-function SenderList({ asked, list, verb }: { asked: Asked<Lists>; list: keyof Lists; verb: string }) {
+function SenderList({ asked, list }: { asked: Asked<Lists>; list: keyof Lists }) {
+  const texts = senderListTexts[list];
   const { values, field, reset } = useFields({ text: '' });
   const change = useChange(asked.reload);
   const add = async (): Promise<string> => {
     const { count } = await ask('add-senders', { list, text: values.text });
     reset();
-    return `${count} ${count === 1 ? 'sender is' : 'senders are'} now ${list}.`;
+    return texts.added(count);
   };
   const remove = async (entry: string): Promise<string> => {
     await ask('remove-sender', { list, entry });
-    return `${entry} is no longer ${list}.`;
+    return texts.removed(entry);
   };
   return (
-    <Panel title={`${verb}ed senders`}>
+    <Panel title={texts.title}>
       <Answered asked={asked}>
         {(lists) =>
           lists[list].length === 0 ? (
-            <p class="empty">The list is empty.</p>
+            <p class="empty">{t.emptyList}</p>
           ) : (
             <ul class="items">
               {lists[list].map((entry) => (
                 <li key={entry}>
                   <div>{entry}</div>
                   <div class="actions">
-                    <RemoveButton verb="Remove" what={entry} onRemove={() => change.run(() => remove(entry))} />
+                    <RemoveButton verb={t.remove} what={entry} onRemove={() => change.run(() => remove(entry))} />
                   </div>
                 </li>
               ))}
@@ -52,15 +51,8 @@ function SenderList({ asked, list, verb }: { asked: Asked<Lists>; list: keyof Li
           )
         }
       </Answered>
-      <Form change={change} button={verb} onSubmit={add}>
-        <TextField
-          label={`Senders to ${verb.toLowerCase()}`}
-          help="One address or domain in each line."
-          rows={2}
-          isLiteral
-          required
-          {...field('text')}
-        />
+      <Form change={change} button={texts.verb} onSubmit={add}>
+        <TextField label={texts.field} help={t.sendersHelp} rows={2} isLiteral required {...field('text')} />
       </Form>
     </Panel>
   );

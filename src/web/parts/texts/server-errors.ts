@@ -1,0 +1,30 @@
+/** German texts for the common errors of the settings, by the code of the server's Problem. The server writes English. */
+import { language } from './catalogue.ts';
+
+const complete: Readonly<Record<string, string>> = {
+  Busy: 'Ihr Postfach ist gerade nicht erreichbar. Versuchen Sie es in einigen Sekunden erneut.',
+  PasswordNeeded: 'Für diese Änderung ist Ihr Passwort nötig. Fehlt das Feld dafür, laden Sie die Seite neu.',
+  AppPasswordExists: 'Ein App-Passwort mit diesem Namen existiert bereits. Wählen Sie einen anderen.',
+  TooManyAppPasswords: 'Sie haben die Höchstzahl an App-Passwörtern erreicht. Widerrufen Sie zuerst eines.',
+  AppPasswordNotFound: 'Dieses App-Passwort existiert nicht mehr.',
+  PasskeyNotFound: 'Dieser Passkey existiert nicht mehr.',
+  TooManyEntries: 'Die Absenderlisten sind voll. Entfernen Sie Einträge oder tragen Sie ganze Domains ein.',
+  ScriptTooLarge: 'Ihre Regeln sind zu umfangreich. Kürzen oder löschen Sie einige.',
+  FormatLevelTooLow: 'Das Upgrade des Servers ist noch nicht abgeschlossen. Wenden Sie sich an Ihren Administrator.',
+};
+
+/** These codes have several causes, so the server's own message follows. */
+const general: Readonly<Record<string, string>> = {
+  LoginRefused: 'Die Anmeldung ist fehlgeschlagen. Prüfen Sie Ihre Angaben.',
+  PasswordRefused: 'Das Passwort wurde nicht akzeptiert.',
+  KeyRefused: 'Der Passkey wurde nicht akzeptiert. Versuchen Sie es erneut.',
+  PasskeyRefused: 'Der Passkey lässt sich nicht hinzufügen.',
+  RuleInvalid: 'Die Einstellung lässt sich nicht speichern. Prüfen Sie Ihre Angaben.',
+  ListInvalid: 'Ein Eintrag ist ungültig. Geben Sie pro Zeile eine Adresse oder Domain an.',
+  RequestInvalid: 'Eine Angabe fehlt oder ist ungültig.',
+};
+
+export function serverErrorText({ code, message }: { code: string; message: string }): string {
+  if (language === 'en' || code === '') return message;
+  return complete[code] ?? `${general[code] ?? 'Der Server hat die Anfrage abgelehnt.'} (${message})`;
+}
