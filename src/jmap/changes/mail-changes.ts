@@ -1,18 +1,34 @@
 /** The /changes methods and pushed states of Mailbox, Thread and Email (RFC 8621 1.5, 2.2, 3.2, 4.3). */
+
 import { openEmails } from '../../mailbox/account/emails.ts';
+import { NO_COUNTS } from '../../store/emails/emails.ts';
 import { MethodError } from '../core/errors.ts';
 import { jmapLimits } from '../core/limits.ts';
 import { defineJmapMethod, type JmapMethod, MAIL, type PushedType } from '../core/method.ts';
 import { changesArguments } from '../core/query.ts';
+import { mailboxOutline } from '../mailboxes/outline.ts';
 
-export const mailChanges: readonly JmapMethod[] = [loggedChanges('Thread'), loggedChanges('Email')];
+const mailboxChanges = defineJmapMethod('Mailbox/changes', {
+  capability: MAIL,
+  arguments: changesArguments,
+  async run({ sinceState, maxChanges }, context) {
+    const emails = await openEmails(context.account, context.mailbox.id);
+    const found = await emails.mailboxChanges(mailboxOutline(context), sinceState, pageSize(maxChanges));
+    const { hasOnlyCounts, ...changes } = known(found);
+    return { oldState: sinceState, ...changes, updatedProperties: hasOnlyCounts ? Object.keys(NO_COUNTS) : null };
+  },
+});
 
-export const mailTypes: readonly PushedType[] = (['Thread', 'Email', 'EmailDelivery'] as const).map((name) => ({
+const TYPES = ['Mailbox', 'Thread', 'Email', 'EmailDelivery'] as const;
+
+export const mailChanges: readonly JmapMethod[] = [mailboxChanges, loggedChanges('Thread'), loggedChanges('Email')];
+
+export const mailTypes: readonly PushedType[] = TYPES.map((name) => ({
   name,
   capability: MAIL,
   async state(context) {
     const emails = await openEmails(context.account, context.mailbox.id);
-    return emails.state(name);
+    return name === 'Mailbox' ? await emails.mailboxState(mailboxOutline(context)) : emails.state(name);
   },
 }));
 

@@ -44,12 +44,27 @@ export class Backlog {
     if ('uids' in event) {
       const first = event.uids.reduce((min, uid) => Math.min(min, uid), MAX_UID);
       const last = event.uids.reduce((max, uid) => Math.max(max, uid), 0);
-      this.#ranges.push({ kind: type === 'expunged' ? 'removed' : 'changed', folderId, first, last, lsn });
+      const kind = type === 'expunged' ? 'removed' : 'changed';
+      const isScattered = event.uids.length <= emailLimits.pendingRanges && last - first > emailLimits.comparedRows;
+      if (isScattered) for (const uid of event.uids) this.#add({ kind, folderId, first: uid, last: uid, lsn });
+      else this.#add({ kind, folderId, first, last, lsn });
       if (this.#ranges.length > emailLimits.pendingRanges + 4 * this.folderIds.size) this.#merge();
     } else if (type !== 'renamed') {
       this.#invalidated.add(folderId);
       this.needsFolders = true;
     }
+  }
+
+  /** Neighbours share a range, but only as far as one step covers it, so that a flood cannot hold a reader. */
+  #add(range: PendingRange): void {
+    const previous = this.#ranges.at(-1);
+    const isNear =
+      previous?.kind === range.kind &&
+      previous.folderId === range.folderId &&
+      previous.last <= range.first &&
+      range.last - previous.first < emailLimits.messagesPerRecord;
+    if (isNear) this.#ranges.splice(-1, 1, { ...previous, last: Math.max(previous.last, range.last) });
+    else this.#ranges.push(range);
   }
 
   rescan(): void {

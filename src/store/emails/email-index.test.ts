@@ -131,6 +131,8 @@ test('email index: a large folder: first use yields, a bulk move pages, and one 
   steps = 0;
   await view.refresh();
   assert.equal(steps, 1);
+  await world.store.changeFlags(world.inbox, UidSet.of([2, 1_098]), SEEN);
+  await view.refresh();
   const [client, before] = [newClient(), view.state('Email')];
   await compare(world, client);
   await world.store.move(world.inbox, upTo(100), world.archive);
