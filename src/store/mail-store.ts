@@ -24,6 +24,7 @@ import type { FolderMatches, TextQuery } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-state.ts';
 import type { CommandResponse } from './messages/command-facts.ts';
 import type { IdempotencyKey } from './messages/command-history.ts';
+import type { Filing, FlagRights, MessageEdit } from './messages/edit-messages.ts';
 import type { FolderChanges } from './messages/folder-changes.ts';
 import type { MessageIdentities } from './messages/message-identities.ts';
 import type { RecentMarks } from './messages/recent-marks.ts';
@@ -243,6 +244,8 @@ export interface MailStore {
   /** A large copy or move takes several records. All are written, unless this copy stops serving in between. */
   copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult>;
   move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult>;
+  /** Changes flags and folders within one mailbox, all or nothing. Problem('MessageChanged' | 'MailboxFull') */
+  editMessages(edits: readonly MessageEdit[], rights: FlagRights): Promise<readonly Filing[]>;
   /** Makes deleted items of the messages with \Deleted, of `uids` only when given; returns what was removed. */
   expunge(folderId: number, uids?: UidSet): Promise<readonly number[]>;
   /** Runs the recipients' scripts and writes one record for all of them, so that one 250 reply covers them all. */

@@ -58,6 +58,7 @@ import { changeFlags } from './messages/change-flags.ts';
 import type { CommandResponse } from './messages/command-facts.ts';
 import { type IdempotencyKey, knownResponse } from './messages/command-history.ts';
 import { copyOrMove } from './messages/copy-messages.ts';
+import { editMessages, type Filing, type FlagRights, type MessageEdit } from './messages/edit-messages.ts';
 import { expungeMessages } from './messages/expunge-messages.ts';
 import { type FolderChanges, StoredChanges } from './messages/folder-changes.ts';
 import { FolderKeywords } from './messages/folder-keywords.ts';
@@ -362,6 +363,10 @@ export class StorageGroup implements MailStore {
 
   move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyOptions): Promise<CopyResult> {
     return copyOrMove(this.#port, 'MessagesMoved', { ...how, folderId, uids, targetFolderId });
+  }
+
+  editMessages(edits: readonly MessageEdit[], rights: FlagRights): Promise<readonly Filing[]> {
+    return editMessages(this.#port, edits, rights);
   }
 
   expunge(folderId: number, uids?: UidSet): Promise<readonly number[]> {

@@ -37,6 +37,7 @@ import {
   WHOLE_MAILBOX,
 } from '../../store/mailbox-state.ts';
 import type { IdempotencyKey } from '../../store/messages/command-history.ts';
+import type { MessageEdit } from '../../store/messages/edit-messages.ts';
 import { type FolderPlace, nameOfFolder, placeOfName } from '../../store/sharing/other-users.ts';
 import { hasAll, notPermitted, settableFlags } from '../../store/sharing/rights.ts';
 import type { SearchReader } from './large-message-search.ts';
@@ -347,6 +348,16 @@ export class Account {
     const result = await this.#store[how](source.id, uids, target.id, { keeps: this.settableFlags(target), once });
     this.#teacher?.onFiled(this.#store, source.id, target, result);
     return result;
+  }
+
+  /** Changes flags and folders within one mailbox, all or nothing. Problem('MessageChanged') */
+  async editMessages(edits: readonly MessageEdit[]): Promise<void> {
+    for (const { folder, targets, isLeaving } of edits) {
+      this.demand(folder, isLeaving ? 'rte' : 'r');
+      for (const target of targets) this.demand(target, 'i');
+    }
+    for (const filing of await this.#store.editMessages(edits, (folder) => this.settableFlags(folder)))
+      this.#teacher?.onFiled(this.#store, filing.sourceId, filing.target, filing);
   }
 
   async expunge(folder: FolderRef, uids?: UidSet): Promise<readonly number[]> {

@@ -15,5 +15,9 @@ export function folderObjectId(store: MailQueries, { id = 0, mailboxId, uidValid
 
 /** Problem('BodyNotFound' | 'BodyDamaged') */
 export function objectIdOf(store: MailQueries, bodyId: number, key: ObjectKey): string {
-  return `${key === 'emailId' ? 'M' : 'T'}${Buffer.from(store.messageIdentities.of(bodyId)[key]).toString('hex')}`;
+  return printObjectId(store.messageIdentities.of(bodyId), key);
+}
+
+export function printObjectId(identity: MessageIdentity, key: ObjectKey): string {
+  return `${key === 'emailId' ? 'M' : 'T'}${Buffer.from(identity[key]).toString('hex')}`;
 }

@@ -4,7 +4,7 @@ import type { MessageRow } from '../mail-store.ts';
 
 type Flagged = Pick<MessageRow, 'flags' | 'keywords'>;
 
-const SYSTEM_FLAGS: ReadonlyMap<string, number> = new Map([
+export const SYSTEM_FLAGS: ReadonlyMap<string, number> = new Map([
   ['$seen', FLAG_SEEN],
   ['$flagged', FLAG_FLAGGED],
   ['$answered', FLAG_ANSWERED],

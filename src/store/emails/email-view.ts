@@ -57,7 +57,7 @@ export class EmailView implements Emails {
     if (rows[0] === undefined || messages[0] === undefined) return undefined;
     const [{ threadId, receivedMs }, { bodyId, sizeBytes }] = [rows[0], messages[0]];
     const folderIds = [...new Set(messages.map(({ folderId }) => folderId))];
-    const keywords = keywordsOf(rows);
+    const keywords = keywordsOf(messages);
     return { id, threadId, receivedMs: wholeSecondMs(receivedMs), sizeBytes, bodyId, folderIds, keywords, messages };
   }
 

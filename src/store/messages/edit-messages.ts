@@ -1,0 +1,93 @@
+/**
+ * Changes the flags and folders of messages within one mailbox in one step, or not at all. Additions are recorded
+ * before removals, so a log that ends within the change never has a message in no folder.
+ */
+import { temporaryProblem } from '../../base/problem.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { runsOf } from '../database/uid-ranges.ts';
+import type { Fact } from '../facts.ts';
+import type { CopyResult, FlagMask, Folder, MessageRow } from '../mail-store.ts';
+import { keywordColumn } from '../queries.ts';
+import { planFlags } from './change-flags.ts';
+import { folderOrProblem, type PlanContext } from './plan-folders.ts';
+import { planCopy, planRemoval } from './plan-messages.ts';
+import { checkQuota } from './quota.ts';
+import { planSaved } from './save-dates.ts';
+
+export interface MessageEdit {
+  readonly folder: Folder;
+  /** The rows that the caller has read, by ascending UID, with the flags and keywords that they are to have. */
+  readonly messages: readonly MessageRow[];
+  /** The folders that get the messages. A folder is a target of only one edit of a change. */
+  readonly targets: readonly Folder[];
+  /** The messages are moved to the last target. Without a target they are expunged. */
+  readonly isLeaving: boolean;
+}
+
+export interface Filing extends CopyResult {
+  readonly sourceId: number;
+  readonly target: Folder;
+}
+
+/** The flags that the user may change in a folder. */
+export type FlagRights = (folder: Folder) => FlagMask;
+
+/** Problem('MessageChanged') if a row is no longer as the caller read it. Problem('MailboxFull' | 'FolderNotFound') */
+export function editMessages(port: ChangePort, edits: readonly MessageEdit[], rights: FlagRights): Promise<Filing[]> {
+  return port.change((state) => {
+    const flags = edits.flatMap((edit) => planNewFlags(state, edit, rights(edit.folder)));
+    checkCopies(state, edits);
+    const filings = edits.flatMap((edit) => edit.targets.map((target) => planFiling(state, edit, target, rights)));
+    const removals = edits
+      .filter(({ isLeaving, targets }) => isLeaving && targets.length === 0)
+      .map(({ folder, messages }) => planRemoval(state, folder, runsOf(messages.map(({ uid }) => uid))));
+    const facts = [...flags, ...filings.flatMap((filing) => filing.facts), ...removals];
+    if (facts.length > 0) port.record(facts);
+    return filings;
+  });
+}
+
+function planNewFlags({ queries }: PlanContext, { folder, messages }: MessageEdit, only: FlagMask): Fact[] {
+  const current = ({ uid, modseq }: MessageRow): MessageRow => {
+    const row = queries.message(folder.id, uid);
+    if (row?.modseq === modseq) return row;
+    throw temporaryProblem('MessageChanged', 'Cannot change the message: another session has changed it. Try again.');
+  };
+  const alike = Map.groupBy(messages, ({ flags, keywords }) => `${flags} ${keywordColumn(keywords)}`);
+  const groups = [...alike.values()].flatMap((wanted) => {
+    const { flags, keywords } = wanted[0] as MessageRow;
+    const change = { operation: 'replace', flags, keywords, only } as const;
+    return planFlags(folder.id, adjacent(wanted.map(current)), change)?.groups ?? [];
+  });
+  return groups.length === 0 ? [] : [{ type: 'FlagsChanged', folderId: folder.id, groups }];
+}
+
+/** Splits rows into runs of consecutive UIDs. */
+function adjacent(rows: readonly MessageRow[]): MessageRow[][] {
+  return [...Map.groupBy(rows, ({ uid }, index) => uid - index).values()];
+}
+
+/** `planCopy` checks each copy alone, but they must also fit together. */
+function checkCopies(state: PlanContext, edits: readonly MessageEdit[]): void {
+  const copies = edits.flatMap((edit) => edit.targets.slice(edit.isLeaving ? 1 : 0).map(() => edit));
+  if (copies[1] === undefined) return;
+  const rows = copies.flatMap(({ messages }) => messages);
+  const sizeBytes = rows.reduce((sum, row) => sum + row.sizeBytes, 0);
+  checkQuota(state, copies[1].folder.mailboxId, { sizeBytes, messages: rows.length });
+}
+
+function planFiling(state: PlanContext, edit: MessageEdit, { id }: Folder, rights: FlagRights) {
+  const [source, target] = [folderOrProblem(state, edit.folder.id), folderOrProblem(state, id)];
+  const type = edit.isLeaving && edit.targets.at(-1)?.id === id ? 'MessagesMoved' : 'MessagesCopied';
+  const sourceUids = edit.messages.map(({ uid }) => uid);
+  const copies = edit.messages.map((row, index) => ({ ...row, uid: target.uidNext + index }));
+  const kept = rights(target);
+  const only = { flags: ~kept.flags, keywords: !kept.keywords };
+  const facts = [
+    planCopy(state, type, { source, target, uids: sourceUids }),
+    planFlags(id, [copies], { operation: 'replace', flags: 0, keywords: [], only }),
+    ...planSaved(state, target, copies.length),
+  ].filter((fact) => fact !== undefined);
+  const targetUids = copies.map(({ uid }) => uid);
+  return { facts, sourceId: source.id, target, uidValidity: target.uidValidity, sourceUids, targetUids };
+}
