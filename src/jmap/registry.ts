@@ -1,6 +1,8 @@
 /** Everything that the data types contribute to the JMAP service of a copy. */
 import { mailChanges, mailTypes } from './changes/mail-changes.ts';
 import type { AccountContext, BlobContent, JmapMethod, PushedType } from './core/method.ts';
+import { openEmailBlob } from './email/email-blobs.ts';
+import { emailMethods } from './email/methods.ts';
 import { emailQuery } from './query/email-query.ts';
 import { emailQueryChanges } from './query/email-query-changes.ts';
 import { threadGet } from './threads/thread-get.ts';
@@ -8,6 +10,7 @@ import { threadGet } from './threads/thread-get.ts';
 export const jmapMethods: readonly JmapMethod[] = [
   // Mailboxes and sending
   // Emails
+  ...emailMethods,
   // Queries, threads and changes
   emailQuery,
   emailQueryChanges,
@@ -18,5 +21,6 @@ export const jmapMethods: readonly JmapMethod[] = [
 export const pushedTypes: readonly PushedType[] = [...mailTypes];
 
 /** Each returns undefined for an id that is not of its kind. */
-export const blobSources: readonly ((context: AccountContext, blobId: string) => Promise<BlobContent | undefined>)[] =
-  [];
+export const blobSources: readonly ((context: AccountContext, blobId: string) => Promise<BlobContent | undefined>)[] = [
+  openEmailBlob,
+];

@@ -11,8 +11,9 @@ export const serverCapabilities: JsonObject = {
 };
 
 export const mailCapability = {
-  maxMailboxesPerEmail: null,
-  maxSizeAttachmentsPerEmail: coreLimits.maxSizeUpload,
+  maxMailboxesPerEmail: 100,
+  /** In base64, this leaves 1.7 MB of the largest message for its text. */
+  maxSizeAttachmentsPerEmail: 37_000_000,
 
   maxMailboxDepth: null,
   maxSizeMailboxName: 255,

@@ -46,7 +46,7 @@ export function findFields(bytes: Buffer, names: FieldNames): HeaderField[] {
   return runToEnd(findFieldsInSteps(bytes, names));
 }
 
-export function* findFieldsInSteps(bytes: Buffer, names: FieldNames): Steps<HeaderField[]> {
+export function* findFieldsInSteps(bytes: Buffer, names: Pick<FieldNames, 'at'>): Steps<HeaderField[]> {
   const fields: HeaderField[] = [];
   const walk = new FieldWalk(bytes, 0, bytes.length, (from, nameEnd, to) => {
     const lowerName = names.at(bytes, from, nameEnd);

@@ -146,7 +146,12 @@ export function textUpTo(bytes: MessageBytes, part: Part, end: number): string {
   const linesEnd = end === part.bodyEnd ? 0 : written.lastIndexOf(LF) + 1;
   const lines = linesEnd > 0 && written.length - linesEnd <= MAX_LINE_BYTES ? written.subarray(0, linesEnd) : written;
   const content = decodeTransferEncoding(lines, part.encoding);
-  return decodeCharset(content, namedCharset(part) ?? (part.subtype === 'html' ? metaCharset(content) : undefined));
+  return decodeCharset(content, contentCharset(part, content));
+}
+
+/** The charset of a text part, given the start of its decoded content. Undefined if it has to be guessed. */
+export function contentCharset(part: Part, content: Buffer): string | undefined {
+  return namedCharset(part) ?? (part.subtype === 'html' ? metaCharset(content) : undefined);
 }
 
 /** Undefined, too, when it is the one that stands for none. */

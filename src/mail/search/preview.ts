@@ -2,6 +2,7 @@
  * The preview text of a message (RFC 8970 3.3). Only the start of its first text parts is read, so it is cheap enough
  * to compute on each request instead of being stored.
  */
+import type { Pieces } from '../../base/pieces.ts';
 import {
   MAX_PREVIEW_CHARACTERS,
   MAX_PREVIEW_HTML_BYTES,
@@ -17,17 +18,34 @@ import { plainText } from './plain-text.ts';
 /** Newsletters fill the preview up with characters that have no width. Between letters those have a meaning. */
 const BLANKS = /[\s\p{Cc}][\s\p{Cc}\p{Default_Ignorable_Code_Point}]*/gu;
 const QUOTED_LINES = /^>.*$/gm;
+const FIRST_CHARACTERS = new RegExp(`^.{1,${MAX_PREVIEW_CHARACTERS}}`, 'su');
 const ENCRYPTED = '-----BEGIN PGP MESSAGE-----';
 
 /** One line; '' for a message without text. */
 export function previewOf(bytes: MessageBytes, root: Part): string {
   for (const part of shownTexts(root).take(MAX_PREVIEW_PARTS)) {
-    const text = part.subtype === 'html' ? fromHtml(bytes, part) : fromPlain(bytes, part);
-    if (text.startsWith(ENCRYPTED)) return '';
-    const characters = Array.from(text.slice(0, 2 * MAX_PREVIEW_CHARACTERS)).slice(0, MAX_PREVIEW_CHARACTERS);
-    if (characters.length > 0) return characters.join('').trimEnd().toWellFormed();
+    const preview = previewOfPart(bytes, part);
+    if (preview !== undefined) return preview;
   }
   return '';
+}
+
+/** The same for a message that is read asynchronously. */
+export async function previewOfPieces({ read, sizeBytes }: Pieces, root: Part): Promise<string> {
+  for (const part of shownTexts(root).take(MAX_PREVIEW_PARTS)) {
+    const start = await read(part.bodyStart, previewedBytes(part));
+    const preview = previewOfPart({ length: sizeBytes, subarray: () => start }, part);
+    if (preview !== undefined) return preview;
+  }
+  return '';
+}
+
+/** Reads the first `previewedBytes` of the part's body. Undefined if they have no text. */
+function previewOfPart(bytes: MessageBytes, part: Part): string | undefined {
+  const start = textUpTo(bytes, part, part.bodyStart + previewedBytes(part));
+  const text = part.subtype === 'html' ? oneLine(shownHtmlText(start)) : fromPlain(start, part);
+  if (text.startsWith(ENCRYPTED)) return '';
+  return FIRST_CHARACTERS.exec(text)?.[0].trimEnd().toWellFormed();
 }
 
 /** In their order, without what is attached. */
@@ -40,20 +58,18 @@ export function* shownTexts(root: Part): Generator<Part> {
   }
 }
 
-function fromHtml(bytes: MessageBytes, part: Part): string {
-  return oneLine(shownHtmlText(beginning(bytes, part, MAX_PREVIEW_HTML_BYTES)));
-}
-
 /** Leaves out quoted lines, unless there is no other text. */
-function fromPlain(bytes: MessageBytes, part: Part): string {
-  const text = beginning(bytes, part, MAX_PREVIEW_PLAIN_BYTES);
+function fromPlain(text: string, part: Part): string {
   return oneLine(plainText(text.replace(QUOTED_LINES, ''), isDelSp(part))) || oneLine(plainText(text, isDelSp(part)));
 }
 
-function beginning(bytes: MessageBytes, part: Part, maxBytes: number): string {
-  return textUpTo(bytes, part, Math.min(part.bodyEnd, part.bodyStart + maxBytes));
+function previewedBytes({ subtype, sizeBytes }: Part): number {
+  return Math.min(sizeBytes, subtype === 'html' ? MAX_PREVIEW_HTML_BYTES : MAX_PREVIEW_PLAIN_BYTES);
 }
 
+/** Long enough for a preview. Usually the start of the text suffices. */
 function oneLine(text: string): string {
-  return ` ${text}`.replace(BLANKS, ' ').trim();
+  const collapse = (length: number): string => ` ${text.slice(0, length)}`.replace(BLANKS, ' ').trim();
+  const start = collapse(3 * MAX_PREVIEW_CHARACTERS);
+  return start.length > 2 * MAX_PREVIEW_CHARACTERS ? start : collapse(text.length);
 }

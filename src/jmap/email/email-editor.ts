@@ -1,0 +1,112 @@
+/**
+ * Updates and destroys emails in batches. Each email changes as a whole or not at all. The store refuses a plan whose
+ * messages another session has changed, and the email is then planned again. A plan leads to a result instead of
+ * adding to the current one, so a retry after a failover does only what is left.
+ */
+import { present } from '../../base/assert.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { Email } from '../../store/emails/emails.ts';
+import { CHANGE_SLICE_MESSAGES } from '../../store/limits.ts';
+import type { Folder } from '../../store/mail-store.ts';
+import type { MessageEdit } from '../../store/messages/edit-messages.ts';
+import { MethodError, toSetError } from '../core/errors.ts';
+import type { JsonObject } from '../core/json.ts';
+import type { EmailWriter } from './email-writer.ts';
+import { MAX_EDIT_ATTEMPTS } from './limits.ts';
+import { rightsFor } from './metadata.ts';
+import { batchKey, type EmailTarget, mergePlans, planEdits } from './plan-edits.ts';
+
+/** May throw a SetError. */
+type Decide = (email: Email | undefined) => EmailTarget | Promise<EmailTarget>;
+
+interface Planned {
+  readonly id: string;
+  readonly edits: readonly MessageEdit[];
+}
+
+export class EmailEditor {
+  readonly #writer: EmailWriter;
+  readonly #isConditional: boolean;
+  readonly #folders = new Map<number, Folder>();
+
+  /** `isConditional`: the call has an `ifInState`. */
+  constructor(writer: EmailWriter, isConditional: boolean) {
+    this.#writer = writer;
+    this.#isConditional = isConditional && !writer.context.isRetry;
+  }
+
+  /** MethodError('stateMismatch') */
+  async edit(ids: Iterable<string>, decide: Decide): Promise<{ done: string[]; failed: Map<string, JsonObject> }> {
+    const all = [...ids];
+    const failed = new Map<string, JsonObject>();
+    const fail = (id: string) => (error: unknown) => void failed.set(id, toSetError(error).toJSON());
+    const plans: Planned[] = [];
+    for (const id of all) await this.#plan(id, decide).then((plan) => plans.push(plan), fail(id));
+    for (const batch of batchesOf(plans)) {
+      try {
+        await this.#apply(batch);
+      } catch (error) {
+        if (!isProblem(error) || (error.temporary && error.code !== 'MessageChanged')) throw error;
+        // The refusal may concern only some of the emails.
+        for (const { id } of batch) await this.#editOne(id, decide).catch(fail(id));
+      }
+    }
+    return { done: all.filter((id) => !failed.has(id)), failed };
+  }
+
+  async #editOne(id: string, decide: Decide): Promise<void> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#apply([await this.#plan(id, decide)]);
+      } catch (error) {
+        if (!isProblem(error, 'MessageChanged') || attempt === MAX_EDIT_ATTEMPTS) throw error;
+      }
+    }
+  }
+
+  async #plan(id: string, decide: Decide): Promise<Planned> {
+    const { emails, context } = this.#writer;
+    await context.account.slice.step();
+    await emails.refresh();
+    const email = emails.email(id);
+    const folders = email?.folderIds.map(this.#folder) ?? [];
+    const target = await decide(email);
+    if (email === undefined) return { id, edits: [] };
+    const changed = new Set(target.keywords).symmetricDifference(new Set(email.keywords));
+    if (target.folders?.length !== 0) for (const folder of folders) context.account.demand(folder, rightsFor(changed));
+    return { id, edits: planEdits(email, target, this.#folder) };
+  }
+
+  async #apply(batch: readonly Planned[]): Promise<void> {
+    const { emails, context, changedIds, oldState } = this.#writer;
+    // Planning has yielded, so the condition is checked again right before the first change.
+    if (this.#isConditional && changedIds.size === 0) {
+      await emails.refresh();
+      if (emails.state('Email') !== oldState)
+        throw new MethodError(
+          'stateMismatch',
+          'Cannot make the changes: the state has changed. Fetch the changes first.',
+        );
+    }
+    await context.account.editMessages(mergePlans(batch.map(({ edits }) => edits)));
+    for (const { id } of batch) changedIds.add(id);
+    await context.account.slice.step();
+  }
+
+  readonly #folder = (id: number): Folder => {
+    const folder = this.#folders.get(id) ?? present(this.#writer.context.store.folderById(id), 'It holds a message');
+    this.#folders.set(id, folder);
+    return folder;
+  };
+}
+
+function* batchesOf(plans: readonly Planned[]): Generator<Planned[]> {
+  for (const alike of Map.groupBy(plans, ({ edits }) => batchKey(edits)).values()) {
+    let rows = 0;
+    const batchNumber = ({ edits }: Planned): number => {
+      for (const { messages, targets } of edits) rows += messages.length * Math.max(1, targets.length);
+      return Math.ceil(rows / CHANGE_SLICE_MESSAGES);
+    };
+    yield* Map.groupBy(alike, batchNumber).values();
+  }
+}

@@ -1,0 +1,47 @@
+/** Email/parse (RFC 8621 4.9). */
+import * as v from 'valibot';
+import { parseMessageInTurns } from '../../mail/message/mime.ts';
+import { checkObjectCount, getArguments } from '../core/get.ts';
+import { id, type JsonObject, objectOrNull } from '../core/json.ts';
+import { defineJmapMethod, MAIL } from '../core/method.ts';
+import {
+  ContentRequest,
+  contentArguments,
+  DEFAULT_CONTENT_PROPERTIES,
+  METADATA_PROPERTIES,
+} from './content-request.ts';
+import { EmailContent } from './email-content.ts';
+import { startsWithHeader } from './message-chunks.ts';
+
+export const emailParse = defineJmapMethod('Email/parse', {
+  capability: MAIL,
+  arguments: { blobIds: v.array(id), properties: getArguments.properties, ...contentArguments },
+  run: async (args, context) => {
+    checkObjectCount(args.blobIds.length, 'maxObjectsInGet');
+    const properties = args.properties ?? DEFAULT_CONTENT_PROPERTIES;
+    const request = new ContentRequest(properties, args);
+    const { step } = context.account.slice;
+    const parsed = new Map<string, JsonObject>();
+    const [notFound, notParsable]: [string[], string[]] = [[], []];
+    for (const blobId of new Set(args.blobIds)) {
+      await step();
+      const bytes = await context.openBlob(blobId);
+      if (bytes === undefined || !(await startsWithHeader(bytes))) {
+        (bytes === undefined ? notFound : notParsable).push(blobId);
+        continue;
+      }
+      const { root } = await parseMessageInTurns(bytes, step);
+      const content = new EmailContent({ blobId, bytes, root }, request, step);
+      const metadata: JsonObject = { blobId, size: bytes.sizeBytes };
+      const email: Record<string, unknown> = {};
+      for (const name of new Set(properties))
+        email[name] = METADATA_PROPERTIES.includes(name) ? (metadata[name] ?? null) : await content.property(name);
+      parsed.set(blobId, email);
+    }
+    return {
+      parsed: objectOrNull(parsed),
+      notParsable: notParsable.length === 0 ? null : notParsable,
+      notFound: notFound.length === 0 ? null : notFound,
+    };
+  },
+});

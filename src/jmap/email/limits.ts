@@ -1,0 +1,37 @@
+/** The bounds of the Email methods. */
+import { KIB, MIB } from '../../base/units.ts';
+
+/** The part of a structured header field that is parsed, and the size of a field in a new email. */
+export const MAX_FIELD_BYTES = 256 * KIB;
+/** A longer text is reported as truncated, since its charset is decoded in one step. Its blob has all of it. */
+export const MAX_BODY_VALUE_BYTES = 8 * MIB;
+export const MAX_BODY_PROPERTIES = 64;
+/** Attached messages within one another that a blob id can name. */
+export const MAX_BLOB_DEPTH = 8;
+
+/** Per storage group, counted as JSON: the list properties of about 5,000 emails. */
+export const SUMMARY_CACHE_BYTES = 3 * MIB;
+export const MAX_SUMMARY_BYTES = 16 * KIB;
+
+export const draftLimits = {
+  parts: 1_000,
+  depth: 20,
+  /** The header fields of the email and of all its parts. */
+  fields: 5_000,
+  headerBytes: MIB,
+  /** Addresses, ids or URLs in one field. */
+  listItems: 2_000,
+  /** An address, id, URL or parameter, which cannot be folded and must fit a line of 998 bytes. */
+  wordBytes: 900,
+} as const;
+
+/** How often an update is planned while other sessions keep changing the same email. */
+export const MAX_EDIT_ATTEMPTS = 5;
+
+/** The text of one email that is searched for a snippet. */
+export const MAX_SNIPPET_SOURCE_BYTES = 512 * KIB;
+/** RFC 8621 5. */
+export const MAX_SNIPPET_BYTES = 255;
+
+/** The paths in the update of one email. */
+export const MAX_PATCH_PATHS = 1_000;

@@ -1,0 +1,106 @@
+/** Converts the value of a header field to one of JMAP's forms (RFC 8621 4.1.2). Any input gives a result. */
+import { MINUTE_MS } from '../../base/units.ts';
+import { parseMessageDate, parseMessageZone } from '../../mail/internal-date.ts';
+import { MAX_HEADER_TEXT_BYTES, MAX_WHOLE_ADDRESSES } from '../../mail/limits.ts';
+import { parseAddressList } from '../../mail/message/address-list.ts';
+import { type Charset, decodeRawText, isKnownCharset } from '../../mail/message/charset.ts';
+import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
+import { type HeaderField, headerText } from '../../mail/message/header.ts';
+import { readQuotedString } from '../../mail/message/quoted-string.ts';
+import { rawText } from '../../mail/message/raw-text.ts';
+import type { HeaderForm } from './header-properties.ts';
+import { MAX_FIELD_BYTES } from './limits.ts';
+
+interface AddressGroup {
+  readonly name: string | null;
+  readonly addresses: { readonly name: string | null; readonly email: string }[];
+}
+
+const WORD = String.raw`=\?([^?\s*]+)(?:\*[^?\s]*)?\?[BbQq]\?[^?\s]*\?=`;
+const ENCODED_WORD = new RegExp(WORD, 'g');
+/** Encoded words count only between blanks (RFC 2047 5). */
+const ENCODED_RUN = new RegExp(`(?<![^ \t])${WORD}(?:[ \t]*${WORD})*(?![^ \t])`, 'g');
+
+/** `charset` applies to raw bytes that are not UTF-8. */
+export function readHeader(header: Buffer, field: HeaderField, form: HeaderForm, charset: Charset): unknown {
+  if (form === 'Raw')
+    return header.toString('utf8', header.indexOf(':', field.start) + 1, field.valueEnd).replaceAll('\0', '');
+  if (form === 'Text') {
+    const raw = rawText(header, field.valueStart, Math.min(field.valueEnd, field.valueStart + MAX_HEADER_TEXT_BYTES));
+    return decodeText(raw.replace(/[\r\n\0]/g, '').replace(/^[ \t]+/, ''), charset);
+  }
+  const text = headerText(header, field, MAX_FIELD_BYTES);
+  if (form === 'Date') return readDate(text);
+  if (form === 'MessageIds' || form === 'URLs') return bracketedItems(text);
+  const groups = readGroups(text, charset);
+  return form === 'Addresses' ? groups.flatMap(({ addresses }) => addresses) : groups;
+}
+
+export function canDecodeCharset(label: string): boolean {
+  return /^(?:utf-8|(?:us-)?ascii|iso-8859-1)$/i.test(label) || isKnownCharset(label);
+}
+
+/** The items in angle brackets, outside comments and quoted strings. Null if there are none. */
+export function bracketedItems(text: string): string[] | null {
+  const items: string[] = [];
+  let commentDepth = 0;
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at];
+    if (character === '\\') at += 1;
+    else if (character === '(') commentDepth += 1;
+    else if (commentDepth > 0) commentDepth -= character === ')' ? 1 : 0;
+    else if (character === '"') at = readQuotedString(text, at).end - 1;
+    else if (character === '<') {
+      const end = text.indexOf('>', at);
+      if (end === -1) break;
+      const item = text.slice(at + 1, end).replace(/[ \t]/g, '');
+      if (item !== '') items.push(item.toWellFormed());
+      at = end;
+    }
+  }
+  return items.length === 0 ? null : items;
+}
+
+/** A character that a local part can have only in quotes, and a domain name not at all. */
+export const SPECIAL_CHARACTER = /[ \t()<>[\]:;@\\,"]/;
+
+export function quoted(text: string): string {
+  return `"${text.replace(/["\\]/g, '\\$&')}"`;
+}
+
+function decodeText(text: string, charset: Charset): string {
+  const unicode = decodeRawText(text, charset);
+  return (unicode.includes('=?') ? unicode.replace(ENCODED_RUN, decodeRun) : unicode).toWellFormed().normalize('NFC');
+}
+
+function decodeRun(run: string): string {
+  const isKnown = run.matchAll(ENCODED_WORD).every(([, label = '']) => canDecodeCharset(label));
+  return isKnown ? decodeEncodedWords(run).replace(/\p{Cc}/gu, '') : run;
+}
+
+function readGroups(text: string, charset: Charset): AddressGroup[] {
+  const groups: AddressGroup[] = [];
+  let open: AddressGroup | undefined;
+  for (const { name, mailbox, host } of parseAddressList(text, MAX_WHOLE_ADDRESSES)) {
+    if (mailbox === null) open = undefined;
+    else if (host === null || open === undefined) {
+      open = { name: host === null ? decodeText(mailbox, charset).trim() : null, addresses: [] };
+      groups.push(open);
+    }
+    if (mailbox === null || host === null) continue;
+    const email = host === '' ? mailbox : `${SPECIAL_CHARACTER.test(mailbox) ? quoted(mailbox) : mailbox}@${host}`;
+    open?.addresses.push({ name: decodeText(name ?? '', charset).trim() || null, email: email.toWellFormed() });
+  }
+  return groups;
+}
+
+/** Keeps the sender's offset from UTC. */
+function readDate(text: string): string | null {
+  const timeMs = parseMessageDate(text);
+  if (timeMs === undefined) return null;
+  const offsetMs = parseMessageZone(text) * MINUTE_MS;
+  const local = /^\d{4}-[^.]+/.exec(new Date(timeMs + offsetMs).toJSON() ?? '')?.[0];
+  if (local === undefined) return null;
+  if (offsetMs === 0) return `${local}Z`;
+  return `${local}${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
+}
