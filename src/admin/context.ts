@@ -158,6 +158,8 @@ export interface FrontEndTraffic {
   /** Transfers that another server accepted, and permanent refusals at any SMTP command. Earlier versions omit both. */
   readonly sent?: number;
   readonly rejected?: number;
+  /** Earlier versions omit it. */
+  readonly jmapRequests?: Readonly<Record<'answered' | 'refused' | 'failed', number>>;
   /** A cumulative histogram of the time from a message's last byte to its reply. */
   readonly replyTimes: {
     readonly upTo: readonly (readonly [seconds: number, count: number])[];

@@ -1,5 +1,5 @@
 /** Decides which mailboxes of a storage group a user may open as JMAP accounts. Every request is checked. */
-import { Problem, temporaryProblem } from '../base/problem.ts';
+import { temporaryProblem } from '../base/problem.ts';
 import { call, type Peer } from '../base/wire/method.ts';
 import { Account, type AccountOptions } from '../mailbox/account/account.ts';
 import type { Mailbox, MailStore } from '../store/mail-store.ts';
@@ -13,6 +13,7 @@ import {
   frontEndMethods,
   guidOfAccount,
   type JmapUser,
+  jmapDisabled,
   type ListedAccount,
 } from './core/protocol.ts';
 import { blobSources } from './registry.ts';
@@ -74,10 +75,6 @@ export function listAccounts(source: AccountSource, user: JmapUser, groups: read
 
 function isOffered(store: MailStore, { id }: Mailbox): boolean {
   return !store.recipients.isGroup(id) && store.settings.of(id).isJmapEnabled !== false;
-}
-
-function jmapDisabled(): Problem {
-  return new Problem('JmapDisabled', 'Cannot use JMAP: it is turned off for your mailbox. Ask an administrator.');
 }
 
 function contextOf(

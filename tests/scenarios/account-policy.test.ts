@@ -51,7 +51,12 @@ test("account policy: a domain administrator: reads it, and sets only her own us
   await assert.rejects(run('Set-OrganizationConfig', defaults, 'a.test'), { code: 'PermissionDenied' });
   await assert.rejects(run('Set-CASMailbox', { Identity, ImapEnabled: false }, 'b.test'), { code: 'MailboxNotFound' });
   await run('Set-CASMailbox', { Identity, PopEnabled: false }, 'a.test');
-  const rest = { ImapEnabled: true, ManageSieveEnabled: true, SmtpClientAuthenticationDisabled: false };
+  const rest = {
+    ImapEnabled: true,
+    ManageSieveEnabled: true,
+    JmapEnabled: true,
+    SmtpClientAuthenticationDisabled: false,
+  };
   assert.deepEqual(await run('Get-CASMailbox', {}, 'a.test'), [{ Identity, PopEnabled: false, ...rest }]);
   assert.deepEqual(await run('Get-CASMailbox', {}, 'b.test'), []);
 });

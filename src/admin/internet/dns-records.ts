@@ -73,11 +73,12 @@ function transportRecords({ settings, relayDomains }: InternetFacts, domain: str
   ];
 }
 
-/** RFC 6186, RFC 5804 1.8 and RFC 8314 5.1: TLS from the first byte is preferred, and IMAP to POP3. */
-function clientRecords({ settings: { fqdn }, ports }: InternetFacts, domain: string): readonly DnsRecord[] {
+/** RFC 6186, RFC 5804 1.8, RFC 8620 2.2 and RFC 8314 5.1: TLS from the first byte is preferred, and IMAP to POP3. */
+function clientRecords({ settings: { fqdn }, ports, hasJmap }: InternetFacts, domain: string): readonly DnsRecord[] {
   const services = [
     ['_imaps', 0, ports.imaps],
     ['_pop3s', 10, ports.pop3s],
+    ['_jmap', 0, hasJmap ? ports.selfService : undefined],
     ['_sieve', 0, ports.sieve],
     ['_submissions', 0, ports.submissions],
     ['_submission', 10, ports.submission],

@@ -32,6 +32,8 @@ export interface InternetFacts {
   /** The hosts' own ones and the floating ones: what a DNS server inside the firm may answer. */
   readonly ownAddresses: readonly string[];
   readonly ports: PublicPorts;
+  /** The self-service port serves JMAP. */
+  readonly hasJmap?: boolean;
   /** Empty when all mail leaves by smarthosts. */
   readonly senders: readonly Sender[];
   readonly hasSmartHosts: boolean;
@@ -84,6 +86,7 @@ export async function gatherInternetFacts(context: AdminContext, cannot: string)
     addresses: settings.publicAddresses.length > 0 ? settings.publicAddresses : inside,
     ownAddresses: [...inside, ...hosts.map(({ address }) => address)],
     ports: publicPorts(settings, withOpenPorts(context.internet.ports, document)),
+    hasJmap: document.selfService?.isJmapEnabled === true,
     senders: senders.filter(isUsed),
     hasSmartHosts,
     keys: await listKeys(context),

@@ -53,11 +53,24 @@ test('self-service settings: the link for passwords is one of the web, or none',
   await set('https://id.example.test/password?next=1');
   assert.deepEqual(await shown(), {
     Enabled: false,
+    JmapEnabled: false,
     ChangePasswordUrl: 'https://id.example.test/password?next=1',
     RequirePasswordConfirmation: false,
   });
   await set('none');
   assert.equal((await shown())?.['ChangePasswordUrl'], null);
+});
+
+test('self-service settings: JMAP: needs format level 8, and stays off until it is turned on', async () => {
+  const cluster = new FakeCluster();
+  const set = () => run(cluster, 'Set-SelfServiceSettings', { JmapEnabled: true });
+  const shown = async () => (await run(cluster, 'Get-SelfServiceSettings')).rows[0]?.['JmapEnabled'];
+  cluster.formatLevel = 7;
+  await assert.rejects(set(), { code: 'FormatLevelTooLow' });
+  cluster.formatLevel = 8;
+  assert.equal(await shown(), false);
+  await set();
+  assert.equal(await shown(), true);
 });
 
 test('self-service settings: password confirmation: needs format level 8, because earlier hosts would ignore it', async () => {

@@ -29,8 +29,13 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
   mustWriteLevel(await context.register(), neededLevel.switchedProtocols, cannot);
   if ('confirmsPassword' in settings)
     mustWriteLevel(await context.register(), neededLevel.passwordConfirmation, cannot);
+  if ('isJmapEnabled' in settings) mustWriteLevel(await context.register(), neededLevel.jmap, cannot);
   await context.changeRegister((document) => setSwitched(document, protocol, settings));
   await untilSettingsApplied(context);
+  if ('isJmapEnabled' in settings && settings.isJmapEnabled && !(await context.register()).selfService?.isEnabled)
+    context.reportProgress(
+      'Warning: JMAP is not served while its port is closed. Run Set-SelfServiceSettings -Enabled:true.',
+    );
   for (const { host, doors: frontEnds } of await context.hostConditions()) {
     const faults = frontEnds.flatMap(({ portFaults = [] }) => portFaults).filter((fault) => fault.startsWith(label));
     for (const fault of faults) context.reportProgress(`Warning: ${host} cannot open ${fault}`);

@@ -261,7 +261,7 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_sessions',
     type: 'gauge',
-    help: 'Mail clients that are connected by IMAP, POP3 or ManageSieve.',
+    help: 'Mail clients that are connected by IMAP, POP3, ManageSieve or a JMAP event stream.',
     samples: ofFrontEnds(({ role, traffic }) => (role === 'access' ? [[{}, traffic?.sessions]] : [])),
   },
   {
@@ -269,6 +269,12 @@ const metrics: readonly Metric[] = [
     type: 'counter',
     help: 'Logins since the process of the role started.',
     samples: ofFrontEnds(({ traffic }) => ofOutcomes('result', traffic?.logins)),
+  },
+  {
+    name: 'holdfast_jmap_requests_total',
+    type: 'counter',
+    help: 'JMAP requests over HTTP: answered, refused (status 4xx) or failed (5xx).',
+    samples: ofFrontEnds(({ role, traffic }) => (role === 'access' ? ofOutcomes('result', traffic?.jmapRequests) : [])),
   },
   {
     name: 'holdfast_messages_total',

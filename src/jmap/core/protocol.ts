@@ -131,6 +131,10 @@ export function accountNotFound(): Problem {
   return new Problem('AccountNotFound', 'Cannot open the account: it does not exist, or you have no access to it.');
 }
 
+export function jmapDisabled(): Problem {
+  return new Problem('JmapDisabled', 'Cannot use JMAP: it is turned off for your mailbox. Ask an administrator.');
+}
+
 /** Reads the first chunk of a blob, and the others as they are consumed. */
 export async function readChunks(readAt: (offset: number) => Promise<Buffer>) {
   const { sizeBytes, bytes: first } = b.decode(downloadChunk, await readAt(0));

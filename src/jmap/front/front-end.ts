@@ -4,11 +4,11 @@ import { sha256 } from '../../base/checksum.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { KIB } from '../../base/units.ts';
-import { coreLimits, jmapLimits } from '../core/limits.ts';
+import { jmapLimits } from '../core/limits.ts';
 import { type Access, copyMethods, type JmapUser, readChunks, uploadChunk } from '../core/protocol.ts';
 import { CopyClient, type CopyClientOptions } from './copy-client.ts';
 import { dispatch } from './dispatch.ts';
-import { limitExceeded, parseRequest } from './request.ts';
+import { parseRequest } from './request.ts';
 import { Sessions } from './sessions.ts';
 import { StateStream, type Subscriber } from './state-stream.ts';
 
@@ -102,7 +102,6 @@ async function* inChunks(content: AsyncIterable<Buffer> | Iterable<Buffer>): Asy
   const chunk = Buffer.allocUnsafe(jmapLimits.chunkBytes);
   let size = 0;
   for await (const piece of content) {
-    if (size + piece.length > coreLimits.maxSizeUpload) throw limitExceeded('maxSizeUpload');
     for (let start = 0; start < piece.length; ) {
       const copied = piece.copy(chunk, size % chunk.length, start);
       start += copied;

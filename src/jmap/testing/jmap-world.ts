@@ -41,6 +41,7 @@ class Group {
   readonly copies: Copies;
   store!: StorageGroup;
   journal!: MemoryJournal;
+  database!: Database;
   readonly #ports: ServicePorts;
   readonly #service: JmapService;
 
@@ -81,6 +82,7 @@ class Group {
     const replayer = new Replayer(files);
     for (const record of journal.records) replayer.apply(record);
     this.journal = journal;
+    this.database = files.database;
     this.store = new StorageGroup({ ...this.#ports, ...files, journal });
     this.#service.serve(this.store);
     this.copies.activate(host, this.store, false, epoch);

@@ -1,7 +1,9 @@
 /** Builds the dependencies of the self-service page in an access process. */
+
 import { orUndefinedOnProblem } from '../../admin/each-storage-group.ts';
 import { recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Network } from '../../base/wire/network.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
@@ -21,6 +23,7 @@ import { countLogin, type LoginCounts } from './counted-logins.ts';
 interface HostParts extends LoginCounts {
   readonly config: HostConfig;
   readonly groups: { readonly finders: readonly CopyFinder[] };
+  readonly copies: Network;
   readonly logger: Logger;
 }
 
@@ -45,6 +48,7 @@ export function selfServiceParts(
       return Promise.all(hosts.map(({ name }) => orUndefinedOnProblem(links.ask(name, recentLoginsMethod, account))));
     },
     settings: localSettings(hostFiles.selfService(dataFolder), defaultSelfServiceSettings, machineClock),
+    jmap: { network: parts.copies, traffic: parts.traffic.jmap },
     files: readPage(selfServicePage.name),
     ...machine,
     logger,

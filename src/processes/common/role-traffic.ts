@@ -1,9 +1,11 @@
 /** A front end's traffic counters for monitoring. Their size does not depend on the traffic. */
+
 import type { FrontEndTraffic } from '../../admin/context.ts';
 import type { LoginResult } from '../../directory/login/authentication.ts';
 import type { Track } from '../../mail/transit/tracking.ts';
 import type { HubStatus } from '../../transport/hub-core.ts';
 import type { Verdict } from '../../transport/reception/acceptance.ts';
+import type { JmapTraffic } from '../../web/server/jmap/jmap-routes.ts';
 
 /** Upper bounds, in seconds: from a commit on two fast disks to the wait for a failover. */
 const REPLY_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
@@ -13,6 +15,7 @@ export class RoleTraffic {
   sessions: () => number = () => 0;
   /** Set by the hub. */
   hub: () => Pick<HubStatus, 'queues' | 'otherHubs'> = () => ({ queues: [] });
+  readonly jmap: JmapTraffic = { requests: { answered: 0, refused: 0, failed: 0 }, streams: () => 0 };
   readonly #logins = { right: 0, wrong: 0, unavailable: 0 };
   readonly #messages = { accepted: 0, deferred: 0, refused: 0, unanswered: 0 };
   /** The number of replies within each bound of `REPLY_SECONDS`. */
@@ -48,7 +51,8 @@ export class RoleTraffic {
   report(): FrontEndTraffic {
     const { queues, otherHubs } = this.hub();
     return {
-      sessions: this.sessions(),
+      sessions: this.sessions() + this.jmap.streams(),
+      jmapRequests: { ...this.jmap.requests },
       logins: { ...this.#logins },
       messages: { ...this.#messages },
       sent: this.#sent,

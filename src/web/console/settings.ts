@@ -33,7 +33,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-CASMailbox': {
     command: 'Get-CASMailbox',
     chosenBy,
-    columns: ['ImapEnabled', 'PopEnabled', 'ManageSieveEnabled', 'SmtpClientAuthenticationDisabled'],
+    columns: ['ImapEnabled', 'PopEnabled', 'ManageSieveEnabled', 'JmapEnabled', 'SmtpClientAuthenticationDisabled'],
   },
   'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
   'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },
@@ -126,7 +126,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   },
   'Set-SelfServiceSettings': {
     command: 'Get-SelfServiceSettings',
-    columns: ['Enabled', 'ChangePasswordUrl', 'RequirePasswordConfirmation'],
+    columns: ['Enabled', 'JmapEnabled', 'ChangePasswordUrl', 'RequirePasswordConfirmation'],
   },
   'Set-SendConnector': {
     command: 'Get-SendConnector',

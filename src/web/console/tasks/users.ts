@@ -128,6 +128,7 @@ export const editProtocols = (current: Row): Task => ({
     { name: 'ImapEnabled', label: 'Allow IMAP' },
     { name: 'PopEnabled', label: 'Allow POP3' },
     { name: 'ManageSieveEnabled', label: 'Allow ManageSieve' },
+    { name: 'JmapEnabled', label: 'Allow JMAP and webmail' },
     { name: 'SmtpClientAuthenticationDisabled', label: 'Refuse SMTP submission' },
   ],
   done: 'Protocols saved.',

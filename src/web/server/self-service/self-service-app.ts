@@ -4,6 +4,7 @@
  * routes, for sites that forward port 443 to it. Each action is `POST /my/NAME` with JSON, protected against cross-site
  * requests as in http.ts.
  */
+
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as v from 'valibot';
 import { present } from '../../../base/assert.ts';
@@ -13,17 +14,20 @@ import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
 import { bearerTokenOf, openApp, type ServerOptions } from '../http.ts';
 import { connectionKey } from '../http-server.ts';
+import { addJmapRoutes, type JmapRouteOptions } from '../jmap/jmap-routes.ts';
 import { foreignRequest, type OwnHost } from '../own-host.ts';
 import { addMailFrames, addPageFiles, type PageFiles, selfServicePage, sendPage } from '../pages.ts';
 import { isPublic } from '../public/public-routes.ts';
 import { placeOf } from '../session-routes.ts';
 import { type Action, type ActionParts, actions, entrances, type Visit } from './actions.ts';
+import { httpLogins } from './http-logins.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { UserLogins, type UserLoginsOptions } from './user-logins.ts';
 import { type SessionUser, UserSessions } from './user-sessions.ts';
 
 export interface SelfServiceOptions extends UserLoginsOptions, Omit<ActionParts, 'logins'> {
   readonly files: PageFiles | undefined;
+  readonly jmap: Pick<JmapRouteOptions, 'network' | 'traffic'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -52,6 +56,17 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   for (const [name, entrance] of Object.entries(entrances))
     app.post(`/my/${name}`, (request) => answer(entrance, { logins, place: placeOf(request) }, request, logger));
   addActions(app, { ...options, logins }, sessions, (request) => bounds.trusted(connectionKey(request.raw.socket)));
+  const authenticate = httpLogins(options, sessions);
+  addJmapRoutes(app, {
+    ...options,
+    ...options.jmap,
+    isEnabled: () => options.settings().isJmapEnabled,
+    authenticate: async ({ headers, ip, raw }) => {
+      const login = await authenticate(headers.authorization, ip, 'JMAP');
+      if (login.outcome === 'ok') bounds.trusted(connectionKey(raw.socket));
+      return login;
+    },
+  });
   return app;
 }
 

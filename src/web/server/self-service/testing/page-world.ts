@@ -1,8 +1,10 @@
 /** The self-service page in front of the two real storage groups of login-world.ts, asked without a socket. */
+
 import assert from 'node:assert/strict';
 import type { LastLogin } from '../../../../admin/recipients/login-methods.ts';
 import { silentLogger } from '../../../../base/logger.ts';
 import { SeededRandom } from '../../../../base/random.ts';
+import { MemoryNetwork } from '../../../../base/testing/memory-network.ts';
 import { loginCredential } from '../../../../directory/login/login-credential.ts';
 import { loginWorld, makeUser, PASSWORD } from '../../../../directory/testing/login-world.ts';
 import { defaultAccountPolicy } from '../../../../settings/account-policy.ts';
@@ -44,6 +46,10 @@ export async function pageWorld() {
       watch: (login, end) => authenticator.watch(login, end),
       recentLogins: async () => hostLogins,
       site,
+      jmap: {
+        network: new MemoryNetwork().host('access'),
+        traffic: { requests: { answered: 0, refused: 0, failed: 0 }, streams: () => 0 },
+      },
       settings: () => pageSettings,
       files: { script: '', style: '' },
       clock,

@@ -1,0 +1,27 @@
+/** The bounds of JMAP's HTTP side, at one front end. */
+import { KIB, MINUTE_MS, SECOND_MS } from '../../../base/units.ts';
+import { coreLimits, jmapLimits } from '../../../jmap/core/limits.ts';
+
+export const httpLimits = {
+  /** On the users' port. Each open webmail tab keeps one. */
+  connections: 10_000,
+  /** For receiving a whole request: the largest upload at 30 KB a second. */
+  receiveMs: 30 * MINUTE_MS,
+  idempotencyKeyCharacters: 255,
+  /** RFC 8620 7.3 allows no lower maximum. */
+  maxPingSeconds: 300,
+  /** An event stream gets a comment this often, so that proxies keep it and a vanished client is noticed. */
+  keepAliveMs: 25 * SECOND_MS,
+  unreadEventBytes: 256 * KIB,
+};
+
+/** Concurrent requests of each kind, and how long a connection may be silent during one. */
+export const requestKinds = {
+  session: { perUser: 16, total: 1_000, silenceMs: MINUTE_MS },
+  api: { perUser: coreLimits.maxConcurrentRequests, total: 1_000, silenceMs: jmapLimits.callTimeoutMs + MINUTE_MS },
+  upload: { perUser: coreLimits.maxConcurrentUpload, total: 128, silenceMs: MINUTE_MS },
+  download: { perUser: 16, total: 256, silenceMs: MINUTE_MS },
+  events: { perUser: 32, total: 5_000, silenceMs: MINUTE_MS },
+};
+
+export type RequestKind = keyof typeof requestKinds;
