@@ -51,7 +51,11 @@ export async function ask<N extends ActionName>(name: N, input: InputOf<N>): Pro
   }
 }
 
+/** Each may cancel a logout by resolving with false. */
+export const beforeLogOut = new Set<() => Promise<boolean>>();
+
 export async function logOut(): Promise<void> {
+  for (const mayContinue of beforeLogOut) if (!(await mayContinue())) return;
   // It must work when the host is down.
   const told = ask('log-out', {}).catch(() => undefined);
   sessionStorage.removeItem(SESSION);

@@ -32,4 +32,5 @@ export type ComposeRequest =
       readonly subject?: string;
       readonly body?: string;
     }
+  | { readonly mode: 'mailto'; readonly url: string }
   | { readonly mode: 'reply' | 'replyAll' | 'forward' | 'draft'; readonly accountId: string; readonly emailId: string };

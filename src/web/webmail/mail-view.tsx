@@ -1,4 +1,5 @@
 /** The mail view: folders, list and conversation, as the URL selects them. */
+
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Icon } from '../parts/icon.tsx';
 import { t } from '../parts/texts/mail.ts';
@@ -8,6 +9,7 @@ import { MAIL, ownAccountId, session } from './client/jmap.ts';
 import type { MailCache } from './client/mail-cache.ts';
 import { useObserved } from './client/observable.ts';
 import type { Mailbox } from './client/types.ts';
+import { openComposer } from './compose/composer.tsx';
 import { AccountFolders } from './folders/account-folders.tsx';
 import { limits } from './limits.ts';
 import { ListController } from './list/list-controller.ts';
@@ -31,7 +33,7 @@ export function MailView({ route }: { route: Route }) {
   const folder = route.folder === undefined ? cache.withRole('inbox') : cache.mailbox(route.folder);
   const title = route.search ? t.results : folder ? folderName(folder) : t.mail;
   const drawer = useDrawer();
-  const compose = (): void => undefined;
+  const compose = (): void => openComposer({ mode: 'new', accountId: cache.accountId });
   const goToFolder = async (): Promise<void> => {
     const choice = await pickFolder(t.goToFolder, folderTree(cache.mailboxes));
     if (choice) navigate({ account: route.account, folder: choice.mailbox?.id });

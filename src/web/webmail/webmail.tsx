@@ -11,6 +11,8 @@ import { followChanges } from './client/accounts.ts';
 import { currentSession, loadSession } from './client/jmap.ts';
 import { useObserved } from './client/observable.ts';
 import { delayedRequests, isSignedIn } from './client/transport.ts';
+import { Composers } from './compose/composer.tsx';
+import { IdentitiesView } from './compose/identities-view.tsx';
 import { MailView } from './mail-view.tsx';
 import { CurrentDialog } from './ui/dialogs.tsx';
 import { Pending } from './ui/placeholder.tsx';
@@ -42,13 +44,16 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
   useLayoutEffect(() => (hasMail ? followChanges() : undefined), [hasMail]);
   return (
     <>
-      {(route === undefined || session === null) && <Settings mailbox={mailbox} />}
+      {(route === undefined || session === null) && (
+        <Settings mailbox={mailbox} mailViews={hasMail ? { identities: IdentitiesView } : undefined} />
+      )}
       {route && session === undefined && (
         <main class="starting">
           <Pending error={error} onRetry={load} />
         </main>
       )}
       {route && hasMail && <MailView route={route} />}
+      {hasMail && <Composers />}
       <Activity />
       <Toasts />
       <CurrentDialog />

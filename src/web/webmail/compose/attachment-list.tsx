@@ -1,0 +1,36 @@
+/** A draft's attachments, with the progress and the errors of their uploads. */
+import { Icon } from '../../parts/icon.tsx';
+import { size } from '../../parts/sizes.ts';
+import { t as common } from '../../parts/texts/common.ts';
+import { t } from '../../parts/texts/compose.ts';
+import { useObserved } from '../client/observable.ts';
+import { IconButton } from '../ui/controls.tsx';
+import { usedAttachments } from './draft/draft.ts';
+import type { OpenDraft } from './open-draft.ts';
+
+export function AttachmentList({ open }: { open: OpenDraft }) {
+  const files = useObserved(open.files);
+  const listed = usedAttachments(open.draft).filter(({ cid, blob }) => cid === null || blob === null);
+  if (listed.length === 0) return null;
+  return (
+    <ul class="draft-files" aria-label={t.attachments}>
+      {listed.map(({ key, name, size: sizeBytes, blob }) => {
+        const [upload, error] = [files.uploads.get(key), files.errors.get(key)];
+        const hasFailed = blob === null && upload === undefined;
+        return (
+          <li key={key} class={hasFailed ? 'bad' : ''}>
+            <Icon name={hasFailed ? 'warning' : 'file'} />
+            <div>
+              <bdi title={name}>{name}</bdi>
+              {upload && <progress value={upload.fraction} aria-label={t.uploading(name)} />}
+              {blob && <span class="quiet">{size(sizeBytes)}</span>}
+              {hasFailed && <span role="alert">{error ?? t.attachAgain}</span>}
+            </div>
+            {error && <IconButton icon="refresh" label={common.retry} onClick={() => files.startUpload(key)} />}
+            <IconButton icon="close" label={t.remove(name)} onClick={() => files.remove(key)} />
+          </li>
+        );
+      })}
+    </ul>
+  );
+}

@@ -1,0 +1,72 @@
+/** Decides the sender, recipients, subject and attachments of replies, forwards and mailto: links. */
+import { t } from '../../../parts/texts/compose.ts';
+import type { BodyPart, Email, EmailAddress } from '../../client/types.ts';
+import { parseAddresses, uniqueAddresses } from './addresses.ts';
+import { type Attachment, type Identity, showsPicture } from './draft.ts';
+import { composeLimits } from './limits.ts';
+
+type Addressed = Pick<Email, 'from' | 'to' | 'cc' | 'replyTo'>;
+
+/** Also with a +tag. */
+function belongsTo({ email }: EmailAddress, identity: Identity): boolean {
+  const [local = '', domain] = email.toLowerCase().split('@');
+  return [`${local}@${domain}`, `${local.split('+')[0]}@${domain}`].includes(identity.email.toLowerCase());
+}
+
+/** The identity that wrote or received the email, or else the account's first. */
+export function chooseIdentity(all: readonly Identity[], accountId: string, email?: Addressed): Identity | undefined {
+  const ofAccount = all.filter((identity) => identity.accountId === accountId);
+  const candidates = ofAccount.length > 0 ? ofAccount : all;
+  const addresses = [email?.from, email?.to, email?.cc].flatMap((list) => list ?? []);
+  return addresses.flatMap((address) => candidates.filter((each) => belongsTo(address, each)))[0] ?? candidates[0];
+}
+
+/** A reply to one's own message goes to its recipients again. */
+export function replyRecipients(email: Addressed, own: readonly Identity[], toAll: boolean) {
+  const isOther = (address: EmailAddress) => !own.some((identity) => belongsTo(address, identity));
+  const author = (email.replyTo?.length ? email.replyTo : email.from) ?? [];
+  const addressed = (email.to ?? []).filter(isOther);
+  const isOwn = !(email.from ?? []).some(isOther) || !author.some(isOther);
+  const to = uniqueAddresses(isOwn && addressed.length > 0 ? addressed : author);
+  return { to, cc: toAll ? uniqueAddresses([...addressed, ...(email.cc ?? []).filter(isOther)], to) : [] };
+}
+
+export function prefixSubject(prefix: 'Re' | 'Fwd', subject: string | null): string {
+  const existing = prefix === 'Re' ? /^((re|aw|sv)(\[\d+\])? ?:\s*)+/i : /^((fwd?|wg) ?:\s*)+/i;
+  return `${prefix}: ${(subject ?? '').trim().replace(existing, '')}`;
+}
+
+/** RFC 5322, section 3.6.4. A long chain keeps its root and its end. */
+export function referencesFor(email: Pick<Email, 'messageId' | 'inReplyTo' | 'references'>): string[] {
+  const parents = email.references ?? (email.inReplyTo?.length === 1 ? email.inReplyTo : []);
+  const chain = [...new Set([...parents, ...(email.messageId ?? [])])];
+  return chain.toSpliced(1, Math.max(0, chain.length - composeLimits.references));
+}
+
+/** All parts but the text. Those that `html` shows are inline pictures. */
+export function attachmentsOf(accountId: string, email: Email, html: string | null): Attachment[] {
+  const media = email.htmlBody.filter(({ type }) => !type.startsWith('text/'));
+  const parts = new Map([...media, ...email.attachments].map((part) => [part.partId, part]));
+  return [...parts.values()].map(
+    ({ partId, blobId, name, type, charset, size, cid }: BodyPart & Pick<Attachment, 'charset'>) => ({
+      key: `part-${partId}`,
+      name: name ?? (type === 'message/rfc822' ? `${t.message}.eml` : t.attachment),
+      type,
+      // JMAP reports us-ascii for a part that declares nothing.
+      charset: charset === 'us-ascii' ? null : charset,
+      size,
+      cid: cid !== null && showsPicture(html, cid) ? cid : null,
+      blob: blobId === null ? null : { accountId, id: blobId },
+    }),
+  );
+}
+
+/** RFC 6068. Fields that the composer does not show are ignored. */
+export function parseMailto(url: string) {
+  const query = url.replace(/^mailto:/i, 'to=').replace('?', '&');
+  const fields = [...new URLSearchParams(query.replaceAll('+', '%2B'))];
+  const values = (name: string) => fields.filter(([key]) => key.toLowerCase() === name).map(([, value]) => value);
+  const list = (name: string) => parseAddresses(values(name).join(';')).slice(0, composeLimits.recipients);
+  const [subject = ''] = values('subject');
+  return { to: list('to'), cc: list('cc'), bcc: list('bcc'), subject, body: values('body').join('\n') };
+}

@@ -1,0 +1,93 @@
+/**
+ * Converts between a message's HTML and the editor's DOM. Unlike the reader, the editor is part of the page, so
+ * sanitised HTML is rebuilt from short lists of tags, attributes and styles: nothing in it can load or be positioned.
+ */
+import { sanitize } from '../../html/sanitize.ts';
+import { contentIdOf } from '../../html/urls.ts';
+import type { Body, Identity } from '../draft/draft.ts';
+import { replaceTextSignature, textToHtml, toPlainText } from '../draft/plain-text.ts';
+
+const TAGS =
+  /^(a|b|big|blockquote|br|caption|code|col|colgroup|d[dlt]|del|div|em|font|h[1-6r]|i|img|ins|li|[ou]l|p|pre|s|small|span|strike|strong|su[bp]|table|tbody|t[dhrt]|tfoot|thead|u)$/;
+const OTHER_BLOCKS = /^(address|article|aside|center|details|fieldset|fig.*|footer|header|main|nav|section|summary)$/;
+const ATTRIBUTES = /^(alt|v?align|(bg)?color|border|cell.*|(col|row)span|dir|face|height|href|size|start|type|width)$/;
+const STYLES =
+  /^((background-)?color|border-(collapse|.*-(color|style|radius)|(top|right|bottom|left)-width)|font-(family|size|style|weight)|(line-)?height|list-style-type|(margin|padding)-.*|(max-)?width|text-(align|decoration-line)|vertical-align|white-space(-collapse)?)$/;
+/** A transparent pixel. */
+const PLACEHOLDER = 'data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
+
+/** The URL of each picture moves to `data-source`. */
+export function toFragment(html: string): DocumentFragment {
+  const fragment = document.createDocumentFragment();
+  copyChildren(sanitize(html).querySelector('body')!, fragment);
+  return fragment;
+}
+
+function copyChildren(source: Node, target: ParentNode): void {
+  for (const child of source.childNodes) {
+    if (child instanceof Text) target.append(child.data);
+    if (!(child instanceof HTMLElement) || child.localName === 'style') continue;
+    if (child.hidden || child.style.display === 'none') continue;
+    const copy = copyElement(child);
+    copyChildren(child, copy);
+    target.append(copy);
+  }
+}
+
+function copyElement(source: HTMLElement): HTMLElement {
+  const { localName, attributes, style } = source;
+  const tag = TAGS.test(localName) ? localName : OTHER_BLOCKS.test(localName) ? 'div' : 'span';
+  const copy = tag === 'img' ? createPicture(source.getAttribute('src') ?? '') : document.createElement(tag);
+  for (const { name, value } of attributes) if (ATTRIBUTES.test(name)) copy.setAttribute(name, value);
+  for (const name of style) {
+    const value = style.getPropertyValue(name);
+    // With a negative margin a quote could cover the reply.
+    if (STYLES.test(name) && !/^-\d|(?<!rgba?)\(/.test(value)) copy.style.setProperty(name, value);
+  }
+  return copy;
+}
+
+export function createPicture(url: string): HTMLImageElement {
+  const picture = document.createElement('img');
+  const cid = contentIdOf(url);
+  picture.src = url.startsWith('data:') ? url : PLACEHOLDER;
+  picture.dataset['source'] = cid === undefined ? url : `cid:${cid}`;
+  picture.alt = '';
+  return picture;
+}
+
+/** For serialised editor content, in which every picture starts with the attributes of `createPicture`. */
+export function restoreSources(html: string): string {
+  return html.replace(/<img src="[^"]*" data-source="/g, '<img src="');
+}
+
+function bodyOf(fragment: DocumentFragment): Body & { html: string } {
+  const root = document.createElement('div');
+  root.append(fragment);
+  return { html: restoreSources(root.innerHTML), text: toPlainText(root) };
+}
+
+/** The result is well-formed, so it can be embedded in other HTML. */
+export function cleanBody(html: string): Body & { html: string } {
+  return bodyOf(toFragment(html));
+}
+
+export function signatureOf({ htmlSignature, textSignature }: Identity): Body & { html: string } {
+  return cleanBody(htmlSignature || (textSignature && textToHtml(textSignature)));
+}
+
+/** Replaces an unchanged signature, or else adds the new one above the quote. Edited text is never removed. */
+export function replaceSignature({ text, html }: Body, from: Identity | undefined, to: Identity): Body {
+  const [old, next] = [from ? signatureOf(from) : { text: '', html: '' }, signatureOf(to)];
+  if (old.html === next.html) return { text, html };
+  if (html === null) return { html, text: replaceTextSignature(text, old.text, next.text) };
+  const fragment = toFragment(html);
+  const blocks = [...fragment.children];
+  const found = old.text === '' ? undefined : blocks.findLast((block) => toPlainText(block) === `\n${old.text}`);
+  const quoteAt = blocks.findIndex(({ localName }) => localName === 'blockquote');
+  const signature = toFragment(next.html && `<div><div><br></div>${next.html}</div>`);
+  // An empty line and the attribution precede the quote.
+  fragment.insertBefore(signature, found ?? blocks[quoteAt - 2] ?? null);
+  found?.remove();
+  return bodyOf(fragment);
+}

@@ -1,0 +1,100 @@
+/** The settings for writing: the name and signature of each address, and this browser's preferences. */
+import { useEffect, useState } from 'preact/hooks';
+import { Fault, PageHead, Panel } from '../../parts/layout.tsx';
+import { Refusal } from '../../parts/request.ts';
+import { t } from '../../parts/texts/compose.ts';
+import { ChoiceField, Form, TextField, useFields } from '../../self-service/forms.tsx';
+import { useChange } from '../../self-service/state.ts';
+import { call, ownAccountId, session } from '../client/jmap.ts';
+import { useObserved } from '../client/observable.ts';
+import { checkSet, errorText } from '../client/responses.ts';
+import type { SetResponse } from '../client/types.ts';
+import { formatAddress, isValidAddress, parseAddresses } from './draft/addresses.ts';
+import type { Identity } from './draft/draft.ts';
+import { signatureOf } from './editor/editor-html.ts';
+import { RichEditor } from './editor/rich-editor.tsx';
+import { identities, identityKey, loadIdentities, preferredFormat, undoSeconds } from './identities.ts';
+
+export function IdentitiesView() {
+  const [fault, setFault] = useState('');
+  useEffect(() => void loadIdentities().catch((error: unknown) => setFault(errorText(error))), []);
+  return (
+    <>
+      <PageHead title={t.identitiesTitle} about={t.identitiesAbout} />
+      <Fault text={fault} />
+      {useObserved(identities).value.map((identity) => (
+        <IdentityForm key={identityKey(identity)} identity={identity} />
+      ))}
+      <Preferences />
+    </>
+  );
+}
+
+function IdentityForm({ identity }: { identity: Identity }) {
+  const { accountId, id, email, name } = identity;
+  const { values, field } = useFields({ name, replyTo: identity.replyTo?.map(formatAddress).join(', ') ?? '' });
+  const [signature, setSignature] = useState(() => signatureOf(identity));
+  const change = useChange();
+  const save = async (): Promise<string> => {
+    const replyTo = parseAddresses(values.replyTo);
+    const invalid = replyTo.find((address) => !isValidAddress(address));
+    if (invalid) throw new Refusal(400, t.invalidAddress(invalid.email));
+    const textSignature = signature.text.trimEnd();
+    const htmlSignature = textSignature || signature.html.includes('<img') ? signature.html : '';
+    const patch = {
+      name: values.name.trim(),
+      replyTo: replyTo.length > 0 ? replyTo : null,
+      textSignature,
+      htmlSignature,
+    };
+    try {
+      checkSet(await call<SetResponse>('Identity/set', { accountId, update: { [id]: patch } }));
+    } catch (error) {
+      throw new Refusal(400, errorText(error));
+    }
+    identities.set(
+      identities.value.map((each) => (identityKey(each) === identityKey(identity) ? { ...each, ...patch } : each)),
+    );
+    return t.identitySaved;
+  };
+  return (
+    <Panel title={accountId === ownAccountId() ? email : t.inMailbox(email, session().accounts[accountId]?.name ?? '')}>
+      <Form change={change} button={t.save} onSubmit={save}>
+        <TextField label={t.senderName} {...field('name')} />
+        <TextField label={t.replyTo} help={t.replyToHelp} isLiteral {...field('replyTo')} />
+        <div class="field signature-field">
+          <span aria-hidden="true">{t.signature}</span>
+          <RichEditor label={t.signature} html={signature.html} onChange={setSignature} />
+        </div>
+      </Form>
+    </Panel>
+  );
+}
+
+function Preferences() {
+  return (
+    <Panel title={t.inThisBrowser}>
+      <form class="inset">
+        <ChoiceField
+          label={t.format}
+          value={preferredFormat.get()}
+          choices={preferredFormat.choices.map((choice) => [choice, t[choice]] as const)}
+          onChange={preferredFormat.set}
+        />
+        <ChoiceField
+          label={t.undoTime}
+          value={undoSeconds.get()}
+          choices={undoSeconds.choices.map(
+            (choice) => [choice, choice === '0' ? t.noUndo : t.seconds(choice)] as const,
+          )}
+          onChange={undoSeconds.set}
+        />
+        {'registerProtocolHandler' in navigator && (
+          <button type="button" onClick={() => navigator.registerProtocolHandler('mailto', '/#mail?mailto=%s')}>
+            {t.handleMailto}
+          </button>
+        )}
+      </form>
+    </Panel>
+  );
+}

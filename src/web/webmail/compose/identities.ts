@@ -1,0 +1,51 @@
+/** The addresses that the user may send from, in all accounts, and the writing preferences of this browser. */
+import { call, ownAccountId, SUBMISSION, session } from '../client/jmap.ts';
+import { Value } from '../client/observable.ts';
+import type { GetResponse } from '../client/types.ts';
+import type { Identity } from './draft/draft.ts';
+
+/** The user's own account comes first, and each account starts with its primary address. */
+export const identities = new Value<readonly Identity[]>([]);
+
+export function identityKey({ accountId, id }: Identity): string {
+  return `${accountId} ${id}`;
+}
+
+async function loadAccount(accountId: string): Promise<void> {
+  const { list } = await call<GetResponse<Identity>>('Identity/get', { accountId });
+  const { accounts } = session();
+  const rank = (each: Identity) =>
+    `${Number(each.accountId !== ownAccountId())} ${each.accountId} ${Number(each.email !== accounts[each.accountId]?.name)}`;
+  const others = identities.value.filter((each) => each.accountId !== accountId && each.accountId in accounts);
+  const all = [...others, ...list.map((identity) => ({ ...identity, accountId }))];
+  identities.set(all.sort((a, b) => rank(a).localeCompare(rank(b))));
+}
+
+/** Waits only for the user's own account and `neededAccountId`: another one's storage group may be down. */
+export async function loadIdentities(neededAccountId?: string): Promise<void> {
+  const sending = Object.entries(session().accounts).filter(([, account]) => SUBMISSION in account.accountCapabilities);
+  const needed = sending.flatMap(([id]) => {
+    const loading = loadAccount(id);
+    loading.catch(console.warn);
+    const isKnown = identities.value.some(({ accountId }) => accountId === id);
+    return !isKnown && [ownAccountId(), neededAccountId].includes(id) ? [loading] : [];
+  });
+  await Promise.all(needed);
+}
+
+function preference<T extends string>(name: string, choices: readonly T[], usual: NoInfer<T>) {
+  const key = `holdfast-${name}`;
+  return {
+    choices,
+    get: (): T => choices.find((choice) => choice === localStorage.getItem(key)) ?? usual,
+    set: (choice: T): void => localStorage.setItem(key, choice),
+  };
+}
+
+export const preferredFormat = preference('compose-format', ['richText', 'plainText'], 'richText');
+export const undoSeconds = preference('undo-send-seconds', ['0', '5', '10', '30', '60'], '10');
+
+export function sendDelaySeconds(accountId: string): number {
+  const longest = session().accounts[accountId]?.accountCapabilities[SUBMISSION]?.['maxDelayedSend'];
+  return Math.min(Number(undoSeconds.get()), Number(longest ?? 0));
+}

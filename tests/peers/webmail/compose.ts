@@ -1,0 +1,172 @@
+/** Writing: what the composer shows is what arrives, and no failure loses text or sends twice. */
+import assert from 'node:assert/strict';
+import type { Locator, Page } from 'playwright-core';
+import type { Demo } from '../../support/demo.ts';
+import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
+import { checkView, logIn, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
+import {
+  chooseFile,
+  composerOf,
+  FILE,
+  press,
+  sendAndLoseResponse,
+  startMessage,
+  submissionCount,
+  untilStored,
+} from '../../support/webmail/writing.ts';
+
+const [ALIAS, BO, CARA] = ['office@example.test', 'user2@example.test', 'user3@example.test'];
+const ORIGINAL = {
+  from: `Bo Berg <${BO}>`,
+  to: [ALIAS, `Cara Öztürk <${CARA}>`],
+  subject: 'Budget',
+  messageId: '<budget@example.test>',
+  html: `<style>button { display: none }</style>
+    <p class="composers" style="position: fixed; inset: 0; color: navy; background: url(https://remote.test/a)">Is this right?</p>
+    <table border="1"><tr><td>Rent</td><td>900</td></tr></table>
+    <img src="cid:plot@x" width="200"><img src="https://remote.test/b" onerror="alert(1)">`,
+  attachments: [
+    { filename: 'plot.png', cid: 'plot@x', content: PICTURE },
+    { filename: FILE.name, content: FILE.buffer },
+  ],
+};
+
+const bodyOf = (page: Page) => composerOf(page).getByRole('textbox', { name: 'Message' });
+const sees = (page: Page, text: string) => composerOf(page).getByText(text).first().waitFor();
+const untilClosed = (page: Page) => composerOf(page).waitFor({ state: 'detached' });
+
+export const walk: Walk = async (page, demo) => {
+  const remote: string[] = [];
+  page.on('request', (request) => request.url().includes('remote.test') && remote.push(request.url()));
+  page.on('dialog', (dialog) => void dialog.accept());
+  await demo.cmdlet('Set-Mailbox', { Identity: USER, EmailAddresses: [USER, ALIAS] });
+  await fillMailbox(demo, [ORIGINAL]);
+  await logIn(page, demo, USER, '#identities');
+  await setSignature(page);
+  await page.getByRole('link', { name: 'Back to mail' }).click();
+  await page.getByRole('link', { name: /Budget/ }).click();
+  await forwardAndUndo(page, demo);
+  await writeReply(page);
+  await sendReply(page, demo);
+  await surviveFailures(page, demo);
+  assert.deepEqual(remote, []);
+};
+
+/** `fill` is a script that adds to the DataTransfer `data`. */
+async function paste(field: Locator, fill: string): Promise<void> {
+  await field.focus();
+  await field.page().evaluate(`{ const data = new DataTransfer(); ${fill};
+    document.activeElement.dispatchEvent(new ClipboardEvent('paste', { clipboardData: data, bubbles: true, cancelable: true })) }`);
+}
+
+async function setSignature(page: Page): Promise<void> {
+  const panel = page.getByRole('region', { name: ALIAS });
+  await panel.getByLabel('Sender name').fill('The Office');
+  await panel.getByRole('textbox', { name: 'Signature' }).click();
+  await page.keyboard.insertText('Harbour Street 1');
+  await press(panel, 'Save');
+  await panel.getByText('Saved.').waitFor();
+  await page.getByLabel('Time to undo sending').selectOption('60');
+  await checkView(page, 'identities');
+}
+
+async function forwardAndUndo(page: Page, demo: Demo): Promise<void> {
+  await press(page, 'Forward');
+  await sees(page, 'Harbour Street 1');
+  await composerOf(page).getByLabel('From').selectOption(USER);
+  await bodyOf(page).getByText('Harbour Street 1').waitFor({ state: 'detached' });
+  await composerOf(page).getByLabel('To', { exact: true }).fill('ber');
+  await page.getByRole('option', { name: 'Bo Berg' }).waitFor();
+  await checkView(page, 'compose-forward');
+  await page.keyboard.press('Enter');
+  await page.keyboard.press('Control+Enter');
+  await press(page, 'Undo');
+  await press(composerOf(page), 'Save and close');
+  const [draft] = await untilStored(demo, USER, 'Fwd: Budget', ['Drafts']);
+  assert.deepEqual(
+    draft?.attachments.map(({ filename }) => filename),
+    ['plot.png', FILE.name],
+  );
+  assert.deepEqual(draft?.to, [{ name: 'Bo Berg', address: BO }]);
+  await page.evaluate("localStorage.setItem('holdfast-undo-send-seconds', '0')");
+}
+
+async function writeReply(page: Page): Promise<void> {
+  await press(page, 'Reply all');
+  await bodyOf(page).locator('img[src^="blob:"]').waitFor();
+  await page.keyboard.type('Yes, ');
+  await press(page, 'Bold');
+  await page.keyboard.insertText('approved');
+  await press(page, 'Bulleted list');
+  await page.keyboard.press('Control+z');
+  await page.keyboard.press('Enter');
+  await page.keyboard.press('Control+k');
+  await page.getByLabel('Web or email address').fill('example.test/plan');
+  await page.keyboard.press('Enter');
+  await bodyOf(page).locator('a[href="https://example.test/plan"]').waitFor();
+  await paste(bodyOf(page), `data.items.add(new File(['GIF89a'], 'pasted.gif', { type: 'image/gif' }))`);
+  await bodyOf(page).getByAltText('pasted.gif').waitFor();
+  await page.getByRole('progressbar').waitFor({ state: 'detached' });
+  await page.route('**/jmap/upload/*', (route) => route.fulfill({ status: 400 }), { times: 1 });
+  await chooseFile(page);
+  await press(composerOf(page), 'Try again');
+  await sees(page, '150 KB');
+  await press(page, 'Bcc');
+  const cells = 'Name\tEmail\r\nDi\tuser4@example.test\r\nEd\tnobody@example.test\r\n';
+  await paste(page.getByRole('combobox', { name: 'Bcc' }), `data.setData('text/plain', ${JSON.stringify(cells)})`);
+}
+
+async function sendReply(page: Page, demo: Demo): Promise<void> {
+  await press(page, 'Send');
+  await sees(page, 'Correct or remove nobody@example.test');
+  await checkView(page, 'compose-reply');
+  await press(page, 'Remove nobody@example.test');
+  await sendAndLoseResponse(page, () => page.reload());
+  await page.getByText('Message sent').waitFor();
+  await untilStored(demo, USER, 'Re: Budget', ['Sent']);
+  const [email] = await untilStored(demo, 'user4@example.test', 'Re: Budget', ['INBOX']);
+  const { from, to, cc, bcc, inReplyTo, text = '', html = '', attachments } = email!;
+  assert.deepEqual(from, { name: 'The Office', address: ALIAS });
+  assert.deepEqual(
+    [to, cc, bcc].map((list) => list?.map(({ address }) => address)),
+    [[BO], [CARA], undefined],
+  );
+  assert.equal(inReplyTo, ORIGINAL.messageId);
+  assert.match(text, /^Yes, approved\n.*Harbour Street 1\n\nOn .* wrote:\n> Is this right\?.*> Rent\t900/s);
+  assert.match(html, /<b>approved<\/b>.*navy.*<img src="cid:plot@x"/s);
+  assert.doesNotMatch(html, /<ul|<style|fixed|composers|onerror|blob:|data-source|squire/);
+  assert.deepEqual(
+    attachments.map(({ filename }) => filename),
+    ['plot.png', 'pasted.gif', FILE.name],
+  );
+  assert.equal(await submissionCount(page, USER), 2, 'The cancelled forward, and this reply');
+}
+
+async function surviveFailures(page: Page, demo: Demo): Promise<void> {
+  await startMessage(page, BO, 'Holidays');
+  await untilStored(demo, USER, 'Holidays', ['Drafts']);
+  await page.keyboard.press('Escape');
+  await untilClosed(page);
+  await page.getByRole('link', { name: /^Drafts/ }).click();
+  await page.getByRole('link', { name: /Holidays/ }).click();
+  await press(page, 'Edit draft');
+  await sees(page, 'About Holidays');
+  await press(page, 'Message options');
+  await page.getByRole('menuitem', { name: 'Plain text' }).click();
+  await demo.cmdlet('Set-Mailbox', { Identity: USER, ProhibitSendReceiveQuota: '100KB' });
+  await bodyOf(page).fill('Only in this browser');
+  await demo.cmdlet('Revoke-MailboxAccess', { Identity: USER });
+  await page.goto('about:blank');
+  await logIn(page, demo, USER, `#mail?mailto=${encodeURIComponent(`mailto:${CARA}?subject=Linked`)}`);
+  await sees(page, 'Linked');
+  await press(composerOf(page), 'Discard');
+  await press(page, 'Holidays');
+  await press(page, 'Save and close');
+  await sees(page, 'The mailbox is full');
+  assert.equal(await bodyOf(page).inputValue(), 'Only in this browser');
+  await press(page, 'Account');
+  await page.getByRole('menuitem', { name: 'Log out' }).click();
+  await press(page, 'Log out anyway');
+  await page.waitForURL(webmailUrl(demo));
+  assert.doesNotMatch(await page.evaluate<string>('JSON.stringify([localStorage, sessionStorage])'), /Holidays/);
+}
