@@ -104,9 +104,9 @@ export async function serveConsole(
 }
 
 /** The headless shell is the same engine without the browser's own interface, and needs much less CPU time. */
-export function openBrowser(): Promise<Browser> {
+export function openBrowser(args: string[] = []): Promise<Browser> {
   const executablePath = programPath('chromium-headless-shell') ?? programPath('chromium') ?? 'chromium';
-  return chromium.launch({ executablePath, chromiumSandbox: process.getuid?.() !== 0, timeout: HANG_LIMIT_MS });
+  return chromium.launch({ executablePath, args, chromiumSandbox: process.getuid?.() !== 0, timeout: HANG_LIMIT_MS });
 }
 
 /** What axe finds on the page as it is. */

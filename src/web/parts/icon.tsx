@@ -20,6 +20,7 @@ const paths = {
   file: 'M6 3h8l5 5v13H6zM14 3v5h5',
   filter: 'M4 7h16M7 12h10M10 17h4',
   flag: 'M5 21V4h14l-3 4.5 3 4.5H5',
+  fold: 'M7 4l5 5 5-5M7 20l5-5 5 5',
   folder: 'M3 5h6l2 3h10v11H3z',
   forward: 'M14 6l6 6-6 6M20 12H9a5 5 0 0 0-5 5v1',
   globe: 'M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0h18M12 3c-5 5-5 13 0 18 5-5 5-13 0-18',
@@ -40,6 +41,7 @@ const paths = {
   numbers: 'M11 6h9M11 12h9M11 18h9M4 5l2-1v6M4 15c2-2 5 0 0 5h3.5',
   picture: 'M3 5h18v14H3zM3 17l6-6 8 8M16 9.5h.5',
   plus: 'M12 5v14M5 12h14',
+  print: 'M7 8V3h10v5M7 17H3V8h18v9h-4M7 13h10v8H7z',
   prompt: 'M5 7l5 5-5 5M13 17h6',
   quote: 'M10 12H4V6h6v6q0 5-4 6M20 12h-6V6h6v6q0 5-4 6',
   refresh: 'M20 4v5h-5M19.5 9A8 8 0 1 0 20 13',
@@ -54,6 +56,7 @@ const paths = {
   trash: 'M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13M10 11v5M14 11v5',
   tray: 'M3 13 6 5h12l3 8v6H3zM3 13h5l1 3h6l1-3h5',
   underline: 'M7 4v7a5 5 0 0 0 10 0V4M5 20h14',
+  unfold: 'M7 9l5-5 5 5M7 15l5 5 5-5',
   user: 'M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M5 21c0-8 14-8 14 0',
   warning: 'M12 4 2 20h20zM12 10v4M12 17v.1',
 } as const;

@@ -9,6 +9,7 @@ import { ActionBar } from './list/action-bar.tsx';
 import { type ListController, onePane, openThread } from './list/list-controller.ts';
 import { NONE } from './list/selection.ts';
 import { visibleEmails } from './list/summary.ts';
+import { Conversation } from './message/conversation.tsx';
 import { IconButton } from './ui/controls.tsx';
 import { Pending, Placeholder } from './ui/placeholder.tsx';
 
@@ -65,7 +66,15 @@ function Reader({ controller, threadId }: { controller: ListController; threadId
       <div class="reader-body" ref={body} tabIndex={-1}>
         {thread === undefined && <Pending error={error} onRetry={load} />}
         {thread?.length === 0 && <Placeholder icon="mail" title={t.conversationGone} />}
-        {emails.length > 0 && <h2>{emails[0]?.subject}</h2>}
+        {emails.length > 0 && (
+          <Conversation
+            accountId={cache.accountId}
+            emails={emails}
+            matchId={matchId}
+            terms={scope.terms}
+            actions={actions}
+          />
+        )}
       </div>
     </>
   );

@@ -6,7 +6,7 @@ import { IconButton, MenuButton } from '../ui/controls.tsx';
 import type { ListController } from './list-controller.ts';
 
 /** In the order of the buttons. */
-const icons: Readonly<Record<MailAction, IconName>> = {
+export const actionIcons: Readonly<Record<MailAction, IconName>> = {
   notJunk: 'tray',
   archive: 'archive',
   delete: 'trash',
@@ -22,9 +22,13 @@ const MAIN_BUTTONS = 3;
 /** A compact bar has no texts, and a menu for all but the main buttons. */
 export function ActionBar({ controller, isCompact = false }: { controller: ListController; isCompact?: boolean }) {
   const { target } = controller;
-  const commands = (Object.keys(icons) as MailAction[])
+  const commands = (Object.keys(actionIcons) as MailAction[])
     .filter((action) => controller.can(action, target))
-    .map((action) => ({ icon: icons[action], label: actionLabels[action], onClick: () => controller.run(action) }));
+    .map((action) => ({
+      icon: actionIcons[action],
+      label: actionLabels[action],
+      onClick: () => controller.run(action),
+    }));
   return (
     <div class="action-bar">
       {(isCompact ? commands.slice(0, MAIN_BUTTONS) : commands).map((command, index) => (

@@ -1,0 +1,26 @@
+/** The bounds of the conversation view. */
+
+const MIB = 1_024 * 1_024;
+
+export const messageLimits = {
+  /** Of each text part: at first, and after the user has asked for more. */
+  bodyBytes: MIB / 4,
+  longBodyBytes: 4 * MIB,
+  /** Further parts of the body are listed as attachments. */
+  bodyParts: 20,
+  sourceBytes: MIB / 2,
+  /** The pictures of one message that are downloaded without a click. */
+  pictures: 50,
+  pictureBytes: 20 * MIB,
+  /** Shown before the user asks for all. */
+  attachments: 24,
+  /** Of a conversation's unread messages, the newest this many start expanded. */
+  expandedMessages: 20,
+  /** One click reveals or expands at most this many messages. */
+  messagesPerStep: 100,
+  printedMessages: 100,
+  /** How long printing waits for remote pictures. */
+  printWaitMs: 5_000,
+  /** How long the browser has to start saving a file. */
+  saveMs: 60_000,
+} as const;

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { fileName, rasterType } from './file-types.ts';
+import { messageLimits } from './limits.ts';
+import { initiallyExpanded, outline } from './outline.ts';
+import { differingSender } from './sender-checks.ts';
+
+const thread = (length: number, isSeen: (index: number) => boolean) =>
+  Array.from({ length }, (_, index) => ({ id: String(index), keywords: { $seen: isSeen(index) } }));
+
+test('conversation: a long one: shows the first, the match, unread mail and the newest', () => {
+  const emails = thread(1_000, (index) => index !== 500);
+  const expanded = initiallyExpanded(emails, '3');
+  assert.deepEqual(expanded, ['3', '500', '999']);
+  const rows = outline(emails, (id) => expanded.includes(id));
+  assert.equal(
+    rows.map((row) => (Array.isArray(row) ? `(${row.length})` : row.id)).join(' '),
+    '0 1 2 3 (495) 499 500 (497) 998 999',
+  );
+  assert.deepEqual(rows.flat(), emails);
+  assert.equal(initiallyExpanded(thread(1_000, () => false)).length, messageLimits.expandedMessages);
+});
+
+test('sender: the author in other letters: is not shown, but another address with the same name is', () => {
+  const as = (email: string) => [{ name: 'Jo', email }];
+  assert.equal(differingSender({ from: as('jo@a.test'), sender: as('JO@a.test') }), undefined);
+  assert.equal(differingSender({ from: as('jo@a.test'), sender: as('jo@b.test') })?.email, 'jo@b.test');
+});
+
+test('attachments: misleading content and names: are not believed', () => {
+  const types = ['\x89PNG\r\n', 'RIFF\n\0\0\0WEBP', '<svg xmlns=', ''].map((text) =>
+    rasterType(Buffer.from(text, 'latin1')),
+  );
+  assert.deepEqual(types, ['image/png', 'image/webp', undefined, undefined]);
+  assert.equal(fileName({ name: '../a\u202efdp.exe', type: 'application/pdf' }), '.._a_fdp.exe');
+  assert.equal(fileName({ name: null, type: 'message/rfc822' }), 'Attachment.eml');
+});

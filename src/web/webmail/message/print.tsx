@@ -1,0 +1,97 @@
+/** Prints messages from a hidden frame, which has the same sandbox and policy as those on the screen. */
+import { render } from 'preact';
+import { t as common } from '../../parts/texts/common.ts';
+import { t } from '../../parts/texts/message.ts';
+import type { EmailSummary } from '../client/types.ts';
+import { createFrame } from '../html/frame.ts';
+import { element } from '../html/markup.ts';
+import { DEFAULT_STYLES } from '../html/render-html.ts';
+import { showError, showToast } from '../ui/toasts.tsx';
+import { type Content, isTruncated, loadContent } from './content.ts';
+import { fileName } from './file-types.ts';
+import { loadPictures } from './files.ts';
+import { HeaderFields, SenderWarnings } from './headers.tsx';
+import { messageLimits } from './limits.ts';
+import { remoteAllowed, renderBody } from './render-body.ts';
+
+type Printed = ReturnType<typeof renderBody> & { readonly content: Content };
+
+const PRINT_STYLES = `${DEFAULT_STYLES}
+h1 { font-size: 20px }
+dl { margin-top: 2em; padding: 0.5em 0; border-block: 1px solid #8592a3; font-size: 13px; break-inside: avoid }
+dl > div { display: grid; grid-template-columns: 8em 1fr }
+dt { font-weight: 600 }
+dd { margin: 0 }
+section { contain: layout }
+svg { display: none }`;
+
+let current: AbortController | undefined;
+
+/** Not all browsers report the end of printing, so the frame stays until the next job or this call. */
+export function discardPrintJob(): void {
+  current?.abort();
+}
+
+export async function printMessages(accountId: string, emails: readonly EmailSummary[]): Promise<void> {
+  if (emails.length > messageLimits.printedMessages) {
+    showToast({ text: t.tooManyToPrint(messageLimits.printedMessages), isError: true });
+    return;
+  }
+  discardPrintJob();
+  current = new AbortController();
+  const { signal } = current;
+  const closeToast = showToast({ text: t.preparingPrint, durationMs: Infinity });
+  try {
+    const messages: Printed[] = [];
+    for (const { id } of emails) {
+      const content = await loadContent({ accountId, emailId: id }, true, signal);
+      messages.push({ content, ...renderBody(content, await loadPictures(content, signal)) });
+    }
+    signal.throwIfAborted();
+    // The messages share one policy, so the consent for one must not load the CSS pictures of another.
+    const allowsRemote = messages.every(
+      ({ content, sections }) => remoteAllowed.has(content.blobId) || !sections.some(({ html }) => html),
+    );
+    const frame = createFrame({ title: t.print, allowsRemote, onReady: (ready) => void print(ready, messages) });
+    document.body.append(Object.assign(frame, { className: 'print-frame', inert: true }));
+    signal.addEventListener('abort', () => frame.remove());
+  } catch (error) {
+    if (!signal.aborted) showError(error);
+  } finally {
+    closeToast();
+  }
+}
+
+async function print(frame: HTMLIFrameElement, messages: readonly Printed[]): Promise<void> {
+  const inner = frame.contentDocument!;
+  inner.title = messages[0]?.content.subject || common.noSubject;
+  inner.body.append(element('style', { textContent: PRINT_STYLES }), element('h1', { textContent: inner.title }));
+  for (const message of messages) {
+    const article = inner.body.appendChild(element('article'));
+    render(<Heading {...message} />, article.appendChild(element('div')));
+    for (const { root, html } of message.sections) {
+      const host = article.appendChild(element('section')).appendChild(element('div'));
+      // A shadow root keeps a message's style sheets away from the headers and the other messages.
+      (html ? host.attachShadow({ mode: 'open' }) : host).append(root);
+    }
+  }
+  const roots = [inner.body, ...messages.flatMap(({ sections }) => sections.map(({ root }) => root))];
+  const decoded = roots.flatMap((root) => [...root.querySelectorAll('img')].map((picture) => picture.decode()));
+  await Promise.race([Promise.allSettled(decoded), new Promise((done) => setTimeout(done, messageLimits.printWaitMs))]);
+  frame.contentWindow?.print();
+}
+
+function Heading({ content, files }: Printed) {
+  return (
+    <>
+      <HeaderFields content={content} />
+      <SenderWarnings content={content} />
+      {files.length > 0 && (
+        <p>
+          {t.attachments}: {files.map(fileName).join(', ')}
+        </p>
+      )}
+      {isTruncated(content) && <p>{t.truncated}</p>}
+    </>
+  );
+}
