@@ -60,10 +60,20 @@ function wrapText<Found extends TextRange>(
   }
 }
 
-const QUOTE = ':is(blockquote[type=cite], blockquote.gmail_quote, .yahoo_quoted)';
+const QUOTE = ':is(blockquote[type=cite], blockquote.gmail_quote, .yahoo_quoted, .outlook-quote)';
+
+/** Outlook marks only the headers of the quoted message. Its text follows them. */
+function wrapOutlookQuote(root: Element): void {
+  const headers = root.querySelector('div#divRplyFwdMsg');
+  if (headers === null) return;
+  const quote = element('div', { className: 'outlook-quote' });
+  headers.before(quote);
+  while (quote.nextSibling) quote.append(quote.nextSibling);
+}
 
 /** Folds long quotes, and the one that ends a reply. `details` needs no script, so it works in the frame. */
 export function foldQuotes(root: Element): void {
+  wrapOutlookQuote(root);
   const ownText = textNodes(root).filter((node) => !node.parentElement?.closest(QUOTE));
   const lastText = ownText.at(-1);
   if (lastText === undefined) return;

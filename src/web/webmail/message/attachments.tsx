@@ -43,7 +43,7 @@ function Attachment({ accountId, file, pictures, onPreview }: Omit<AttachmentsPr
       <button type="button" onClick={hasPreview ? () => onPreview(file) : save}>
         {thumbnail ? <img src={thumbnail} alt="" /> : <Icon name={isMessage(file) ? 'mail' : 'file'} />}
         <span>
-          {name} <span class="quiet">{formatSize(file.size)}</span>
+          {name} <span class="quiet letter-file-size">{formatSize(file.size)}</span>
         </span>
       </button>
       <IconButton icon="download" label={t.downloadFile(name)} onClick={save} />
