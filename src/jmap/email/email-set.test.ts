@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { FLAG_FLAGGED, FLAG_SEEN } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { decodeFact } from '../../store/facts.ts';
+import { returnIdOfCommand } from '../../store/messages/append-facts.ts';
 import { newMessage } from '../../store/testing/store-world.ts';
 import { appendEmail, assertEmail, createEmail, folderOf, getEmail, mailboxIdsOf } from '../testing/emails.ts';
 import { JmapWorld, type Json, type TestUser } from '../testing/jmap-world.ts';
@@ -176,6 +177,23 @@ test('Email/set: a failover after any record: no email is in no folder, and the 
     assert.deepEqual(messagesOf(jo), ['Archive 0 a', 'Drafts 0', 'Junk 0', 'Sent 0 a'], `${lost} records lost`);
     await assertEmail(jo, created.draft.id, args.create.draft);
   }
+});
+
+test('Email/set: the old copy returns a lost draft before the retry: the retry reports that draft', async (t) => {
+  const { world, jo } = await start(t);
+  const create = { draft: { mailboxIds: mailboxIdsOf(jo, 'Drafts', 'Junk') } };
+  const send = async () =>
+    (await jo.request([['Email/set', { create }, '0']], { idempotencyKey: 'key' })).methodResponses[0][1].created.draft;
+  const { records } = world.groups[0].journal;
+  const before = records.length;
+  const { mock } = t.mock.method(jo.store, 'append');
+  const created = await send();
+  const [folderId, [message], once]: Json = mock.calls[0]?.arguments ?? assert.fail();
+  world.failOver(records.length - before);
+  await world.clock.advance(2_000);
+  await jo.store.returnMessage(folderId, { ...message, returnId: returnIdOfCommand(once, 0) });
+  assert.deepEqual(await send(), created);
+  assert.deepEqual(messagesOf(jo), ['Drafts 0', 'INBOX 0', 'Junk 0']);
 });
 
 test('Email/copy: to another storage group: keeps bytes and metadata, and destroys only what was copied', async (t) => {

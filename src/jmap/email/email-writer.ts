@@ -9,14 +9,14 @@ import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { openEmails } from '../../mailbox/account/emails.ts';
 import { printObjectId } from '../../mailbox/account/object-ids.ts';
-import type { Emails } from '../../store/emails/emails.ts';
-import type { MailStore, NewMessage } from '../../store/mail-store.ts';
+import type { Email, Emails } from '../../store/emails/emails.ts';
+import type { MailStore } from '../../store/mail-store.ts';
 import { fitsQuota } from '../../store/messages/quota.ts';
 import { SetError } from '../core/errors.ts';
 import { jmapLimits } from '../core/limits.ts';
 import type { MethodContext } from '../core/method.ts';
 import { checkState } from '../core/set.ts';
-import { blobIdOf } from './email-blobs.ts';
+import { blobIdOf, storedBytes } from './email-blobs.ts';
 import { type Metadata, MetadataParser, rightsFor, toFlags } from './metadata.ts';
 
 const largeMessageLocks = new WeakMap<MailStore, Mutex>();
@@ -67,22 +67,33 @@ export class EmailWriter {
 
   /** `message` has CR LF line ends, and the same bytes in every attempt. Throws SetErrors and the store's Problems. */
   async add(creationId: string, message: Pieces, metadata: Metadata) {
-    const { account, ports } = this.context;
+    const { account, ports, store } = this.context;
     const { sizeBytes } = message;
     const isLarge = sizeBytes > BYTES_PER_TURN;
     const coming = await asRemoteBytes(message, account.slice.step);
     const bytes = await message.read(0, isLarge ? IDENTIFYING_BYTES : sizeBytes);
     const structure = await parseMessageInTurns(isLarge ? message : bytes, account.slice.step);
     const identity = identityOf(bytes, sizeBytes, coming.crc32);
-    const id = printObjectId(identity, 'emailId');
+    const [id, threadId] = [printObjectId(identity, 'emailId'), printObjectId(identity, 'threadId')];
     await this.emails.refresh();
-    const isStored = account.store.responseTo(this.context.once(`append ${creationId}`)) !== undefined;
-    if (!isStored) this.#check(id, sizeBytes, metadata);
+    const once = this.context.once(`append ${creationId}`);
+    if (store.responseTo(once) === undefined) this.#check(id, sizeBytes, metadata);
     const internalDateMs = metadata.receivedMs ?? Math.floor(ports.clock.wallMs());
     const content = { bytes, structure, ...(isLarge && { coming }) };
-    await this.#store(creationId, { ...content, ...toFlags(metadata.keywords), internalDateMs }, metadata);
-    this.changedIds.add(id);
-    return { id, blobId: blobIdOf(id), threadId: printObjectId(identity, 'threadId'), size: sizeBytes };
+    const stored = { ...content, ...toFlags(metadata.keywords), internalDateMs };
+    const first = present(metadata.folders[0], 'An email has a folder');
+    const { uids } = await account.append(first, [stored], once);
+    const recovered = uids.length === 0 ? await this.#findRecovered(threadId, bytes, sizeBytes) : undefined;
+    const source = recovered?.messages[0] ?? { folderId: first.id, uid: uids[0] ?? 0 };
+    // These copies are part of the creation: they need no right to read, and do not train the spam filter.
+    for (const [index, target] of metadata.folders.slice(1).entries()) {
+      if (recovered?.folderIds.includes(target.id)) continue;
+      const options = { once: this.context.once(`copy ${index} ${creationId}`) };
+      await store.copy(source.folderId, UidSet.of([source.uid]), target.id, options);
+    }
+    const storedId = recovered?.id ?? id;
+    this.changedIds.add(storedId);
+    return { id: storedId, blobId: blobIdOf(storedId), threadId, size: sizeBytes };
   }
 
   /** Checks all folders first, so that the email does not end up in only some of them. */
@@ -101,16 +112,21 @@ export class EmailWriter {
       );
   }
 
-  async #store(creationId: string, message: NewMessage, { folders }: Metadata): Promise<void> {
-    const { context } = this;
-    const first = present(folders[0], 'An email has a folder');
-    const { uids } = await context.account.append(first, [message], context.once(`append ${creationId}`));
-    if (uids.length === 0) {
-      const state = 'it was recovered after a failover, and its id is unknown';
-      throw new SetError('serverFail', `Cannot report the new email: ${state}. Fetch the changes.`);
+  /**
+   * A failover lost the first attempt, and the old copy has since returned its message from the quarantine. That one
+   * differs in its first line, the generated Date, and so in its id.
+   */
+  async #findRecovered(threadId: string, start: Buffer, sizeBytes: number): Promise<Email> {
+    const { account } = this.context;
+    const offset = start.indexOf('\n');
+    await this.emails.refresh();
+    for (const id of await this.emails.thread(threadId)) {
+      await account.slice.step();
+      const email = this.emails.email(id);
+      if (email?.sizeBytes !== sizeBytes) continue;
+      if (start.subarray(offset).equals(await storedBytes(account, email).read(offset, start.length - offset)))
+        return email;
     }
-    // These copies are part of the creation: they need no right to read, and do not train the spam filter.
-    for (const [index, { id }] of folders.slice(1).entries())
-      await context.store.copy(first.id, UidSet.of(uids), id, { once: context.once(`copy ${index} ${creationId}`) });
+    throw new SetError('notFound', 'Cannot find the email that an earlier attempt created. Send a new request.');
   }
 }
