@@ -34,8 +34,7 @@ export async function readBodyValue(
   const { content, isWhole } = await decodeStart(message, part, wantedBytes, yieldTurn);
   const decoded = decodeCharset(content, contentCharset(part, content));
   const text = !isWhole && decoded.endsWith(REPLACEMENT) ? decoded.slice(0, -1) : decoded;
-  await yieldTurn();
-  const value = text.replaceAll('\r\n', '\n').toWellFormed();
+  const value = (await withLineFeeds(text, yieldTurn)).toWellFormed();
   const isTruncated = !isWhole || Buffer.byteLength(value) > maxBytes;
   return {
     value: isTruncated ? truncate(value, maxBytes, part.subtype === 'html') : value,
@@ -60,6 +59,17 @@ async function decodeStart(message: Pieces, part: Part, wantedBytes: number, yie
   const [content, isWhole] = [Buffer.concat(chunks), offset === sizeBytes];
   // Half a character at the end would make unlabelled UTF-8 look like another charset.
   return { content: isWhole ? content : content.subarray(0, characterStart(content, content.length - 1)), isWhole };
+}
+
+async function withLineFeeds(text: string, yieldTurn: YieldTurn): Promise<string> {
+  let result = '';
+  for (let start = 0; start < text.length; ) {
+    const end = start + STEP_BYTES + (text[start + STEP_BYTES] === '\n' ? 1 : 0);
+    await yieldTurn();
+    result += text.slice(start, end).split('\r\n').join('\n');
+    start = end;
+  }
+  return result;
 }
 
 function hasCharsetProblem(part: Part, content: Buffer, text: string): boolean {

@@ -4,6 +4,7 @@ import { runInTurns, type YieldTurn } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
 import { bodyPartsOf, hasAttachment, leavesOf } from '../../mail/message/body-parts.ts';
+import type { Charset } from '../../mail/message/charset.ts';
 import { findField, findFieldsInSteps, type HeaderField, headerText } from '../../mail/message/header.ts';
 import type { Part } from '../../mail/message/mime.ts';
 import { decodedParameter, findParameter, parseToken } from '../../mail/message/parameters.ts';
@@ -41,13 +42,15 @@ export class EmailContent {
   readonly #partIds: ReadonlyMap<Part, string>;
   /** A part may be in several lists. */
   readonly #sizes = new Map<Part, number>();
-  readonly #charset = () => textCharset(this.#message.root);
+  readonly #charset: Charset;
   #lastHeader: Header | undefined;
 
   constructor(message: Message, request: ContentRequest, yieldTurn: YieldTurn) {
     this.#message = message;
     this.#request = request;
     this.#yieldTurn = yieldTurn;
+    const charset = textCharset(message.root);
+    this.#charset = () => charset;
     this.#partIds = new Map(leavesOf(message.root).map((part, index) => [part, String(index + 1)]));
   }
 

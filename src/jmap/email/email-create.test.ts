@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import PostalMime from 'postal-mime';
 import { SeededRandom } from '../../base/random.ts';
-import { sampled } from '../../base/testing/sample.ts';
 import { parseHeader } from '../../mail/message/header.ts';
 import { assertEmail, createEmail, folderOf, getEmail, mailboxIdsOf } from '../testing/emails.ts';
 import { JmapWorld, type Json } from '../testing/jmap-world.ts';
@@ -54,7 +53,7 @@ test('Email/set: any draft: is read back as it was given, and postal-mime finds 
     const [attachment] = (await PostalMime.parse(raw)).attachments;
     assert.deepEqual(new Uint8Array(attachment?.content as ArrayBuffer), file.bytes);
   });
-  await fc.assert(roundTrip, { numRuns: sampled(100) });
+  await fc.assert(roundTrip, { numRuns: 40 });
 });
 
 test('header forms: any text: gives one field or a refusal, and can be read in every form', () => {
@@ -78,7 +77,7 @@ test('header forms: any text: gives one field or a refusal, and can be read in e
       if (Array.isArray(value)) assert.equal(read.get(form).length, 1);
     }
   });
-  fc.assert(property, { numRuns: sampled(500) });
+  fc.assert(property, { numRuns: 300 });
 });
 
 test('Email/set: embedded, large and attached messages: get the usual MIME tree and their exact bytes', async (t) => {

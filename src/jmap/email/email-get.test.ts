@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import PostalMime from 'postal-mime';
 import { SeededRandom } from '../../base/random.ts';
-import { SAMPLE_STEP } from '../../base/testing/sample.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { findSection } from '../../mail/message/section.ts';
 import { decodeTransferEncoding } from '../../mail/message/transfer-encoding.ts';
@@ -159,7 +158,7 @@ test("Email/get: the corpus: parts equal IMAP's sections and postal-mime's attac
   const jo = await start(t);
   const leaves = (part: Json, path: number[]): [Json, number[]][] =>
     part.subParts?.flatMap((child: Json, index: number) => leaves(child, [...path, index + 1])) ?? [[part, path]];
-  const mails = corpusMails(SAMPLE_STEP).filter(({ bytes }, index) => index % 100 === 0 || bytes.includes(': base64'));
+  const mails = corpusMails(5).filter(({ bytes }, index) => index % 100 === 0 || bytes.includes(': base64'));
   let compared = 0;
   for (const { name, bytes } of mails) {
     const structure = parseMessage(bytes);

@@ -2,7 +2,9 @@
 import { KIB, MIB } from '../../base/units.ts';
 
 /** The part of a structured header field that is parsed, and the size of a field in a new email. */
-export const MAX_FIELD_BYTES = 256 * KIB;
+export const MAX_FIELD_BYTES = 128 * KIB;
+export const MAX_FIELD_ADDRESSES = 4_000;
+export const MAX_FIELD_CHARSETS = 16;
 /** A longer text is reported as truncated, since its charset is decoded in one step. Its blob has all of it. */
 export const MAX_BODY_VALUE_BYTES = 8 * MIB;
 export const MAX_BODY_PROPERTIES = 64;

@@ -1,7 +1,7 @@
 /** Converts the value of a header field to one of JMAP's forms (RFC 8621 4.1.2). Any input gives a result. */
 import { MINUTE_MS } from '../../base/units.ts';
 import { parseMessageDate, parseMessageZone } from '../../mail/internal-date.ts';
-import { MAX_HEADER_TEXT_BYTES, MAX_WHOLE_ADDRESSES } from '../../mail/limits.ts';
+import { MAX_HEADER_TEXT_BYTES } from '../../mail/limits.ts';
 import { parseAddressList } from '../../mail/message/address-list.ts';
 import { type Charset, decodeRawText, isKnownCharset } from '../../mail/message/charset.ts';
 import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
@@ -9,7 +9,7 @@ import { type HeaderField, headerText } from '../../mail/message/header.ts';
 import { readQuotedString } from '../../mail/message/quoted-string.ts';
 import { rawText } from '../../mail/message/raw-text.ts';
 import type { HeaderForm } from './header-properties.ts';
-import { MAX_FIELD_BYTES } from './limits.ts';
+import { MAX_FIELD_ADDRESSES, MAX_FIELD_BYTES, MAX_FIELD_CHARSETS } from './limits.ts';
 
 interface AddressGroup {
   readonly name: string | null;
@@ -27,12 +27,12 @@ export function readHeader(header: Buffer, field: HeaderField, form: HeaderForm,
     return header.toString('utf8', header.indexOf(':', field.start) + 1, field.valueEnd).replaceAll('\0', '');
   if (form === 'Text') {
     const raw = rawText(header, field.valueStart, Math.min(field.valueEnd, field.valueStart + MAX_HEADER_TEXT_BYTES));
-    return decodeText(raw.replace(/[\r\n\0]/g, '').replace(/^[ \t]+/, ''), charset);
+    return textDecoder(charset)(raw.replace(/[\r\n\0]/g, '').replace(/^[ \t]+/, ''));
   }
   const text = headerText(header, field, MAX_FIELD_BYTES);
   if (form === 'Date') return readDate(text);
   if (form === 'MessageIds' || form === 'URLs') return bracketedItems(text);
-  const groups = readGroups(text, charset);
+  const groups = readGroups(text, textDecoder(charset));
   return form === 'Addresses' ? groups.flatMap(({ addresses }) => addresses) : groups;
 }
 
@@ -68,28 +68,30 @@ export function quoted(text: string): string {
   return `"${text.replace(/["\\]/g, '\\$&')}"`;
 }
 
-function decodeText(text: string, charset: Charset): string {
-  const unicode = decodeRawText(text, charset);
-  return (unicode.includes('=?') ? unicode.replace(ENCODED_RUN, decodeRun) : unicode).toWellFormed().normalize('NFC');
+/** Decodes the texts of one field. Looking up a charset is slow, so only the first few are tried. */
+function textDecoder(charset: Charset): (text: string) => string {
+  const labels = new Map<string, boolean>();
+  const isKnown = ([, label = '']: RegExpExecArray): boolean => {
+    if (!labels.has(label) && labels.size < MAX_FIELD_CHARSETS) labels.set(label, canDecodeCharset(label));
+    return labels.get(label) === true;
+  };
+  const decodeRun = (run: string): string =>
+    run.matchAll(ENCODED_WORD).every(isKnown) ? decodeEncodedWords(run).replace(/\p{Cc}/gu, '') : run;
+  return (text) => decodeRawText(text, charset).replace(ENCODED_RUN, decodeRun).toWellFormed().normalize('NFC');
 }
 
-function decodeRun(run: string): string {
-  const isKnown = run.matchAll(ENCODED_WORD).every(([, label = '']) => canDecodeCharset(label));
-  return isKnown ? decodeEncodedWords(run).replace(/\p{Cc}/gu, '') : run;
-}
-
-function readGroups(text: string, charset: Charset): AddressGroup[] {
+function readGroups(text: string, decode: (text: string) => string): AddressGroup[] {
   const groups: AddressGroup[] = [];
   let open: AddressGroup | undefined;
-  for (const { name, mailbox, host } of parseAddressList(text, MAX_WHOLE_ADDRESSES)) {
+  for (const { name, mailbox, host } of parseAddressList(text, MAX_FIELD_ADDRESSES)) {
     if (mailbox === null) open = undefined;
     else if (host === null || open === undefined) {
-      open = { name: host === null ? decodeText(mailbox, charset).trim() : null, addresses: [] };
+      open = { name: host === null ? decode(mailbox).trim() : null, addresses: [] };
       groups.push(open);
     }
     if (mailbox === null || host === null) continue;
     const email = host === '' ? mailbox : `${SPECIAL_CHARACTER.test(mailbox) ? quoted(mailbox) : mailbox}@${host}`;
-    open?.addresses.push({ name: decodeText(name ?? '', charset).trim() || null, email: email.toWellFormed() });
+    open?.addresses.push({ name: decode(name ?? '').trim() || null, email: email.toWellFormed() });
   }
   return groups;
 }

@@ -18,28 +18,33 @@ const APART = new Set(
 const UNSEEN = new Set(['script', 'style']);
 const READ_ATTRIBUTES = new Set(['alt', 'href', 'title']);
 const NOT_ON_THE_PAGE = new Set([...UNSEEN, 'title']);
+const STEP_CHARACTERS = 2_048;
 
 export function htmlText(html: string): string {
   const { text, attributes } = collect(html, UNSEEN);
   return attributes === '' ? text : `${text}\n${attributes}`;
 }
 
-/** Only what stands on the page. */
-export function shownHtmlText(html: string): string {
-  return collect(html, NOT_ON_THE_PAGE).text;
+/** Only what stands on the page. Reading stops once the text so far `isEnough`. */
+export function shownHtmlText(html: string, isEnough?: (text: string) => boolean): string {
+  return collect(html, NOT_ON_THE_PAGE, isEnough).text;
 }
 
-function collect(html: string, unseen: ReadonlySet<string>): TextCollector {
+function collect(html: string, unseen: ReadonlySet<string>, isEnough?: (text: string) => boolean): TextCollector {
   const collector = new TextCollector(html, unseen);
   const tokenizer = new Tokenizer({ xmlMode: false, decodeEntities: true }, collector);
-  tokenizer.write(html);
+  const stepCharacters = isEnough === undefined ? html.length : STEP_CHARACTERS;
+  for (let start = 0; start < html.length; start += stepCharacters) {
+    if (isEnough?.(collector.text)) return collector;
+    tokenizer.write(html.slice(start, start + stepCharacters));
+  }
   tokenizer.end();
   return collector;
 }
 
 const passOver = (): undefined => undefined;
 
-/** Receives ranges of the text that was written, all of it at once. */
+/** Receives ranges that count from the start of the HTML. */
 class TextCollector {
   readonly #html: string;
   readonly #unseen: ReadonlySet<string>;

@@ -43,7 +43,7 @@ export async function previewOfPieces({ read, sizeBytes }: Pieces, root: Part): 
 /** Reads the first `previewedBytes` of the part's body. Undefined if they have no text. */
 function previewOfPart(bytes: MessageBytes, part: Part): string | undefined {
   const start = textUpTo(bytes, part, part.bodyStart + previewedBytes(part));
-  const text = part.subtype === 'html' ? oneLine(shownHtmlText(start)) : fromPlain(start, part);
+  const text = part.subtype === 'html' ? fromHtml(start) : fromPlain(start, part);
   if (text.startsWith(ENCRYPTED)) return '';
   return FIRST_CHARACTERS.exec(text)?.[0].trimEnd().toWellFormed();
 }
@@ -56,6 +56,10 @@ export function* shownTexts(root: Part): Generator<Part> {
     if (part.type === 'text' && (part.subtype === 'plain' || part.subtype === 'html')) yield part;
     for (const child of part.children.toReversed()) pending.push(child);
   }
+}
+
+function fromHtml(html: string): string {
+  return oneLine(shownHtmlText(html, (text) => oneLine(text).length > 2 * MAX_PREVIEW_CHARACTERS));
 }
 
 /** Leaves out quoted lines, unless there is no other text. */
