@@ -236,8 +236,8 @@ export const neededLevel = {
   retention: 8,
   // Schema 21: the index of emails and threads, and its change log. Below: JMAP is not offered.
   emailIndex: 8,
-  // Schema 22: the uploads and call results of [JMAP](docs/guide/jmap.md), and its switches. Below: `-JmapEnabled` is
-  // refused, and JMAP is off.
+  // Schemas 22 and 23: the uploads, call results, identities and submissions of [JMAP](docs/guide/jmap.md), and its
+  // switches. Below: `-JmapEnabled` is refused, and JMAP is off.
   jmap: 8,
 };
 

@@ -3,6 +3,7 @@
  * highest epoch. Two copies may briefly both claim to be active. The older one is fenced, so following it costs a
  * refused request, never a wrong response.
  */
+import { present } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { ResponseOf } from '../base/wire/method.ts';
@@ -13,6 +14,7 @@ import { type CopyState, copyEndpoint } from './copy-protocol.ts';
 import { type ChannelPace, directoryLimits } from './limits.ts';
 import { MailboxList } from './mailbox-list.ts';
 import { senderGroupsMethod } from './reference-methods.ts';
+import { hubMethods, type SubmissionOffer, type SubmissionOutcome } from './submissions/submission-methods.ts';
 
 export interface ActiveCopy {
   readonly host: string;
@@ -46,6 +48,8 @@ export class CopyFinder {
   readonly storageGroup: string;
   /** Set by a hub, to respond to the copy's request for a sender's groups. */
   senderGroups: ((members: readonly string[]) => Promise<ResponseOf<typeof senderGroupsMethod>>) | undefined;
+  /** Set by a hub, to take the JMAP submissions that the copy offers. */
+  onSubmission: ((offer: SubmissionOffer) => Promise<SubmissionOutcome>) | undefined;
   readonly #options: CopyFinderOptions;
   readonly #peers = new Map<string, CopyPeer>();
   readonly #listeners = new Set<(active: ActiveCopy | undefined) => void>();
@@ -125,7 +129,11 @@ export class CopyFinder {
     };
     const onChange = (): void => this.#reconsider();
     const { name, request, response } = senderGroupsMethod;
+    const { isHub, offer } = hubMethods;
     const handlers = {
+      [isHub.name]: async () => isHub.response.encode(this.onSubmission !== undefined),
+      [offer.name]: async (body: Buffer) =>
+        offer.response.encode(await present(this.onSubmission, 'Only a hub gets an offer')(offer.request.decode(body))),
       [name]: async (body: Buffer) =>
         response.encode((await this.senderGroups?.(request.decode(body))) ?? { guids: [], isComplete: false }),
     };

@@ -23,6 +23,8 @@ export const accessTypes = [
   'Notification',
   'AutoReply',
   'Script',
+  'IdentityAddress',
+  'HeldMessage',
   'OrganizationRedirect',
   'CanOpen',
   'CanOpenFolder',

@@ -38,6 +38,7 @@ export const senderMethods = {
       messageKey: text(64),
       recipients,
       submission: v.optional(v.strictObject({ deliveryId: text(64), otherRecipients: count })),
+      isTrial: v.optional(v.boolean()),
       limits: v.object({ recipientsPerHour: count, recipientsPerDay: count }),
     }),
     response: v.object({ verdict: v.picklist(['allowed', 'later', 'too-many', 'closed']) }),

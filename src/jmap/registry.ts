@@ -1,14 +1,24 @@
 /** Everything that the data types contribute to the JMAP service of a copy. */
+
 import { mailChanges, mailTypes } from './changes/mail-changes.ts';
 import type { AccountContext, BlobContent, JmapMethod, PushedType } from './core/method.ts';
 import { openEmailBlob } from './email/email-blobs.ts';
 import { emailMethods } from './email/methods.ts';
+import { mailboxGet } from './mailboxes/get.ts';
+import { mailboxQuery, mailboxQueryChanges } from './mailboxes/query.ts';
+import { mailboxSet } from './mailboxes/set.ts';
 import { emailQuery } from './query/email-query.ts';
 import { emailQueryChanges } from './query/email-query-changes.ts';
+import { sendingMethods, sendingTypes } from './submission/methods.ts';
 import { threadGet } from './threads/thread-get.ts';
 
 export const jmapMethods: readonly JmapMethod[] = [
   // Mailboxes and sending
+  mailboxGet,
+  mailboxSet,
+  mailboxQuery,
+  mailboxQueryChanges,
+  ...sendingMethods,
   // Emails
   ...emailMethods,
   // Queries, threads and changes
@@ -18,7 +28,7 @@ export const jmapMethods: readonly JmapMethod[] = [
   ...mailChanges,
 ];
 
-export const pushedTypes: readonly PushedType[] = [...mailTypes];
+export const pushedTypes: readonly PushedType[] = [...mailTypes, ...sendingTypes];
 
 /** Each returns undefined for an id that is not of its kind. */
 export const blobSources: readonly ((context: AccountContext, blobId: string) => Promise<BlobContent | undefined>)[] = [

@@ -21,6 +21,7 @@ export type CopyStore = Pick<
   | 'scripts'
   | 'settings'
   | 'outbox'
+  | 'submissions'
   | 'spamQuarantine'
   | 'deletedItems'
   | 'departing'

@@ -49,6 +49,8 @@ import { LoginRelay } from './login-relay.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
 import { renewalHandler, returnHandler } from './returned-mail.ts';
 import { SearchTurns } from './search/search-turns.ts';
+import { submissionHandlers } from './submissions/submission-handlers.ts';
+import { SubmissionSender } from './submissions/submission-sender.ts';
 import { trackDelivery } from './tracked-mail.ts';
 
 export interface CopyServiceOptions {
@@ -86,6 +88,7 @@ export const copyHandlers: readonly CopyHandler[] = [
   renewalHandler,
   ...moveHandlers,
   ...outboxHandlers,
+  ...submissionHandlers,
   ...quarantineHandlers,
   ...settingsHandlers,
 ];
@@ -110,6 +113,7 @@ export class CopyService {
   readonly #searchTurns: SearchTurns;
   #store: CopyStore | undefined;
   #outgoing: OutgoingWork | undefined;
+  #submissions: SubmissionSender | undefined;
   #state: CopyState;
 
   constructor(options: CopyServiceOptions) {
@@ -181,16 +185,30 @@ export class CopyService {
     });
     const { epoch, lossy, mode } = activation;
     this.#change({ ...this.#state, active: true, epoch, lossy, mode });
+    this.#startSending(activation.store);
+  }
+
+  #startSending(store: CopyStore): void {
+    const mayBeHub = (client: Rpc): boolean =>
+      !this.#services.has(client) &&
+      this.#options.gate({ caller: client.channel.remoteHost, service: 'submissions', roles: ['hub'] }) === undefined;
+    const channels = () => [...this.#clients].filter(mayBeHub);
+    this.#submissions?.close();
+    this.#submissions = new SubmissionSender({ ...this.#options, store, channels });
+    store.submissions.sender = this.#submissions;
+    this.#submissions.wake();
   }
 
   /** Stops serving. `epoch` is the highest that this copy has seen. */
   deactivate(epoch: number): void {
     this.#store = undefined;
+    this.#submissions?.close();
     this.#logins.clear();
     this.#change({ ...this.#state, active: false, epoch, lossy: false });
   }
 
   close(): void {
+    this.#submissions?.close();
     for (const client of this.#clients) client.channel.close('the copy stops');
   }
 

@@ -3,6 +3,7 @@
  * logs diverge, and leaves a gap of UIDs if records may be missing. A gap does not protect the UIDs of local records
  * that a missed epoch continued without, so those records are quarantined first (C14).
  */
+
 import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { epochOf } from '../base/lsn.ts';
@@ -10,6 +11,8 @@ import type { ActivationGrant } from '../cluster/copy-control.ts';
 import type { LossyFailover } from '../cluster/register/register-document.ts';
 import { gapSteps } from '../cluster/register/uid-gaps.ts';
 import { encodeFact } from '../store/facts.ts';
+import { Queries } from '../store/queries.ts';
+import { planAfterDataLoss } from '../store/submissions/submissions.ts';
 import { type Publisher, publishFirstHint } from './active/hints.ts';
 import type { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, Serving } from './copy-options.ts';
@@ -44,12 +47,20 @@ export async function enterEpoch(
   await cutAtSwitchPoint(files, grant);
   await files.applyAll();
   options.copies.become(grant);
-  if (files.isRestored) await files.markComplete();
+  const { isRestored } = files;
+  if (isRestored) await files.markComplete();
   // The register keeps both marks for longer, but each applies only to the first epoch that this log starts after it.
   const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
   const isUnverified = (grant.unverified?.epoch ?? 0) > files.log.epoch;
   await beginEpoch(files, { ...options, ...grant, loss, isUnverified });
+  if (isRestored || loss !== null) await endDoubtfulSubmissions(files, isRestored, options.clock);
   return { lossy: loss !== null, isUnverified };
+}
+
+async function endDoubtfulSubmissions(files: CopyFiles, isRestored: boolean, clock: Clock): Promise<void> {
+  const facts = planAfterDataLoss(new Queries(files.openStore.database), isRestored, clock.wallMs());
+  for (const { kind, payload } of facts.map((fact) => encodeFact(fact))) files.log.append(kind, payload);
+  if (facts.length > 0) await files.applyAll();
 }
 
 /** Mail in the tail returns from quarantine with new UIDs. Applied records were committed, so they are never cut. */

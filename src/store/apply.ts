@@ -87,6 +87,7 @@ export class Applier {
       MailboxErased: (fact, lsn) => queries.former.erased(fact, lsn),
       AnnotationsSet: (fact) =>
         isRecipientAnnotation(fact) ? queries.recipients.note(fact) : settings.annotationsSet(fact),
+      SendingRowsSet: (fact) => queries.sending.set(fact),
       SentCounted: (fact) => queries.sentCounts.counted(fact),
       ScriptsChanged: (fact) => queries.rules.scriptsChanged(fact),
       MarksSet: (fact) => queries.rules.marksSet(fact),
@@ -178,6 +179,7 @@ function mailHandlers(
       settings.foldersDeleted(fact);
       return messages.foldersDeleted(fact, lsn);
     },
+    SpecialUseSet: (fact) => folders.specialUseSet(fact),
     SubscriptionSet: (fact) => folders.subscriptionSet(fact),
     MessageDelivered: (fact, lsn) => messages.delivered(fact, lsn),
     MessagesAppended: (fact, lsn) => messages.appended(fact, lsn),

@@ -41,6 +41,8 @@ test('facts: numbers of kinds: never change', () => {
     ['MailboxCreated', 2],
     ['CredentialSet', 3],
     ['FoldersCreated', 4],
+    ['SpecialUseSet', 234],
+    ['SendingRowsSet', 235],
     ['UidValidityRenewed', 131],
     ['FoldersRenamed', 5],
     ['FoldersDeleted', 6],

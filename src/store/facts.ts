@@ -28,6 +28,7 @@ import { accountKinds } from './recipients/account-facts.ts';
 import { recipientKinds } from './recipients/recipient-facts.ts';
 import { retentionKinds } from './retention/retention-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
+import { sendingKinds } from './submissions/sending-facts.ts';
 import { temporaryKinds } from './temporary/temporary-facts.ts';
 
 const kinds = {
@@ -72,6 +73,7 @@ const kinds = {
   ...settingsKinds,
   ...movingKinds,
   ...outgoingKinds,
+  ...sendingKinds,
   ...recipientKinds,
   ...accountKinds,
   ...accessKinds,

@@ -72,6 +72,12 @@ export const IDENTITY_TURN = { bodies: 512, readAtOnce: 16, calmBodies: 100, cal
 /** Mail to other domains that waits in one storage group. */
 export const MAX_OUTGOING_MESSAGES = 100_000;
 export const MAX_OUTGOING_BYTES = 4 * GIB;
+/** The changes of a mailbox's submissions, or of a user's identities, that /changes can report. */
+export const LOGGED_SENDING_CHANGES = 500;
+/** For one user in one mailbox. */
+export const MAX_IDENTITIES = 400;
+/** After a lossy failover, a submission that is overdue by more than this is reported instead of sent. */
+export const LOSSY_RESEND_MS = 15 * MINUTE_MS;
 /** Send connectors, held queues, and two keys and a certificate for each of 500 domains. */
 export const MAX_SENDING_SETTINGS = 2_000;
 /** The entries of users' sender lists that stay compiled in memory. */

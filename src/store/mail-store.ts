@@ -36,6 +36,7 @@ import type { Outbox } from './outbox/outbox.ts';
 import type { Recipients } from './recipients/recipients.ts';
 import type { Scripts } from './rules/scripts.ts';
 import type { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
+import type { Submissions } from './submissions/submissions.ts';
 import type { TemporaryData } from './temporary/temporary-data.ts';
 
 export interface Mailbox {
@@ -161,6 +162,7 @@ export interface MailStore {
   /** Administrators' searches. */
   readonly discovery: Discovery;
   readonly outbox: Outbox;
+  readonly submissions: Omit<Submissions, 'note'>;
   readonly spamQuarantine: SpamQuarantine;
   readonly changes: FolderChanges;
   /** Cached reads, for commands that cover whole folders. */
@@ -208,6 +210,8 @@ export interface MailStore {
    * for INBOX, and 'FolderNotEmpty' if it has subfolders and the format level is too low.
    */
   deleteFolder(mailboxId: number, name: string, once?: IdempotencyKey): Promise<void>;
+  /** Problem('FolderNotFound' | 'SpecialUseTaken') */
+  setSpecialUse(folderId: number, use: SpecialUse | null): Promise<void>;
   setSubscribed(mailboxId: number, name: string, subscribed: boolean): Promise<void>;
 
   /** All UIDs of the folder, ascending: index + 1 is the sequence number. */

@@ -34,6 +34,7 @@ import { FormerMailboxes } from './retention/former-mailboxes.ts';
 import { MessageAges } from './retention/message-ages.ts';
 import { type RowsBySchema, rowsBySchema } from './rows-by-schema.ts';
 import { RuleRows } from './rules/rule-rows.ts';
+import { SendingRows } from './submissions/sending-rows.ts';
 import { TemporaryRows } from './temporary/temporary-rows.ts';
 
 const MAILBOX = wholeRow('mailbox');
@@ -93,6 +94,7 @@ export class Queries {
   readonly memberships: MembershipRows;
   readonly settings: SettingRows;
   readonly sentCounts: SentCounts;
+  readonly sending: SendingRows;
   readonly rules: RuleRows;
   readonly addressChanges: AddressChanges = new AddressChanges(this);
   readonly messageIdentities: IdentityTable;
@@ -115,6 +117,7 @@ export class Queries {
     this.access = new AccessRows(database);
     this.memberships = new MembershipRows(database, this);
     this.settings = new SettingRows(database);
+    this.sending = new SendingRows(database);
     this.rules = new RuleRows(database);
     this.sentCounts = new SentCounts(database);
     this.messageIdentities = new IdentityTable(database);

@@ -71,6 +71,7 @@ import {
   planCredential,
   planMailbox,
   planRenewal,
+  planSpecialUse,
   planSubscription,
 } from './messages/plan-folders.ts';
 import { RecentMarks } from './messages/recent-marks.ts';
@@ -88,6 +89,7 @@ import { StoredDeletedItems } from './retention/deleted-items.ts';
 import { StoredScripts } from './rules/scripts.ts';
 import { deliverToQuarantine } from './spam-quarantine/plan-quarantine.ts';
 import { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
+import { Submissions } from './submissions/submissions.ts';
 import { TemporaryData } from './temporary/temporary-data.ts';
 
 export interface StorageGroupOptions {
@@ -117,6 +119,7 @@ export class StorageGroup implements MailStore {
   readonly imported: ImportedMail;
   readonly discovery: Discovery;
   readonly outbox: Outbox;
+  readonly submissions: Submissions;
   readonly spamQuarantine: SpamQuarantine;
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
@@ -185,6 +188,7 @@ export class StorageGroup implements MailStore {
     this.departing = new DepartingMailboxes(port, packs, this.recentMarks);
     this.arriving = new ArrivingMailboxes(port, this.recipients.claims);
     this.spamQuarantine = new SpamQuarantine(port, this.stored);
+    this.submissions = new Submissions(port, this.messageIdentities);
     this.outbox = new StoredOutbox(port, (bodyId) => {
       const contents = this.stored.contents(bodyId);
       const read = (start: number, end: number): Buffer => contents.read(packs, start, end);
@@ -295,6 +299,10 @@ export class StorageGroup implements MailStore {
 
   deleteFolder(mailboxId: number, name: string, once?: IdempotencyKey): Promise<void> {
     return deleteFolder(this.#port, { mailboxId, name, once });
+  }
+
+  setSpecialUse(folderId: number, use: SpecialUse | null): Promise<void> {
+    return this.#port.change((state) => void this.#port.record([planSpecialUse(state, folderId, use)]));
   }
 
   setSubscribed(mailboxId: number, name: string, subscribed: boolean): Promise<void> {
@@ -420,6 +428,7 @@ export class StorageGroup implements MailStore {
     this.#plain.note(facts);
     this.scripts.note(facts);
     this.#lastChanges.note(facts, lsn);
+    this.submissions.note(facts);
     this.#queries.accounts.note(facts, lsn);
     this.#listeners.notifyOutlines(facts, lsn - facts.length + 1);
   }

@@ -8,6 +8,7 @@ import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { OpenTempFile } from '../base/temp-file.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import type { SubmissionOffer, SubmissionOutcome } from '../copy-api/submissions/submission-methods.ts';
 import { membershipsOf } from '../directory/group-membership.ts';
 import { checkOutboundRoute } from '../directory/outbound-route.ts';
 import {
@@ -98,6 +99,12 @@ export interface HubStatus {
   } & QueueStatus)[];
 }
 
+type SubmissionHandler = (
+  offer: SubmissionOffer,
+  source: CopyFinder,
+  finders: readonly CopyFinder[],
+) => Promise<SubmissionOutcome>;
+
 interface GroupPipeline {
   readonly storageGroup: string;
   readonly queue: DeliveryQueue;
@@ -116,6 +123,7 @@ export class HubCore {
   readonly #shadows: HubShadows | undefined;
   readonly #common: SharedParts;
   readonly #policy: PolicyCache | undefined;
+  #onSubmission: SubmissionHandler | undefined;
 
   /** Rejects when a queue cannot be read. */
   static async open(options: HubCoreOptions): Promise<HubCore> {
@@ -265,6 +273,13 @@ export class HubCore {
     return { ...message, recipients, trace };
   }
 
+  /** Sets the handler for the JMAP submissions of all storage groups. Without one, copies choose another hub. */
+  takeSubmissions(handler: SubmissionHandler | undefined): void {
+    this.#onSubmission = handler;
+    const { finders } = this.#common;
+    for (const finder of finders()) finder.onSubmission = handler && ((offer) => handler(offer, finder, finders()));
+  }
+
   status(): HubStatus {
     return {
       mailboxes: this.#directory.mailboxCount,
@@ -282,6 +297,7 @@ export class HubCore {
   async addStorageGroup(group: HubStorageGroup): Promise<void> {
     this.#pipelines.set(group.finder.storageGroup, await openPipeline(group, this.#options, this.#common));
     this.#directory.addStorageGroup(group.finder);
+    this.takeSubmissions(this.#onSubmission);
   }
 
   /** Reroutes the queued mail to where its mailboxes are now. Afterwards the log may be closed. */
@@ -328,6 +344,7 @@ export class HubCore {
 
   /** Queued mail stays on disk for the next start. */
   async close(): Promise<void> {
+    this.takeSubmissions(undefined);
     this.#shadows?.close();
     await Promise.all([...this.#pipelines.values()].map(closePipeline));
     await this.#directory.close();

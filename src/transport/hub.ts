@@ -1,4 +1,5 @@
 /** Assembles the hub from its core and its listeners. */
+
 import type { Server } from 'node:net';
 import { ConnectionLimiter, type ConnectionLimits } from '../base/wire/connection-limiter.ts';
 import { defaultSmtpConnections, defaultTransportSettings } from '../settings/transport-settings.ts';
@@ -8,7 +9,8 @@ import type { IncomingMessage, Verdict } from './reception/acceptance.ts';
 import { knownClients } from './reception/known-clients.ts';
 import { ReceivingMemory } from './reception/receiving-memory.ts';
 import type { ReceptionKind, ReceptionPorts } from './reception/reception-ports.ts';
-import { type ServerCertificate, SmtpListener } from './reception/smtp-listener.ts';
+import { type ServerCertificate, SmtpListener, type SmtpListenerOptions } from './reception/smtp-listener.ts';
+import { receiveSubmission } from './submission/submission-receiver.ts';
 
 export interface HubListener {
   readonly kind: ReceptionKind;
@@ -86,6 +88,7 @@ export async function startHub(options: HubOptions): Promise<Hub> {
   }
 }
 
+/** Also lets the hub take JMAP submissions, which share the listeners' checks and memory. */
 export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
   const { clock } = options;
   const limits = { ...receptionLimits, ...options.limits };
@@ -102,28 +105,29 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
   const accept = async (message: IncomingMessage): Promise<Verdict> => {
     const startedMs = clock.monotonicMs();
     const verdict = await core.accept(message);
-    options.onAnswered?.(verdict, clock.monotonicMs() - startedMs);
+    if (!message.submission?.isTrial) options.onAnswered?.(verdict, clock.monotonicMs() - startedMs);
     return verdict;
   };
-  return options.listeners.map(
-    ({ kind, implicitTls = false }) =>
-      new SmtpListener({
-        ...options,
-        kind,
-        implicitTls,
-        limits: limitsOf(kind),
-        room,
-        memory,
-        resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
-        outboundRoute: (recipient, storageGroup) => core.outboundRoute(recipient, storageGroup),
-        maySendAs: (sender, login) => core.maySendAs(sender, login),
-        returnRoute: (recipient) => core.returnRoute(recipient),
-        relayRoute: (recipient) => core.relayRoute(recipient),
-        honorsDmarc: () => settings().honorsDmarc,
-        mayRedirect: () => core.knowsOrigins,
-        clientAt,
-        policy: () => core.policy(),
-        accept,
-      }),
+  const portsOf = (kind: ReceptionKind, implicitTls = false): SmtpListenerOptions => ({
+    ...options,
+    kind,
+    implicitTls,
+    limits: limitsOf(kind),
+    room,
+    memory,
+    resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
+    outboundRoute: (recipient, storageGroup) => core.outboundRoute(recipient, storageGroup),
+    maySendAs: (sender, login) => core.maySendAs(sender, login),
+    returnRoute: (recipient) => core.returnRoute(recipient),
+    relayRoute: (recipient) => core.relayRoute(recipient),
+    honorsDmarc: () => settings().honorsDmarc,
+    mayRedirect: () => core.knowsOrigins,
+    clientAt,
+    policy: () => core.policy(),
+    accept,
+  });
+  core.takeSubmissions((offer, source, finders) =>
+    receiveSubmission({ ...portsOf('submission'), source, finders }, offer),
   );
+  return options.listeners.map(({ kind, implicitTls }) => new SmtpListener(portsOf(kind, implicitTls)));
 }

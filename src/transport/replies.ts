@@ -113,6 +113,9 @@ export const replies = {
     'too-many': reply(550, '5.5.3 More external recipients than this account is allowed: send to fewer at once'),
   },
   accountChanged: reply(421, '4.7.0 The account has changed, log in again'),
+  /** Only JMAP submissions get these two: an SMTP session is closed instead. */
+  accountClosed: reply(550, '5.7.1 The account is locked or was removed'),
+  unconfirmed: reply(451, '4.4.0 The mailbox database has not confirmed the message'),
   closing: reply(421, '4.3.2 The service is shutting down'),
 };
 

@@ -1,4 +1,6 @@
 /** The capabilities that the session resource announces (RFC 8620 2, RFC 8621 1.3). */
+import { DAY_MS, SECOND_MS } from '../../base/units.ts';
+import { MAX_MAILBOX_LEVELS } from '../../mail/limits.ts';
 import type { JsonObject } from './json.ts';
 import { coreLimits } from './limits.ts';
 import { type AccountContext, CORE, MAIL, SUBMISSION, VACATION } from './method.ts';
@@ -15,7 +17,7 @@ export const mailCapability = {
   /** In base64, this leaves 1.7 MB of the largest message for its text. */
   maxSizeAttachmentsPerEmail: 37_000_000,
 
-  maxMailboxDepth: null,
+  maxMailboxDepth: MAX_MAILBOX_LEVELS,
   maxSizeMailboxName: 255,
 
   emailQuerySortOptions: [
@@ -31,7 +33,12 @@ export const mailCapability = {
   ],
 };
 
-export const submissionCapability = { maxDelayedSend: 0, submissionExtensions: {} };
+const maxDelayedSend = (30 * DAY_MS) / SECOND_MS;
+/** SMTP also announces the latest release date, which would change the session's state every second. */
+export const submissionCapability = {
+  maxDelayedSend,
+  submissionExtensions: { FUTURERELEASE: [String(maxDelayedSend)] },
+};
 
 /** A method of any other capability fails with `accountNotSupportedByMethod`. */
 export function accountCapabilities(role: AccountContext['role']): JsonObject {

@@ -19,6 +19,8 @@ interface GetSource {
   isProperty?(name: string): boolean;
   /** For `ids: null`. It is read only up to the limit. */
   allIds(): Iterable<string>;
+  /** A higher limit for `ids: null`. */
+  readonly maxAllIds?: number;
   /** Undefined if there is no such record. Properties that were not requested are dropped. */
   read(id: string, properties: readonly string[]): object | undefined | Promise<object | undefined>;
 }
@@ -29,10 +31,11 @@ export async function standardGet(args: ArgumentsOf<typeof getArguments>, contex
     (name) => name !== 'id' && !source.properties.includes(name) && !source.isProperty?.(name),
   );
   if (unknown !== undefined) throw invalidArguments(`Cannot get the property ${unknown.slice(0, 100)}: it is unknown.`);
+  const maxIds = (args.ids === null && source.maxAllIds) || coreLimits.maxObjectsInGet;
   const ids = Iterator.from(args.ids ?? source.allIds())
-    .take(coreLimits.maxObjectsInGet + 1)
+    .take(maxIds + 1)
     .toArray();
-  checkObjectCount(ids.length, 'maxObjectsInGet');
+  if (ids.length > maxIds) checkObjectCount(ids.length, 'maxObjectsInGet');
   const list: JsonObject[] = [];
   const notFound: string[] = [];
   let sizeBytes = 0;

@@ -1,10 +1,11 @@
 /** Sends a front end's JMAP requests to the active copy of an account, and retries across failovers and mailbox moves. */
+
 import { backoffMs, retry } from '../../base/async/retry.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
-import { call, handler, handlersOf, type Method, type MethodHandler } from '../../base/wire/method.ts';
+import { call, handler, handlersOf, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -14,6 +15,7 @@ import { findMembership } from '../../directory/group-membership.ts';
 import { locateGuids } from '../../directory/guid-locator.ts';
 import { jmapLimits } from '../core/limits.ts';
 import { type Access, accountNotFound, copyMethods, frontEndMethods, guidOfAccount } from '../core/protocol.ts';
+import { sendersHandler } from '../submission/senders.ts';
 
 export interface CopyClientOptions {
   /** Its owner adds and removes storage groups in place. */
@@ -21,8 +23,6 @@ export interface CopyClientOptions {
   readonly network: Pick<Network, 'connect'>;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Serve further requests that methods send to `context.frontEnd`. */
-  readonly handlers?: readonly MethodHandler<undefined>[];
 }
 
 export class CopyClient {
@@ -44,7 +44,7 @@ export class CopyClient {
       }),
     ];
     this.#handlers = handlersOf(
-      [...relays, ...(options.handlers ?? [])],
+      [...relays, sendersHandler(options.finders)],
       () => undefined,
       () => undefined,
     );

@@ -34,7 +34,6 @@ export type Json = ReturnType<typeof JSON.parse>;
 
 interface WorldOptions {
   readonly ports?: Partial<ServicePorts>;
-  readonly handlers?: (world: JmapWorld) => NonNullable<JmapFrontEndOptions['handlers']>;
 }
 
 class Group {
@@ -116,14 +115,12 @@ export class JmapWorld {
     // A mailbox can move only to a storage group with a higher epoch.
     this.groups = [open('First Storage Group', 1), open('Second Storage Group', 1_001)];
     this.finders = this.groups.map(({ copies }) => copies.finder('access'));
-    const handlers = options.handlers?.(this) ?? [];
     this.frontOptions = {
       finders: this.finders,
       network: network.host('access'),
       clock: stallProofClock,
       random,
       logger,
-      handlers,
     };
     this.front = new JmapFrontEnd(this.frontOptions);
   }

@@ -2,6 +2,7 @@
  * Handles the requests of copy-api/review-methods.ts. Work that covers many mailboxes is done in turns, because scripts
  * have to be parsed and the same thread serves mail.
  */
+
 import type { RequestOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { type AccessEntry, reviewMethods } from '../../copy-api/review-methods.ts';
@@ -9,6 +10,7 @@ import { isInDomains } from '../../mail/domains.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { ANYONE } from '../../store/mailbox-state.ts';
 import { type CopyHandler, type CopyStore, committed, noMailbox } from '../committed.ts';
+import { sendingEntries } from '../submissions/sending-access.ts';
 import { listed } from './listed-mailboxes.ts';
 import { organisationEntries, ruleEntries, type Scope, scriptEntries } from './script-access.ts';
 
@@ -74,6 +76,7 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
     ...inactiveRightEntries(store, mailbox),
     ...ruleEntries(store, mailbox, scope),
     ...scriptEntries(store, mailbox),
+    ...sendingEntries(store, mailbox, scope),
   ];
 }
 

@@ -90,7 +90,7 @@ function personAt(store: CopyStore, address: string): Mailbox {
 }
 
 /** Colleagues are those of the mailbox's own domains: at a hoster the other accepted domains are strangers. */
-function domainsOf({ recipients }: CopyStore, { id, address }: Mailbox): readonly string[] {
+export function domainsOf({ recipients }: CopyStore, { id, address }: Mailbox): readonly string[] {
   return [...new Set([address, ...recipients.addressesOf(id)].map(domainOf))].slice(0, simpleRuleLimits.domains);
 }
 

@@ -23,6 +23,12 @@ export class MemoryStore implements CopyStore {
   readonly #mailboxes: Mailbox[] = [];
   readonly formatLevel = 1;
   readonly outbox = new MemoryOutbox();
+  /** This format level has none. */
+  readonly submissions = {
+    nextDue: () => [],
+    held: () => [],
+    divertingIdentities: () => [],
+  } as unknown as CopyStore['submissions'];
   /** What has arrived, by mailbox address: one entry for each copy of a message. */
   readonly arrived = new Map<string, Delivery[]>();
   readonly scripts: CopyStore['scripts'] = {

@@ -68,6 +68,10 @@ async function fill(world: World): Promise<Mailbox> {
     );
     await store.temporary.storeResult(id, 'd'.repeat(32), '{}');
   }
+  if (store.formatLevel >= neededLevel.jmap)
+    await store.submissions
+      .vacation(id)
+      .change(() => [{ id: 'singleton', text: 'Away', textBody: null, htmlBody: 'Away' }]);
   await store.setSubscribed(id, 'Junk', false);
   await settings.setRights(inbox.id, { granteeId: ANYONE, rights: 'lr' });
   await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });

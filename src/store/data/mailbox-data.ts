@@ -15,6 +15,7 @@ import type { DataKind, DataSource, ExportedFile, FolderPlace, Part, Revocation 
 import * as jmapData from './jmap-data.ts';
 import * as mailData from './mail-data.ts';
 import * as scriptData from './script-data.ts';
+import { sendingData } from './sending-data.ts';
 
 /** Facts are recorded in this order. */
 export const MAILBOX_DATA: readonly DataKind[] = [
@@ -27,6 +28,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   accountData.directoryIdentity,
   scriptData.scripts,
   scriptData.scriptMarks,
+  sendingData,
   mailData.mail,
   mailData.importedFolders,
   mailData.emailIndex,

@@ -66,6 +66,7 @@ export const MIGRATED_TABLES = {
   upload: table('mailbox id', 'user_guid size until_ms'),
   upload_chunk: table('mailbox id start', 'bytes'),
   call_result: table('mailbox position', 'key until_ms json'),
+  sending_object: table('mailbox kind id', 'due_ms value'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -298,6 +299,15 @@ ${created('upload_chunk', 'mailbox INTEGER, id TEXT, start INTEGER, bytes BLOB N
 ${created('call_result', 'mailbox INTEGER, position INTEGER, key TEXT NOT NULL, until_ms INTEGER NOT NULL, json TEXT NOT NULL')}
 CREATE UNIQUE INDEX call_result_key ON call_result (mailbox, key);
 CREATE INDEX call_result_until ON call_result (until_ms);
+`,
+  },
+  {
+    version: 23,
+    level: neededLevel.jmap,
+    tables: ['sending_object'],
+    sql: `
+${created('sending_object', 'mailbox INTEGER, kind TEXT, id TEXT, due_ms INTEGER, value TEXT NOT NULL')}
+CREATE INDEX sending_object_due ON sending_object (due_ms) WHERE due_ms IS NOT NULL;
 `,
   },
 ];

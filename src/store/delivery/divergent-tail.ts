@@ -399,6 +399,8 @@ function describe(fact: OtherFact): string {
       return `folders were renamed, to ${fact.folders.map(({ name }) => name).join(', ')}`;
     case 'FoldersDeleted':
       return `${fact.folderIds.length} folders were deleted`;
+    case 'SpecialUseSet':
+      return `the folder's special use became ${fact.specialUse ?? 'none'}`;
     case 'SubscriptionSet':
       return `${fact.name} was ${fact.subscribed ? 'subscribed to' : 'unsubscribed from'}`;
     case 'FlagsChanged':
@@ -447,8 +449,10 @@ function describe(fact: OtherFact): string {
   }
 }
 
-function describeOutgoing(fact: OutgoingFact): string {
+function describeOutgoing(fact: OutgoingFact | FactOf<'SendingRowsSet'>): string {
   switch (fact.type) {
+    case 'SendingRowsSet':
+      return 'a JMAP submission or identity was created or changed';
     case 'OutgoingAccepted':
       return `mail of ${fact.sender} for other domains was accepted`;
     case 'OutgoingChanged':

@@ -34,6 +34,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'OutlineSaved',
   'MessagesAged',
   'MessagesImported',
+  'SendingRowsSet',
   'OutgoingAccepted',
   'OutgoingChanged',
   'OutgoingRemoved',

@@ -16,6 +16,7 @@ const SQL = {
   folderName: 'SELECT name FROM folder WHERE id = ? AND mailbox = ?',
   renameFolder: 'UPDATE folder SET name = ? WHERE id = ?',
   renewFolder: 'UPDATE folder SET uid_validity = ? WHERE id = ?',
+  setSpecialUse: 'UPDATE folder SET special_use = ? WHERE id = ?',
   subscribe: 'INSERT OR IGNORE INTO subscription VALUES (?, ?)',
   unsubscribe: 'DELETE FROM subscription WHERE mailbox = ? AND name = ?',
   moveSubscription: 'UPDATE OR REPLACE subscription SET name = ? WHERE mailbox = ? AND name = ?',
@@ -67,6 +68,10 @@ export class FolderWriter {
     const { tally } = this.#database;
     tally.lastUidValidity = Math.max(tally.lastUidValidity, uidValidity);
     return [{ type: 'invalidated', folderId, lsn }];
+  }
+
+  specialUseSet({ folderId, specialUse }: FactOf<'SpecialUseSet'>): void {
+    expectRows(1, this.#sql.setSpecialUse.run(specialUse, folderId), 'the folder');
   }
 
   subscriptionSet(fact: FactOf<'SubscriptionSet'>): void {

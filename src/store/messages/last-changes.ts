@@ -76,6 +76,8 @@ export class LastChanges {
       case 'UploadRemoved':
       case 'CallResultsChanged':
         return [fact.mailboxId];
+      case 'SendingRowsSet':
+        return [fact.mailboxId];
       case 'AnnotationsSet':
         return [fact.folderId === WHOLE_MAILBOX ? undefined : fact.mailboxId];
       case 'MessagePiece':

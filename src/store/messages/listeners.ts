@@ -85,6 +85,8 @@ function outlineChangedBy(fact: Fact): number | undefined {
   switch (fact.type) {
     case 'FoldersCreated':
     case 'SubscriptionSet':
+    case 'SpecialUseSet':
+    case 'SendingRowsSet':
     case 'MailboxRemoved':
       return fact.mailboxId;
     case 'AnnotationsSet':

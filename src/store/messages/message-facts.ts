@@ -26,6 +26,7 @@ export const messageKinds = {
   FoldersDeleted: { kind: 6, fields: { folderIds: b.list(id) } },
   /** After a fork: another history has used the folder's UIDs or MODSEQs. */
   UidValidityRenewed: { kind: 131, level: neededLevel.rollbacks, fields: { folderId: id, uidValidity: b.u32 } },
+  SpecialUseSet: { kind: 234, level: neededLevel.jmap, fields: { mailboxId: id, folderId: id, specialUse } },
   SubscriptionSet: { kind: 7, fields: { mailboxId: id, name: b.string, subscribed: b.boolean } },
   /** The flags that the messages now have, not what was added or removed. */
   FlagsChanged: { kind: 10, fields: { folderId: id, groups: b.list(flagsGroup) } },

@@ -109,6 +109,16 @@ function withUse({ queries }: PlanContext, fact: FactOf<'FoldersCreated'>, use: 
   return { ...fact, folders: [...above, ...fact.folders.slice(-1).map((each) => ({ ...each, specialUse: use }))] };
 }
 
+export function planSpecialUse(state: PlanContext, folderId: number, use: SpecialUse | null): FactOf<'SpecialUseSet'> {
+  const { id: mailboxId } = mailboxOrProblem(state, folderOrProblem(state, folderId).mailboxId);
+  if (
+    use !== null &&
+    state.queries.folders(mailboxId).some(({ id, specialUse }) => specialUse === use && id !== folderId)
+  )
+    throw new Problem('SpecialUseTaken', `Cannot change the folder: another one is for ${use}. Change that one first.`);
+  return { type: 'SpecialUseSet', mailboxId, folderId, specialUse: use };
+}
+
 interface RenamePlan {
   readonly facts: readonly Fact[];
   /** For an INBOX that is not empty: the highest UID that is still to be moved. */

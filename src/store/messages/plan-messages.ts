@@ -55,13 +55,19 @@ export function planAppend(
   return { type: 'MessagesMerged', folderId: folder.id, messages: merged };
 }
 
-/** Expunged messages become deleted items, unless the mailbox's retention is 0 and it is not on hold. */
+/** Expunged messages become deleted items, unless retention is 0 and neither a hold nor a submission needs them. */
 export function planRemoval(
   state: PlanContext,
   folder: Folder,
   ranges: readonly UidRange[],
 ): FactOf<'MessagesRetained'> | FactOf<'MessagesExpunged'> {
-  if (quotaOf(state, folder.mailboxId).retentionMs === 0 && !state.queries.settings.isOnHold(folder.mailboxId)) {
+  const { settings, sending } = state.queries;
+  const { mailboxId } = folder;
+  if (
+    quotaOf(state, mailboxId).retentionMs === 0 &&
+    !settings.isOnHold(mailboxId) &&
+    sending.open(mailboxId).length === 0
+  ) {
     return { type: 'MessagesExpunged', folderId: folder.id, ranges };
   }
   return { type: 'MessagesRetained', folderId: folder.id, ranges, removedMs: state.wallMs };

@@ -27,7 +27,12 @@ export function planArrivalOfFolders(state: PlanContext, mailboxId: number, want
     { type: 'FoldersRenamed', mailboxId, folders: renamed },
     { type: 'FoldersCreated', mailboxId, folders: made },
   ];
-  return facts.filter((fact) => 'folders' in fact && fact.folders.length > 0);
+  const uses = alive.flatMap(({ uidValidity, specialUse }): Fact[] => {
+    const known = here.get(uidValidity ?? 0);
+    if (known === undefined || known.specialUse === specialUse) return [];
+    return [{ type: 'SpecialUseSet', mailboxId, folderId: known.id, specialUse }];
+  });
+  return [...uses, ...facts.filter((fact) => 'folders' in fact && fact.folders.length > 0)];
 }
 
 /** Gives a mailbox that has all its folders and messages the rest of its data, and puts it into use. */

@@ -29,6 +29,8 @@ export interface RecipientCount {
   readonly recipients: readonly string[];
   /** At submission. A client's retry has the same `deliveryId`. `otherRecipients` will not be reported again. */
   readonly submission?: { readonly deliveryId: string; readonly otherRecipients: number } | undefined;
+  /** Only the verdict is wanted. A refusal is still recorded, for the administrator's alert. */
+  readonly isTrial?: boolean | undefined;
 }
 
 export interface SenderAccounts {
@@ -67,7 +69,7 @@ export function senderAccounts(port: ChangePort): SenderAccounts {
     count: (mailboxId, count, limits) =>
       port.change((state) => {
         const { facts, verdict } = planCount(state, mailboxId, count, limits);
-        if (facts.length > 0) port.record(facts);
+        if (facts.length > 0 && !(count.isTrial && verdict === 'allowed')) port.record(facts);
         return verdict;
       }),
     targetsOf(recipients) {

@@ -17,6 +17,7 @@ import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { type PlanContext, planFolder, validName } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
+import { withoutSubmitted } from '../submissions/submissions.ts';
 import { purgeTemporary } from '../temporary/temporary-data.ts';
 import { Erasure } from './erasure.ts';
 import { Expiry } from './expiry.ts';
@@ -117,7 +118,7 @@ export class StoredDeletedItems implements DeletedItems {
     if (state.queries.mailboxById(mailboxId) === undefined || state.queries.settings.isOnHold(mailboxId)) return 0;
     const recent = datesWithin(periods, state.tally, quotaOf(state, mailboxId).retentionMs);
     if (recent === undefined) return 0;
-    const expired = this.#queries.expiredItems(mailboxId, recent, limit);
+    const expired = withoutSubmitted(state.queries, mailboxId, this.#queries.expiredItems(mailboxId, recent, limit));
     if (expired.length > 0) this.#port.record([planPurge(expired)]);
     return expired.length;
   }

@@ -3,7 +3,7 @@
  * and the folder's name. If the user has a folder with such a name, that one takes precedence.
  */
 import { HIERARCHY_SEPARATOR, isOthers, OTHER_USERS, writtenMailboxName } from '../../mail/mailbox-name.ts';
-import type { Folder, MailStore } from '../mail-store.ts';
+import type { MailStore } from '../mail-store.ts';
 
 const PREFIX = OTHER_USERS + HIERARCHY_SEPARATOR;
 
@@ -31,7 +31,7 @@ export function placeOfName(
 }
 
 /** As the owner of `ownId` calls the folder. */
-export function nameOfFolder(store: Pick<MailStore, 'mailboxById'>, ownId: number, folder: Folder): string {
+export function nameOfFolder(store: Pick<MailStore, 'mailboxById'>, ownId: number, folder: FolderPlace): string {
   const mailbox = folder.mailboxId === ownId ? undefined : store.mailboxById(folder.mailboxId);
   return mailbox === undefined ? folder.name : `${PREFIX}${mailbox.address}${HIERARCHY_SEPARATOR}${folder.name}`;
 }

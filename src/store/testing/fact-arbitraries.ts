@@ -69,6 +69,17 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
   }),
   CredentialSet: fc.record({ type: type('CredentialSet'), mailboxId: id, credential: fc.option(text) }),
   FoldersCreated: fc.record({ type: type('FoldersCreated'), mailboxId: id, folders: newFolders }),
+  SpecialUseSet: fc.record({
+    type: type('SpecialUseSet'),
+    mailboxId: id,
+    folderId: id,
+    specialUse: fc.constantFrom(null, '\\Sent' as const),
+  }),
+  SendingRowsSet: fc.record({
+    type: type('SendingRowsSet'),
+    mailboxId: id,
+    rows: fc.array(fc.record({ kind: text, id: text, dueMs: fc.option(id), value: fc.option(text) })),
+  }),
   UidValidityRenewed: fc.record({ type: type('UidValidityRenewed'), folderId: id, uidValidity: fc.nat() }),
   FoldersRenamed: fc.record({
     type: type('FoldersRenamed'),

@@ -19,6 +19,7 @@ import { type MailPolicy, noPolicy } from '../policy/mail-policy.ts';
 import type { MarkedRecipient, PartRoute, QuarantineRouter } from '../quarantine/quarantine-router.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
+import type { Arrival } from '../rules/rule-matcher.ts';
 import type { FollowUp, RulePlanner, Version } from '../rules/rule-planner.ts';
 import { withOwnId } from '../rules/versions.ts';
 import type { DeliveryIds } from './delivery-id.ts';
@@ -42,6 +43,10 @@ export interface IncomingMessage extends HeldMessage {
   readonly addedBytes?: number | undefined;
   /** True if one reply covers several recipients: in SMTP, or for a group in LMTP. */
   readonly hasOneReply: boolean;
+  /** A JMAP submission has the same id and time in every attempt. A trial runs the checks, and delivers nothing. */
+  readonly submission?:
+    | { readonly deliveryId: Buffer; readonly acceptedMs: number | undefined; readonly isTrial: boolean }
+    | undefined;
 }
 
 export type Verdict =
@@ -55,7 +60,7 @@ export interface AcceptanceOptions {
   readonly routes: ReadonlyMap<string, Route>;
   readonly ids: DeliveryIds;
   readonly quarantine?: Pick<QuarantineRouter, 'divert'>;
-  readonly rules?: Pick<RulePlanner, 'plan'>;
+  readonly rules?: Pick<RulePlanner, 'plan' | 'rejections'>;
   /** Returns a reply if the submitting account may not send. It gets the delivery id, so that a retry counts once. */
   readonly refusalOf?: (message: IncomingMessage, delivery: Delivery) => Promise<Reply | undefined>;
   readonly clock: Clock;
@@ -84,13 +89,13 @@ export class Acceptance {
     const { ids, clock } = this.#options;
     const found = await this.#parse(message);
     if (found === undefined) return { kind: 'answer', replies: message.recipients.map(() => replies.memory) };
-    const { sender, trace, bytes } = message;
+    const { sender, trace, bytes, submission } = message;
     const { parsed, coming, content } = found;
     const structure = encodeStructure(parsed);
     const recipients = addressesOf(message.recipients);
     // A retry gets the same id whether or not the hub knew the GUIDs at the first attempt.
     const sending = { sender, recipients: recipients.map(addressIn), bytes: content };
-    const { deliveryId, isRetry } = ids.idOf(sending);
+    const { deliveryId, isRetry } = submission ? { ...submission, isRetry: false } : ids.idOf(sending);
     const { acceptedMs = clock.wallMs() } = message;
     const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
     const policy = this.#firstPolicies.get(deliveryId) ?? message.policy ?? noPolicy;
@@ -100,11 +105,11 @@ export class Acceptance {
       if (responses === undefined) this.#firstPolicies.set(deliveryId, policy);
     } finally {
       const isAnswered = isRetry ? responses?.values().some(isSuccess) : responses !== undefined;
-      if (isAnswered !== true) ids.onUnanswered(sending, deliveryId);
+      if (isAnswered !== true && submission === undefined) ids.onUnanswered(sending, deliveryId);
     }
     if (responses === undefined) return { kind: 'no-answer' };
     const replied = message.recipients.map(({ address }) => responses.get(address) ?? replies.internal);
-    this.#log(whole, replied);
+    if (!submission?.isTrial) this.#log(whole, replied);
     return { kind: 'answer', replies: replied };
   }
 
@@ -132,6 +137,7 @@ export class Acceptance {
   ): Promise<RecipientReplies | undefined> {
     const { recipients, login } = message;
     const arrival = { delivery: whole, parsed, login: login?.address, recipients, policy };
+    if (message.submission?.isTrial) return await this.#try(message, arrival);
     const plan = policy.isEmpty ? undefined : await this.#options.rules?.plan(arrival);
     if (plan !== undefined && 'code' in plan) return toAll(whole, plan);
     if (plan?.versions.length === 0) return plan.rejections;
@@ -148,6 +154,13 @@ export class Acceptance {
     if (final === undefined || !plan?.followUps.length) return final;
     const sent = await Promise.all(plan.followUps.map((each) => this.#sendFollowUp(each, final, policy)));
     return sent.every(Boolean) ? final : undefined;
+  }
+
+  async #try(message: IncomingMessage, arrival: Arrival): Promise<RecipientReplies> {
+    const { delivery, policy } = arrival;
+    const rejections = policy.isEmpty ? undefined : await this.#options.rules?.rejections(arrival);
+    const refusal = await this.#options.refusalOf?.(message, delivery);
+    return new Map([...toAll(delivery, refusal ?? replies.accepted(delivery.deliveryId)), ...(rejections ?? [])]);
   }
 
   #deliver(parts: readonly Part<PartRoute>[]): Promise<RecipientReplies | undefined> {

@@ -1,8 +1,8 @@
 /**
- * The steps between the end of DATA and acceptance.ts: the checks of sender, authors and loops, sender authentication,
+ * The steps between RCPT and acceptance.ts: the checks of recipients, sender, authors and loops, sender authentication,
  * the sender lists, the spam filter, the header changes of a submission, and the trace.
  */
-import type { SMTPServerSession } from 'smtp-server';
+
 import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { FIRST_LEVEL, neededLevel } from '../../base/format-levels.ts';
@@ -10,6 +10,7 @@ import { canonicalDomain } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { compileDevices, receiveConnectorsPart } from '../../mail/policy/receive-connectors.ts';
 import { authorsOf, fromAddressesOf } from '../../mail/transit/authors.ts';
+import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
 import { saysSpam } from '../../mail/transit/spam-status.ts';
 import { asSubmitted } from '../../mail/transit/submitted-message.ts';
@@ -17,13 +18,13 @@ import type { ReceptionLimits } from '../limits.ts';
 import { type MailPolicy, noPolicy } from '../policy/mail-policy.ts';
 import { type Filtered, SenderFilter } from '../policy/sender-filter.ts';
 import { type Reply, replies } from '../replies.ts';
-import type { Verdict } from './acceptance.ts';
+import type { AcceptedRecipient, Verdict } from './acceptance.ts';
 import { wasDeliveredToAll } from './delivery-loop.ts';
 import type { WholeMessage } from './message-reader.ts';
 import type { Reception } from './reception-events.ts';
 import type { Login, ReceptionKind, ReceptionPorts } from './reception-ports.ts';
 import type { CheckedMessage } from './sender-checks.ts';
-import { loginOf, type SessionState, senderOf } from './session-state.ts';
+import { type ClientSession, declaredBytes, loginOf, type SessionState, senderOf } from './session-state.ts';
 import type { SpamVerdict } from './spam-filter.ts';
 import { type Authorship, originOfSubmitted, refusalOfSender } from './submission-identity.ts';
 import { traceOf } from './trace.ts';
@@ -40,15 +41,15 @@ export interface CheckOptions extends ReceptionPorts {
 const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
 
 /** The LMTP port is open to any client, so only private networks and the listed internal servers are trusted. */
-export function isOwnLmtp(options: CheckOptions, { remoteAddress }: SMTPServerSession): boolean {
+export function isOwnLmtp(options: CheckOptions, { remoteAddress }: ClientSession): boolean {
   const client = options.kind === 'lmtp' ? options.clientAt(remoteAddress) : undefined;
   return client !== undefined && (client.isNear || client.isInternal);
 }
 
 /** Whether a receive connector lets the client relay. An internal server never may: it brings mail from anyone. */
-export function deviceStatus(
+function deviceStatus(
   options: CheckOptions,
-  session: SMTPServerSession,
+  session: ClientSession,
   policy: MailPolicy,
 ): 'none' | 'foreign-sender' | 'device' {
   const devices = options.kind === 'smtp' ? policy.compiled(receiveConnectorsPart, compileDevices) : undefined;
@@ -59,9 +60,9 @@ export function deviceStatus(
 }
 
 /** Devices are exempt, so that an organisation can block its own domain for mail from outside. */
-export function senderFilterOf(
+function senderFilterOf(
   options: CheckOptions,
-  session: SMTPServerSession,
+  session: ClientSession,
   policy: MailPolicy,
   recipients: SessionState['recipients'],
 ): SenderFilter {
@@ -73,16 +74,70 @@ export function senderFilterOf(
   );
 }
 
+/** Handles one RCPT, and returns a reply if it is refused. */
+export async function addRecipient(
+  options: CheckOptions,
+  session: ClientSession,
+  { recipients, rcpts, policy }: SessionState,
+  name: string,
+): Promise<Reply | undefined> {
+  if (rcpts.length >= options.limits.maxRecipients) return replies.tooManyRecipients;
+  const response = await resolve(options, session, policy, name);
+  if ('code' in response) return response;
+  if (recipients.length + response.length > maxRecipientsAt(options.formatLevel?.() ?? FIRST_LEVEL))
+    return replies.tooManyRecipients;
+  const named = response.map((each) => ({ name, ...each }));
+  const [refusal] = senderFilterOf(options, session, policy, named).refusals() ?? [];
+  if (refusal !== undefined) return refusal;
+  rcpts.push(recipients.length);
+  recipients.push(...named);
+  return undefined;
+}
+
+/** Returns a reply if the recipient is refused. Only logged-in clients and listed devices may relay. */
+async function resolve(
+  options: CheckOptions,
+  session: ClientSession,
+  policy: MailPolicy,
+  recipient: string,
+): Promise<readonly AcceptedRecipient[] | Reply> {
+  const back = await options.returnRoute(recipient);
+  if (typeof back === 'string') return replies.outboundRoute[back];
+  if (back !== undefined) return senderOf(session) === '' ? [back] : replies.onlyReports;
+  const storageGroup = loginOf(session)?.storageGroup;
+  const response = await options.resolve(recipient, declaredBytes(session), storageGroup !== undefined);
+  if (response.outcome === 'known') {
+    const { outcome: _known, others = [], ...first } = response;
+    return [first, ...others];
+  }
+  if (response.outcome !== 'not-local') return replies.recipient[response.outcome];
+  if (storageGroup === undefined) return await relay(options, session, policy, recipient);
+  const way = await options.outboundRoute(recipient, storageGroup);
+  return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.outboundRoute[way];
+}
+
+async function relay(
+  options: CheckOptions,
+  session: ClientSession,
+  policy: MailPolicy,
+  recipient: string,
+): Promise<readonly AcceptedRecipient[] | Reply> {
+  const status = deviceStatus(options, session, policy);
+  if (status !== 'device') return status === 'none' ? replies.recipient['not-local'] : replies.foreignDeviceSender;
+  const route = await options.relayRoute(recipient);
+  return typeof route === 'string' ? replies.outboundRoute[route] : [route];
+}
+
 type Outcome = { verdict: Verdict } & Partial<Reception>;
 
 /** The verdict has one reply for each recipient after group expansion. The other fields are for message tracking. */
 export async function checkAndAccept(
   options: CheckOptions,
-  session: SMTPServerSession,
+  session: ClientSession,
   state: SessionState,
   message: WholeMessage,
 ): Promise<Outcome> {
-  const { rcpts, hasLostAccount, outcome, policy } = state;
+  const { rcpts, hasLostAccount, outcome, policy, submission } = state;
   const [login, sender] = [loginOf(session), senderOf(session)];
   // The sender is checked again, because a client can wait for minutes between MAIL and the end of its message.
   const refusal = hasLostAccount ? replies.accountChanged : await refusalOfSender(options, login, outcome, sender);
@@ -96,8 +151,11 @@ export async function checkAndAccept(
   const filtered = await filterMessage(options, session, state, message, isDevice);
   if ('verdict' in filtered) return filtered;
   const { bytes, results, spam, recipients, lists } = filtered;
-  const content = login === undefined ? { bytes } : await submitted(options.clock, session, bytes, login, needsSender);
-  const acceptedMs = options.clock.wallMs();
+  const acceptedMs = submission?.acceptedMs ?? options.clock.wallMs();
+  const content =
+    login === undefined
+      ? { bytes }
+      : await submitted(options.clock, session, bytes, { login, needsSender, acceptedMs });
   const trace = traceOf(session, {
     login: login?.address,
     submitter: login?.guid,
@@ -120,6 +178,7 @@ export async function checkAndAccept(
     trace,
     acceptedMs,
     policy,
+    submission,
     ...content,
   };
   return { verdict: await options.accept(incoming), bytes: content.bytes, trace, acceptedMs, results, spam };
@@ -132,7 +191,7 @@ function replyToAll({ recipients }: SessionState, reply: Reply): Outcome {
 /** Applies the block lists, sender authentication, the spam filter, DMARC and the allow lists, in this order. */
 async function filterMessage(
   options: CheckOptions,
-  session: SMTPServerSession,
+  session: ClientSession,
   state: SessionState,
   message: WholeMessage,
   isDevice: boolean,
@@ -165,7 +224,7 @@ async function filterMessage(
   return { ...decided, results, bytes: isTagged ? await runInTurns(withSubject(bytes, subject), yieldTurn) : bytes };
 }
 
-function refusalOfHeader(options: CheckOptions, session: SMTPServerSession, message: WholeMessage, names: string[]) {
+function refusalOfHeader(options: CheckOptions, session: ClientSession, message: WholeMessage, names: string[]) {
   if (message.receivedCount > options.limits.maxReceivedFields) return replies.loop;
   if (isOwnLmtp(options, session)) return undefined;
   // The checks stop at the header limits, so they would miss a second From or forged Authentication-Results beyond.
@@ -176,7 +235,7 @@ function refusalOfHeader(options: CheckOptions, session: SMTPServerSession, mess
 /** Returns a reply if a submitted message names an author that its user may not use. */
 async function originOf(
   options: CheckOptions,
-  session: SMTPServerSession,
+  session: ClientSession,
   { bytes }: WholeMessage,
   isDevice: boolean,
 ): Promise<Authorship | Reply> {
@@ -189,7 +248,7 @@ async function originOf(
 /** Submitted mail bypasses the spam filter, and internal servers and devices bypass sender authentication. */
 async function authenticateAndJudge(
   options: CheckOptions,
-  session: SMTPServerSession,
+  session: ClientSession,
   { bytes, rest }: WholeMessage,
   { recipients }: SessionState,
   isDevice: boolean,
@@ -208,8 +267,12 @@ async function authenticateAndJudge(
   ]);
 }
 
-function submitted(clock: Clock, session: SMTPServerSession, message: Buffer, login: Login, needsSender: boolean) {
-  const acceptedMs = clock.wallMs();
+function submitted(
+  clock: Clock,
+  session: ClientSession,
+  message: Buffer,
+  { login, needsSender, acceptedMs }: { login: Login; needsSender: boolean; acceptedMs: number },
+) {
   const id = `${acceptedMs.toString(36)}.${session.id}.${session.transaction}`;
   const identity = { id, sender: senderOf(session) || login.address, acceptedMs };
   return runInTurns(asSubmitted(message, identity, needsSender ? login.address : undefined), () => sleep(clock, 0));

@@ -23,7 +23,7 @@ export interface SubmissionRules {
 
 /** Undefined: it may, and the recipients are counted; or no copy can say now. */
 export async function refusalOfSubmission(
-  { login, recipients }: IncomingMessage,
+  { login, recipients, submission: stored }: IncomingMessage,
   delivery: Delivery,
   rules: SubmissionRules,
 ): Promise<Reply | undefined> {
@@ -44,7 +44,14 @@ export async function refusalOfSubmission(
     deliveryId: delivery.deliveryId.toString('hex'),
     otherRecipients: local.length === 0 ? direct.size : 0,
   };
-  const request = { guid: login.guid, messageKey: trackingIdOf(delivery), recipients: named, submission, limits };
+  const request = {
+    guid: login.guid,
+    messageKey: trackingIdOf(delivery),
+    recipients: named,
+    submission,
+    limits,
+    isTrial: stored?.isTrial,
+  };
   return replyTo((await tryActive(finder, senderMethods.count, request))?.verdict ?? 'allowed');
 }
 

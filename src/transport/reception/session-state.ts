@@ -2,15 +2,26 @@
 import type { SMTPServerSession } from 'smtp-server';
 import type { MailPolicy } from '../policy/mail-policy.ts';
 import type { Reply } from '../replies.ts';
-import type { AcceptedRecipient } from './acceptance.ts';
+import type { AcceptedRecipient, IncomingMessage } from './acceptance.ts';
 import type { Login, LoginOutcome } from './reception-ports.ts';
 
-export function senderOf({ envelope: { mailFrom } }: SMTPServerSession): string {
+/** What the checks read of a session. A JMAP submission provides the same without a connection. */
+export interface ClientSession
+  extends Pick<
+    SMTPServerSession,
+    'id' | 'transaction' | 'remoteAddress' | 'hostNameAppearsAs' | 'transmissionType' | 'tlsOptions' | 'user'
+  > {
+  readonly envelope: Pick<SMTPServerSession['envelope'], 'mailFrom' | 'rcptTo'> & {
+    readonly smtpUtf8?: boolean | undefined;
+  };
+}
+
+export function senderOf({ envelope: { mailFrom } }: ClientSession): string {
   return mailFrom === false ? '' : mailFrom.address;
 }
 
 /** RFC 1870; the library has checked that it is a number within the limit. */
-export function declaredBytes({ envelope: { mailFrom } }: SMTPServerSession): number {
+export function declaredBytes({ envelope: { mailFrom } }: ClientSession): number {
   const parameters = mailFrom !== false && mailFrom.args;
   return parameters ? Number(parameters['SIZE'] ?? 0) : 0;
 }
@@ -22,6 +33,7 @@ export interface SessionState {
   /** The refusal of the last RCPT. The library passes on only its code and text, and tracking needs its reason. */
   refusal?: Reply;
   outcome?: LoginOutcome;
+  readonly submission?: IncomingMessage['submission'];
   /** The connection is closing; a client that goes on sending gets nothing through. */
   hasLostAccount?: true;
   releaseAccount?: (() => void) | undefined;
@@ -32,7 +44,7 @@ export interface SessionState {
 }
 
 /** As onAuth has left it there; undefined before a login. */
-export function loginOf(session: SMTPServerSession): Login | undefined {
+export function loginOf(session: ClientSession): Login | undefined {
   const user: unknown = session.user;
   return typeof user === 'object' && user !== null && 'address' in user ? (user as Login) : undefined;
 }

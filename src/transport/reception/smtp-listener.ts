@@ -18,19 +18,18 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import type { ConnectionLimiter } from '../../base/wire/connection-limiter.ts';
-import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import type { ReceptionLimits } from '../limits.ts';
 import { noPolicy } from '../policy/mail-policy.ts';
 import { type Reply, replies } from '../replies.ts';
-import type { AcceptedRecipient, Verdict } from './acceptance.ts';
-import { type CheckOptions, checkAndAccept, deviceStatus, isOwnLmtp, senderFilterOf } from './message-checks.ts';
+import type { Verdict } from './acceptance.ts';
+import { addRecipient, type CheckOptions, checkAndAccept, isOwnLmtp } from './message-checks.ts';
 import type { WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reception, trackReception } from './reception-events.ts';
 import type { Login, LoginExchange, LoginOutcome } from './reception-ports.ts';
-import { declaredBytes, loginOf, type SessionState, senderOf } from './session-state.ts';
+import { loginOf, type SessionState, senderOf } from './session-state.ts';
 import { combine, type RefusedCommand, type SessionHost, SmtpSession } from './smtp-session.ts';
 import { refusalOfSender } from './submission-identity.ts';
 
@@ -230,49 +229,14 @@ export class SmtpListener extends SMTPServer implements SessionHost {
 
   override onRcptTo(recipient: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {
     const state = this.#stateOf(session);
-    const { recipients, rcpts } = state;
-    if (rcpts.length >= this.limits.maxRecipients) return callback(errorOf(replies.tooManyRecipients));
-    this.#resolve(recipient.address, session).then(
-      (response) => {
-        if ('code' in response) return callback(errorOf(response));
-        if (recipients.length + response.length > maxRecipientsAt(this.#ports.formatLevel?.() ?? 1))
-          return callback(errorOf(replies.tooManyRecipients));
-        const named = response.map((each) => ({ name: recipient.address, ...each }));
-        const [refusal] = senderFilterOf(this.#ports, session, state.policy, named).refusals() ?? [];
-        if (refusal !== undefined) {
-          state.refusal = refusal;
-          return callback(errorOf(refusal));
-        }
-        rcpts.push(recipients.length);
-        recipients.push(...named);
-        callback();
+    addRecipient(this.#ports, session, state, recipient.address).then(
+      (refusal) => {
+        if (refusal === undefined) return callback();
+        state.refusal = refusal;
+        callback(errorOf(refusal));
       },
       (error: unknown) => this.#fail(error, callback),
     );
-  }
-
-  /** Returns a reply if the recipient is refused. Only logged-in clients and listed devices may relay. */
-  async #resolve(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
-    const back = await this.#ports.returnRoute(recipient);
-    if (typeof back === 'string') return replies.outboundRoute[back];
-    if (back !== undefined) return senderOf(session) === '' ? [back] : replies.onlyReports;
-    const storageGroup = loginOf(session)?.storageGroup;
-    const response = await this.#ports.resolve(recipient, declaredBytes(session), storageGroup !== undefined);
-    if (response.outcome === 'known') {
-      const { outcome: _known, others = [], ...first } = response;
-      return [first, ...others];
-    }
-    if (response.outcome !== 'not-local') return replies.recipient[response.outcome];
-    if (storageGroup === undefined) return await this.#relay(recipient, session);
-    const way = await this.#ports.outboundRoute(recipient, storageGroup);
-    return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.outboundRoute[way];
-  }
-
-  async #relay(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
-    const status = deviceStatus(this.#ports, session, this.#stateOf(session).policy);
-    if (status !== 'device') return status === 'none' ? replies.recipient['not-local'] : replies.foreignDeviceSender;
-    const route = await this.#ports.relayRoute(recipient);
-    return typeof route === 'string' ? replies.outboundRoute[route] : [route];
   }
 
   acceptedRecipients(session: SMTPServerSession): number {

@@ -33,7 +33,7 @@ const ENDING_COMMAND = /^(?:BDAT|GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|CONNECT|
 /** Scanners use such senders. The library would refuse them. */
 const SENDER_WITHOUT_DOMAIN = /^MAIL FROM:<([^<>@]+)>/i;
 
-const refusalsOfUnread = {
+export const refusalsOfUnread = {
   endless: replies.tooLarge,
   'too-slow': replies.tooSlow,
   unclean: replies.unclean,

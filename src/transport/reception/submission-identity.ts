@@ -81,6 +81,15 @@ export async function refusalOfSender(
   const now = (await ports.login.addresses?.(outcome)) ?? login;
   if (typeof now === 'string') return now === 'gone' ? replies.accountChanged : replies.sendAs.undecided;
   Object.assign(login, { address: now.address, others: now.others ?? [] });
+  return await refusalOfAddress(ports, login, sender);
+}
+
+/** For a `login` whose addresses are current. */
+export async function refusalOfAddress(
+  ports: ReceptionPorts,
+  login: Login,
+  sender: string,
+): Promise<Reply | undefined> {
   // Read receipts and other reports come from nobody, so that nothing answers them (RFC 8098 3, RFC 5321 4.5.5).
   const response = sender === '' ? 'allowed' : await maySendAs(ports, login, sender);
   return response === 'allowed' ? undefined : replies.sendAs[response];

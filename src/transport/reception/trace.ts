@@ -5,10 +5,10 @@
  * who logged in: a read receipt has no sender.
  */
 
-import type { SMTPServerSession } from 'smtp-server';
 import { formatMessageDate } from '../../mail/internal-date.ts';
 import { encodeTrace, type ListFindings } from '../../mail/transit/delivery-trace.ts';
 import type { Origin } from '../../mail/transit/origin.ts';
+import type { ClientSession } from './session-state.ts';
 
 export interface TraceFacts {
   /** Undefined: nobody did. */
@@ -32,14 +32,14 @@ const STRANGE = /[^A-Za-z0-9.:[\]_-]/g;
 /** A comment goes on to its closing bracket (RFC 5322 3.2.2). */
 const NOT_IN_COMMENTS = /[()\\]/g;
 
-export function traceOf(session: SMTPServerSession, facts: TraceFacts): string {
+export function traceOf(session: ClientSession, facts: TraceFacts): string {
   // If several names lead to one mailbox, the first counts.
   const names = new Map([...facts.mailboxes].reverse().map(([name, mailbox]) => [mailbox, name] as const));
   const { origin, results, spam, lists, submitter } = facts;
   return encodeTrace({ received: receivedBy(session, facts), origin, names, results, spam, lists, submitter });
 }
 
-function receivedBy(session: SMTPServerSession, { login, hostName, wallMs }: TraceFacts): string {
+function receivedBy(session: ClientSession, { login, hostName, wallMs }: TraceFacts): string {
   const { hostNameAppearsAs, remoteAddress, tlsOptions, id, envelope } = session;
   const client = String(hostNameAppearsAs).slice(0, NAME_CHARACTERS).replace(STRANGE, '?');
   const user = login === undefined ? '' : `, logged in as ${login.replace(NOT_IN_COMMENTS, '?')}`;
@@ -57,6 +57,6 @@ function literalOf(address: string): string {
 }
 
 /** RFC 6531 3.7.3: ESMTPSA becomes UTF8SMTPSA, LMTP becomes UTF8LMTP. */
-function protocolOf({ transmissionType, envelope }: SMTPServerSession): string {
+function protocolOf({ transmissionType, envelope }: ClientSession): string {
   return envelope.smtpUtf8 === true ? `UTF8${transmissionType.replace(/^E/, '')}` : transmissionType;
 }

@@ -82,6 +82,11 @@ export class RulePlanner {
     }
   }
 
+  /** The recipients that `plan` would reject. It has no effects. */
+  async rejections(arrival: Arrival): Promise<RecipientReplies> {
+    return rejectionsOf((await this.#matcher.match(arrival)) ?? []);
+  }
+
   async #planFor(arrival: Arrival, all: readonly RuledRecipient[]): Promise<RulePlan | Reply> {
     const accepted = all.filter(({ rejection }) => rejection === undefined);
     const alike = Map.groupBy(accepted, ({ edits }) => edits.map(({ secret }) => secret).join());
@@ -90,9 +95,7 @@ export class RulePlanner {
     const eachBytes = Math.min(sizeOf(arrival.delivery), deliveryClientLimits.largeMessageBytes);
     const editedBytes = alike.values().reduce((sum, [first]) => sum + bytesToEdit(eachBytes, first?.edits), 0);
     if (editedBytes + journals.size * eachBytes > ruleLimits.versionsBytes) return replies.tooManyVersions;
-    const rejections = new Map<string, Reply>();
-    for (const { recipient, rejection: message } of all)
-      if (message !== undefined) rejections.set(recipient.address, refusalOf({ code: REJECTED, message }));
+    const rejections = rejectionsOf(all);
     const followUps = accepted.length === 0 || rejections.size === 0 ? [] : await this.#bounce(arrival, rejections);
     if (followUps === undefined) return replies.rulesUndecided;
     for (const reasons of journals.values()) {
@@ -204,4 +207,11 @@ function eventsOf(ruled: RuledRecipient): readonly RecipientOutcome[] {
 
 function ruleEvents({ names }: RuledRecipient, rule: TransportRule, effect: string): readonly RecipientOutcome[] {
   return names.map((recipient) => ({ recipient, kind: 'RULE', detail: trackingDetailOf(rule, effect) }));
+}
+
+function rejectionsOf(all: readonly RuledRecipient[]): RecipientReplies {
+  const rejections = new Map<string, Reply>();
+  for (const { recipient, rejection: message } of all)
+    if (message !== undefined) rejections.set(recipient.address, refusalOf({ code: REJECTED, message }));
+  return rejections;
 }

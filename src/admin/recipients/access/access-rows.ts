@@ -33,6 +33,8 @@ const endings: Readonly<Record<AccessType, Ending>> = {
   Notification: revoke,
   AutoReply: revoke,
   Script: revoke,
+  IdentityAddress: revoke,
+  HeldMessage: revoke,
   OrganizationRedirect: () => 'Set-SieveScript',
   CanOpen: ({ mailbox, user }) => `Remove-MailboxPermission ${mailbox} -User ${user}`,
   CanOpenFolder: () => null,

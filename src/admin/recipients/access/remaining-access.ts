@@ -28,6 +28,8 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
   Notification: (mailbox, names) => `rules of ${mailbox} still send notifications to ${names}`,
   AutoReply: (mailbox) => `the automatic replies of ${mailbox} stay on`,
   Script: (mailbox, names) => `the rules of ${mailbox} still run (script ${names})`,
+  IdentityAddress: (mailbox, names) => `the identities of ${mailbox} still have ${names} as Bcc or Reply-To`,
+  HeldMessage: (mailbox, names) => `messages of ${mailbox} to ${names} are still waiting for their release`,
   CanOpenFolder: (mailbox) => `the user could share folders of ${mailbox}. Get-MailboxAccess shows who can read them`,
   DelegatedRule: (mailbox, names) => `the user could change the rules of ${mailbox}, which still send mail (${names})`,
 };
@@ -46,6 +48,8 @@ const setByUser: readonly AccessType[] = [
   'FolderRight',
   ...rules,
   'Script',
+  'IdentityAddress',
+  'HeldMessage',
   'CanOpenFolder',
   'DelegatedRule',
 ];

@@ -23,6 +23,8 @@ const typeLabels: Readonly<Record<AccessType, string>> = {
   Notification: 'Notification by a rule',
   AutoReply: 'Automatic replies',
   Script: 'Active rules',
+  IdentityAddress: 'Automatic Bcc or Reply-To',
+  HeldMessage: 'Scheduled message',
   OrganizationRedirect: "Organisation's redirect",
   CanOpen: 'Can open',
   CanOpenFolder: 'Can open folders of',

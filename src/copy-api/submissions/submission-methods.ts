@@ -1,0 +1,84 @@
+/** The requests by which a copy has a hub send a JMAP submission, and those about who may send as whom. */
+import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
+import { BYTES, type Checked, defineMethod } from '../../base/wire/method.ts';
+import { count, list, text } from '../../base/wire/schemas.ts';
+import { deliveryLimits } from '../../mail/transit/delivery.ts';
+import { byFrontEnds, byHubs, mailboxGuid } from '../copy-protocol.ts';
+import { directoryLimits } from '../limits.ts';
+
+const level = neededLevel.jmap;
+const address = text(deliveryLimits.maxAddressBytes);
+/** "S" and the delivery id in hex. */
+const id = v.pipe(v.string(), v.regex(/^S[0-9a-f]{32}$/));
+
+const offerSchema = v.strictObject({
+  id,
+  userGuid: mailboxGuid,
+  remoteAddress: text(64),
+  sender: address,
+  recipients: list(address, deliveryLimits.maxRecipients),
+  sizeBytes: count,
+  /** Absent: the hub only runs its checks. `outbox` is the storage group that takes mail for other domains. */
+  release: v.optional(v.strictObject({ acceptedMs: count, outbox: v.string() })),
+});
+export type SubmissionOffer = Checked<typeof offerSchema>;
+
+const outcomeSchema = v.union([
+  /** The copy offers it again. It may have been delivered. */
+  v.object({ retryAfterReply: v.string() }),
+  v.object({
+    replies: v.array(v.string()),
+    /** Set if any recipient is refused. */
+    refusal: v.optional(
+      v.object({ type: v.string(), description: v.string(), details: v.record(v.string(), v.unknown()) }),
+    ),
+  }),
+]);
+export type SubmissionOutcome = Checked<typeof outcomeSchema>;
+
+/** A mailbox or group with its addresses. */
+export const senderSchema = v.object({
+  guid: mailboxGuid,
+  name: v.string(),
+  address: v.string(),
+  others: v.array(v.string()),
+});
+export type Sender = Checked<typeof senderSchema>;
+
+/** A copy sends these on the channels that front ends have opened to it. */
+export const hubMethods = {
+  isHub: defineMethod('takes-submissions', { callers: ['mailbox'], level, timeoutMs: 2_000, response: v.boolean() }),
+  offer: defineMethod('offer-submission', {
+    callers: ['mailbox'],
+    level,
+    timeoutMs: 15_000,
+    request: offerSchema,
+    response: outcomeSchema,
+  }),
+};
+
+export const submissionMethods = {
+  /** A piece of a message that is being offered, from this byte on. */
+  contents: defineMethod('submission-contents', {
+    ...byHubs,
+    level,
+    timeoutMs: 10_000,
+    request: v.strictObject({ id, from: count }),
+    response: BYTES,
+  }),
+  /** `closed`: locked, removed or shared. */
+  submitter: defineMethod('submitter', {
+    ...byHubs,
+    level,
+    request: mailboxGuid,
+    response: v.union([senderSchema, v.picklist(['closed', 'moved', 'unknown'])]),
+  }),
+  /** The user, and the recipients on which one of `holders` has Send As, as far as they are in this storage group. */
+  senders: defineMethod('sendable-recipients', {
+    ...byFrontEnds,
+    level,
+    request: v.strictObject({ userGuid: mailboxGuid, holders: list(mailboxGuid, directoryLimits.guidsAtOnce) }),
+    response: v.array(senderSchema),
+  }),
+};

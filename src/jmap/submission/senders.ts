@@ -1,0 +1,28 @@
+/** Finds the mailboxes and groups that a user may send as. Only a front end reaches all storage groups. */
+import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
+import { defineMethod, handler, type MethodHandler } from '../../base/wire/method.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { mailboxGuid } from '../../copy-api/copy-protocol.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { senderSchema, submissionMethods } from '../../copy-api/submissions/submission-methods.ts';
+import { tryActive } from '../../copy-api/try-active.ts';
+import { membershipsOf } from '../../directory/group-membership.ts';
+
+/** The user is among the senders. `isComplete` is false if a storage group did not respond. */
+export const sendersMethod = defineMethod('jmap-senders', {
+  callers: ['mailbox'],
+  level: neededLevel.jmap,
+  timeoutMs: 20_000,
+  request: mailboxGuid,
+  response: v.object({ senders: v.array(senderSchema), isComplete: v.boolean() }),
+});
+
+export function sendersHandler(finders: readonly CopyFinder[]): MethodHandler<undefined> {
+  return handler(sendersMethod, async (userGuid) => {
+    const { paths, isComplete } = await membershipsOf(finders, [userGuid]);
+    const request = { userGuid, holders: [userGuid, ...paths.keys()].slice(0, directoryLimits.guidsAtOnce) };
+    const found = await Promise.all(finders.map((finder) => tryActive(finder, submissionMethods.senders, request)));
+    return { senders: found.flatMap((each) => each ?? []), isComplete: isComplete && !found.includes(undefined) };
+  });
+}

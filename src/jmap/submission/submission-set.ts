@@ -1,0 +1,128 @@
+/** EmailSubmission/set (RFC 8621 7.5). It stores submissions, and mailbox/submissions/ sends them. */
+import * as v from 'valibot';
+import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
+import { findHeaderEnd } from '../../mail/message/header.ts';
+import { openEmails } from '../../mailbox/account/emails.ts';
+import type { Submission, SubmissionRefusal } from '../../store/submissions/submissions.ts';
+import { invalidProperties, SetError } from '../core/errors.ts';
+import { id, type JsonObject, jsonObject } from '../core/json.ts';
+import { defineJmapMethod, type MethodContext, resolveId, SUBMISSION } from '../core/method.ts';
+import { differingFrom, parsePatch, parseProperties } from '../core/properties.ts';
+import { setArguments, standardSet } from '../core/set.ts';
+import { covers, currentIdentities, storedIdentities } from './current-identities.ts';
+import { checkEnvelope, envelopeOfHeader, envelopeSchema } from './envelope.ts';
+import { submissionLimits as limits } from './limits.ts';
+import { existing, findVisible, newObjectId } from './stored-objects.ts';
+import { propertiesOf, submissionsOf } from './submission-get.ts';
+
+const creatable = {
+  identityId: id,
+  emailId: id,
+  envelope: v.nullish(envelopeSchema),
+  /** The server decides it, but some clients send it. */
+  undoStatus: v.nullish(v.picklist(['pending', 'final'])),
+};
+
+export const submissionSet = defineJmapMethod('EmailSubmission/set', {
+  capability: SUBMISSION,
+  writes: true,
+  arguments: {
+    ...setArguments,
+    onSuccessUpdateEmail: v.nullish(jsonObject),
+    onSuccessDestroyEmail: v.nullish(v.array(id)),
+  },
+  async run(args, context) {
+    const list = submissionsOf(context);
+    const result = await standardSet(args, context, {
+      state: () => list.state(),
+      create: (record, creationId) => create(context, record, newObjectId('S', context, creationId)),
+      update: (submissionId, patch) => list.change(() => patched(existing(list, submissionId), patch)).then(() => null),
+      // Destroying a submission must not affect its delivery.
+      destroy: (submissionId) => list.change(() => [{ ...existing(list, submissionId), isHidden: true }]),
+    });
+    const createdIds = Object.values(result.created ?? {}).map((each) => each.id);
+    const succeeded = new Set([...createdIds, ...Object.keys(result.updated ?? {}), ...(result.destroyed ?? [])]);
+    const emailIdsOf = (given: string): string[] => {
+      const submissionId = resolveId(context, given);
+      const submission = succeeded.has(submissionId) ? list.get(submissionId) : undefined;
+      return submission ? [submission.emailId] : [];
+    };
+    const patches = Object.entries(args.onSuccessUpdateEmail ?? {});
+    const update = patches.flatMap(([given, patch]) => emailIdsOf(given).map((emailId) => [emailId, patch]));
+    const destroy = [...new Set(args.onSuccessDestroyEmail)].flatMap(emailIdsOf);
+    if (update.length + destroy.length > 0)
+      context.callAfter('Email/set', { update: Object.fromEntries(update), destroy });
+    return result;
+  },
+});
+
+async function create(context: MethodContext, record: JsonObject, submissionId: string) {
+  const list = submissionsOf(context);
+  if (list.get(submissionId) === undefined) await submit(context, record, submissionId);
+  return { ...differingFrom(record, propertiesOf(existing(list, submissionId))), id: submissionId };
+}
+
+async function submit(context: MethodContext, record: JsonObject, submissionId: string): Promise<void> {
+  const { sender } = context.store.submissions;
+  const list = submissionsOf(context);
+  const nowMs = Math.floor(context.ports.clock.wallMs());
+  const submission = await newSubmission(context, record, submissionId, nowMs);
+  const outdated = makeRoom(list.all());
+  const refusal = await sender?.check(submission);
+  if (refusal?.type !== 'rateLimit' || submission.sendAtMs - nowMs <= limits.rateCheckedMs) throwRefusal(refusal);
+  await list.change(() => [...outdated, submission]);
+  if (submission.undoStatus === 'final') throwRefusal(await sender?.firstAttempt(submissionId));
+}
+
+async function newSubmission(
+  context: MethodContext,
+  record: JsonObject,
+  submissionId: string,
+  nowMs: number,
+): Promise<Submission> {
+  const { account, mailbox, store, user, remoteAddress } = context;
+  const given = parseProperties(creatable, record);
+  const [identityId, emailId] = [resolveId(context, given.identityId), resolveId(context, given.emailId)];
+  const identity =
+    findVisible(storedIdentities(context), identityId) ?? findVisible(await currentIdentities(context), identityId);
+  if (identity === undefined)
+    throw invalidProperties(['identityId'], 'Cannot send the message: the identity does not exist. Choose another.');
+  const email = (await openEmails(account, mailbox.id)).email(emailId);
+  if (email === undefined) throw invalidProperties(['emailId'], 'Cannot send the message: it does not exist.');
+  const { threadId, bodyId, sizeBytes } = email;
+  const readHeader = (): Buffer => {
+    const start = store.body(bodyId, 0, Math.min(sizeBytes, MAX_HEADER_BYTES));
+    return start.subarray(0, findHeaderEnd(start));
+  };
+  const isAllowed = (address: string): boolean => covers(identity.email, address);
+  const envelope = checkEnvelope(given.envelope ?? envelopeOfHeader(readHeader(), identity.email, isAllowed), nowMs);
+  // A message that is not held must not wait for the clock of the next active copy.
+  const progress =
+    envelope.sendAtMs > nowMs
+      ? ({ undoStatus: 'pending', dueMs: envelope.sendAtMs } as const)
+      : ({ undoStatus: 'final', dueMs: 0 } as const);
+  const message = { emailId, threadId, bodyId, sizeBytes };
+  return { id: submissionId, userGuid: user.guid, remoteAddress, identityId, ...message, ...envelope, ...progress };
+}
+
+/** The ids of the finished submissions that make way for a new one. SetError('overQuota') */
+function makeRoom(all: readonly Submission[]): string[] {
+  const finished = all.filter(({ dueMs }) => dueMs === null).sort((one, other) => one.sendAtMs - other.sendAtMs);
+  if (all.length - finished.length >= limits.open)
+    throw new SetError(
+      'overQuota',
+      `Cannot send the message: ${limits.open} others are waiting. Cancel one, or try again later.`,
+    );
+  return finished.slice(0, Math.max(0, all.length + 1 - limits.kept)).map((each) => each.id);
+}
+
+function patched(submission: Submission, patch: JsonObject): Submission[] {
+  const { undoStatus } = parsePatch({ undoStatus: v.literal('canceled') }, propertiesOf(submission), patch);
+  if (undoStatus === undefined) return [];
+  if (submission.undoStatus === 'pending') return [{ ...submission, undoStatus, dueMs: null }];
+  throw new SetError('cannotUnsend', 'Cannot cancel the message: it has already been released.');
+}
+
+function throwRefusal(refusal: SubmissionRefusal | undefined): void {
+  if (refusal !== undefined) throw new SetError(refusal.type, refusal.description, refusal.details);
+}

@@ -1,0 +1,39 @@
+/** The report about the recipients of a submission that were refused after the client had its response. */
+import { sha256 } from '../../base/checksum.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
+import { printReport, type ReportFacts } from '../../mail/transit/delivery-report.ts';
+import { domainOf, type OutgoingRecipient } from '../../mail/transit/outgoing.ts';
+import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import type { Submission } from '../../store/submissions/submissions.ts';
+
+export function isAccepted(reply: string): boolean {
+  return reply.startsWith('2');
+}
+
+/** Its delivery id follows from the submission's, so it arrives once. */
+export function failureReport(
+  { id, recipients: all, replies = [], sendAtMs, sizeBytes }: Submission,
+  mailbox: Mailbox,
+  facts: Pick<ReportFacts, 'original' | 'host' | 'nowMs'>,
+): Delivery {
+  const recipients = replies
+    .map((lastReply, index): OutgoingRecipient => {
+      return { address: all[index] ?? '', lastReply, state: 'failed', attempts: 1, nextAttemptMs: 0, told: 'nothing' };
+    })
+    .filter(({ lastReply }) => !isAccepted(lastReply));
+  const message = { id, sender: mailbox.address, acceptedMs: Math.min(sendAtMs, facts.nowMs), sizeBytes, recipients };
+  const domain = domainOf(mailbox.address);
+  const bytes = printReport({ ...facts, message, report: { kind: 'failed', recipients }, domain });
+  return {
+    deliveryId: sha256(Buffer.from(`report ${id}`)).subarray(0, deliveryLimits.idBytes),
+    acceptedMs: facts.nowMs,
+    sender: '',
+    recipients: [referenceOrAddress(mailbox.address, mailbox.guid)],
+    trace: '',
+    bytes,
+    structure: encodeStructure(parseMessage(bytes)),
+  };
+}

@@ -1,0 +1,33 @@
+/** Handles the front ends' requests about JMAP submissions and identities. */
+import { Problem } from '../../base/problem.ts';
+import { handler } from '../../base/wire/method.ts';
+import { type Sender, submissionMethods } from '../../copy-api/submissions/submission-methods.ts';
+import { MAX_IDENTITIES } from '../../store/limits.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
+import { type CopyHandler, type CopyStore, committed, type Served } from '../committed.ts';
+
+export const submissionHandlers: readonly CopyHandler[] = [
+  // A message never changes, and the sender has awaited the commit of one that is to be delivered.
+  handler(submissionMethods.contents, ({ id, from }, { store }: Served) => {
+    const piece = store.submissions.sender?.read(id, from);
+    if (piece !== undefined) return piece;
+    throw new Problem('MessageNotFound', `Cannot read submission ${id}: this copy is not offering it.`);
+  }),
+  committed(submissionMethods.submitter, (store, guid) => {
+    const account = store.recipients.sending.find(guid);
+    if (account === undefined) return 'unknown';
+    if (account.place === 'moved') return 'moved';
+    const mailbox = store.mailboxById(account.id);
+    const isOpen = mailbox !== undefined && !account.isLocked && !store.recipients.access.isShared(account.id);
+    return isOpen ? senderOf(store, mailbox) : 'closed';
+  }),
+  committed(submissionMethods.senders, (store, { userGuid, holders }) => {
+    const ids = [...new Set(holders.flatMap((guid) => store.recipients.access.sendableBy(guid)))];
+    const granted = ids.slice(0, MAX_IDENTITIES).map((id) => store.mailboxById(id));
+    return [store.recipients.withGuid(userGuid), ...granted].flatMap((each) => (each ? senderOf(store, each) : []));
+  }),
+];
+
+function senderOf({ recipients }: CopyStore, { id, guid, displayName, address }: Mailbox): Sender {
+  return { guid, name: displayName, address, others: recipients.addressesOf(id) };
+}

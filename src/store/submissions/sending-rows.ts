@@ -1,0 +1,88 @@
+/** The table `sending_object`: a mailbox's identities and submissions as JSON, and the log of their changes. */
+import type { StatementSync } from 'node:sqlite';
+import type { Database } from '../database/database.ts';
+import type { Column } from '../database/row-sum.ts';
+import { TableRows } from '../database/table-rows.ts';
+import type { FactOf } from '../facts.ts';
+import type { SendingRow } from './sending-facts.ts';
+
+export interface StoredRow extends SendingRow {
+  readonly mailboxId: number;
+  readonly value: string;
+}
+
+const KEY = 'mailbox = ? AND kind = ? AND id = ?';
+/** What a move has left behind is the target's work. */
+const NEXT_DUE = `SELECT mailbox, id, due_ms FROM sending_object s WHERE due_ms IS NOT NULL AND NOT EXISTS (
+    SELECT 1 FROM removed_mailbox r JOIN moving_mailbox m ON m.mailbox = r.mailbox
+    WHERE r.mailbox = s.mailbox AND m.storage_group IS NOT NULL
+  ) ORDER BY due_ms LIMIT +?`;
+const BODIES_OF_SIZE = `SELECT body FROM retained WHERE mailbox = ?1 AND size_bytes = ?2
+  UNION SELECT m.body FROM folder f CROSS JOIN message m ON m.folder = f.id WHERE f.mailbox = ?1 AND m.size_bytes = ?2`;
+
+export class SendingRows {
+  readonly #database: Database;
+  readonly #rows: TableRows;
+  readonly #nextDue: () => StatementSync;
+  readonly #bodiesOfSize: () => StatementSync;
+
+  constructor(database: Database) {
+    this.#database = database;
+    this.#rows = new TableRows(database, 'sending_object');
+    this.#nextDue = database.prepareLater(NEXT_DUE);
+    this.#bodiesOfSize = database.prepareLater(BODIES_OF_SIZE);
+  }
+
+  row(mailboxId: number, kind: string, id: string): StoredRow | undefined {
+    return this.#where(KEY, mailboxId, kind, id)[0];
+  }
+
+  /** In the order of their ids. */
+  ofKind(mailboxId: number, kind: string): StoredRow[] {
+    return this.#where('mailbox = ? AND kind = ?', mailboxId, kind);
+  }
+
+  lastOfKind(mailboxId: number, kind: string): StoredRow | undefined {
+    const own = 'mailbox = ?1 AND kind = ?2';
+    return this.#where(`${own} AND id = (SELECT max(id) FROM sending_object WHERE ${own})`, mailboxId, kind)[0];
+  }
+
+  ofMailbox(mailboxId: number): StoredRow[] {
+    return this.#where('mailbox = ?', mailboxId);
+  }
+
+  /** The submissions that are not finished. */
+  open(mailboxId: number): StoredRow[] {
+    return this.#where("mailbox = ? AND kind = 'submission' AND due_ms IS NOT NULL", mailboxId);
+  }
+
+  /** The open submissions of all mailboxes, the earliest first. */
+  nextDue(limit: number): { mailboxId: number; id: string; dueMs: number }[] {
+    if (!this.#database.has('sending_object')) return [];
+    const rows = this.#nextDue().all(limit) as unknown as readonly [number, string, number][];
+    return rows.map(([mailboxId, id, dueMs]) => ({ mailboxId, id, dueMs }));
+  }
+
+  /** Scans the mailbox's messages and deleted items. */
+  bodiesOfSize(mailboxId: number, sizeBytes: number): number[] {
+    return (this.#bodiesOfSize().all(mailboxId, sizeBytes) as unknown as readonly [number][]).flat();
+  }
+
+  /** For apply.ts, the only writer. */
+  set({ mailboxId, rows }: FactOf<'SendingRowsSet'>): void {
+    for (const { kind, id, dueMs, value } of rows) {
+      if (value === null) this.#rows.remove(KEY, mailboxId, kind, id);
+      else this.#rows.put(mailboxId, kind, id, dueMs, value);
+    }
+  }
+
+  #where(condition: string, ...values: Column[]): StoredRow[] {
+    return this.#rows.where(condition, ...values).map(([mailboxId, kind, id, dueMs, value]) => ({
+      mailboxId: Number(mailboxId),
+      kind: String(kind),
+      id: String(id),
+      dueMs: dueMs === null ? null : Number(dueMs),
+      value: String(value),
+    }));
+  }
+}

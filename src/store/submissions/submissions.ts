@@ -1,0 +1,193 @@
+/**
+ * The identities and submissions of a mounted storage group's mailboxes (RFC 8621 6, 7). A submission has no copy of
+ * its message. While it is open, deleting the message leaves a deleted item that does not expire.
+ */
+import type { ChangePort } from '../database/change-port.ts';
+import type { Fact } from '../facts.ts';
+import { LOSSY_RESEND_MS } from '../limits.ts';
+import type { DeletedItem } from '../mailbox-state.ts';
+import type { MessageIdentities } from '../messages/message-identities.ts';
+import type { Queries } from '../queries.ts';
+import { ObjectList, objectIn, planObjects, type StoredObject } from './object-list.ts';
+
+export const SUBMISSION = 'submission';
+export const IDENTITY_PREFIX = 'identity ';
+
+export interface Submission extends StoredObject {
+  readonly userGuid: string;
+  readonly remoteAddress: string;
+  readonly identityId: string;
+  readonly emailId: string;
+  readonly threadId: string;
+  /** Null after a move, until it is looked up. */
+  readonly bodyId: number | null;
+  readonly sizeBytes: number;
+  readonly sender: string;
+  /** Those of MAIL FROM, as the client gave them. */
+  readonly parameters: Readonly<Record<string, string | null>> | null;
+  readonly recipients: readonly string[];
+  readonly sendAtMs: number;
+  readonly undoStatus: 'pending' | 'final' | 'canceled';
+  /** Null when nothing is left to do. */
+  readonly dueMs: number | null;
+  /** Fixed before the first attempt, so that the recipients' stores and the outbox recognise every later one. */
+  readonly release?: { readonly acceptedMs: number; readonly outbox: string };
+  /** The final SMTP reply for each recipient. */
+  readonly replies?: readonly string[];
+}
+
+/** Why no recipient gets the message, or why some would not. `type` and `details` are those of a JMAP SetError. */
+export interface SubmissionRefusal {
+  readonly type: string;
+  readonly description: string;
+  readonly details: Readonly<Record<string, unknown>>;
+}
+
+type Addresses = readonly { readonly name: string | null; readonly email: string }[];
+
+export interface Identity extends StoredObject {
+  readonly email: string;
+  /** The mailbox or group that has the address. */
+  readonly ownerGuid: string;
+  readonly ownerName: string;
+  /** A custom identity was created by the user. */
+  readonly origin: 'primary' | 'alias' | 'custom';
+  readonly settings: {
+    readonly name?: string;
+    readonly replyTo?: Addresses | null;
+    readonly bcc?: Addresses | null;
+    readonly textSignature?: string;
+    readonly htmlSignature?: string;
+  };
+}
+
+/** The bodies that a JMAP client gave the automatic reply. They are valid while the script has `text`. */
+interface VacationBodies extends StoredObject {
+  readonly text: string;
+  readonly textBody: string | null;
+  readonly htmlBody: string | null;
+}
+
+/** The port through which submissions reach a hub. */
+export interface SubmissionPort {
+  /** The open submissions may have changed. */
+  wake(): void;
+  /** Runs a hub's checks without sending. Undefined if they pass, or cannot run now. */
+  check(submission: Submission): Promise<SubmissionRefusal | undefined>;
+  /** Waits briefly for the first attempt. If it returns a refusal, the submission is deleted and no report is sent. */
+  firstAttempt(id: string): Promise<SubmissionRefusal | undefined>;
+  /** A piece of a message that a hub is being offered. Problem('MessageNotFound' | 'BodyDamaged') */
+  read(id: string, from: number): Buffer;
+}
+
+export class Submissions {
+  /** Set by the copy's mail service. */
+  sender: SubmissionPort | undefined;
+  readonly #port: ChangePort;
+  readonly #messageIdentities: Pick<MessageIdentities, 'of'>;
+
+  constructor(port: ChangePort, messageIdentities: Pick<MessageIdentities, 'of'>) {
+    this.#port = port;
+    this.#messageIdentities = messageIdentities;
+  }
+
+  of(mailboxId: number): ObjectList<Submission> {
+    return new ObjectList(this.#port, mailboxId, SUBMISSION);
+  }
+
+  /** The owner and each delegate have their own. */
+  identities(mailboxId: number, userGuid: string): ObjectList<Identity> {
+    return new ObjectList(this.#port, mailboxId, IDENTITY_PREFIX + userGuid);
+  }
+
+  vacation(mailboxId: number): ObjectList<VacationBodies> {
+    return new ObjectList(this.#port, mailboxId, 'vacation');
+  }
+
+  /** The identities of the owner and of delegates that lead mail to further addresses. */
+  divertingIdentities(mailboxId: number): Identity[] {
+    return divertingIdentities(this.#port.state().queries, mailboxId).map(({ identity }) => identity);
+  }
+
+  held(mailboxId: number): Submission[] {
+    return openSubmissions(this.#port.state().queries, mailboxId).filter(({ undoStatus }) => undoStatus === 'pending');
+  }
+
+  nextDue(limit: number): ReturnType<Queries['sending']['nextDue']> {
+    return this.#port.state().queries.sending.nextDue(limit);
+  }
+
+  /** Null if the message is gone. */
+  findBody(mailboxId: number, { bodyId, sizeBytes, emailId }: Submission): number | null {
+    const { queries } = this.#port.state();
+    if (bodyId !== null && queries.contents(bodyId) !== undefined) return bodyId;
+    const idOf = (each: number) => `M${Buffer.from(this.#messageIdentities.of(each).emailId).toString('hex')}`;
+    return queries.sending.bodiesOfSize(mailboxId, sizeBytes).find((each) => idOf(each) === emailId) ?? null;
+  }
+
+  /**
+   * Changes an open submission in one step, or deletes it if `next` returns undefined. One of a removed mailbox ends
+   * instead, and one of a mailbox that has moved stays as it is. Returns the submission if work is left to do here.
+   */
+  advance(mailboxId: number, id: string, next: (open: Submission) => Submission | undefined) {
+    return this.#port.change(({ queries }) => {
+      const open = this.of(mailboxId).get(id);
+      const isRemoved = queries.mailboxById(mailboxId) === undefined;
+      const hasMoved = isRemoved && queries.recipients.moveOf(mailboxId).storageGroup !== undefined;
+      if (open === undefined || open.dueMs === null || hasMoved) return undefined;
+      const changed = isRemoved ? { ...failed(open, '550 5.7.1 The mailbox was removed'), dueMs: null } : next(open);
+      const facts = planObjects(queries, mailboxId, SUBMISSION, [changed ?? id]);
+      if (facts.length > 0) this.#port.record(facts);
+      return changed?.dueMs === null ? undefined : changed;
+    });
+  }
+
+  /** MailboxNamed ends a move, or undoes one. */
+  note(facts: readonly Fact[]): void {
+    if (facts.some(({ type }) => type === 'SendingRowsSet' || type === 'MailboxNamed')) this.sender?.wake();
+  }
+}
+
+/** Only the report to the user is left to do. */
+export function failed(submission: Submission, reply: string): Submission {
+  const replies = submission.replies ?? submission.recipients.map(() => reply);
+  return { ...submission, undoStatus: 'final', replies, dueMs: 0 };
+}
+
+export function openSubmissions({ sending }: Queries, mailboxId: number): Submission[] {
+  return sending.open(mailboxId).map(objectIn<Submission>);
+}
+
+export function divertingIdentities({ sending }: Queries, mailboxId: number) {
+  return sending
+    .ofMailbox(mailboxId)
+    .flatMap((row) =>
+      row.kind.startsWith(IDENTITY_PREFIX) ? { kind: row.kind, identity: objectIn<Identity>(row) } : [],
+    )
+    .filter(({ identity: { settings } }) => settings.bcc?.length || settings.replyTo?.length);
+}
+
+/** The deleted items that no open submission needs. */
+export function withoutSubmitted(queries: Queries, mailboxId: number, items: readonly DeletedItem[]): DeletedItem[] {
+  const open = items.length === 0 ? [] : openSubmissions(queries, mailboxId);
+  const isNeeded = (item: DeletedItem): boolean =>
+    open.some(({ bodyId, sizeBytes }) => (bodyId === null ? sizeBytes === item.sizeBytes : bodyId === item.bodyId));
+  return items.filter((item) => !isNeeded(item));
+}
+
+const AFTER_DATA_LOSS =
+  '554 5.3.0 The server was restored to a time when this message was still waiting. It may have been sent or canceled since, so it is not sent now. Send it again if it has not arrived';
+
+/**
+ * Ends the submissions that may have been sent or canceled in records that are lost: after a restore all, and after a
+ * lossy failover those that were due long before it.
+ */
+export function planAfterDataLoss(queries: Queries, isRestored: boolean, nowMs: number): Fact[] {
+  const mailboxIds = new Set(queries.sending.nextDue(Number.MAX_SAFE_INTEGER).map(({ mailboxId }) => mailboxId));
+  return [...mailboxIds].flatMap((mailboxId) => {
+    const ended = openSubmissions(queries, mailboxId)
+      .filter(({ sendAtMs }) => isRestored || sendAtMs < nowMs - LOSSY_RESEND_MS)
+      .map((submission) => failed(submission, AFTER_DATA_LOSS));
+    return planObjects(queries, mailboxId, SUBMISSION, ended);
+  });
+}
