@@ -73,6 +73,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'messages/s that the content index of each copy takes in, beside FTS5 alone',
     run: async (options) => (await import('./content-index.ts')).benchContentIndex(options),
   },
+  jmap: {
+    what: 'how long a JMAP client waits with 10,000 and with 100,000 messages',
+    run: async (options) => (await import('./jmap.ts')).benchJmap(options),
+  },
   log: {
     what: 'records/s and MiB/s committed by the transaction log',
     run: async (options) => (await import('./log.ts')).benchLog(options),
@@ -121,7 +125,7 @@ ${Object.entries(PARTS)
 
 Options
   --quick       fewer rows, shorter times
-  --peer        gives Dovecot the same work (imap, delivery); as root, after "npm run peers"
+  --peer        gives the same work to Dovecot (imap, delivery) or Cyrus (jmap); as root, after "npm run peers"
   --busy        other programs compete for all cores (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
   --only TEXT   only the rows whose names contain TEXT (cluster, failover, fairness, imap, rest, delivery with --peer);

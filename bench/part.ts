@@ -8,7 +8,7 @@ export interface PartOptions {
   readonly isCompared: boolean;
   /** Fewer rows and shorter times, which show only the order of magnitude. */
   readonly isQuick: boolean;
-  /** Dovecot is given the same work. */
+  /** Dovecot or Cyrus is given the same work. */
   readonly withPeer: boolean;
   /** Other programs compete for all cores. */
   readonly isBusy: boolean;

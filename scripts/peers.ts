@@ -134,16 +134,16 @@ function unpack(files: readonly string[], root: string): void {
   for (const file of files) run('bash', ['-o', 'pipefail', '-c', script, 'unpack', file, root]);
 }
 
-/** What was unpacked counts until other packages are wanted, or the machine's own change. */
-function provide(packages: readonly string[]): void {
+/** Unpacks into `folder`/root. That stays valid until other packages are wanted, or the machine's own change. */
+export function provide(packages: readonly string[], folder = FOLDER): void {
   const wanted = createHash('sha256').update(packages.join()).update(readFileSync(INSTALLED_PACKAGES)).digest('hex');
-  const stamp = join(FOLDER, 'stamp');
+  const stamp = join(folder, 'stamp');
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return;
   console.error(`Unpacking ${packages.join(', ')} below node_modules; this happens once.`);
-  rmSync(FOLDER, { recursive: true, force: true });
-  const work = join(FOLDER, 'work');
+  rmSync(folder, { recursive: true, force: true });
+  const work = join(folder, 'work');
   unpack(download(packages, work), join(work, 'root'));
-  renameSync(join(work, 'root'), join(FOLDER, 'root'));
+  renameSync(join(work, 'root'), join(folder, 'root'));
   rmSync(work, { recursive: true });
   writeFileSync(stamp, wanted);
 }
