@@ -15,6 +15,8 @@ import { runHoldfast } from '../support/program.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
+import { withWebmail } from '../support/webmail/walk.ts';
+import { sendThroughFailover } from '../support/webmail/writing.ts';
 
 const [ANNA, BO, CARA] = ['user1@example.test', 'user2@example.test', 'user3@example.test'];
 const EVIL = '<img src=x onerror=alert(1)> "Q"';
@@ -99,7 +101,7 @@ story('an absence note, a rule and forwarding act on delivered mail', async () =
   const { ports } = demo.description;
   assert.match(demo.output, new RegExp(`https://127.0.0.1:${ports.selfService}`));
   await demo.cmdlet('Set-Mailbox', { Identity: ANNA, ProhibitSendReceiveQuota: '1MB' });
-  await page.goto(`http://localhost:${ports.api}/account`);
+  await page.goto(`http://localhost:${ports.api}/account#overview`);
   await logIn(ANNA, 'wrong');
   await look('the address or the password is wrong');
   await logIn(ANNA, 'demo');
@@ -238,11 +240,16 @@ story('with password confirmation, each form that gives access asks for the pass
   }
 });
 
-story('deleted mail comes back while the active node dies', async () => {
+story('the active node and its front end die: webmail sends once, and deleted mail comes back', async () => {
   const client = await imapOf(ANNA, NEW_PASSWORD);
   for (const command of ['SELECT "<i>Bills"', 'STORE 1 +FLAGS (\\Deleted)', 'EXPUNGE']) await client.ok(command);
   client.close();
-  await demo.kill(await demo.waitUntilHealthy());
+  const killed = Promise.withResolvers<void>();
+  const sending = withWebmail(browser, (webmail) => sendThroughFailover(webmail, demo, killed.resolve));
+  await Promise.all([sending, killed.promise.then(restoreDeletedMail)]);
+});
+
+async function restoreDeletedMail(): Promise<void> {
   await open('Deleted mail');
   await page.getByRole('checkbox', { name: 'Your invoice <img' }).check();
   await look('Deleted from <i>Bills');
@@ -253,7 +260,7 @@ story('deleted mail comes back while the active node dies', async () => {
   await sees('some logins may be missing');
   await press('Log out');
   await field('Email address').waitFor();
-});
+}
 
 story('a command closes the port and opens it again, and warns while another program has it', async () => {
   const { address, ports } = demo.description;
@@ -264,7 +271,7 @@ story('a command closes the port and opens it again, and warns while another pro
   assert.match((await set(true)).stderr, /cannot open self-service at .*another program has the port/);
   await once(other.close(), 'close');
   await set(true);
-  await page.goto(`https://localhost:${ports.selfService}/`);
+  await page.goto(`https://localhost:${ports.selfService}/#overview`);
   await logIn(BO, 'demo');
   await sees('None active');
 });

@@ -54,8 +54,8 @@ test("documents: the README's first steps: each works as it stands there", async
     const { code, stdout, stderr } = await runProgram('/bin/sh', ['-c', `cd '${folder}' && ${here}`]);
     assert.equal(code, 0, `${place}: ${stderr}`);
     if (line.includes('STATUS INBOX')) assert.match(stdout.toString(), /MESSAGES 1\)/);
+    if (line.includes('start-host')) await demo.waitUntilHealthy();
   }
-  await demo.waitUntilHealthy();
 });
 
 test('documents: the address that moves: leads to the mail, whichever node died in the first steps', async () => {
