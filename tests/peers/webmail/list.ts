@@ -1,0 +1,179 @@
+/** The frame of the webmail: folders, the list, search, actions with undo, live updates and lost connections. */
+import assert from 'node:assert/strict';
+import type { Page } from 'playwright-core';
+import type { Demo } from '../../support/demo.ts';
+import { ImapClient } from '../../support/imap-client.ts';
+import { fillMailbox } from '../../support/webmail/sample-mail.ts';
+import { checkView, logIn, PHONE, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
+
+const FIRST_LOAD_BYTES = 200_000;
+const COLLEAGUE = 'user2@example.test';
+
+const row = (page: Page, hasText: string) => page.locator('.mail-row a', { hasText });
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const shows = (page: Page, text: string) => page.getByText(text, { exact: true }).first().waitFor();
+/** The unread count in a folder's label comes from the server, so it also proves that a change was saved. */
+const folder = (page: Page, label: string) => page.locator(`.folder a[aria-label="${label}"]`).first();
+
+export const walk: Walk = async (page, demo) => {
+  await fillMailbox(demo);
+  await shareFolder(demo);
+  await logIn(page, demo);
+  await shows(page, '8 conversations');
+  const sizes = await page.evaluate<number[]>('performance.getEntries().map((entry) => entry.encodedBodySize ?? 0)');
+  const loadedBytes = sizes.reduce((sum, size) => sum + size);
+  assert.ok(loadedBytes > 20_000 && loadedBytes < FIRST_LOAD_BYTES, `the first load has ${loadedBytes} bytes`);
+  assert.equal(await page.title(), `(3) Inbox – ${USER}`);
+  await checkView(page, 'inbox');
+  for (const step of [useKeys, search, manageFolders, surviveErrors, scroll, readShared, usePhone])
+    await step(page, demo);
+  await page.route('**/.well-known/jmap', (route) => route.fulfill({ status: 404 }));
+  await page.goto(webmailUrl(demo));
+  await page.locator('.shell h1').waitFor();
+  assert.equal(await page.locator('a[href="#mail"]').count(), 0, 'without JMAP there are only the settings');
+};
+
+async function shareFolder(demo: Demo): Promise<void> {
+  await fillMailbox(demo, [{ folder: 'Team', subject: 'Holiday plan', text: 'July' }], COLLEAGUE);
+  const client = await ImapClient.open(demo.description.address, demo.description.ports.imap);
+  await client.login(COLLEAGUE, 'demo');
+  await client.ok(`SETACL Team ${USER} lr`);
+  client.close();
+}
+
+async function folderMenu(page: Page, name: string, item: string): Promise<void> {
+  await button(page, `Options for ${name}`).press('Enter');
+  await page.getByRole('menuitem', { name: item }).click();
+}
+
+async function useKeys(page: Page): Promise<void> {
+  await page.keyboard.type('je');
+  await shows(page, '3 messages moved to Archive');
+  await folder(page, 'Archive, 1 unread').waitFor();
+  await page.keyboard.type('z');
+  await row(page, 'Office move').click();
+  await folder(page, 'Archive').waitFor();
+  await folder(page, 'Inbox, 2 unread').waitFor();
+  await page.keyboard.type('s');
+  await row(page, 'Office move').getByLabel('Flagged').waitFor();
+  await page.keyboard.type('!');
+  await page.getByRole('heading', { name: 'Lunch on Friday?' }).waitFor();
+  await folder(page, 'Inbox, 1 unread').waitFor();
+  await page.goBack();
+  await shows(page, 'Select a conversation to read it');
+  await page.keyboard.type('gjunk\n');
+  await row(page, 'Office move').click();
+  await button(page, 'Not junk').click();
+  await shows(page, 'No messages here');
+  await page.keyboard.type('?');
+  await checkView(page, 'shortcuts');
+  await page.keyboard.press('Escape');
+}
+
+async function search(page: Page): Promise<void> {
+  const find = async (text: string): Promise<void> => {
+    await page.getByRole('searchbox').fill(text);
+    await page.keyboard.press('Enter');
+  };
+  await find('from:mara has:attachment movers');
+  await page.locator('.mail-row mark', { hasText: 'movers' }).waitFor();
+  await shows(page, '1 conversation');
+  await page.keyboard.type('jx');
+  await checkView(page, 'search');
+  await find('movers before:2001-01-01');
+  await shows(page, 'Nothing found');
+  await folder(page, 'Inbox, 1 unread').click();
+}
+
+async function manageFolders(page: Page): Promise<void> {
+  await button(page, 'New folder').click();
+  await page.keyboard.type('Projects\n');
+  await page.getByRole('alert').getByText('already in use').waitFor();
+  await page.getByLabel('Name', { exact: true }).fill('News');
+  await button(page, 'Save').click();
+  await row(page, 'Your week').dragTo(folder(page, 'News'));
+  await folder(page, 'News, 1 unread').dragTo(folder(page, 'Projects, 1 unread'));
+  await page.getByTitle('Projects/News').waitFor();
+  await folderMenu(page, 'News', 'Rename');
+  await page.getByLabel('Name', { exact: true }).fill('<b>Old');
+  await button(page, 'Save').click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await folderMenu(page, '<b>Old', 'Delete folder');
+  await shows(page, 'Permanently delete “<b>Old” with 1 message?');
+  await button(page, 'Delete').click();
+  await page.getByTitle('Projects/<b>Old').waitFor({ state: 'detached' });
+}
+
+/** A write fails until the test lets it through, and is then refused. */
+async function surviveErrors(page: Page): Promise<void> {
+  const keys: unknown[] = [];
+  let isDown = true;
+  await page.route('**/jmap/api', (route) => {
+    if (!route.request().postData()?.includes('Email/set')) return route.continue();
+    keys.push(route.request().headers()['idempotency-key']);
+    return isDown
+      ? route.abort()
+      : route.fulfill({ json: { methodResponses: [['error', { type: 'forbidden' }, 'call']] } });
+  });
+  await row(page, 'Invoice').click({ modifiers: ['ControlOrMeta'] });
+  await page.keyboard.type('vproj\n');
+  await shows(page, 'Reconnecting…');
+  await row(page, 'Invoice').waitFor({ state: 'detached' });
+  isDown = false;
+  await page.getByRole('alert').getByRole('button', { name: 'Close' }).click();
+  await row(page, 'Invoice').waitFor();
+  assert.ok(keys.length > 1 && keys.every((key) => key !== undefined && key === keys[0]));
+  await page.unrouteAll();
+}
+
+async function scroll(page: Page, demo: Demo): Promise<void> {
+  const report = (n: number) => ({ folder: 'Reports', subject: `Report ${n}.`, text: 'All is well.', hoursAgo: n });
+  await fillMailbox(
+    demo,
+    Array.from({ length: 70 }, (_, n) => report(n + 1)),
+  );
+  await folder(page, 'Reports, 70 unread').click();
+  await page.getByLabel('Select: Report 2.').click();
+  await page.locator('.rows').evaluate((list) => list.scrollTo(0, list.scrollHeight * 0.8));
+  await page.getByLabel('Select: Report 60.').click({ modifiers: ['Shift'] });
+  await shows(page, '59 selected');
+  assert.ok((await page.locator('.mail-row').count()) < 30);
+  const place = await row(page, 'Report 60.').boundingBox();
+  await fillMailbox(demo, [report(0)]);
+  await page.locator('[aria-posinset="61"]', { hasText: 'Report 60.' }).waitFor();
+  assert.deepEqual(await row(page, 'Report 60.').boundingBox(), place);
+  await button(page, 'Delete').click();
+  await shows(page, '12 conversations');
+  await page.getByRole('checkbox', { name: 'Select all' }).click();
+  await page.getByLabel('Select: Report 65.').click();
+  await page.keyboard.type('#');
+  await folder(page, 'Trash, 70 unread').waitFor();
+  await folderMenu(page, 'Trash', 'Empty folder');
+  await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+  await folder(page, 'Trash').waitFor();
+  await folder(page, 'Reports, 1 unread').waitFor();
+}
+
+async function readShared(page: Page): Promise<void> {
+  await folder(page, 'Team, 1 unread').click();
+  await row(page, 'Holiday plan').click();
+  await page.getByRole('heading', { name: 'Holiday plan' }).waitFor();
+  await shows(page, 'Read-only');
+  assert.equal(await page.locator('.action-bar button').count(), 0);
+}
+
+async function usePhone(page: Page): Promise<void> {
+  await page.setViewportSize(PHONE);
+  await page.evaluate("localStorage.setItem('holdfast-language', 'de')");
+  await page.reload();
+  await page.getByRole('heading', { name: 'Holiday plan' }).waitFor();
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await button(page, 'Ordner').click();
+  await checkView(page, 'german-folders');
+  await folder(page, 'Posteingang').click();
+  await row(page, 'Invoice').click();
+  await row(page, 'Contract').waitFor({ state: 'hidden' });
+  await button(page, 'Archivieren').click();
+  await row(page, 'Contract').waitFor();
+  await checkView(page, 'german-list');
+}
