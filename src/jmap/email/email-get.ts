@@ -29,8 +29,9 @@ export const emailGet = defineJmapMethod('Email/get', {
       isProperty: isEmailProperty,
       allIds: () => allIds,
       read: async (id, properties) => {
-        // It may have been moved since the call began.
-        const email = emails.email(id) ?? (await emails.refresh().then(() => emails.email(id)));
+        // A change since the call began must be in the change log before the client sees it, or its reversal is missed.
+        await emails.refresh();
+        const email = emails.email(id);
         return email && (await reader.read(email, properties, request).catch(ignoreExpunged));
       },
     });

@@ -138,7 +138,7 @@ test('Email/query: header fields and attachments: each filter and sort reads its
 
 test("Email/query: bad arguments: each gets the RFC's error", async (t) => {
   const jo = await (await JmapWorld.start(t)).addUser('jo@example.org');
-  const refusals = {
+  const refusals: Record<string, object[]> = {
     unsupportedFilter: [{ filter: { constructor: 1 } }, { filter: { text: [...Array(40).keys()].join(' ') } }],
     unsupportedSort: [{ sort: [{ property: 'constructor' }] }, { sort: [{ property: 'to', collation: 'i;other' }] }],
     invalidArguments: [

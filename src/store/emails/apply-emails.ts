@@ -1,4 +1,4 @@
-/** Applies the records of the email index: its rows, the counts of folders and the change log. Only apply.ts calls it. */
+/** Applies the records of the email index: its rows, the counts of folders and the change log. */
 import { present } from '../../base/assert.ts';
 import type { Database } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';

@@ -27,7 +27,7 @@ interface EmailIndexOptions {
 }
 
 export class EmailIndex {
-  readonly queries: Pick<Queries, 'emails' | 'message' | 'folders'>;
+  readonly queries: Pick<Queries, 'emails' | 'message' | 'folders' | 'tally'>;
   readonly #options: EmailIndexOptions;
   readonly #byFolder = new Map<number, Backlog>();
   readonly #byMailbox = new BoundedMap<number, Backlog>(emailLimits.trackedFolders, {

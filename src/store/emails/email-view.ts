@@ -1,4 +1,4 @@
-/** Implements `Emails` on a mailbox's index. The index covers all folders, and each read leaves out the unreadable ones. */
+/** Implements `Emails` on a mailbox's index. Each read leaves out the unreadable folders. */
 import { runInTurns, type Steps } from '../../base/async/turns.ts';
 import { ChangeLog, type Scope } from './change-log.ts';
 import type { EmailIndex } from './email-index.ts';
@@ -23,6 +23,7 @@ export class EmailView implements Emails {
   readonly #currentScope: () => Scope;
   #scope: Scope;
   #log: ChangeLog;
+  #refreshedLsn = -1;
 
   /** `currentScope` is called again at each `refresh`. */
   constructor(index: EmailIndex, currentScope: () => Scope) {
@@ -39,7 +40,10 @@ export class EmailView implements Emails {
   }
 
   async refresh(): Promise<void> {
+    const { appliedLsn } = this.#index.queries.tally;
+    if (appliedLsn === this.#refreshedLsn) return;
     await this.#index.catchUp(this.mailboxId, this.#scope.pacer);
+    this.#refreshedLsn = appliedLsn;
     this.#scope = this.#currentScope();
     this.#log = new ChangeLog(this.#rows, this.#scope);
   }
