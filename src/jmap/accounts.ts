@@ -2,7 +2,7 @@
 import { temporaryProblem } from '../base/problem.ts';
 import { call, type Peer } from '../base/wire/method.ts';
 import { Account, type AccountOptions } from '../mailbox/account/account.ts';
-import type { Mailbox, MailStore } from '../store/mail-store.ts';
+import type { Folder, Mailbox, MailStore } from '../store/mail-store.ts';
 import { openUpload } from './blobs/uploads.ts';
 import { jmapLimits } from './core/limits.ts';
 import type { AccountContext, JmapPorts } from './core/method.ts';
@@ -68,9 +68,13 @@ export function listAccounts(source: AccountSource, user: JmapUser, groups: read
   if (own !== undefined) {
     const { account } = contextOf(source, user, own, 'owner');
     for (const [id, folders] of Map.groupBy(account.folders(), ({ mailboxId }) => mailboxId))
-      add(id, 'grantee', !folders.some((folder) => /[swikxte]/.test(account.rightsIn(folder))));
+      add(id, 'grantee', !mayChangeAny(account, folders));
   }
   return [...accounts.values()];
+}
+
+export function mayChangeAny(account: Account, folders: readonly Folder[]): boolean {
+  return folders.some((folder) => /[swikxte]/.test(account.rightsIn(folder)));
 }
 
 function isOffered(store: MailStore, { id }: Mailbox): boolean {

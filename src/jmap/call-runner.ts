@@ -4,7 +4,7 @@
  */
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { Peer, ResponseOf } from '../base/wire/method.ts';
-import { liveMailbox } from './accounts.ts';
+import { liveMailbox, mayChangeAny } from './accounts.ts';
 import { blobCopy } from './blobs/uploads.ts';
 import { accountCapabilities } from './core/capabilities.ts';
 import { invalidArguments, MethodError } from './core/errors.ts';
@@ -109,6 +109,14 @@ export class CallRunner {
         throw invalidArguments('Cannot run the method: accountId is missing or invalid.');
       if (!Object.hasOwn(accountCapabilities(role), capability))
         throw new MethodError('accountNotSupportedByMethod', `Cannot run the method: the account lacks ${capability}.`);
+      // A subscription belongs to the user, who may change it without any right to write.
+      if (
+        method.writes &&
+        role === 'grantee' &&
+        name !== 'Mailbox/set' &&
+        !mayChangeAny(context.account, context.folders())
+      )
+        throw new MethodError('accountReadOnly', 'Cannot make the changes: you may only read this account.');
       const result = { accountId, ...(await method.run(args, context)) };
       const createdIds = [...context.createdIds].filter(([creationId, id]) => this.#createdIds.get(creationId) !== id);
       return { name, result, createdIds, implicit };

@@ -9,6 +9,7 @@ import type { Account } from '../../src/mailbox/account/account.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { hasReaders, holds, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
 import { checkSenderLists } from './operations/sender-lists.ts';
+import { checkUploads } from './operations/uploads.ts';
 import { Mismatch, type Scene } from './scene.ts';
 import { FRIEND, STRANGER } from './world/names.ts';
 
@@ -24,6 +25,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   const suspects = isThorough ? () => true : nearGrants(model);
   await checkListings(scene);
   checkSenderLists(scene);
+  checkUploads(scene);
   if (isThorough) await checkMembers(scene);
   await world.finish(Promise.all([checkLogins(scene), checkReading(scene, suspects)]));
   if (model.queued === undefined) {

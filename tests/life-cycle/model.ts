@@ -33,6 +33,8 @@ export class Recipient {
   messageLimit: number | undefined;
   forwarding: { readonly to: Recipient; readonly keepsCopy: boolean } | undefined;
   readonly blockedSenders = new Set<string>();
+  /** When each JMAP upload expires, by its id. */
+  readonly uploads = new Map<string, number>();
   readonly members = new Set<Recipient>();
   /** Who has full access, who has Send As, and who has rights on the inbox. */
   readonly delegates = new Set<Recipient>();

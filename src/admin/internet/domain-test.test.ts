@@ -106,6 +106,16 @@ test('dns records: a second domain has those of the server as comments; a relay 
   );
 });
 
+test('dns records: JMAP has its record only while it is on and its port is open', () => {
+  const value = (hasJmap: boolean, ports: InternetFacts['ports']) =>
+    recordsOf({ ...facts, hasJmap, ports }, DOMAIN).find(({ name }) => name === `_jmap._tcp.${DOMAIN}`)?.value;
+  const open = { ...facts.ports, selfService: 444 };
+  assert.deepEqual(
+    [value(true, open), value(false, open), value(true, facts.ports)],
+    ['0 1 444 mail.example.test.', undefined, undefined],
+  );
+});
+
 test('dns records: POP3 and ManageSieve have theirs only while they are on, and none is required', () => {
   const services = (ports: InternetFacts['ports']) =>
     recordsOf({ ...facts, ports }, DOMAIN)

@@ -26,6 +26,8 @@ export const jmapLimits = {
   accounts: 200,
   /** How long a front end reuses a user's list of accounts for `sessionState`. Rights are never cached. */
   accountListMs: 30 * SECOND_MS,
+  /** The same for a user who has only event streams open. Each renewal asks every storage group. */
+  idleAccountListMs: 5 * MINUTE_MS,
   cachedAccounts: 20_000,
   /** Uploads and downloads travel between a front end and a copy in chunks of this size. */
   chunkBytes: 512 * KIB,

@@ -39,11 +39,16 @@ export async function dispatch(copies: CopyClient, request: JmapRequest, { isRep
       pending.unshift(...rest);
       progress = after;
     } catch (error) {
-      const isWholeRequest = responses.length + pending.length === 0;
-      if (isWholeRequest && !isProblem(error, 'AccountNotFound')) throw error;
-      const append = ({ call: [name, , callId] }: PendingCall) =>
-        responses.push(['error', errorOf(error, name, isRepeatable).toJSON(), callId]);
-      calls.forEach(append);
+      if (isProblem(error, 'AccountNotFound')) {
+        responses.push(...calls.map((each) => failure(each, new MethodError('accountNotFound', error.message))));
+        continue;
+      }
+      if (!isProblem(error) || !error.temporary || responses.length === 0) throw error;
+      responses.push(
+        ...calls.map((each) => failure(each, isRepeatable || !isWrite(each) ? unavailable() : unconfirmed())),
+      );
+      // Later writes may depend on these calls, and their failure would be stored for the retry.
+      responses.push(...pending.splice(0).map((each) => failure(each, unavailable())));
     }
   }
   return {
@@ -71,14 +76,18 @@ function referencedBy(calls: readonly PendingCall[], responses: readonly Invocat
   return responses.filter(([, , callId]) => callIds.has(callId));
 }
 
-function errorOf(error: unknown, method: string, isRepeatable: boolean): MethodError {
-  if (!isProblem(error)) throw error;
-  if (error.code === 'AccountNotFound') return new MethodError('accountNotFound', error.message);
-  if (!error.temporary) throw error;
-  if (isRepeatable || !/\/(set|copy|import)$/.test(method))
-    return new MethodError('serverUnavailable', 'Cannot reach the mailbox at the moment. Try again in a few seconds.');
-  return new MethodError(
-    'serverPartialFail',
-    'Cannot confirm the changes: the mailbox is unreachable. Resynchronise before you retry.',
-  );
+function failure({ call: [, , callId] }: PendingCall, error: MethodError): Invocation {
+  return ['error', error.toJSON(), callId];
+}
+
+function isWrite({ call: [name] }: PendingCall): boolean {
+  return /\/(set|copy|import)$/.test(name);
+}
+
+function unavailable(): MethodError {
+  return new MethodError('serverUnavailable', 'Cannot reach a mailbox at the moment. Try again in a few seconds.');
+}
+
+function unconfirmed(): MethodError {
+  return new MethodError('serverPartialFail', 'Cannot confirm the changes: the mailbox is unreachable. Resynchronise.');
 }

@@ -49,12 +49,12 @@ export class Sessions {
   }
 
   /** An outdated session is renewed in the background, so that no request waits for unrelated storage groups. */
-  async cached(user: JmapUser): Promise<Session> {
+  async cached(user: JmapUser, maxAgeMs = jmapLimits.accountListMs): Promise<Session> {
     const { clock, logger } = this.#options;
     const load = () => this.#loading.run(user.guid, () => this.current(user));
     const loaded = this.#loaded.get(user.guid);
     if (loaded === undefined) return await load();
-    if (clock.monotonicMs() - loaded.loadedMs >= jmapLimits.accountListMs)
+    if (clock.monotonicMs() - loaded.loadedMs >= maxAgeMs)
       load().catch((error: unknown) =>
         logger.warn({ user: user.address, reason: messageOf(error) }, 'cannot list JMAP accounts'),
       );

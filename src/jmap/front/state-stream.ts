@@ -67,7 +67,7 @@ export class StateStream {
     const { clock, sessions } = this.#parts;
     this.#cancelRefresh = clock.after(jmapLimits.accountListMs, () => {
       sessions
-        .cached(this.#subscriber.user)
+        .cached(this.#subscriber.user, jmapLimits.idleAccountListMs)
         .then((session) => this.#followAll(session))
         .catch(this.#fail);
     });

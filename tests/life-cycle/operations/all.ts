@@ -16,3 +16,4 @@ export { blockSender } from './sender-lists.ts';
 export { share } from './share.ts';
 export { answer, submit } from './submit.ts';
 export { addMember, forward, removeMember, stopForwarding } from './targets.ts';
+export { upload } from './uploads.ts';

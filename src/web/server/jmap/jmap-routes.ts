@@ -1,5 +1,7 @@
 /** JMAP's routes on the users' port. Each request is authenticated and counted before its body is read. */
+
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { ByteWriter } from '../../../base/bytes.ts';
 import { errorCode, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
 import { type JmapUser, jmapDisabled } from '../../../jmap/core/protocol.ts';
 import { JmapFrontEnd, type JmapFrontEndOptions } from '../../../jmap/front/front-end.ts';
@@ -103,8 +105,9 @@ async function apiRequest({ request, user, front }: Exchange): Promise<object> {
   const idempotencyKey = request.headers['idempotency-key']?.toString();
   if (idempotencyKey === '' || (idempotencyKey?.length ?? 0) > httpLimits.idempotencyKeyCharacters)
     throw invalidVariable('Idempotency-Key', `1 to ${httpLimits.idempotencyKeyCharacters} characters long`);
-  const body = Buffer.concat(await Array.fromAsync(bodyOf(request, 'maxSizeRequest')));
-  return await front.request({ user, remoteAddress: request.ip, idempotencyKey }, body);
+  const body = new ByteWriter();
+  for await (const piece of bodyOf(request, 'maxSizeRequest')) body.raw(piece);
+  return await front.request({ user, remoteAddress: request.ip, idempotencyKey }, body.finish());
 }
 
 function refuse(
