@@ -46,14 +46,13 @@ export class CallRunner {
   }
 
   async run(): Promise<ResponseOf<typeof copyMethods.run>> {
-    const { account, accountId } = this.#context;
+    const { accountId } = this.#context;
     const rest = [...this.#run.calls];
     for (let next = rest.shift(); next !== undefined; next = rest.shift()) {
       const {
         step,
         call: [, , callId],
       } = next;
-      await account.slice.step();
       const { name, result, createdIds = [], implicit = [] } = await this.#outcomeOf(next);
       this.#responses.push([name, result, callId]);
       for (const [creationId, id] of createdIds) this.#createdIds.set(creationId, id);
@@ -74,7 +73,7 @@ export class CallRunner {
     }
     const isFull = (): boolean => this.#responseBytes > jmapLimits.responseBytes;
     if (isFull() && !isImplicit) return failure(responseTooLarge());
-    const { store, mailbox } = this.#context;
+    const { account, store, mailbox } = this.#context;
     const callKey = `${this.#run.key} ${step}`;
     const write = (): Promise<Outcome> => {
       this.hasWritten = true;
@@ -85,7 +84,9 @@ export class CallRunner {
     const outcome = await (method.writes
       ? store.departing.exclusively(mailbox.guid, write)
       : this.#invoke(method, args, retrySupport(this.#context, callKey)));
+    await account.slice.step();
     this.#responseBytes += Buffer.byteLength(JSON.stringify(outcome.result));
+    await account.slice.step();
     return isFull() && !method.writes ? failure(responseTooLarge()) : outcome;
   }
 

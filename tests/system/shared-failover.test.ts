@@ -8,6 +8,7 @@ import { audit } from './failover-features/audit.ts';
 import { commandsUnderWay } from './failover-features/commands-under-way.ts';
 import { erasure } from './failover-features/erasure.ts';
 import type { Feature, Phases } from './failover-features/feature.ts';
+import { jmap } from './failover-features/jmap.ts';
 import { outgoing } from './failover-features/outgoing.ts';
 import { rules } from './failover-features/rules.ts';
 import { search } from './failover-features/search.ts';
@@ -16,6 +17,7 @@ import { search } from './failover-features/search.ts';
 const features: Readonly<Record<string, Feature>> = {
   'alerts: a host that was down during a change of the settings catches up': alerts,
   'audit: changes outlive their host, which is named while it is down and catches up later': audit,
+  'JMAP: a draft is saved once with its upload, and pushed': jmap,
   'search: a deletion in all mailboxes waits for the new active copy': search,
   'outgoing: killed between DATA and the reply: delivered once, and a refusal is reported': outgoing,
   'rules: each message is filed, redirected and answered once': rules,
