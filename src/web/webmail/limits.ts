@@ -11,6 +11,8 @@ export const limits = {
   longestRetryMs: 4_000,
   /** RFC 8620 suggests that servers allow at least four. */
   concurrentRequests: 4,
+  /** Shared accounts may be in a storage group that is down. Their requests must not block the user's own. */
+  concurrentSharedRequests: 2,
   pingSeconds: 30,
   eventCharacters: 1_000_000,
   /** Per account. */
@@ -19,6 +21,8 @@ export const limits = {
   changes: 250,
   /** Ids in one /get or /set. RFC 8620 suggests that servers allow at least 500. */
   batchIds: 250,
+  /** The server's work for a page grows with its position, so few large pages are cheaper. It may return fewer. */
+  queryIds: 20_000,
   pageRows: 30,
   searchCharacters: 500,
   /** Leaving the page needs a confirmation once a change has been unsaved for this long. */

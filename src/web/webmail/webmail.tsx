@@ -41,7 +41,7 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
   };
   useLayoutEffect(() => isSignedIn.set(isCurrent), [isCurrent]);
   useLayoutEffect(load, []);
-  useLayoutEffect(() => (hasMail ? followChanges() : undefined), [hasMail]);
+  useLayoutEffect(() => (hasMail ? followChanges() : undefined), [session?.state]);
   return (
     <>
       {(route === undefined || session === null) && (

@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
 import { ImapClient } from '../../support/imap-client.ts';
 import { fillMailbox } from '../../support/webmail/sample-mail.ts';
-import { checkView, logIn, PHONE, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
+import { checkView, DESKTOP, logIn, PHONE, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 
 const FIRST_LOAD_BYTES = 200_000;
 const COLLEAGUE = 'user2@example.test';
@@ -29,7 +29,9 @@ export const walk: Walk = async (page, demo) => {
     await step(page, demo);
   await page.route('**/.well-known/jmap', (route) => route.fulfill({ status: 404 }));
   await page.goto(webmailUrl(demo));
-  await page.locator('.shell h1').waitFor();
+  await page.locator('.shell nav > button').click();
+  await page.locator('nav a[href="#senders"]').click();
+  await shows(page, 'priya@example.test');
   assert.equal(await page.locator('a[href="#mail"]').count(), 0, 'without JMAP there are only the settings');
 };
 
@@ -47,6 +49,8 @@ async function folderMenu(page: Page, name: string, item: string): Promise<void>
 }
 
 async function useKeys(page: Page): Promise<void> {
+  // A toast stays while the pointer is on it.
+  await page.mouse.move(40, DESKTOP.height - 40);
   await page.keyboard.type('je');
   await shows(page, '3 messages moved to Archive');
   await folder(page, 'Archive, 1 unread').waitFor();
@@ -59,6 +63,9 @@ async function useKeys(page: Page): Promise<void> {
   await page.keyboard.type('!');
   await page.getByRole('heading', { name: 'Lunch on Friday?' }).waitFor();
   await folder(page, 'Inbox, 1 unread').waitFor();
+  await button(page, 'Message actions').click();
+  await page.getByRole('menuitem', { name: 'Block sender' }).click();
+  await page.locator('.snackbar', { hasText: 'priya@example.test' }).waitFor();
   await page.goBack();
   await shows(page, 'Select a conversation to read it');
   await page.keyboard.type('gjunk\n');

@@ -48,7 +48,7 @@ export function plural(count: number, one: string, other: string): string {
 const dateFormats = {
   full: new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'short' }),
   today: new Intl.DateTimeFormat(locale, { timeStyle: 'short' }),
-  thisYear: new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'short' }),
+  recent: new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'short' }),
   older: new Intl.DateTimeFormat(locale, { dateStyle: 'medium' }),
 };
 
@@ -58,10 +58,11 @@ export function formatDateTime(value: string | number | Date): string {
   return Number.isNaN(date.getTime()) ? '' : dateFormats.full.format(date);
 }
 
-/** The time for today, otherwise the date. The current year is omitted. */
+/** The time for today, otherwise the date. The year is omitted for the last six months. */
 export function formatShortDate(value: string | number | Date, now = new Date()): string {
   const date = new Date(value);
   if (Number.isNaN(date.getTime())) return '';
   if (date.toDateString() === now.toDateString()) return dateFormats.today.format(date);
-  return dateFormats[date.getFullYear() === now.getFullYear() ? 'thisYear' : 'older'].format(date);
+  const isRecent = date < now && date > new Date(now.getFullYear(), now.getMonth() - 6, now.getDate());
+  return dateFormats[isRecent ? 'recent' : 'older'].format(date);
 }

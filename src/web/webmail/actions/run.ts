@@ -84,7 +84,9 @@ export class Actions {
     try {
       // An email whose undo is still being saved must not be deleted with the trash.
       await lastSave;
-      return (await queryRange(this.#cache, { filter })).reverse();
+      const emails = await queryRange(this.#cache, { filter });
+      // Another client may have moved an email since the query.
+      return emails.filter(({ mailboxIds }) => this.#folderId === undefined || mailboxIds[this.#folderId]).reverse();
     } finally {
       progress.set('');
     }

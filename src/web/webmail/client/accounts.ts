@@ -1,5 +1,5 @@
 /** The caches of the session's accounts, and what keeps them current. */
-import { request, writes } from './jmap.ts';
+import { lastWrite, request } from './jmap.ts';
 import { MailCache } from './mail-cache.ts';
 import { listenForChanges } from './push.ts';
 import { checkSet } from './responses.ts';
@@ -16,15 +16,27 @@ export function cacheOf(accountId: string): MailCache {
   return cache;
 }
 
-/** Returns the function that stops it. */
+/**
+ * Returns the function that stops it. A browser opens only six connections to a host, so only one of the hidden tabs
+ * keeps its event stream. The others catch up when they are shown.
+ */
 export function followChanges(): () => void {
-  const stop = new AbortController();
-  void listenForChanges((accountId) => void caches.get(accountId)?.sync(), stop.signal);
-  const unsubscribe = writes.subscribe(() => {
-    for (const cache of caches.values()) void cache.sync();
-  });
+  const sync = (accountId: string): void => void caches.get(accountId)?.sync();
+  let stop: AbortController | undefined;
+  const restart = (): void => {
+    stop?.abort();
+    stop = new AbortController();
+    const { signal } = stop;
+    const listen = () => listenForChanges(sync, signal);
+    const listening = document.hidden ? navigator.locks.request('holdfast-push', { signal }, listen) : listen();
+    listening.catch((error: unknown) => signal.aborted || reportError(error));
+  };
+  restart();
+  document.addEventListener('visibilitychange', restart);
+  const unsubscribe = lastWrite.subscribe(() => sync(lastWrite.value.accountId));
   return () => {
-    stop.abort();
+    stop?.abort();
+    document.removeEventListener('visibilitychange', restart);
     unsubscribe();
   };
 }

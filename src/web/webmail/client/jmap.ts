@@ -1,6 +1,6 @@
 /** The JMAP session resource and API requests (RFC 8620, sections 2 and 3). */
 import { limits } from '../limits.ts';
-import { Observable, Value } from './observable.ts';
+import { Value } from './observable.ts';
 import { JmapError, Responses } from './responses.ts';
 import { fetchOk, localUrl, type RetryOptions, withIdleTimeout, withRetries } from './transport.ts';
 import type { Invocation, Session, SetError } from './types.ts';
@@ -11,8 +11,8 @@ export const SUBMISSION = 'urn:ietf:params:jmap:submission';
 
 /** Undefined until it is loaded, and null if JMAP is off. */
 export const currentSession = new Value<Session | null | undefined>(undefined);
-/** Notifies after each of this page's writes, so that views need not wait for the push. */
-export const writes = new Observable();
+/** Changes after each of this page's writes, so that views need not wait for the push. */
+export const lastWrite = new Value({ accountId: '' });
 const running = new Value(0);
 
 /** For the mail views, which are rendered only with a session. */
@@ -41,10 +41,12 @@ export async function loadSession(): Promise<void> {
 
 export async function request(methodCalls: readonly Invocation[], options: RetryOptions = {}): Promise<Responses> {
   const using = [CORE, MAIL, SUBMISSION].filter((capability) => capability in session().capabilities);
+  const { accountId = ownAccountId() } = (methodCalls[0]?.[1] ?? {}) as { accountId?: string };
+  const slots = accountId === ownAccountId() ? limits.concurrentRequests : limits.concurrentSharedRequests;
   const body = JSON.stringify({ using, methodCalls });
   const { methodResponses, sessionState } = await withRetries(async (headers) => {
     const init = { method: 'POST', body, headers: { ...headers, 'content-type': 'application/json' } };
-    const response = await post(init, options);
+    const response = await post(init, slots, options);
     const errors = response.methodResponses.filter(([name]) => name === 'error').map(([, error]) => error as SetError);
     const unavailable = errors.find(({ type }) => type === 'serverUnavailable');
     if (unavailable) throw new JmapError(unavailable);
@@ -52,12 +54,12 @@ export async function request(methodCalls: readonly Invocation[], options: Retry
   }, options);
   // If this fails, the next response triggers it again.
   if (sessionState !== session().state) loadSession().catch(console.warn);
-  if (methodCalls.some(([name]) => /\/(set|import|copy)$/.test(name))) writes.notify();
+  if (methodCalls.some(([name]) => /\/(set|import|copy)$/.test(name))) lastWrite.set({ accountId });
   return new Responses(methodResponses);
 }
 
-async function post(init: RequestInit, options: RetryOptions) {
-  while (running.value >= limits.concurrentRequests) await running.nextChange();
+async function post(init: RequestInit, slots: number, options: RetryOptions) {
+  while (running.value >= slots) await running.nextChange();
   running.set(running.value + 1);
   try {
     const url = localUrl(session().apiUrl);

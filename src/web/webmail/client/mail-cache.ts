@@ -38,6 +38,8 @@ export class MailCache extends Observable {
   /** Least recently loaded first. A stale thread is shown until it has been loaded again. */
   readonly #threads = new Map<string, { emailIds: readonly string[]; isStale: boolean }>();
   readonly #overlays = new Set<ReadonlyMap<string, Patch>>();
+  /** Emails that may have missed a change, because /changes was not available. */
+  #staleEmails = new WeakSet<EmailSummary>();
   #state: string | undefined;
   #queue: Promise<unknown> = Promise.resolve();
   #waitingSync: Promise<void> | undefined;
@@ -98,7 +100,13 @@ export class MailCache extends Observable {
       const missing = threadIds.filter((id) => this.#threads.get(id)?.isStale ?? true);
       const threads = await this.getAll<{ id: string; emailIds: string[] }>('Thread', missing, ['emailIds']);
       const emailIds = threads.flatMap((thread) => thread.emailIds);
-      const emails = await this.getAll<EmailSummary>('Email', emailIds, SUMMARY_PROPERTIES);
+      const isCurrent = (id: string): boolean => this.#emails.has(id) && !this.#staleEmails.has(this.#emails.get(id)!);
+      const fetched = await this.getAll<EmailSummary>(
+        'Email',
+        emailIds.filter((id) => !isCurrent(id)),
+        SUMMARY_PROPERTIES,
+      );
+      const emails = [...emailIds.filter(isCurrent).map((id) => this.#emails.get(id)!), ...fetched];
       for (const id of missing) this.#evict(id);
       for (const email of emails) this.#emails.set(email.id, email);
       for (const thread of threads) this.#threads.set(thread.id, { emailIds: thread.emailIds, isStale: false });
@@ -113,6 +121,8 @@ export class MailCache extends Observable {
       this.#waitingSync = undefined;
       try {
         await this.#sync();
+        // Views that failed during the same outage try again.
+        if (this.error !== undefined) this.revision++;
         this.error = undefined;
       } catch (error) {
         this.error = error;
@@ -147,6 +157,7 @@ export class MailCache extends Observable {
       if (!isJmapError(error, 'cannotCalculateChanges')) throw error;
     }
     this.#state = responses.get<GetResponse<never>>('state').state;
+    this.#staleEmails = new WeakSet(this.#emails.values());
     for (const thread of this.#threads.values()) thread.isStale = true;
     this.revision++;
   }

@@ -28,7 +28,8 @@ export function ListRow({ controller, route, row, index, isSelected, tabIndex }:
   const { list } = controller;
   const { threadId } = row;
   const emails = visibleEmails(list.cache.thread(threadId) ?? [], list.scope, list.cache.mailboxes);
-  const summary = summarise(emails, row.id, list.scope, session().username);
+  const own = { address: session().username, sentId: list.cache.withRole('sent')?.id };
+  const summary = summarise(emails, row.id, list.scope, own);
   if (summary === undefined) return null;
   const toggle = (event: MouseEvent): void => controller.toggle(threadId, event.shiftKey ? index : undefined);
   const click = (event: MouseEvent): void => {

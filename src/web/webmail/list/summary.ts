@@ -11,14 +11,19 @@ export function visibleEmails(thread: readonly EmailSummary[], scope: Scope, mai
   return thread.filter((email) => isInScope(scope, email) || (!apart.has(scope.folderId) && isRegular(email)));
 }
 
+interface Own {
+  readonly address: string;
+  readonly sentId: string | undefined;
+}
+
 export type Summary = NonNullable<ReturnType<typeof summarise>>;
 
-export function summarise(emails: readonly EmailSummary[], matchId: string, scope: Scope, ownAddress: string) {
+export function summarise(emails: readonly EmailSummary[], matchId: string, scope: Scope, own: Own) {
   const listed = emails.filter((email) => isInScope(scope, email));
   const email = listed.find(({ id }) => id === matchId) ?? listed.at(-1);
   if (email === undefined) return undefined;
-  const isMe = (address: EmailAddress): boolean => address.email.toLowerCase() === ownAddress.toLowerCase();
-  const isOutgoing = listed.every(({ from, keywords }) => keywords['$draft'] || from?.some(isMe));
+  const isMe = (address: EmailAddress): boolean => address.email.toLowerCase() === own.address.toLowerCase();
+  const isOutgoing = listed.every(({ mailboxIds, keywords }) => keywords['$draft'] || mailboxIds[own.sentId ?? '']);
   const addresses = isOutgoing ? (email.to ?? []) : emails.flatMap(({ from }) => from ?? []);
   const people = [...new Map(addresses.map((address) => [address.email.toLowerCase(), address])).values()];
   const nameOf = (address: EmailAddress): string => {

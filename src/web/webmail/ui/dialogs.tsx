@@ -37,14 +37,16 @@ const current = new Value<ComponentChildren>(null);
 export function openDialog<T>(title: string, content: (close: (result?: T) => void) => ComponentChildren) {
   return new Promise<T | undefined>((resolve) => {
     const close = (result?: T): void => {
-      current.set(null);
+      // A slow request may finish after the user has opened another dialog.
+      if (current.value === dialog) current.set(null);
       resolve(result);
     };
-    current.set(
+    const dialog = (
       <Dialog key={close} title={title} onClose={() => close()}>
         {content(close)}
-      </Dialog>,
+      </Dialog>
     );
+    current.set(dialog);
   });
 }
 

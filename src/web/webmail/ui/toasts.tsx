@@ -10,7 +10,7 @@ export interface Toast {
   readonly undo?: (() => void) | undefined;
   /** An error stays until it is closed. */
   readonly isError?: boolean;
-  /** `Infinity` keeps it until it is closed. */
+  /** `Infinity` keeps it until it is closed. The default is extended while the pointer or the focus is on a toast. */
   readonly durationMs?: number;
   /** The duration starts when this resolves. */
   readonly after?: Promise<void>;
@@ -26,8 +26,12 @@ function dismiss(toast: Toast): void {
 export function showToast(toast: Toast): () => void {
   const { durationMs = toast.isError ? Infinity : limits.toastMs } = toast;
   toasts.set([...toasts.value, toast].slice(-limits.toasts));
-  if (durationMs !== Infinity)
-    void Promise.resolve(toast.after).then(() => setTimeout(() => dismiss(toast), durationMs));
+  const expire = (): void => {
+    const isInUse = toasts.value.includes(toast) && document.querySelector('.snackbar:is(:hover, :focus-within)');
+    if (isInUse && toast.durationMs === undefined) setTimeout(expire, durationMs);
+    else dismiss(toast);
+  };
+  if (durationMs !== Infinity) void Promise.resolve(toast.after).then(() => setTimeout(expire, durationMs));
   return () => dismiss(toast);
 }
 
