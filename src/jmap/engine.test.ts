@@ -172,6 +172,21 @@ test('JMAP retries: concurrent ones, and one after a mailbox move: get the first
   assert.equal(String(await jo.download(blobId)), 'file');
 });
 
+test('JMAP writes: a mailbox move during one: waits for its end', async (t) => {
+  const { jo } = await start(t);
+  const [{ departing }, { guid }] = [jo.store, jo.user];
+  const write = Promise.withResolvers<void>();
+  const both = Promise.all([
+    departing.exclusively(guid, () => write.promise),
+    departing.leave(guid, departing.describe(guid).digest, 'there'),
+  ]);
+  await nextTurn();
+  assert.equal(departing.leftFor(guid), null);
+  write.resolve();
+  await both;
+  assert.equal(departing.leftFor(guid), 'there');
+});
+
 test('JMAP retries: a storage group stays offline: its calls fail as unavailable, and its account stays listed', async (t) => {
   const { world, jo, info } = await start(t);
   await grant(info, jo.user.guid);

@@ -1,4 +1,4 @@
-/** Serves downloads chunk by chunk. A blob stays open between its chunks, because opening a part may decode all of it. */
+/** Serves downloads chunk by chunk. A blob stays open between them, because opening a part may decode all of it. */
 import { encode } from '../../base/binary.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Cancel } from '../../base/clock.ts';

@@ -18,9 +18,9 @@ export function objectOrNull<T>(map: ReadonlyMap<string, T>): Record<string, T> 
 }
 
 /** Splits a JSON pointer that has no leading slash (RFC 6901). Undefined if an escape is invalid. */
-export function pointerSegments(pointer: string): string[] | undefined {
+export function pointerTokens(pointer: string): string[] | undefined {
   if (/~(?![01])/.test(pointer)) return undefined;
-  return pointer.split('/').map((segment) => segment.replaceAll('~1', '/').replaceAll('~0', '~'));
+  return pointer.split('/').map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
 /** Unlike `v.record`, it refuses arrays and keeps keys such as `constructor`. */

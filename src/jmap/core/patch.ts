@@ -1,6 +1,6 @@
 /** Applies a PatchObject (RFC 8620 5.3). */
 import { SetError } from './errors.ts';
-import { isObject, type JsonObject, ownValue, pointerSegments } from './json.ts';
+import { isObject, type JsonObject, ownValue, pointerTokens } from './json.ts';
 
 type Draft = Record<string, unknown>;
 
@@ -19,18 +19,18 @@ export function applyPatch(record: object, patch: JsonObject): Map<string, unkno
   const root = draftOf(record);
   const touched = new Set<string>();
   for (const [pointer, value] of Object.entries(patch)) {
-    const segments = pointerSegments(pointer) ?? refuse(pointer, 'has an invalid escape');
-    touched.add(segments[0] ?? '');
-    const last = segments.pop() ?? '';
+    const tokens = pointerTokens(pointer) ?? refuse(pointer, 'has an invalid escape');
+    touched.add(tokens[0] ?? '');
+    const last = tokens.pop() ?? '';
     let parent = root;
     let prefixEnd = -1;
-    for (const segment of segments) {
+    for (const token of tokens) {
       prefixEnd = pointer.indexOf('/', prefixEnd + 1);
       if (Object.hasOwn(patch, pointer.slice(0, prefixEnd))) refuse(pointer, 'overlaps another path');
-      const child = ownValue(parent, segment);
+      const child = ownValue(parent, token);
       if (!isObject(child)) refuse(pointer, 'does not lead through existing objects');
       const draft = draftOf(child);
-      parent[segment] = draft;
+      parent[token] = draft;
       parent = draft;
     }
     if (value === null) delete parent[last];

@@ -1,7 +1,7 @@
 /** Resolves references to the results of earlier calls (RFC 8620 3.7), within a bound on their work and size. */
 import * as v from 'valibot';
 import { invalidArguments, MethodError } from './errors.ts';
-import { isObject, type JsonObject, ownValue, pointerSegments } from './json.ts';
+import { isObject, type JsonObject, ownValue, pointerTokens } from './json.ts';
 import { coreLimits, jmapLimits } from './limits.ts';
 import type { Invocation } from './protocol.ts';
 
@@ -18,7 +18,7 @@ export function referencesIn(args: JsonObject): [string, unknown][] {
     .map((key) => [key.slice(1), args[key]]);
 }
 
-/** Returns only the resolved arguments. MethodError('invalidResultReference' | 'invalidArguments' | 'requestTooLarge') */
+/** The resolved arguments only. MethodError('invalidResultReference' | 'invalidArguments' | 'requestTooLarge') */
 export function resolveReferences(args: JsonObject, responses: readonly Invocation[]): JsonObject {
   const budget = { steps: jmapLimits.referenceSteps };
   let sizeBytes = 0;
@@ -28,9 +28,9 @@ export function resolveReferences(args: JsonObject, responses: readonly Invocati
     if (!v.is(referenceSchema, reference)) throw unresolved('it needs resultOf, name and path');
     const response = responses.find(([, , callId]) => callId === reference.resultOf);
     if (response?.[0] !== reference.name) throw unresolved('no earlier response has this id and name');
-    const [root, ...segments] = pointerSegments(reference.path) ?? [];
+    const [root, ...tokens] = pointerTokens(reference.path) ?? [];
     if (root !== '') throw unresolved('its path is no JSON pointer');
-    const value = follow(response[1], segments, budget);
+    const value = follow(response[1], tokens, budget);
     sizeBytes += JSON.stringify(value).length;
     if (sizeBytes > coreLimits.maxSizeRequest) throw tooLarge();
     return [name, value];
@@ -38,24 +38,24 @@ export function resolveReferences(args: JsonObject, responses: readonly Invocati
   return Object.fromEntries(resolved);
 }
 
-function follow(root: unknown, segments: readonly string[], budget: { steps: number }): unknown {
+function follow(root: unknown, tokens: readonly string[], budget: { steps: number }): unknown {
   let values = [root];
   let isMapped = false;
-  for (const segment of segments) {
+  for (const token of tokens) {
     values = values.flatMap((value): unknown[] => {
-      const isWildcard = segment === '*' && Array.isArray(value);
+      const isWildcard = token === '*' && Array.isArray(value);
       isMapped ||= isWildcard;
       budget.steps -= isWildcard ? value.length + 1 : 1;
       if (budget.steps < 0) throw tooLarge();
-      return isWildcard ? value : [childOf(value, segment)];
+      return isWildcard ? value : [childOf(value, token)];
     });
   }
   return isMapped ? values.flat() : values[0];
 }
 
-function childOf(value: unknown, segment: string): unknown {
-  const isIndex = Array.isArray(value) && /^(0|[1-9]\d*)$/.test(segment);
-  const child: unknown = isIndex ? value[Number(segment)] : isObject(value) ? ownValue(value, segment) : undefined;
+function childOf(value: unknown, token: string): unknown {
+  const isIndex = Array.isArray(value) && /^(0|[1-9]\d*)$/.test(token);
+  const child: unknown = isIndex ? value[Number(token)] : isObject(value) ? ownValue(value, token) : undefined;
   if (child === undefined) throw unresolved('its path leads to no value');
   return child;
 }

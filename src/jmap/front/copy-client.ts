@@ -1,4 +1,4 @@
-/** Sends a front end's JMAP requests to the active copy of an account, and retries across failovers and mailbox moves. */
+/** Sends a front end's JMAP requests to the active copy of an account, and retries across failovers and moves. */
 
 import { backoffMs, retry } from '../../base/async/retry.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';

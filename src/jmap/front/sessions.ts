@@ -61,7 +61,7 @@ export class Sessions {
     return loaded.session;
   }
 
-  /** While a storage group is offline, its last list stands: clients discard what they have of an account that is gone. */
+  /** While a storage group is offline, its last list stands: clients discard the data of a missing account. */
   async #listElsewhere(
     finder: CopyFinder,
     user: JmapUser,

@@ -45,7 +45,7 @@ export class StateStream {
     this.#subscriber = subscriber;
   }
 
-  /** Every change after this has resolved is reported. An account that is slow to respond reports all its states later. */
+  /** Every change after this has resolved is reported. A slow account reports all its states later. */
   async start(): Promise<void> {
     const { clock, sessions } = this.#parts;
     const { user, lastEventId } = this.#subscriber;

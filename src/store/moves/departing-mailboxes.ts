@@ -175,7 +175,7 @@ export class DepartingMailboxes {
     return this.exclusively(guid, () => this.#port.change(step));
   }
 
-  /** Runs a change of several steps. Until it ends, the mailbox does not leave and no other such change of it starts. */
+  /** Runs a change of several steps. Until it ends, the mailbox does not leave and no other such change starts. */
   exclusively<T>(guid: string, change: () => Promise<T>): Promise<T> {
     return this.#exclusive.run(guid, change);
   }
