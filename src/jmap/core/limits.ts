@@ -13,8 +13,10 @@ export const coreLimits = {
 } as const;
 
 export const jmapLimits = {
-  /** Ids in the response to one /query or /changes, so that a /get can always take them by reference. */
+  /** Ids in the response to /changes, and by default to /query, so that a /get can take them by reference. */
   pageIds: coreLimits.maxObjectsInGet,
+  /** The highest `limit` of a /query. Each page reads the results before it, so few large pages are cheaper. */
+  queryIds: 20_000,
   /** The JSON of all responses to one request. */
   responseBytes: 32 * MIB,
   /** A request's JSON. They keep parsing short, and printing within the stack. */

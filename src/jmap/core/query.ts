@@ -67,13 +67,17 @@ export function matchesFilter<C>(filter: Filter<C>, test: (condition: C) => bool
   return filter.conditions.some(matches) === (filter.operator === 'OR');
 }
 
+export function queryLimit(requested: number | null): number {
+  return Math.min(requested ?? jmapLimits.pageIds, jmapLimits.queryIds);
+}
+
 /** Cuts the requested window out of all results. MethodError('anchorNotFound') */
 export function queryWindow(args: ArgumentsOf<typeof queryArguments>, ids: readonly string[]) {
   const anchorIndex = args.anchor === null ? undefined : ids.indexOf(args.anchor);
   if (anchorIndex === -1) throw new MethodError('anchorNotFound', 'Cannot find the anchor among the results.');
   const absolute = args.position < 0 ? ids.length + args.position : args.position;
   const position = Math.max(0, anchorIndex === undefined ? absolute : anchorIndex + args.anchorOffset);
-  const limit = Math.min(args.limit ?? Infinity, jmapLimits.pageIds);
+  const limit = queryLimit(args.limit);
   return {
     position,
     ids: ids.slice(position, position + limit),

@@ -1,8 +1,7 @@
 /** Email/query (RFC 8621 4.4). It reads results only up to the end of the window, unless it has to count them. */
 import { openEmails } from '../../mailbox/account/emails.ts';
-import { jmapLimits } from '../core/limits.ts';
 import { defineJmapMethod, MAIL, resolveId } from '../core/method.ts';
-import { queryArguments, queryWindow } from '../core/query.ts';
+import { queryArguments, queryLimit, queryWindow } from '../core/query.ts';
 import { collapseThreads, planQuery } from './query-plan.ts';
 import { QueryRun } from './query-run.ts';
 
@@ -14,7 +13,7 @@ export const emailQuery = defineJmapMethod('Email/query', {
     const run = new QueryRun(context.account, await openEmails(context.account, context.mailbox.id), plan);
     const { storedTotal } = run;
     const anchor = args.anchor === null ? null : resolveId(context, args.anchor);
-    const limit = Math.min(args.limit ?? Infinity, jmapLimits.pageIds);
+    const limit = queryLimit(args.limit);
     const mustCount = args.calculateTotal && storedTotal === undefined;
     let end = anchor === null && args.position >= 0 ? args.position + limit : Infinity;
     const ids: string[] = [];
