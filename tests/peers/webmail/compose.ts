@@ -92,7 +92,8 @@ async function forwardAndUndo(page: Page, demo: Demo): Promise<void> {
 }
 
 async function writeReply(page: Page): Promise<void> {
-  await press(page, 'Reply all');
+  await press(page, 'Message actions');
+  await page.getByRole('menuitem', { name: 'Reply all' }).click();
   await bodyOf(page).locator('img[src^="blob:"]').waitFor();
   await page.keyboard.type('Yes, ');
   await press(page, 'Bold');
@@ -110,7 +111,7 @@ async function writeReply(page: Page): Promise<void> {
   await page.route('**/jmap/upload/*', (route) => route.fulfill({ status: 400 }), { times: 1 });
   await chooseFile(page);
   await press(composerOf(page), 'Try again');
-  await sees(page, '150 KB');
+  await sees(page, '146 KB');
   await press(page, 'Bcc');
   const cells = 'Name\tEmail\r\nDi\tuser4@example.test\r\nEd\tnobody@example.test\r\n';
   await paste(page.getByRole('combobox', { name: 'Bcc' }), `data.setData('text/plain', ${JSON.stringify(cells)})`);

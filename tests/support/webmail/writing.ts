@@ -93,7 +93,7 @@ export async function sendThroughFailover(page: Page, demo: Demo, onKilled: () =
   for (const subject of subjects) {
     await startMessage(page, recipient, subject);
     await chooseFile(page);
-    await composerOf(page).getByText('150 KB').waitFor();
+    await composerOf(page).getByText('146 KB').waitFor();
   }
   await sendAndLoseResponse(page, () => demo.kill(active).then(onKilled));
   await press(page, subjects[0]);

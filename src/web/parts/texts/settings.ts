@@ -9,7 +9,7 @@ export const t = defineTexts({
   overview: ['Overview', 'Übersicht'],
   appearance: ['Language and theme', 'Sprache und Design'],
   mail: ['Mail', 'E-Mail'],
-  identities: ['Identities', 'Identitäten'],
+  identities: ['Signatures', 'Signaturen'],
   replies: ['Automatic replies', 'Abwesenheitsnotiz'],
   rules: ['Rules', 'Regeln'],
   forwarding: ['Forwarding', 'Weiterleitung'],

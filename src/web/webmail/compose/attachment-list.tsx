@@ -1,6 +1,6 @@
 /** A draft's attachments, with the progress and the errors of their uploads. */
 import { Icon } from '../../parts/icon.tsx';
-import { size } from '../../parts/sizes.ts';
+import { t as parts } from '../../parts/texts/parts.ts';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/compose.ts';
 import { useObserved } from '../client/observable.ts';
@@ -14,7 +14,7 @@ export function AttachmentList({ open }: { open: OpenDraft }) {
   if (listed.length === 0) return null;
   return (
     <ul class="draft-files" aria-label={t.attachments}>
-      {listed.map(({ key, name, size: sizeBytes, blob }) => {
+      {listed.map(({ key, name, size, blob }) => {
         const [upload, error] = [files.uploads.get(key), files.errors.get(key)];
         const hasFailed = blob === null && upload === undefined;
         return (
@@ -23,7 +23,7 @@ export function AttachmentList({ open }: { open: OpenDraft }) {
             <div>
               <bdi title={name}>{name}</bdi>
               {upload && <progress value={upload.fraction} aria-label={t.uploading(name)} />}
-              {blob && <span class="quiet">{size(sizeBytes)}</span>}
+              {blob && <span class="quiet">{parts.size(size)}</span>}
               {hasFailed && <span role="alert">{error ?? t.attachAgain}</span>}
             </div>
             {error && <IconButton icon="refresh" label={common.retry} onClick={() => files.startUpload(key)} />}

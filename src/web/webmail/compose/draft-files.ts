@@ -1,5 +1,5 @@
 /** Uploads a draft's attachments, and keeps their content for previews and for another upload. */
-import { size } from '../../parts/sizes.ts';
+import { t as parts } from '../../parts/texts/parts.ts';
 import { t } from '../../parts/texts/compose.ts';
 import { download, upload } from '../client/blobs.ts';
 import { CORE, MAIL, session } from '../client/jmap.ts';
@@ -65,7 +65,7 @@ export class DraftFiles extends Observable {
     const used = usedAttachments(draft);
     if (used.length >= composeLimits.attachments) return t.tooManyFiles(composeLimits.attachments);
     const totalBytes = used.reduce((sum, each) => sum + each.size, file.size);
-    return totalBytes > limitBytes ? t.fileTooLarge(file.name, size(limitBytes)) : undefined;
+    return totalBytes > limitBytes ? t.fileTooLarge(file.name, parts.size(limitBytes)) : undefined;
   }
 
   startUpload(key: string): void {

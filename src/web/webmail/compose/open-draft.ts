@@ -94,6 +94,7 @@ export class OpenDraft extends Observable {
 
   #onChange(): void {
     const { state } = this.sync;
+    if (state.draft.attachments.some(({ name, blob }) => blob && this.error === t.notUploaded(name))) this.error = '';
     // A logout in another tab has removed the backups, and they must not come back.
     if (isSignedIn.value) this.#isBackedUp = writeBackup(this.key, state, this.isOnServer);
     else sessionStorage.removeItem(this.key);

@@ -5,7 +5,7 @@
  */
 import { t } from '../../../parts/texts/compose.ts';
 import { Observable } from '../../client/observable.ts';
-import { checkSet, JmapError } from '../../client/responses.ts';
+import { checkSet, isTemporary, JmapError } from '../../client/responses.ts';
 import type { Email, GetResponse, QueryResponse, SetError, SetResponse } from '../../client/types.ts';
 import {
   type Attachment,
@@ -210,7 +210,11 @@ export class DraftSync extends Observable {
   async #resolveInterruptedSave(): Promise<void> {
     const { saving } = this.state;
     if (saving === undefined) return;
-    const { id } = await this.#write('Email/set', saving);
+    const { id } = await this.#write('Email/set', saving).catch((error: unknown) => {
+      if (isTemporary(error)) throw error;
+      // A request that always fails must not block later saves.
+      return { id: undefined };
+    });
     this.#setVersion(id === undefined ? this.state.version : { accountId: saving.args.accountId, id });
   }
 

@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { JmapWorld, type Json } from '../../../../jmap/testing/jmap-world.ts';
+import { JmapError } from '../../client/responses.ts';
+import { emptyDraft, type Identity, saveIntervalMs } from './draft.ts';
+import { type DraftServer, DraftSync } from './draft-sync.ts';
+
+/** A saved draft with an attachment and an inline picture, on the real server. */
+async function start(t: TestContext) {
+  const user = await (await JmapWorld.start(t)).addUser('jo@example.org');
+  const { accountId } = user;
+  const hooks = { afterCall: (_method: string): void => undefined };
+  const server: DraftServer = {
+    call: async (method, args, options) => {
+      const [[name, result]] = (await user.request([[method, args, '0']], options)).methodResponses;
+      hooks.afterCall(method);
+      if (name === 'error') throw new JmapError(result);
+      return result;
+    },
+    ensureMailbox: async (_accountId, role) => (await user.call('Mailbox/query', { filter: { role } })).ids[0],
+    uploadAgain: async () => null,
+  };
+  const attach = async (name: string, cid: string | null) => {
+    return { key: name, name, cid, type: 'image/png', size: name.length, blob: { accountId, id: await user.upload(name) } };
+  };
+  const draft = emptyDraft({ accountId, email: 'jo@example.org' } as Identity);
+  const sync = new DraftSync({ draft, uniqueId: 'unique', isDirty: false, obsolete: [] }, server);
+  const attachments = [await attach('file', null), await attach('picture', 'p@x'), await attach('deleted', 'd@x')];
+  sync.edit({ subject: 'first', html: '<img src="cid:p@x">', attachments, typed: { to: 'al@example.org' } });
+  await sync.save();
+  /** Each email's subject and the content of its attachments. */
+  const stored = async (): Promise<string[]> => {
+    const { list } = await user.call('Email/get', { ids: (await user.call('Email/query')).ids });
+    const describe = async (email: Json) =>
+      [email.subject, ...(await Promise.all(email.attachments.map((part: Json) => user.download(part.blobId))))].join();
+    return (await Promise.all<string>(list.map(describe))).sort();
+  };
+  const reload = ({ state }: DraftSync) => new DraftSync(JSON.parse(JSON.stringify(state)), server);
+  return { user, sync, hooks, stored, reload };
+}
+
+function saveAs(sync: DraftSync, subject: string): Promise<void> {
+  sync.edit({ subject });
+  return sync.save();
+}
+
+test('drafts: each response of a save is lost in turn: after a reload there is one complete draft', async (t) => {
+  const { sync: first, hooks, stored, reload } = await start(t);
+  let sync = first;
+  for (let lost = 1; lost <= 5; lost++) {
+    let calls = 0;
+    hooks.afterCall = () => assert.notEqual(++calls, lost, 'lost');
+    await assert.rejects(saveAs(sync, `${lost}`), /lost/);
+    sync = reload(sync);
+    await sync.save();
+    assert.deepEqual(await stored(), [`${lost},picture,file`]);
+  }
+  await sync.discard();
+  assert.deepEqual(await stored(), []);
+});
+
+test('drafts: an edit during a save: is saved next time', async (t) => {
+  const { sync, hooks, stored } = await start(t);
+  hooks.afterCall = (method) => {
+    if (method === 'Email/set' && sync.state.saving) sync.edit({ subject: 'meanwhile' });
+  };
+  await saveAs(sync, 'second');
+  await sync.save();
+  assert.deepEqual(await stored(), ['meanwhile,picture,file']);
+});
+
+test('drafts: the new version is refused: the old one stays', async (t) => {
+  const { sync, stored } = await start(t);
+  sync.edit({ attachments: sync.state.draft.attachments.map((each) => ({ ...each, type: 'no type' })) });
+  await assert.rejects(sync.save(), { type: 'invalidProperties' });
+  assert.deepEqual(await stored(), ['first,picture,file']);
+  assert.ok(sync.state.isDirty);
+});
+
+test('drafts: two tabs edit one: both versions are kept, with the attachments', async (t) => {
+  const { sync, stored, reload } = await start(t);
+  const other = reload(sync);
+  await saveAs(sync, 'left');
+  await saveAs(other, 'right');
+  assert.ok(other.state.hasConflict);
+  assert.deepEqual(await stored(), ['left,picture,file', 'right,picture,file']);
+});
+
+test('drafts: another client has sent it: sending stops to ask, and discarding spares the sent copy', async (t) => {
+  const { user, sync, stored, reload } = await start(t);
+  await user.call('Email/set', { update: { [sync.state.version!.id]: { keywords: {} } } });
+  await reload(sync).discard();
+  await assert.rejects(sync.send(0), /Check the Sent folder/);
+  assert.deepEqual(await stored(), ['first,picture,file', 'first,picture,file']);
+});
+
+test('drafts: the attachments are gone: the text is saved, and nothing is sent without them', async (t) => {
+  const { sync, stored, reload } = await start(t);
+  await reload(sync).discard();
+  await saveAs(sync, 'kept');
+  assert.deepEqual(await stored(), ['kept']);
+  await assert.rejects(sync.send(0), /picture has not been uploaded/);
+});
+
+test('autosave: an hour of typing: writes few versions, and fewer of a large draft', () => {
+  const savesInAnHour = (sizeBytes: number): number => {
+    let saves = 0;
+    for (let timeMs = 0; timeMs < 3_600_000; ) timeMs += saveIntervalMs(sizeBytes, ++saves);
+    return saves;
+  };
+  assert.deepEqual([2_000, 20_000_000].map(savesInAnHour), [17, 2]);
+});
