@@ -1,6 +1,6 @@
 /** Writing: what the composer shows is what arrives, and no failure loses text or sends twice. */
 import assert from 'node:assert/strict';
-import type { Locator, Page } from 'playwright-core';
+import type { Locator, Page, Request } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
 import { checkView, logIn, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
@@ -36,8 +36,8 @@ const sees = (page: Page, text: string) => composerOf(page).getByText(text).firs
 const untilClosed = (page: Page) => composerOf(page).waitFor({ state: 'detached' });
 
 export const walk: Walk = async (page, demo) => {
-  const remote: string[] = [];
-  page.on('request', (request) => request.url().includes('remote.test') && remote.push(request.url()));
+  const remote: Request[] = [];
+  page.on('request', (request) => request.url().includes('remote.test') && remote.push(request));
   page.on('dialog', (dialog) => void dialog.accept());
   await demo.cmdlet('Set-Mailbox', { Identity: USER, EmailAddresses: [USER, ALIAS] });
   await fillMailbox(demo, [ORIGINAL]);
@@ -49,7 +49,9 @@ export const walk: Walk = async (page, demo) => {
   await writeReply(page);
   await sendReply(page, demo);
   await surviveFailures(page, demo);
-  assert.deepEqual(remote, []);
+  // Chromium also reports the requests that the reader's frame blocks. The editor must not even try.
+  for (const request of remote)
+    assert.ok(request.frame() !== page.mainFrame() && request.failure()?.errorText === 'csp', request.url());
 };
 
 /** `fill` is a script that adds to the DataTransfer `data`. */

@@ -1,8 +1,8 @@
 /** A draft's attachments, with the progress and the errors of their uploads. */
 import { Icon } from '../../parts/icon.tsx';
-import { t as parts } from '../../parts/texts/parts.ts';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/compose.ts';
+import { formatSize } from '../../parts/texts/parts.ts';
 import { useObserved } from '../client/observable.ts';
 import { IconButton } from '../ui/controls.tsx';
 import { usedAttachments } from './draft/draft.ts';
@@ -23,7 +23,7 @@ export function AttachmentList({ open }: { open: OpenDraft }) {
             <div>
               <bdi title={name}>{name}</bdi>
               {upload && <progress value={upload.fraction} aria-label={t.uploading(name)} />}
-              {blob && <span class="quiet">{parts.size(size)}</span>}
+              {blob && <span class="quiet">{formatSize(size)}</span>}
               {hasFailed && <span role="alert">{error ?? t.attachAgain}</span>}
             </div>
             {error && <IconButton icon="refresh" label={common.retry} onClick={() => files.startUpload(key)} />}

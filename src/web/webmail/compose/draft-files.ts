@@ -1,6 +1,7 @@
 /** Uploads a draft's attachments, and keeps their content for previews and for another upload. */
-import { t as parts } from '../../parts/texts/parts.ts';
+
 import { t } from '../../parts/texts/compose.ts';
+import { formatSize } from '../../parts/texts/parts.ts';
 import { download, upload } from '../client/blobs.ts';
 import { CORE, MAIL, session } from '../client/jmap.ts';
 import { Observable } from '../client/observable.ts';
@@ -65,7 +66,7 @@ export class DraftFiles extends Observable {
     const used = usedAttachments(draft);
     if (used.length >= composeLimits.attachments) return t.tooManyFiles(composeLimits.attachments);
     const totalBytes = used.reduce((sum, each) => sum + each.size, file.size);
-    return totalBytes > limitBytes ? t.fileTooLarge(file.name, parts.size(limitBytes)) : undefined;
+    return totalBytes > limitBytes ? t.fileTooLarge(file.name, formatSize(limitBytes)) : undefined;
   }
 
   startUpload(key: string): void {

@@ -21,7 +21,14 @@ async function start(t: TestContext) {
     uploadAgain: async () => null,
   };
   const attach = async (name: string, cid: string | null) => {
-    return { key: name, name, cid, type: 'image/png', size: name.length, blob: { accountId, id: await user.upload(name) } };
+    return {
+      key: name,
+      name,
+      cid,
+      type: 'image/png',
+      size: name.length,
+      blob: { accountId, id: await user.upload(name) },
+    };
   };
   const draft = emptyDraft({ accountId, email: 'jo@example.org' } as Identity);
   const sync = new DraftSync({ draft, uniqueId: 'unique', isDirty: false, obsolete: [] }, server);
