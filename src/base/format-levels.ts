@@ -234,6 +234,9 @@ export const neededLevel = {
   // Schema 20: [age limits, litigation hold](docs/guide/retention-and-hold.md) and [erasure](docs/guide/erasure.md).
   // Below: their parameters are refused.
   retention: 8,
+  // Schema 24: [web sessions, second factors and OpenID Connect](docs/guide/sign-in.md). Below: a session ends with its
+  // front end, and the other two are refused.
+  signIn: 8,
   // Schema 21: the index of emails and threads, and its change log. Below: JMAP is not offered.
   emailIndex: 8,
   // Schemas 22 and 23: the uploads, call results, identities and submissions of [JMAP](docs/guide/jmap.md), and its

@@ -21,7 +21,10 @@ const listing = {
 /** Absent if all are allowed, as they are below format level 8. */
 const disabledProtocols = v.optional(v.array(v.string()));
 
-/** `appPasswords`: their hashes. */
+/** The user has a second factor, or the mailbox requires one. Absent otherwise, and below format level 8. */
+const needsSecondFactor = v.optional(v.boolean());
+
+/** `appPasswords` and `webSessions`: their hashes. */
 const account = v.object({
   /** An id can be given again after a loss or a restore. Absent: the copy is of an earlier version. */
   guid: v.optional(v.string()),
@@ -29,6 +32,8 @@ const account = v.object({
   generation: v.number(),
   appPasswords: v.optional(v.array(v.string())),
   disabledProtocols,
+  needsSecondFactor,
+  webSessions: v.optional(v.array(v.string())),
 });
 
 export const mailMethods = {
@@ -88,6 +93,9 @@ export const mailMethods = {
               /** From format level 8 on. The session ends when the account has another one. */
               generation: v.optional(count),
               disabledProtocols,
+              needsSecondFactor,
+              /** The user has no password, here or in a directory, and logs in through the OpenID provider. */
+              isProviderOnly: v.optional(v.boolean()),
             }),
           ),
         }),

@@ -5,6 +5,7 @@
  * Each part is the request of a method that also exists alone. A part therefore has one schema and one confinement
  * rule, and a copy of the previous release can be sent the parts one by one.
  */
+
 import * as v from 'valibot';
 import { BYTES, defineMethod, encodeBody, type Method, type RequestOf } from '../base/wire/method.ts';
 import { mailAddress, text } from '../base/wire/schemas.ts';
@@ -12,6 +13,7 @@ import { accessMethods } from './access-methods.ts';
 import { messageMethods } from './message-methods.ts';
 import { recipientMethods, since8 } from './recipient-methods.ts';
 import { ruleMethods } from './rule-methods.ts';
+import { signInMethods } from './sign-in/sign-in-methods.ts';
 
 /**
  * In the order in which they are sent one by one. The old password opens nothing between a lock and an unlock, and the
@@ -72,6 +74,8 @@ export const PINNED_METHODS: readonly Method[] = [
   accessMethods.addAppPassword,
   accessMethods.removeAppPassword,
   accessMethods.removePasskey,
+  signInMethods.resetFactor,
+  signInMethods.resetLink,
   messageMethods.deletedItems,
   messageMethods.restoreItems,
   ruleMethods.scripts,

@@ -20,6 +20,8 @@ const ownerSchema = v.strictObject({
   phc: v.nullable(text(limits.maxCredentialCharacters)),
   /** Its id, where it was one. */
   passkey: v.optional(v.string()),
+  /** The hash of a stored session, from format level 8 on. */
+  session: v.optional(v.string()),
 });
 export type Owner = Checked<typeof ownerSchema>;
 

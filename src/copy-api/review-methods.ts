@@ -13,6 +13,8 @@ export const accessTypes = [
   'Password',
   'AppPassword',
   'Passkey',
+  'SecondFactor',
+  'OpenIdLink',
   'Session',
   'FullAccess',
   'FolderRight',

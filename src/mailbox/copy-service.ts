@@ -45,6 +45,7 @@ import { retentionHandlers } from './handlers/retention-handlers.ts';
 import { ruleHandlers } from './handlers/rule-handlers.ts';
 import { searchHandlers } from './handlers/search-handlers.ts';
 import { settingsHandlers } from './handlers/settings-handlers.ts';
+import { signInHandlers } from './handlers/sign-in/sign-in-handlers.ts';
 import { LoginRelay } from './login-relay.ts';
 import { OutgoingWork } from './outbox/outgoing-work.ts';
 import { renewalHandler, returnHandler } from './returned-mail.ts';
@@ -74,12 +75,20 @@ export const copyHandlers: readonly CopyHandler[] = [
   ...groupHandlers,
   ...referenceHandlers,
   ...accessHandlers,
+  ...signInHandlers,
   ...reviewHandlers,
   ...ruleHandlers,
   ...deletedItemHandlers,
   ...retentionHandlers,
   ownerHandler([...recipientHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
-  pinnedHandler([...recipientHandlers, ...groupHandlers, ...accessHandlers, ...ruleHandlers, ...deletedItemHandlers]),
+  pinnedHandler([
+    ...recipientHandlers,
+    ...groupHandlers,
+    ...accessHandlers,
+    ...signInHandlers,
+    ...ruleHandlers,
+    ...deletedItemHandlers,
+  ]),
   ...mergeHandlers,
   ...importHandlers,
   exportHandler,

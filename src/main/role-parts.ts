@@ -1,4 +1,5 @@
 /** The parts that the hub's and the access role's processes have in common, made from the host's configuration. */
+
 import { join } from 'node:path';
 import { descriptionMethods, hostMethods } from '../admin/host-methods.ts';
 import { assert } from '../base/assert.ts';
@@ -34,6 +35,7 @@ import { loadAgreedConfig } from '../service/host-config/agreed-config.ts';
 import { covers } from '../service/host-config/host-list-watch.ts';
 import { readDerivedKey } from '../service/security/heartbeat-key.ts';
 import { belongsTo } from '../service/security/host-callers.ts';
+import { defaultAccountPolicy } from '../settings/account-policy.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
 import { defaultInternetSettings, type InternetSettings } from '../settings/internet-settings.ts';
 import type { LoginProtocol } from '../settings/protocol-settings.ts';
@@ -89,6 +91,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   people.start();
   const imap = localSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
   const domainLimits = localSettings(hostFiles.domainLimits(dataFolder), {}, machineClock);
+  const accountPolicy = localSettings(hostFiles.accountPolicy(dataFolder), defaultAccountPolicy, machineClock);
   const authenticator = new Authenticator({
     finders,
     place: groups.place,
@@ -100,6 +103,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     checkImported: checkInThread,
     loginKey: readDerivedKey(dataFolder, 'logins', logger),
     wantsScram: () => wantsScram(imap(), people),
+    requiresSecondFactor: () => accountPolicy().requiresSecondFactor,
     clock: machineClock,
     random: machineRandom,
     logger,

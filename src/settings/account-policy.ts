@@ -23,6 +23,13 @@ export const accountPolicySettings = {
     byDefault: 'Never',
     description: 'How often a full or nearly full mailbox gets a warning by mail.',
   },
+  requiresSecondFactor: {
+    name: 'RequireSecondFactor',
+    kind: 'truth',
+    level: neededLevel.signIn,
+    byDefault: false,
+    description: 'Whether all users need a second factor on the web page, and app passwords in mail clients.',
+  },
 } as const satisfies Settings;
 
 export type AccountPolicy = ValuesOf<typeof accountPolicySettings>;

@@ -46,6 +46,13 @@ export const mailboxSettings = {
     description:
       'Whether all deleted mail is kept and the mailbox cannot be removed. Only a Server Administrator can change it.',
   },
+  requiresSecondFactor: {
+    name: 'RequireSecondFactor',
+    kind: 'truth',
+    level: neededLevel.signIn,
+    byDefault: false,
+    description: 'Whether this user needs a second factor on the web page, and app passwords in mail clients.',
+  },
   externalRedirect: {
     name: 'ExternalRedirect',
     kind: 'word',

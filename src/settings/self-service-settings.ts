@@ -35,5 +35,6 @@ export const selfServiceSettings = {
   },
 } as const satisfies Settings;
 
-export type SelfServiceSettings = ValuesOf<typeof selfServiceSettings>;
+/** `generation` counts how often the page was turned off, from format level 8 on. Earlier sessions are refused. */
+export type SelfServiceSettings = ValuesOf<typeof selfServiceSettings> & { readonly generation?: number };
 export const defaultSelfServiceSettings = defaultsOf(selfServiceSettings);

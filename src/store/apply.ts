@@ -33,6 +33,7 @@ import { isRecipientAnnotation } from './recipients/recipient-annotations.ts';
 import type { RecipientFact } from './recipients/recipient-facts.ts';
 import { RetainedWriter } from './retention/apply-retained.ts';
 import { migrateRights } from './sharing/granted-rights.ts';
+import type { SignInFact } from './sign-in/sign-in-facts.ts';
 
 export interface StoredRecord {
   readonly lsn: number;
@@ -54,11 +55,13 @@ export class Applier {
   readonly #database: Database;
   readonly #packs: Packs;
   readonly #handlers: Handlers;
+  readonly #signIn: Queries['signIn'];
   #failure: Problem | undefined;
 
   constructor(database: Database, packs: Packs, queries: Queries) {
     this.#database = database;
     this.#packs = packs;
+    this.#signIn = queries.signIn;
     const retained = new RetainedWriter(database);
     const coming = new IncomingMessages(database, packs);
     const messages = new MessageWriter(database, packs, queries, { coming, retained });
@@ -70,6 +73,7 @@ export class Applier {
       ...outgoingHandlers(new OutgoingWriter(database, queries, messages)),
       ...recipientHandlers(new RecipientWriter(database, queries, PURGED_ROWS)),
       ...accessHandlers((fact) => queries.access.apply(fact)),
+      ...signInHandlers((fact) => queries.signIn.apply(fact)),
       ...movingHandlers(new MovingWriter(database, queries, messages)),
       // An operation that spans several records does not outlive its epoch.
       EpochStarted: (fact, lsn) => {
@@ -114,6 +118,7 @@ export class Applier {
     try {
       this.#database.begin();
       const events = (this.#handlers[fact.type] as Handler<Fact>)(fact, record.lsn) ?? [];
+      this.#signIn.cascade(fact);
       tally.appliedLsn = record.lsn;
       return events;
     } catch (error) {
@@ -135,6 +140,7 @@ export class Applier {
     try {
       const fact = decodeFact(record.kind, record.payload);
       (this.#handlers[fact.type] as Handler<Fact>)(fact, record.lsn);
+      this.#signIn.cascade(fact);
       return undefined;
     } catch (error) {
       connection.exec('ROLLBACK TO behind_hole');
@@ -224,6 +230,17 @@ function accessHandlers(apply: (fact: AccessFact) => void): Pick<Handlers, Acces
     AppPasswordRemoved: apply,
     PasskeyAdded: apply,
     PasskeyRemoved: apply,
+  };
+}
+
+function signInHandlers(apply: (fact: SignInFact) => void): Pick<Handlers, SignInFact['type']> {
+  return {
+    WebSessionSet: apply,
+    WebSessionEnded: apply,
+    SecondFactorAdded: apply,
+    SecondFactorUsed: apply,
+    SecondFactorRemoved: apply,
+    ProviderLinkSet: apply,
   };
 }
 

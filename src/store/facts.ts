@@ -28,6 +28,7 @@ import { accountKinds } from './recipients/account-facts.ts';
 import { recipientKinds } from './recipients/recipient-facts.ts';
 import { retentionKinds } from './retention/retention-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
+import { signInKinds } from './sign-in/sign-in-facts.ts';
 import { sendingKinds } from './submissions/sending-facts.ts';
 import { temporaryKinds } from './temporary/temporary-facts.ts';
 
@@ -77,6 +78,7 @@ const kinds = {
   ...recipientKinds,
   ...accountKinds,
   ...accessKinds,
+  ...signInKinds,
   ...pieceKinds,
   ...commandKinds,
   ...temporaryKinds,

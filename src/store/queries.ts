@@ -34,6 +34,7 @@ import { FormerMailboxes } from './retention/former-mailboxes.ts';
 import { MessageAges } from './retention/message-ages.ts';
 import { type RowsBySchema, rowsBySchema } from './rows-by-schema.ts';
 import { RuleRows } from './rules/rule-rows.ts';
+import { SignInRows } from './sign-in/sign-in-rows.ts';
 import { SendingRows } from './submissions/sending-rows.ts';
 import { TemporaryRows } from './temporary/temporary-rows.ts';
 
@@ -91,6 +92,7 @@ export class Queries {
   readonly mailboxRows: MailboxRows;
   readonly accounts: AccountRows;
   readonly access: AccessRows;
+  readonly signIn: SignInRows;
   readonly memberships: MembershipRows;
   readonly settings: SettingRows;
   readonly sentCounts: SentCounts;
@@ -115,6 +117,7 @@ export class Queries {
     this.mailboxRows = new MailboxRows(database);
     this.accounts = new AccountRows(database);
     this.access = new AccessRows(database);
+    this.signIn = new SignInRows(database);
     this.memberships = new MembershipRows(database, this);
     this.settings = new SettingRows(database);
     this.sending = new SendingRows(database);

@@ -2,6 +2,7 @@
  * After each step: what is listed, who receives, who can read and who can send, each as the product does it and as the
  * model says.
  */
+
 import type { Row } from '../../src/admin/command.ts';
 import type { LoginResult } from '../../src/directory/login/authentication.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
@@ -10,6 +11,7 @@ import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { hasReaders, holds, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
 import { checkSenderLists } from './operations/sender-lists.ts';
 import { checkUploads } from './operations/uploads.ts';
+import { checkWebSessions } from './operations/sign-in.ts';
 import { Mismatch, type Scene } from './scene.ts';
 import { FRIEND, STRANGER } from './world/names.ts';
 
@@ -27,7 +29,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   checkSenderLists(scene);
   checkUploads(scene);
   if (isThorough) await checkMembers(scene);
-  await world.finish(Promise.all([checkLogins(scene), checkReading(scene, suspects)]));
+  await world.finish(Promise.all([checkLogins(scene), checkWebSessions(scene), checkReading(scene, suspects)]));
   if (model.queued === undefined) {
     await world.finish(Promise.all([checkSending(scene, suspects), sendToAll(scene)]));
     await world.deliverNewMail();
@@ -119,7 +121,8 @@ async function checkLogins(scene: Scene): Promise<void> {
   const attempts = scene.model.recipients.flatMap((user) =>
     [...user.everAddresses].flatMap((address) =>
       [...user.everPasswords].map((password) => {
-        const isRight = user.workingPassword !== undefined && [user.password, ...user.appPasswords].includes(password);
+        const isRight =
+          user.workingPassword !== undefined && [user.workingPassword, ...user.appPasswords].includes(password);
         return checkLogin(scene, address, password, isRight && user.addresses.includes(address) ? user : undefined);
       }),
     ),

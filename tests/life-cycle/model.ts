@@ -26,6 +26,10 @@ export class Recipient {
   /** What opens it while it is live and not locked. */
   password: string | undefined;
   appPasswords: readonly string[] = [];
+  /** Defined while it has a second factor: the unused recovery codes. */
+  recoveryCodes: string[] | undefined;
+  /** The tokens of its open web sessions. */
+  readonly webSessions = new Set<string>();
   /** Whether each protocol is enabled, for those that were ever set. */
   readonly protocols = new Map<LoginProtocol, boolean>();
   isShared = false;
@@ -49,6 +53,7 @@ export class Recipient {
   /** History. It decides what the checks try, and never what they expect. */
   readonly everAddresses = new Set<string>();
   readonly everPasswords = new Set<string>();
+  readonly everWebSessions = new Set<string>();
   hasMoved = false;
 
   constructor(label: string, kind: Recipient['kind']) {
@@ -64,9 +69,10 @@ export class Recipient {
     return customerOf(this.address);
   }
 
-  /** Undefined: nobody can log in as it now. */
+  /** Undefined: no mail client can log in as it now. */
   get workingPassword(): string | undefined {
-    return this.isLive && this.lockedBy === undefined ? this.password : undefined;
+    if (!this.isLive || this.lockedBy !== undefined || this.password === undefined) return undefined;
+    return this.recoveryCodes === undefined ? this.password : this.appPasswords[0];
   }
 
   /** To whom its mail goes on, removed ones included. */
@@ -95,6 +101,7 @@ export class Recipient {
 
   setPassword(password: string): void {
     this.password = password;
+    this.webSessions.clear();
     this.everPasswords.add(password);
   }
 }

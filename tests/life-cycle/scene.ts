@@ -78,7 +78,7 @@ export class Scene {
 
   /** The session of a user whom the model lets log in. */
   async open(user: Recipient): Promise<Account> {
-    const login = await this.world.finish(this.world.frontEnd.logIn(user.address, user.password ?? ''));
+    const login = await this.world.finish(this.world.frontEnd.logIn(user.address, user.workingPassword ?? ''));
     const account = this.world.accountOf(login);
     if (account === undefined) throw new Mismatch('reads', `${user.label} cannot log in`);
     return account;

@@ -1,4 +1,5 @@
 /** What the console knows about commands, checked against the registry, which the console itself may not import. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseArguments } from '../../src/admin/arguments.ts';
@@ -18,6 +19,7 @@ import * as groups from '../../src/web/console/tasks/groups.ts';
 import * as mailFlow from '../../src/web/console/tasks/mail-flow.ts';
 import * as retention from '../../src/web/console/tasks/retention.ts';
 import { addSenders, removeSender } from '../../src/web/console/tasks/sender-lists.ts';
+import * as signIn from '../../src/web/console/tasks/sign-in.ts';
 import * as transportRules from '../../src/web/console/tasks/transport-rules.ts';
 import * as users from '../../src/web/console/tasks/users.ts';
 
@@ -54,9 +56,18 @@ test('console: settings: what changes by itself is no news; what was set, has co
 function allTasks(): readonly Task[] {
   // It can stand for a row, for a recipient and for a list of names.
   const anything = Object.assign(['a', 'b'], { Identity: 'a', command: 'Set-Mailbox', row: { Identity: 'a' } });
-  const makers = [alerts, archive, cluster, domains, groups, mailFlow, retention, transportRules, users].flatMap(
-    (module): unknown[] => Object.values(module),
-  );
+  const makers = [
+    alerts,
+    archive,
+    cluster,
+    domains,
+    groups,
+    mailFlow,
+    retention,
+    signIn,
+    transportRules,
+    users,
+  ].flatMap((module): unknown[] => Object.values(module));
   const made = makers.flatMap((make): unknown[] => (typeof make === 'function' ? [make(anything, anything)] : []));
   const asking = [users.resetPassword, users.lockUser, users.forwardMail, users.addAlias, groups.addToGroup];
   const tasks = made.filter((each): each is Task => Object.hasOwn(Object(each), 'command'));

@@ -23,6 +23,7 @@ import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { searchMethods } from '../../copy-api/search-methods.ts';
 import { senderMethods } from '../../copy-api/sender-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { signInMethods } from '../../copy-api/sign-in/sign-in-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { parsePolicySettingName, policySettingName } from '../../mail/policy/policy-part.ts';
 import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
@@ -287,6 +288,8 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ownAddressOnly(accessMethods.removeAppPassword),
   ownAddressOnly(accessMethods.passkeys),
   ownAddressOnly(accessMethods.removePasskey),
+  ownAddressOnly(signInMethods.resetFactor),
+  ownAddressOnly(signInMethods.resetLink),
   ownAddressOnly(ruleMethods.simpleRules),
   ownAddressOnly(ruleMethods.setSimpleRules),
   ownAddressOnly(ruleMethods.senderLists),

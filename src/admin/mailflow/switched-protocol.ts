@@ -1,7 +1,7 @@
 /** What the commands for POP3, ManageSieve and the self-service page have in common. */
 import { neededLevel } from '../../base/format-levels.ts';
 import { setSwitched } from '../../cluster/register/configuration-changes.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
+import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { selfServiceSettings } from '../../settings/self-service-settings.ts';
 import {
   protocolLabels,
@@ -30,7 +30,12 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
   if ('confirmsPassword' in settings)
     mustWriteLevel(await context.register(), neededLevel.passwordConfirmation, cannot);
   if ('isJmapEnabled' in settings) mustWriteLevel(await context.register(), neededLevel.jmap, cannot);
-  await context.changeRegister((document) => setSwitched(document, protocol, settings));
+  await context.changeRegister((document) => {
+    const closesPage = protocol === 'selfService' && settings.isEnabled === false;
+    const endsSessions = closesPage && formatLevelOf(document) >= neededLevel.signIn;
+    const generation = (document.selfService?.generation ?? 0) + 1;
+    return setSwitched(document, protocol, { ...settings, ...(endsSessions && { generation }) });
+  });
   await untilSettingsApplied(context);
   if ('isJmapEnabled' in settings && settings.isJmapEnabled && !(await context.register()).selfService?.isEnabled)
     context.reportProgress(

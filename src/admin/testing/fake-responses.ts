@@ -8,6 +8,8 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
   'app-passwords': [],
   'simple-rules': { rules: NO_RULES, other: null, redirectsOutside: true },
   passkeys: [],
+  'openid-provider': null,
+  'reset-second-factor': true,
   'dkim-keys': [],
   'mailbox-access': { entries: [], hasPassword: true, isLocked: false, isShared: false },
   'mailbox-grants': [],

@@ -306,7 +306,7 @@ const documentSchema = v.pipe(
     pop: optional(fields(storedEntries(switchedSettings))),
     manageSieve: optional(fields(storedEntries(switchedSettings))),
     accountPolicy: optional(fields(storedEntries(accountPolicySettings))),
-    selfService: optional(fields(storedEntries(selfServiceSettings))),
+    selfService: optional(fields({ ...storedEntries(selfServiceSettings), generation: optional(count) })),
     administrators: optional(named(administrator, MAX_ADMINISTRATORS)),
     domainAdministrators: optional(named(domainAdministrator, MAX_DOMAIN_ADMINISTRATORS)),
     domainLimits: optional(domainLimits),

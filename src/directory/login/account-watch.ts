@@ -28,6 +28,10 @@ export interface HeldAccount {
   readonly phc: string | null;
   /** The hash of the app password, if it was one. */
   readonly appPassword?: string | undefined;
+  /** The hash of a stored web session. */
+  readonly webSession?: string | undefined;
+  /** The user's own password was the only proof, so the session ends when a second factor is needed. */
+  readonly isSingleFactor?: boolean | undefined;
   /** For a delegate's session: the GUID whose full access to the mailbox, or membership in the group, is watched. */
   readonly userGuid?: string | undefined;
   /** As they were at the login. */
@@ -40,6 +44,8 @@ export interface HeldAccount {
 
 export interface AccountWatchOptions {
   readonly ask: (storageGroup: string, request: AccountsRequest) => Promise<AccountsResponse | undefined>;
+  /** The organisation's setting. Absent: no. */
+  readonly requiresSecondFactor?: (() => boolean) | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -103,6 +109,8 @@ export class AccountWatch {
   }
 
   async #askCopy(storageGroup: string, sessions: readonly Session[]): Promise<void> {
+    if (this.#options.requiresSecondFactor?.())
+      for (const session of sessions) if (session.isSingleFactor) this.#end(session);
     const now = await this.#options.ask(storageGroup, { mailboxIds: [] });
     const due = now === undefined ? [] : sessions.filter(({ version }) => version !== now.version);
     while (due.length > 0) {
@@ -147,5 +155,7 @@ function stillHolds(session: Session, account: AccountsResponse['accounts'][numb
   if (!account || !isSamePassword(account.phc, session.phc) || account.generation !== session.generation) return false;
   if (session.guid !== undefined && account.guid !== undefined && account.guid !== session.guid) return false;
   if (session.protocol !== undefined && account.disabledProtocols?.includes(session.protocol)) return false;
+  if (session.isSingleFactor && account.needsSecondFactor) return false;
+  if (session.webSession !== undefined && !account.webSessions?.includes(session.webSession)) return false;
   return session.appPassword === undefined || account.appPasswords?.includes(session.appPassword) === true;
 }

@@ -13,7 +13,7 @@ import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
-import { call, type ResponseOf } from '../../base/wire/method.ts';
+import { call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
@@ -33,22 +33,20 @@ import { HashScheduler } from './hash-scheduler.ts';
 import { splitImported } from './imported-credential.ts';
 import { ImportedLogins, type ImportedLoginsOptions } from './imported-logins.ts';
 import { KnownLogins } from './known-logins.ts';
+import {
+  byAppPassword,
+  type Credential,
+  hasPassword,
+  isOpen,
+  type LoginMailbox,
+  type NamedMailbox,
+  namesOf,
+} from './login-mailbox.ts';
 import { splitNames, type TypedNames } from './login-names.ts';
 import { type CurrentAddresses, OwnAddresses } from './own-addresses.ts';
 import { PasswordCheck } from './password-check.ts';
 import { MAX_PASSWORD_BYTES } from './password-hash.ts';
 import { type FoundLogin, ScramLogins } from './scram-logins.ts';
-
-interface NamedMailbox {
-  readonly mailboxId: number;
-  /** The primary one, whichever was typed. */
-  readonly address: string;
-  /** Further ones, if there are any. */
-  readonly others?: readonly string[] | undefined;
-  readonly storageGroup: string;
-  /** Absent below format level 7. */
-  readonly guid?: string | undefined;
-}
 
 /** It names the mailbox that is opened. */
 interface AcceptedLogin extends NamedMailbox {
@@ -79,6 +77,8 @@ export interface Logins {
 export interface LoginRequest extends TypedNames {
   readonly password: string;
   readonly remoteAddress: string;
+  /** The web page asks for the second factor itself. Elsewhere, a user who needs one must give an app password. */
+  readonly isForPage?: boolean;
 }
 
 export const authenticationLimits = {
@@ -110,32 +110,19 @@ export interface AuthenticatorOptions extends KnownGroups, Pick<ImportedLoginsOp
   readonly loginKey?: Buffer | undefined;
   /** Whether SCRAM is to be offered as soon as that is possible. Absent: no. */
   readonly wantsScram?: () => boolean;
+  /** Whether all users need a second factor. Absent: no. */
+  readonly requiresSecondFactor?: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
 }
-
-type Access = NonNullable<NonNullable<ResponseOf<typeof mailMethods.credential>['found']>['access']>;
-
-interface LoginMailbox extends NamedMailbox {
-  readonly phc: string | null;
-  readonly keys?: string | undefined;
-  readonly isLocked?: boolean | undefined;
-  /** Absent below format level 7. */
-  readonly access?: Access | undefined;
-  readonly isStillKnown?: HeldAccount['isStillKnown'];
-  readonly addresses: OwnAddresses;
-  /** The app password with which the user logged in, if any. */
-  readonly appPassword?: Access['appPasswords'][number] | undefined;
-}
-
-type Credential = LoginMailbox & { readonly phc: string };
 
 /** The hash that the mailbox now has for the right password, false for a wrong one, undefined when too many wait. */
 type Checked = string | false | undefined;
 
 export class Authenticator {
   readonly scram: ScramLogins;
+  readonly accounts: AccountWatch;
   readonly #options: AuthenticatorOptions;
   readonly #delays: FailureDelays;
   readonly #known: KnownLogins;
@@ -143,7 +130,6 @@ export class Authenticator {
   readonly #checks = new SingleFlight<string, Checked>();
   readonly #passwords: PasswordCheck;
   readonly #imported: ImportedLogins;
-  readonly #watch: AccountWatch;
   /** Beside the results, which travel through code that has no business with hashes. */
   readonly #held = new WeakMap<LoginResult, readonly HeldAccount[]>();
   readonly #addresses = new WeakMap<LoginResult, OwnAddresses>();
@@ -169,9 +155,10 @@ export class Authenticator {
       secret: loginKey,
     });
     this.#known = new KnownLogins({ key: loginKey, clock, finders });
-    this.#watch = new AccountWatch({
+    this.accounts = new AccountWatch({
       clock,
       logger: options.logger,
+      requiresSecondFactor: options.requiresSecondFactor,
       ask: async (storageGroup, request) => {
         const finder = finders.find((each) => each.storageGroup === storageGroup);
         // A storage group that was removed has no accounts.
@@ -189,7 +176,7 @@ export class Authenticator {
       release();
       end();
     };
-    const cancels = this.heldBy(login).map((account) => this.#watch.watch(account, onChange));
+    const cancels = this.heldBy(login).map((account) => this.accounts.watch(account, onChange));
     return release;
   }
 
@@ -221,11 +208,11 @@ export class Authenticator {
   /** For a passkey of that mailbox. Like an app password, it counts only while its owner could log in without it. */
   async admit({ address, guid }: { address: string; guid: string }, remoteAddress: string): Promise<LoginResult> {
     const mailbox = await this.#find(address);
-    const isOfDirectory = typeof mailbox === 'object' && !hasPassword(mailbox);
+    const isOfDirectory = typeof mailbox === 'object' && mailbox.phc === null && !mailbox.access?.isProviderOnly;
     const person = isOfDirectory ? await this.#askDirectory({ user: address, remoteAddress }, address) : mailbox;
     if (person === 'unavailable') return { outcome: 'unavailable' };
     if (!isOpen(person) || person?.access?.guid !== guid) return await this.refuse(remoteAddress);
-    return await this.#enter(person, undefined);
+    return await this.#enter(person, undefined, true);
   }
 
   /** Refuses a login whose proof the caller found wrong, with the same delay as a wrong password. */
@@ -237,7 +224,12 @@ export class Authenticator {
    * Opens the mailbox `wanted` (login-names.ts) for an authenticated user. A mailbox without access is refused like one
    * that does not exist.
    */
-  async #enter(person: LoginMailbox, wanted: string | undefined): Promise<LoginResult> {
+  async #enter(person: LoginMailbox, wanted: string | undefined, isForPage = false): Promise<LoginResult> {
+    const isSingleFactor = person.appPassword === undefined;
+    if (isSingleFactor && !isForPage && (person.access?.needsSecondFactor || this.#options.requiresSecondFactor?.())) {
+      this.#options.logger.warn({ user: person.address }, 'login: the user needs an app password');
+      return { outcome: 'wrong' };
+    }
     const opened = wanted === undefined ? person : await this.#find(this.#addressOf(wanted), person.access?.guid);
     if (opened === 'unavailable') return { outcome: 'unavailable' };
     const { storageGroup, mailboxId, phc, isStillKnown, appPassword } = person;
@@ -249,6 +241,7 @@ export class Authenticator {
       phc,
       isStillKnown,
       appPassword: appPassword?.hash,
+      isSingleFactor,
       disabledProtocols: person.access?.disabledProtocols,
     };
     const how = { outcome: 'ok', ...(appPassword && { appPassword: appPassword.name }) } as const;
@@ -315,7 +308,7 @@ export class Authenticator {
     const { user, mailbox } = splitNames(request);
     const person = await this.#identify({ ...request, user });
     if (person === 'unavailable') return { outcome: 'unavailable' };
-    return person === undefined ? { outcome: 'wrong' } : await this.#enter(person, mailbox);
+    return person === undefined ? { outcome: 'wrong' } : await this.#enter(person, mailbox, request.isForPage);
   }
 
   /** Whose password it is. A locked account answers like a wrong password, and no sooner: a thief learns nothing. */
@@ -323,6 +316,8 @@ export class Authenticator {
     const address = this.#addressOf(request.user);
     const mailbox = await this.#find(address);
     if (mailbox === 'unavailable') return mailbox;
+    const ofProvider = mailbox?.access?.isProviderOnly ? byAppPassword(mailbox, request) : undefined;
+    if (isOpen(ofProvider)) return ofProvider;
     const found = hasPassword(mailbox) && isOpen(mailbox) ? mailbox : undefined;
     const person = hasPassword(mailbox) ? byAppPassword(found, request) : await this.#findPerson(request, address);
     if (person === 'unavailable' || isOpen(person)) return person;
@@ -457,24 +452,4 @@ export class Authenticator {
 
 function isWrong({ outcome }: LoginResult): boolean {
   return outcome === 'wrong';
-}
-
-function hasPassword(mailbox: LoginMailbox | undefined): mailbox is Credential {
-  return typeof mailbox?.phc === 'string';
-}
-
-/** To a login in its own name. */
-function isOpen(mailbox: LoginMailbox | undefined): boolean {
-  return mailbox !== undefined && mailbox.isLocked !== true && mailbox.access?.isShared !== true;
-}
-
-/** The time that the comparison takes tells of hashes only, and those lead to no password. */
-function byAppPassword(mailbox: LoginMailbox | undefined, { password }: LoginRequest): LoginMailbox | undefined {
-  const hash = hashOfAppPassword(password);
-  const appPassword = mailbox?.access?.appPasswords.find((each) => each.hash === hash);
-  return mailbox && appPassword && { ...mailbox, appPassword };
-}
-
-function namesOf({ mailboxId, address, others, storageGroup, access }: LoginMailbox): NamedMailbox {
-  return { mailboxId, address, storageGroup, ...(others && { others }), ...(access && { guid: access.guid }) };
 }

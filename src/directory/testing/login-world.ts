@@ -1,8 +1,10 @@
 /** Logins at a front end that knows the two storage groups of people-world.ts. */
+
 import assert from 'node:assert/strict';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { defaultAccountPolicy } from '../../settings/account-policy.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
 import { CachedUserDirectory } from '../cached-user-directory.ts';
 import { accountWatchLimits } from '../login/account-watch.ts';
@@ -53,11 +55,13 @@ class TestDirectory implements UserDirectory {
 export async function loginWorld(formatLevel = 7, checkImported?: AuthenticatorOptions['checkImported']) {
   const directory = new TestDirectory();
   const { first, second, clock } = await peopleWorld(directory, formatLevel);
+  const accountPolicy = { ...defaultAccountPolicy };
   const authenticator = new Authenticator({
     finders: [first.finder, second.finder],
     mainDomain: 'example.test',
     people: { directory: new CachedUserDirectory(directory, clock), acceptedDomains: ['example.test'] },
     wantsScram: () => true,
+    requiresSecondFactor: () => accountPolicy.requiresSecondFactor,
     checkImported,
     clock,
     random: new SeededRandom(2),
@@ -71,6 +75,7 @@ export async function loginWorld(formatLevel = 7, checkImported?: AuthenticatorO
     second: second.world,
     /** Of both, with their copies and finders. */
     groups: [first, second],
+    accountPolicy,
     directory,
     clock,
     authenticator,

@@ -13,6 +13,7 @@ import { type CopyHandler, type CopyStore, committed, noMailbox } from '../commi
 import { sendingEntries } from '../submissions/sending-access.ts';
 import { listed } from './listed-mailboxes.ts';
 import { organisationEntries, ruleEntries, type Scope, scriptEntries } from './script-access.ts';
+import { signInEntries } from './sign-in/sign-in-state.ts';
 
 type OfMailbox = RequestOf<typeof reviewMethods.access>;
 
@@ -72,6 +73,7 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
   return [
     ...access.appPasswords(mailbox.id).map(credential('AppPassword')),
     ...access.passkeys(mailbox.id).map(credential('Passkey')),
+    ...signInEntries(store, mailbox),
     ...folderRightEntries(store, mailbox, scope),
     ...inactiveRightEntries(store, mailbox),
     ...ruleEntries(store, mailbox, scope),

@@ -12,6 +12,7 @@ import { disabledProtocolsOf } from '../../settings/protocol-settings.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { type CopyHandler, type CopyStore, committed, type Served } from '../committed.ts';
 import { admitRenamed } from './domain-limit-handlers.ts';
+import { isProviderOnly, liveSessions, needsSecondFactor } from './sign-in/sign-in-state.ts';
 
 export const mailHandlers: readonly CopyHandler[] = [
   committed(mailMethods.resolve, (store, { addresses }) => ({
@@ -83,7 +84,8 @@ export async function listAddresses({ recipients }: CopyStore, known: { readonly
 }
 
 /** Omits new fields that have their default value, because an earlier version could not decode them. */
-function credentialOf({ recipients, outbox, settings }: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
+function credentialOf(store: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
+  const { recipients, outbox, settings } = store;
   const { id, guid, address, credential } = mailbox;
   const { generation, lockedMs } = recipients.account(id);
   const others = recipients.addressesOf(id);
@@ -94,6 +96,8 @@ function credentialOf({ recipients, outbox, settings }: CopyStore, mailbox: Mail
     isOpen: userGuid !== undefined && recipients.access.isDelegate(id, userGuid),
     ...(outbox.formatLevel >= neededLevel.loginGenerations && { generation }),
     ...protocolsField(settings, id),
+    ...(needsSecondFactor(store, id) && { needsSecondFactor: true }),
+    ...(isProviderOnly(store, mailbox) && { isProviderOnly: true }),
   };
   return {
     mailboxId: id,
@@ -133,11 +137,20 @@ export function openAccount(store: CopyStore, mailboxId: number): OpenAccount {
   // Omit the SCRAM keys, which a login may add without a change of password.
   const phc = mailbox.credential === null ? null : splitCredential(mailbox.credential).phc;
   const appPasswords = store.recipients.access.appPasswords(mailboxId).map(({ hash }) => hash);
-  return { guid: mailbox.guid, phc, generation, appPasswords, ...protocolsField(store.settings, mailboxId) };
+  const webSessions = liveSessions(store, mailbox).map(({ hash }) => hash);
+  return {
+    guid: mailbox.guid,
+    phc,
+    generation,
+    appPasswords,
+    ...protocolsField(store.settings, mailboxId),
+    ...(needsSecondFactor(store, mailboxId) && { needsSecondFactor: true }),
+    ...(webSessions.length > 0 && { webSessions }),
+  };
 }
 
 /** Problem('Busy') for a mailbox that is being moved here, which must not be reported as unknown. */
-function mailboxCalled(store: CopyStore, address: string): Mailbox | undefined {
+export function mailboxCalled(store: CopyStore, address: string): Mailbox | undefined {
   const mailbox = store.mailboxByAddress(address);
   if (mailbox !== undefined || !store.recipients.isExpected(address)) return mailbox;
   throw temporaryProblem('Busy', `Cannot look up ${address}: the mailbox is being moved here.`);

@@ -1,4 +1,5 @@
 /** Handles the self-service requests of a mailbox's owner (copy-api/owner-methods.ts). */
+
 import { Problem } from '../../base/problem.ts';
 import { encodeBody, handler } from '../../base/wire/method.ts';
 import { asOwner, type Owner, ownerMethods } from '../../copy-api/owner-methods.ts';
@@ -6,6 +7,7 @@ import { isSamePassword } from '../../directory/login/imported-credential.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { type CopyHandler, type CopyStore, committed, mailboxAt, type Served } from '../committed.ts';
 import { openAccount } from './mail-handlers.ts';
+import { sessionOf } from './sign-in/sign-in-handlers.ts';
 
 const folderNames = committed(ownerMethods.folderNames, (store, { address }) =>
   store.folders(mailboxAt(store, address).id).map(({ name }) => name),
@@ -29,7 +31,8 @@ export function ownerHandler(responses: readonly CopyHandler[]): CopyHandler {
   });
 }
 
-function mailboxOf(store: CopyStore, { guid, phc, passkey }: Owner): Mailbox | undefined {
+function mailboxOf(store: CopyStore, { guid, phc, passkey, session }: Owner): Mailbox | undefined {
+  if (session !== undefined) return sessionOf(store, { guid, hash: session }).mailbox;
   const mailbox = store.recipients.withGuid(guid);
   const account = mailbox && openAccount(store, mailbox.id);
   if (mailbox === undefined || !account || !isSamePassword(account.phc, phc)) return undefined;

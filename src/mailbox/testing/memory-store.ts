@@ -85,6 +85,7 @@ export class MemoryStore implements CopyStore {
       release: async () => undefined,
       rename: async () => undefined,
     },
+    signIn: noSignIn,
     access: {
       isKept: () => false,
       isShared: () => false,
@@ -367,3 +368,12 @@ async function allOf({ sizeBytes, read }: RemoteBytes): Promise<Buffer> {
 function noFolders(): Problem {
   return new Problem('FolderNotFound', 'Cannot look into a folder: this store keeps none');
 }
+
+const noSignIn: CopyStore['recipients']['signIn'] = {
+  sessions: () => [],
+  factor: () => undefined,
+  link: () => undefined,
+  linkedTo: () => [],
+  isBoundToDirectory: () => false,
+  change: () => Promise.reject(noFolders()),
+};

@@ -4,10 +4,11 @@ import { orUndefinedOnProblem } from '../../admin/each-storage-group.ts';
 import { recentLoginsMethod } from '../../admin/recipients/login-methods.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Network } from '../../base/wire/network.ts';
-import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import type { KnownGroups } from '../../directory/known-groups.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
+import { webRequest } from '../../platform/http-client/web-request.ts';
 import { machineClock, machineRandom } from '../../platform/process/machine.ts';
 import { defaultAccountPolicy } from '../../settings/account-policy.ts';
 import { defaultImapSettings } from '../../settings/imap-settings.ts';
@@ -22,8 +23,8 @@ import { countLogin, type LoginCounts } from './counted-logins.ts';
 
 interface HostParts extends LoginCounts {
   readonly config: HostConfig;
-  readonly groups: { readonly finders: readonly CopyFinder[] };
   readonly copies: Network;
+  readonly groups: KnownGroups;
   readonly logger: Logger;
 }
 
@@ -38,10 +39,12 @@ export function selfServiceParts(
   return {
     authenticator,
     finders: groups.finders,
+    catchUp: groups.catchUp,
+    webRequest,
     keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
     credentialOf: (password) => loginCredential(password, imap().offersScram, machineRandom),
     accountPolicy: localSettings(hostFiles.accountPolicy(dataFolder), defaultAccountPolicy, machineClock),
-    onLogin: (result, way) => countLogin(parts, result, { ...way, protocol: 'Web' }),
+    onLogin: (result, way) => countLogin(parts, result, { protocol: 'Web', ...way }),
     watch: (login, end) => parts.sessions.watch(login, end),
     recentLogins: (account) => {
       const hosts = config.hosts.filter(({ roles }) => roles.includes('hub') || roles.includes('access'));

@@ -8,6 +8,7 @@ import { TABLES, type Table } from '../database/schema.ts';
 import { CHANGE_SLICE_MESSAGES, REMOVED_MAILBOX_RETENTION_MS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { ANYONE, SHARED } from '../mailbox-state.ts';
+import { planSession } from '../sign-in/plan-sign-in.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { ANNA, BO, idOf, letter, outboxOf } from '../testing/rules-world.ts';
 import { move } from '../testing/store-moves.ts';
@@ -79,7 +80,21 @@ async function fill(world: World): Promise<Mailbox> {
   await settings.setAnnotations([{ place: { mailboxId: id, folderId: 0, owner: SHARED }, values }]);
   await recipients.forward(id, { to: 'anna@far.test', elsewhere: ['anna@far.test'], keepsCopy: true });
   await recipients.setLocked(id, true);
+  if (store.formatLevel >= neededLevel.signIn) await fillSignIn(world, id);
   return mailbox;
+}
+
+async function fillSignIn({ store: { recipients } }: World, mailboxId: number): Promise<void> {
+  const usage = { lastStep: 2, recoveryHashes: 'a b', failures: 3, failedMs: 4 };
+  const facts = [
+    { type: 'SecondFactorAdded', mailboxId, secret: 'SECRET', createdMs: 1, ...usage },
+    { type: 'ProviderLinkSet', mailboxId, issuer: 'id', subject: 'anna', isRevoked: false, createdMs: 5 },
+  ] as const;
+  await recipients.signIn.change(() => ({ facts, result: undefined }));
+  const login = { hash: 'h', method: 'provider', proof: 'id', pageGeneration: 6, remoteAddress: '192.0.2.1' };
+  await recipients.signIn.change((state) =>
+    planSession(state, mailboxId, { ...login, isVerified: true, isRequired: false }),
+  );
 }
 
 /** Tables that a user's mailbox with forwarding to another domain does not use. Each has tests of its own. */
@@ -177,7 +192,8 @@ test('mailbox data: removed and connected: it has the same rows; purged after a 
     const { account: _generation, ...before } = ownRows(world, ANNA);
     await store.recipients.remove(id);
     await store.recipients.bringBack(id, null);
-    assert.partialDeepStrictEqual(ownRows(world, ANNA), before);
+    assert.partialDeepStrictEqual(ownRows(world, ANNA), { ...before, web_session: [] });
+    assert.deepEqual(rowsOf(world, 'web_session'), []);
     if (isMoved) await move(store, (await worldOf(2)).store, guid);
     else await store.recipients.remove(id);
     await store.deletedItems.timePassed(86_400_000);
@@ -206,7 +222,15 @@ test('mailbox data: revoked: what the password can set up ends, scripts stay ina
   );
   const after = ownRows(world, ANNA);
   const changed = Object.keys(before).filter((table) => String(before[table]) !== String(after[table]));
-  assert.deepEqual(changed.sort(), ['account', 'app_password', 'passkey', 'sieve_script']);
+  assert.deepEqual(changed.sort(), [
+    'account',
+    'app_password',
+    'passkey',
+    'provider_link',
+    'second_factor',
+    'sieve_script',
+    'web_session',
+  ]);
   assert.deepEqual([after['app_password'], after['passkey']], [[], []]);
   assert.deepEqual(store.scripts.of(id), [{ name: 'away', text: SCRIPT, isActive: false }]);
   assert.ok(store.recipients.account(id).generation > generation);

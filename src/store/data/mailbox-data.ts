@@ -15,6 +15,7 @@ import type { DataKind, DataSource, ExportedFile, FolderPlace, Part, Revocation 
 import * as jmapData from './jmap-data.ts';
 import * as mailData from './mail-data.ts';
 import * as scriptData from './script-data.ts';
+import { signIn } from './sign-in-data.ts';
 import { sendingData } from './sending-data.ts';
 
 /** Facts are recorded in this order. */
@@ -23,6 +24,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   accountData.settings,
   accountData.access,
   accountData.account,
+  signIn,
   accountData.sendingCounts,
   accountData.forwarding,
   accountData.directoryIdentity,

@@ -50,6 +50,9 @@ export const MIGRATED_TABLES = {
   sieve_script: table('mailbox name', 'is_active text'),
   sieve_mark: table('mailbox key', 'until_ms note'),
   save_date: table('folder last_uid', 'first_uid saved_seconds'),
+  web_session: table('mailbox hash', 'stage method proof password_tag page_generation remote_address created_ms'),
+  second_factor: table('mailbox', 'secret created_ms last_step recovery_hashes failures failed_ms'),
+  provider_link: table('mailbox', 'issuer subject is_revoked created_ms'),
   passkey: table('mailbox id', 'name site public_key created_ms'),
   granted_right: table('folder guid', 'address rights'),
   imported_folder: table('mailbox old_validity name', 'folder own_validity is_shown'),
@@ -308,6 +311,17 @@ CREATE INDEX call_result_until ON call_result (until_ms);
     sql: `
 ${created('sending_object', 'mailbox INTEGER, kind TEXT, id TEXT, due_ms INTEGER, value TEXT NOT NULL')}
 CREATE INDEX sending_object_due ON sending_object (due_ms) WHERE due_ms IS NOT NULL;
+`,
+  },
+  {
+    version: 24,
+    level: neededLevel.signIn,
+    tables: ['web_session', 'second_factor', 'provider_link'],
+    sql: `
+${created('web_session', 'mailbox INTEGER, hash TEXT, stage TEXT NOT NULL, method TEXT NOT NULL, proof TEXT NOT NULL, password_tag TEXT NOT NULL, page_generation INTEGER NOT NULL, remote_address TEXT NOT NULL, created_ms INTEGER NOT NULL')}
+${created('second_factor', 'mailbox INTEGER, secret TEXT NOT NULL, created_ms INTEGER NOT NULL, last_step INTEGER NOT NULL, recovery_hashes TEXT NOT NULL, failures INTEGER NOT NULL, failed_ms INTEGER NOT NULL')}
+${created('provider_link', 'mailbox INTEGER, issuer TEXT NOT NULL, subject TEXT NOT NULL, is_revoked INTEGER NOT NULL, created_ms INTEGER NOT NULL')}
+CREATE INDEX provider_link_subject ON provider_link (subject);
 `,
   },
 ];

@@ -3,6 +3,7 @@
  * can be returned to wherever their mailbox is now. Other changes cannot: a user may have decided otherwise since. The
  * new history reuses the mailbox and folder ids that the tail assigned; tail-mailboxes.ts resolves them.
  */
+
 import { crc32 } from '../../base/checksum.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
@@ -18,6 +19,7 @@ import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
 import type { OutgoingFact } from '../outbox/outgoing-facts.ts';
 import type { Queries } from '../queries.ts';
 import type { AccessFact } from '../recipients/access-facts.ts';
+import { isSignInFact, signInDescriptions } from '../sign-in/sign-in-facts.ts';
 import { returnedTo } from './plan-return.ts';
 import { sameOrSuccessor, TailMailboxes, type TailTarget } from './tail-mailboxes.ts';
 
@@ -382,6 +384,7 @@ function subjectOf(fact: OtherFact): Pick<TailChange, 'mailboxId' | 'folderId'> 
 /** Describes a change for the administrator, who decides whether to repeat it. */
 function describe(fact: OtherFact): string {
   if (isAboutAccess(fact)) return describeAccess(fact);
+  if (isSignInFact(fact)) return signInDescriptions[fact.type];
   switch (fact.type) {
     case 'MailboxCreated':
       return `mailbox ${fact.address} was created`;

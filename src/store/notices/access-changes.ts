@@ -11,7 +11,15 @@ import { ELSEWHERE, isRecipientAnnotation, type RecipientsElsewhere } from '../r
 
 export interface AccessChange {
   /** `computed` is a redirect whose target a script builds from variables. `large`: the scripts were not parsed. */
-  readonly kind: 'password' | 'app-password' | 'passkey' | 'forwarding' | 'notification' | 'computed' | 'large';
+  readonly kind:
+    | 'password'
+    | 'app-password'
+    | 'passkey'
+    | 'second-factor'
+    | 'forwarding'
+    | 'notification'
+    | 'computed'
+    | 'large';
   /** The name of the credential, or the target. Never a secret. */
   readonly detail: string;
 }
@@ -29,6 +37,10 @@ export function accessChangesOf(queries: Queries, fact: Fact, global: ScriptSet)
       return [{ kind: 'app-password', detail: fact.name }];
     case 'PasskeyAdded':
       return [{ kind: 'passkey', detail: fact.name }];
+    case 'SecondFactorAdded':
+      return [{ kind: 'second-factor', detail: 'added' }];
+    case 'SecondFactorRemoved':
+      return [{ kind: 'second-factor', detail: 'removed' }];
     case 'ScriptsChanged':
       return newRedirects(queries.rules.scriptsOf(fact.mailboxId), fact, global);
     case 'TakersSet':

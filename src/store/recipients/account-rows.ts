@@ -14,6 +14,11 @@ const MAY_END_SESSIONS: ReadonlySet<FactType> = new Set([
   'TakersSet',
   'AppPasswordRemoved',
   'SettingsSet',
+  'PasskeyRemoved',
+  'WebSessionEnded',
+  'SecondFactorAdded',
+  'ProviderLinkSet',
+  'SendingSet',
 ] as const);
 
 export class AccountRows {

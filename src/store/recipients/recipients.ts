@@ -10,6 +10,7 @@ import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { mailboxNotFound, mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
+import { type SignIn, storedSignIn } from '../sign-in/stored-sign-in.ts';
 import type { Account } from './account-facts.ts';
 import { type AddressChange, listEntriesOf } from './address-changes.ts';
 import { type AddressClaims, StoredClaims } from './address-claims.ts';
@@ -75,6 +76,7 @@ export interface Recipients {
   readonly identities: Identities;
   /** Delegates, app passwords and passkeys. */
   readonly access: MailboxAccess;
+  readonly signIn: SignIn;
   /** Their locks and sending limits, for outgoing mail. */
   readonly sending: SenderAccounts;
   readonly claims: AddressClaims;
@@ -155,6 +157,7 @@ export class StoredRecipients implements Recipients {
   readonly all: AllMailboxes;
   readonly identities: Identities;
   readonly access: MailboxAccess;
+  readonly signIn: SignIn;
   readonly claims: AddressClaims;
   readonly references: References;
   readonly sending: SenderAccounts;
@@ -165,6 +168,7 @@ export class StoredRecipients implements Recipients {
     this.all = allMailboxes(port);
     this.identities = new StoredIdentities(port);
     this.access = new StoredAccess(port, random);
+    this.signIn = storedSignIn(port, random);
     this.claims = new StoredClaims(port);
     this.references = new StoredReferences(port);
     this.sending = senderAccounts(port);

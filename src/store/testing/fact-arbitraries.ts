@@ -43,6 +43,7 @@ const guid = fc.stringMatching(/^[0-9a-f]{32}$/);
 const address = fc.record({ address: text, key: text });
 export const target = { mailboxId: id, folderId: id, uid, recipient: text };
 export const head = fc.record({ bodyId: id, fields: bytes });
+const factorUsage = { mailboxId: id, lastStep: id, recoveryHashes: text, failures: id, failedMs: id };
 const type = <T extends FactType>(name: T) => fc.constant(name);
 
 export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
@@ -243,6 +244,30 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
     createdMs: fc.nat(),
   }),
   PasskeyRemoved: fc.record({ type: type('PasskeyRemoved'), mailboxId: id, id: fc.string() }),
+  WebSessionSet: fc.record({
+    type: type('WebSessionSet'),
+    mailboxId: id,
+    hash: text,
+    stage: text,
+    method: text,
+    proof: text,
+    passwordTag: text,
+    pageGeneration: id,
+    remoteAddress: text,
+    createdMs: id,
+  }),
+  WebSessionEnded: fc.record({ type: type('WebSessionEnded'), mailboxId: id, hash: text }),
+  SecondFactorAdded: fc.record({ type: type('SecondFactorAdded'), secret: text, createdMs: id, ...factorUsage }),
+  SecondFactorUsed: fc.record({ type: type('SecondFactorUsed'), ...factorUsage }),
+  SecondFactorRemoved: fc.record({ type: type('SecondFactorRemoved'), mailboxId: id }),
+  ProviderLinkSet: fc.record({
+    type: type('ProviderLinkSet'),
+    mailboxId: id,
+    issuer: text,
+    subject: text,
+    isRevoked: fc.boolean(),
+    createdMs: id,
+  }),
   IdentityBound: fc.record({ type: type('IdentityBound'), mailboxId: id, identity: fc.option(fc.uuid()) }),
   GroupCreated: fc.record({ type: type('GroupCreated'), id, guid, address, displayName: text, createdMs: id }),
   FolderContinued: fc.record({ type: type('FolderContinued'), folderId: id, uidNext: fc.nat({ max: MAX_UID }) }),

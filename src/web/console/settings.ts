@@ -93,6 +93,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
       ...quotas,
       ...ageLimits,
       'LitigationHoldEnabled',
+      'RequireSecondFactor',
       'ForwardingAddress',
       'DeliverToMailboxAndForward',
     ],
@@ -120,9 +121,13 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
     chosenBy,
     columns: ['AutoDatabaseMountDial', 'ForcedDatabaseMountAfter', 'Failback', 'Postmaster'],
   },
+  'Set-OpenIdProvider': {
+    command: 'Get-OpenIdProvider',
+    columns: ['DisplayName', 'Issuer', 'ClientId', 'Domains', 'AddressClaim', 'TrustSecondFactor'],
+  },
   'Set-OrganizationConfig': {
     command: 'Get-OrganizationConfig',
-    columns: ['MinPasswordLength', 'QuotaNotificationSchedule'],
+    columns: ['MinPasswordLength', 'QuotaNotificationSchedule', 'RequireSecondFactor'],
   },
   'Set-SelfServiceSettings': {
     command: 'Get-SelfServiceSettings',

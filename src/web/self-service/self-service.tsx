@@ -2,6 +2,7 @@
  * The login of the users' page, and the frame of the settings behind it. When a session ends, the view is hidden and
  * not removed, so that a half-written note survives the next login of the same person.
  */
+
 import type { ComponentChildren, FunctionComponent } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 import { Icon, Logo } from '../parts/icon.tsx';
@@ -22,6 +23,7 @@ import { OverviewView } from './views/overview.tsx';
 import { PasswordView } from './views/password.tsx';
 import { RepliesView } from './views/replies.tsx';
 import { RulesView } from './views/rules.tsx';
+import { SecondFactorView } from './views/second-factor.tsx';
 import { SendersView } from './views/senders.tsx';
 
 const views = new Map<string, FunctionComponent<{ mailbox: Mailbox }>>([
@@ -32,6 +34,7 @@ const views = new Map<string, FunctionComponent<{ mailbox: Mailbox }>>([
   ['senders', SendersView],
   ['deleted', DeletedView],
   ['password', PasswordView],
+  ['second-factor', SecondFactorView],
   ['app-passwords', AppPasswordsView],
   ['device', DeviceView],
   ['logins', LoginsView],
@@ -52,6 +55,7 @@ const menuOf = (hasMail: boolean): MenuSections => ({
   ],
   [t.account]: [
     ['password', t.password, 'lock'],
+    ['second-factor', t.secondFactor, 'check'],
     ['app-passwords', t.appPasswords, 'key'],
     ['device', t.device, 'download'],
     ['logins', t.logins, 'shield'],

@@ -1,6 +1,6 @@
 /**
- * The self-service page's API client and its session. The session is stored only in this tab, so that closing the tab
- * on a shared computer discards it.
+ * The API client of the users' page, and its session. All tabs share the token in localStorage. A session cookie that
+ * holds no secret marks it as current, so that closing the browser on a shared computer discards it.
  */
 import { Refusal, ask as request } from '../parts/request.ts';
 import { serverErrorText } from '../parts/texts/server-errors.ts';
@@ -18,6 +18,8 @@ export type Question =
   | 'deleted'
   | 'app-passwords'
   | 'passkeys'
+  | 'second-factor'
+  | 'sessions'
   | 'logins';
 
 const SESSION = 'holdfast-own-session';
@@ -27,12 +29,22 @@ const PATIENCE_MS = 40_000;
 /** Has the event `change` when a session begins or ends. */
 export const sessionEvents = new EventTarget();
 
+const MARKER = `${SESSION}=1`;
+const leftOver = document.cookie.includes(MARKER) ? '' : keptSession();
+if (leftOver !== '') void endSession(leftOver);
+
+addEventListener('storage', ({ key }) => {
+  if (key === SESSION || key === null) sessionEvents.dispatchEvent(new Event('change'));
+});
+
 export function keptSession(): string {
-  return sessionStorage.getItem(SESSION) ?? '';
+  return localStorage.getItem(SESSION) ?? '';
 }
 
 export function keepSession(session: string): void {
-  sessionStorage.setItem(SESSION, session);
+  // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API is asynchronous, and older browsers lack it.
+  document.cookie = `${MARKER}; Secure; SameSite=Strict`;
+  localStorage.setItem(SESSION, session);
   sessionEvents.dispatchEvent(new Event('change'));
 }
 
@@ -57,10 +69,15 @@ export const beforeLogOut = new Set<() => Promise<boolean>>();
 export async function logOut(): Promise<void> {
   for (const mayContinue of beforeLogOut) if (!(await mayContinue())) return;
   // It must work when the host is down.
-  const told = ask('log-out', {}).catch(() => undefined);
-  sessionStorage.removeItem(SESSION);
-  await Promise.race([told, new Promise((done) => setTimeout(done, 2_000))]);
+  await Promise.race([endSession(keptSession()), new Promise((done) => setTimeout(done, 2_000))]);
   location.replace('/');
+}
+
+/** The request outlives the page, because the front end may have to wait for a failover. */
+async function endSession(token: string): Promise<void> {
+  localStorage.removeItem(SESSION);
+  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+  await fetch('/my/log-out', { method: 'POST', headers, body: '{}', keepalive: true }).catch(() => undefined);
 }
 
 /** Whether it may be over in a moment, like a takeover. */

@@ -80,6 +80,8 @@ export const revokeAccess = onMailbox(1, anyMailbox, () => async (scene, { calle
   await scene.run(caller, 'Revoke-MailboxAccess', { Identity }, mailbox !== undefined);
   if (mailbox === undefined) return;
   mailbox.appPasswords = [];
+  mailbox.recoveryCodes = undefined;
+  mailbox.webSessions.clear();
   mailbox.readers.clear();
 });
 

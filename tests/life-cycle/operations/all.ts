@@ -14,6 +14,7 @@ export { backUp, emptyInbox, restore } from './restore.ts';
 export { changeHold, erase } from './retention.ts';
 export { blockSender } from './sender-lists.ts';
 export { share } from './share.ts';
+export { addSecondFactor, logInToPage, resetSecondFactor } from './sign-in.ts';
 export { answer, submit } from './submit.ts';
 export { addMember, forward, removeMember, stopForwarding } from './targets.ts';
 export { upload } from './uploads.ts';

@@ -1,4 +1,5 @@
 /** The real hub with its SMTP and submission listeners, the real logins, and the servers of other domains. */
+
 import { present } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import { silentLogger as logger } from '../../../src/base/logger.ts';
@@ -7,10 +8,12 @@ import { openMemoryFile } from '../../../src/base/testing/memory-file.ts';
 import { publishedPolicy } from '../../../src/cluster/register/organisation.ts';
 import { Authenticator, type LoginResult } from '../../../src/directory/login/authentication.ts';
 import { PasswordCheck } from '../../../src/directory/login/password-check.ts';
+import { WebSessions } from '../../../src/directory/sign-in/web-sessions.ts';
 import { MemoryDisk } from '../../../src/log/testing/memory-disk.ts';
 import { TransactionLog } from '../../../src/log/transaction-log.ts';
 import type { AttemptResult } from '../../../src/mail/transit/outgoing.ts';
 import type { TrackingEvent } from '../../../src/mail/transit/tracking.ts';
+import { defaultAccountPolicy } from '../../../src/settings/account-policy.ts';
 import type { LoginProtocol } from '../../../src/settings/protocol-settings.ts';
 import { type HubOptions, makeListeners } from '../../../src/transport/hub.ts';
 import { HubCore, type HubStorageGroup } from '../../../src/transport/hub-core.ts';
@@ -44,6 +47,7 @@ export class FrontEnd {
   /** By external address: the messages that its server has accepted or refused for good. */
   readonly left = new Map<string, Buffer[]>();
   readonly tracked: TrackingEvent[] = [];
+  readonly webSessions: WebSessions;
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #random = new SeededRandom(3);
@@ -55,6 +59,9 @@ export class FrontEnd {
     this.#cluster = cluster;
     this.#clock = clock;
     this.#authenticator = new Authenticator({ finders: cluster.finders, clock, random: this.#random, logger });
+    const settings = { accountPolicy: () => defaultAccountPolicy, settings: () => ({}) };
+    const parts = { finders: cluster.finders, authenticator: this.#authenticator, clock, random: this.#random };
+    this.webSessions = new WebSessions({ ...parts, ...settings });
   }
 
   async start(overrides: Partial<HubOptions>): Promise<void> {
@@ -105,6 +112,19 @@ export class FrontEnd {
 
   logIn(user: string, password: string): Promise<LoginResult> {
     return this.#authenticator.verify({ user, password, remoteAddress: this.#newAddress() });
+  }
+
+  /** Undefined: the password is refused. */
+  async logInToPage(user: string, password: string) {
+    const remoteAddress = this.#newAddress();
+    const login = await this.#authenticator.verify({ user, password, remoteAddress, isForPage: true });
+    const [account] = login.outcome === 'ok' ? this.#authenticator.heldBy(login) : [];
+    const origin = { method: 'password', proof: '', isVerified: false, remoteAddress } as const;
+    return account && (await this.webSessions.begin(account, origin));
+  }
+
+  useWebSession(token: string) {
+    return this.webSessions.use(token, this.#newAddress());
   }
 
   admits(login: LoginResult, protocol: LoginProtocol): boolean {

@@ -10,6 +10,7 @@ import {
   keepFailoverTest,
 } from '../../../cluster/register/failover-tests.ts';
 import { isInMaintenance } from '../../../cluster/register/node-maintenance.ts';
+import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
@@ -122,7 +123,10 @@ async function prepareMailbox(
   const mailbox = (await mailboxesAmong(context, group, [address])).find((each) => each.address === address);
   if (mailbox === undefined) await createMailbox(context, group, { address, displayName: 'Failover test', credential });
   else await applyChange(context, { group, mailbox }, { credential: { address, credential } });
-  return { address, password };
+  if (!(await context.register()).accountPolicy?.requiresSecondFactor) return { address, password };
+  await context.askActiveCopy(group.name, accessMethods.removeAppPassword, { address, name: null });
+  const added = await context.askActiveCopy(group.name, accessMethods.addAppPassword, { address, name: 'Test' });
+  return { address, password: added.password };
 }
 
 async function measured(

@@ -23,6 +23,8 @@ const endings: Readonly<Record<AccessType, Ending>> = {
   Password: ({ mailbox }) => `Set-Mailbox ${mailbox} -AccountDisabled:true`,
   AppPassword: revoke,
   Passkey: revoke,
+  SecondFactor: ({ mailbox }) => `Reset-SecondFactor ${mailbox}`,
+  OpenIdLink: revoke,
   Session: (words) => (words.guid ? `Remove-MailboxPermission ${words.mailbox} -User ${words.guid}` : revoke(words)),
   FullAccess: ({ mailbox, name }) => `Remove-MailboxPermission ${mailbox} -User ${name}`,
   FolderRight: revoke,

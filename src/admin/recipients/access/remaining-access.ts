@@ -19,6 +19,7 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
   Password: (mailbox) => `anyone who knows the password of ${mailbox} can still log in, until it is reset`,
   AppPassword: (mailbox, names) => `the app passwords of ${mailbox} stay valid (${names})`,
   Passkey: (mailbox, names) => `the passkeys of ${mailbox} stay valid (${names})`,
+  OpenIdLink: (mailbox) => `the linked account at the OpenID provider can still log in to ${mailbox}`,
   FullAccess: (mailbox, names) => `${names} can still open ${mailbox}`,
   FolderRight: (mailbox, names) => `folders of ${mailbox} stay shared with ${names}`,
   SendAs: (mailbox, names) => `${names} can still send as ${mailbox}`,
@@ -40,7 +41,7 @@ const suspensions = {
   policy: ', except while external redirects are forbidden',
 };
 
-const credentials: readonly AccessType[] = ['AppPassword', 'Passkey'];
+const credentials: readonly AccessType[] = ['AppPassword', 'Passkey', 'OpenIdLink'];
 const userForwardings: readonly AccessType[] = ['UserForwarding', 'Redirect', 'Notification'];
 const rules: readonly AccessType[] = [...userForwardings, 'AutoReply'];
 const setByUser: readonly AccessType[] = [

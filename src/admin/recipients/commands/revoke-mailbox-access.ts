@@ -20,14 +20,14 @@ export const revokeMailboxAccess = declareCommand({
   name: 'Revoke-MailboxAccess',
   synopsis: "Ends everything that an attacker could have set up with a user's password.",
   description:
-    "Removes app passwords, passkeys and folder rights, closes the user's sessions, and turns off the user's own forwarding, rules and automatic replies. Scripts are kept for inspection with Get-SieveScript. The password and what administrators have granted stay, and are named in warnings. The result lists what was ended.",
+    "Removes app passwords, passkeys, the second factor and folder rights, blocks logins through a linked OpenID account, closes the user's sessions, and turns off the user's own forwarding, rules and automatic replies. Scripts are kept for inspection with Get-SieveScript. The password and what administrators have granted stay, and are named in warnings. The result lists what was ended.",
   parameters: () => z.strictObject({ Identity: mailboxIdentity }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
   change: {
     asks: true,
     describe: ({ Identity: identity }) =>
-      `End the app passwords, passkeys, sessions, folder rights, own forwarding, rules and automatic replies of ${identity}`,
+      `End the app passwords, passkeys, second factor, OpenID link, sessions, folder rights, own forwarding, rules and automatic replies of ${identity}`,
   },
   columns,
   table: ['Type', 'Name', 'Details'],
@@ -35,6 +35,10 @@ export const revokeMailboxAccess = declareCommand({
   handler: async (context, { Identity: identity }) => {
     const found = await findMailbox(context, identity);
     const ended = await endUserAccess(context, found);
+    if (ended.some(({ type }) => type === 'OpenIdLink'))
+      context.reportProgress(
+        'Warning: the user cannot log in through the OpenID provider until you run Reset-OpenIdLink',
+      );
     await warnOfRemainingAccess(context, found, accessAfter.revocation);
     return inListingOrder(ended).map((entry) => {
       const { SuspendedBy: _suspendedBy, EndWith: _endWith, ...row } = accessEntryRow(entry);

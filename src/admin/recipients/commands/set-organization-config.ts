@@ -10,7 +10,7 @@ import { untilSettingsApplied } from '../../until-applied.ts';
 
 export const setOrganizationConfig = declareCommand({
   name: 'Set-OrganizationConfig',
-  synopsis: 'Sets the minimum password length, and turns quota warnings by mail on or off.',
+  synopsis: 'Sets the minimum password length, quota warnings by mail, and whether a second factor is required.',
   description:
     'Applies to the accounts of all domains. The minimum length is checked whenever a user or an administrator gets a new password. It does not apply to imported hashes, app passwords or LDAP. Quota warnings go straight into the inbox, even of a full mailbox. Omitted settings are unchanged.',
   parameters: () => z.strictObject(settingParameters(accountPolicySettings)),
@@ -27,5 +27,7 @@ export const setOrganizationConfig = declareCommand({
     mustWriteLevel(await context.register(), neededLevel.accountPolicy, cannot);
     await context.changeRegister((document) => setAccountPolicy(document, settings));
     await untilSettingsApplied(context);
+    if (settings.requiresSecondFactor)
+      context.reportProgress('Warning: mail clients now need app passwords, which users create on the web page');
   },
 });

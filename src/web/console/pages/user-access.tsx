@@ -13,6 +13,8 @@ const typeLabels: Readonly<Record<AccessType, string>> = {
   Password: 'Password',
   AppPassword: 'App password',
   Passkey: 'Passkey',
+  SecondFactor: 'Second factor',
+  OpenIdLink: 'OpenID account',
   Session: 'Open session',
   FullAccess: 'Full access for',
   FolderRight: 'Folders shared with',

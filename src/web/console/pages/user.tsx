@@ -1,4 +1,5 @@
 /** One user: account, addresses, forwarding, limits, groups, and who else gets in. */
+
 import type { Row } from '../../../admin/command.ts';
 import { CommandLine } from '../../parts/copy.tsx';
 import { Facts, Fault, Loading, PageHead, Panel } from '../../parts/layout.tsx';
@@ -29,6 +30,7 @@ import {
   renameUser,
   resetPassword,
 } from '../tasks/users.ts';
+import { WebLogin } from '../users/sign-in.tsx';
 import { Addresses, Memberships, Senders } from './recipient.tsx';
 import { Retention } from './retention.tsx';
 import { Access, Forwarding } from './user-access.tsx';
@@ -65,6 +67,7 @@ export function UserPage({ detail }: PageProps) {
               <div>
                 <SettingsPanel title="Limits" task={editLimits(user)} />
                 <Protocols user={user} />
+                {!isShared(user) && <WebLogin user={user} />}
                 <Memberships member={user} />
                 <Delegates mailbox={user} />
                 <Senders recipient={user} />

@@ -1,4 +1,5 @@
 /** The list of users, searched, filtered, sorted and paged by the server, the deleted ones, and the account policy. */
+
 import type { Row } from '../../../admin/command.ts';
 import { PageHead } from '../../parts/layout.tsx';
 import { binarySize } from '../../parts/sizes.ts';
@@ -17,6 +18,7 @@ import { editAccountPolicy, importUsers, newUser, restoreUser } from '../tasks/u
 import { bulkActions } from '../users/bulk-actions.ts';
 import { useListView } from '../users/list-view.tsx';
 import { SelectionBar, selectionColumn, useSelection } from '../users/selection.tsx';
+import { SingleSignOn } from '../users/sign-in.tsx';
 import { isServerAdministrator } from './retention.tsx';
 
 export function storageGroupsIn(picture: PageProps['picture']): readonly string[] {
@@ -139,6 +141,7 @@ export function AccountPolicyPage() {
       <Loaded query={query}>
         {(policy) => <SettingsPanel title="Passwords and quota warnings" task={editAccountPolicy(policy)} />}
       </Loaded>
+      <SingleSignOn />
     </>
   );
 }

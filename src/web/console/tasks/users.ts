@@ -151,6 +151,11 @@ export const editAccountPolicy = (current: Row): Task => ({
       label: 'Quota warnings by mail',
       help: 'Sent above the warning quota or, without one, above 90% of the quota.',
     },
+    {
+      name: 'RequireSecondFactor',
+      label: 'Require a second factor',
+      help: 'Users set it up at their next web login. Mail clients stop working until they have an app password.',
+    },
   ],
   done: 'Account policy saved.',
 });

@@ -17,6 +17,7 @@ export const t = defineTexts({
   deletedMail: ['Deleted mail', 'Gelöschte E-Mails'],
   account: ['Account', 'Konto'],
   password: ['Password', 'Passwort'],
+  secondFactor: ['Second factor', 'Zweiter Faktor'],
   appPasswords: ['App passwords', 'App-Passwörter'],
   device: ['Set up a device', 'Gerät einrichten'],
   logins: ['Recent logins', 'Letzte Anmeldungen'],

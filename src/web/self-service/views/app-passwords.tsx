@@ -1,8 +1,10 @@
 /** Passwords for single devices. A new one is in this view's memory alone, and gone when the view is left. */
+
 import { useState } from 'preact/hooks';
-import { CopyButton } from '../../parts/copy.tsx';
+import { Copyable, CopyButton } from '../../parts/copy.tsx';
 import { useLostFocus } from '../../parts/focus.tsx';
 import { PageHead, Panel } from '../../parts/layout.tsx';
+import { t } from '../../parts/texts/sign-in.ts';
 import { Form, Outcome, TextField, useConfirmation } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
@@ -26,20 +28,17 @@ export function AppPasswordsView({ mailbox }: { mailbox: Mailbox }) {
     removing.run(async () => {
       await ask('remove-app-password', { name: device });
       if (made?.name === device) setMade(undefined);
-      return `${device} can no longer log in.`;
+      return t.revoked(device);
     });
   return (
     <>
-      <PageHead
-        title="App passwords"
-        about="Give each device a password of its own. If you lose one, revoke its password; the others keep working."
-      />
-      <Panel title="New app password">
+      <PageHead title={t.appPasswords} about={t.appAbout} />
+      <Panel title={t.newAppPassword}>
         {made === undefined ? (
-          <Form change={adding} button="Create" onSubmit={add}>
+          <Form change={adding} button={t.create} onSubmit={add}>
             <TextField
-              label="Device"
-              help="For example: Work phone"
+              label={t.device}
+              help={t.deviceExample}
               required
               maxLength={64}
               value={name}
@@ -48,34 +47,32 @@ export function AppPasswordsView({ mailbox }: { mailbox: Mailbox }) {
             {confirmation.field}
           </Form>
         ) : (
-          <ShownOnce made={made} onDone={() => setMade(undefined)} />
+          <ShownOnce made={made} hasToken={mailbox.isJmapEnabled} onDone={() => setMade(undefined)} />
         )}
       </Panel>
-      <Panel title="Your app passwords">
+      <Panel title={t.yourAppPasswords}>
         <Outcome change={removing} />
-        <KeyList
-          asked={asked}
-          whenEmpty="You have none. To lock out a device that has your main password, change that password."
-          verb="Revoke"
-          onRemove={remove}
-        />
+        <KeyList asked={asked} whenEmpty={t.noAppPasswords} verb={t.revoke} onRemove={remove} />
       </Panel>
     </>
   );
 }
 
-function ShownOnce({ made, onDone }: { made: Made; onDone: () => void }) {
+function ShownOnce({ made, hasToken, onDone }: { made: Made; hasToken: boolean; onDone: () => void }) {
   return (
     <div class="inset stack" tabIndex={-1} ref={useLostFocus<HTMLDivElement>()}>
-      <p>
-        Enter this on <strong>{made.name}</strong> in place of your password. It is shown only once.
-      </p>
+      <p>{t.enterOn(made.name)}</p>
       <p class="secret">
         <code>{made.password}</code>
         <CopyButton text={made.password} />
       </p>
+      {hasToken && (
+        <p class="quiet token">
+          {t.tokenHelp} <Copyable text={made.token} what={t.token} />
+        </p>
+      )}
       <button type="button" onClick={onDone}>
-        Done
+        {t.done}
       </button>
     </div>
   );

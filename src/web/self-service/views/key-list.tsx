@@ -1,5 +1,6 @@
 /** A list of app passwords or of passkeys: each has a name, and can be taken back. */
 
+import { t } from '../../parts/texts/sign-in.ts';
 import { moment } from '../format.ts';
 import { Answered, RemoveButton } from '../forms.tsx';
 import type { Asked } from '../state.ts';
@@ -23,7 +24,7 @@ export function KeyList({ asked, whenEmpty, verb, onRemove }: KeyListProps) {
               <li key={name}>
                 <div>
                   <strong>{name}</strong>
-                  <p class="quiet">Created on {moment(createdMs)}</p>
+                  <p class="quiet">{t.createdOn(moment(createdMs))}</p>
                 </div>
                 <div class="actions">
                   <RemoveButton verb={verb} what={name} onRemove={() => onRemove(name)} />

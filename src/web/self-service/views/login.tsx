@@ -1,46 +1,104 @@
-/** The login: by address and password, or by a passkey, which knows whose it is. */
+/** The login: by password, passkey or identity provider, and then the second factor if one is needed. */
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Logo } from '../../parts/icon.tsx';
 import { askKey, hasKeys } from '../../parts/keys.ts';
+import { t } from '../../parts/texts/sign-in.ts';
 import { Form, Outcome, TextField, useFields } from '../forms.tsx';
-import { ask, keepSession } from '../server.ts';
+import { finishProviderLogin, startProviderLogin, useProviderName } from '../provider-login.ts';
+import { ask, keepSession, type OutputOf } from '../server.ts';
 import { useChange } from '../state.ts';
+import { CodeForm, EnrolmentForm, type Offer, RecoveryCodes } from './factor-forms.tsx';
+
+/** A login that waits for a code. With `offer`, the user has to set up the second factor first. */
+interface Pending {
+  readonly ticket: string;
+  readonly offer: Offer | undefined;
+}
 
 /** `before`: whose session has ended. */
 export function LoginView({ before }: { before: string | undefined }) {
-  const { values, field } = useFields({ name: before ?? '', password: '' });
-  const [typed, keyed] = [useChange(), useChange()];
-  const byPassword = async (): Promise<string> => {
-    keepSession((await ask('log-in', values)).session);
+  const [pending, setPending] = useState<Pending>();
+  const main = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const inputs = [...(main.current?.querySelectorAll('input') ?? [])];
+    inputs.find(({ value }) => value === '')?.focus({ preventScroll: true });
+  }, [pending]);
+  return (
+    <main class="login" ref={main}>
+      <h1 class="brand">
+        <Logo /> {t.myMailbox}
+      </h1>
+      {before !== undefined && (
+        <p class="notice weak" role="alert">
+          {t.sessionEnded}
+        </p>
+      )}
+      {pending === undefined ? (
+        <FirstFactor name={before ?? new URLSearchParams(location.search).get('user') ?? ''} onPending={setPending} />
+      ) : (
+        <SecondFactor {...pending} onCancel={() => setPending(undefined)} />
+      )}
+    </main>
+  );
+}
+
+function FirstFactor({ name, onPending }: { name: string; onPending: (pending: Pending) => void }) {
+  const { values, field } = useFields({ name, password: '' });
+  const [typed, other] = [useChange(), useChange()];
+  const provider = useProviderName();
+  const enter = async ({ session, pending }: OutputOf<'log-in'>): Promise<string> => {
+    if (pending === undefined) keepSession(session);
+    else {
+      const { ticket, next } = pending;
+      onPending({ ticket, offer: next === 'enrol' ? await ask('offer-required-factor', { ticket }) : undefined });
+    }
     return '';
   };
   const byPasskey = async (): Promise<string> => {
     const { ticket, options } = await ask('ask-passkey', {});
-    keepSession((await ask('answer-passkey', { ticket, response: { ...(await askKey(options)) } })).session);
-    return '';
+    return await enter(await ask('answer-passkey', { ticket, response: { ...(await askKey(options)) } }));
   };
+  useLayoutEffect(() => {
+    const login = finishProviderLogin();
+    if (login !== undefined) other.run(() => login.then(enter));
+  }, []);
   return (
-    <main class="login">
-      <h1 class="brand">
-        <Logo /> My mailbox
-      </h1>
-      {before !== undefined && (
-        <p class="notice weak" role="alert">
-          Your session has ended. Log in again to continue; your input has been kept.
-        </p>
-      )}
-      <Form change={typed} button="Log in" onSubmit={byPassword}>
-        <TextField label="Email address" autoComplete="username" isLiteral required {...field('name')} />
-        <TextField label="Password" type="password" autoComplete="current-password" required {...field('password')} />
+    <>
+      <Form change={typed} button={t.logIn} onSubmit={() => ask('log-in', values).then(enter)}>
+        <TextField label={t.address} autoComplete="username" isLiteral required {...field('name')} />
+        <TextField label={t.password} type="password" autoComplete="current-password" required {...field('password')} />
       </Form>
-      {hasKeys() && (
+      {(hasKeys() || provider !== null) && (
         <div class="other">
-          <BusyButton isBusy={keyed.isBusy} onClick={() => keyed.run(byPasskey)}>
-            Log in with a passkey
-          </BusyButton>
-          <Outcome change={keyed} />
+          {hasKeys() && (
+            <BusyButton isBusy={other.isBusy} onClick={() => other.run(byPasskey)}>
+              {t.withPasskey}
+            </BusyButton>
+          )}
+          {provider !== null && (
+            <BusyButton isBusy={other.isBusy} onClick={() => other.run(() => startProviderLogin().then(() => ''))}>
+              {t.withProvider(provider)}
+            </BusyButton>
+          )}
         </div>
       )}
-    </main>
+      <Outcome change={other} />
+    </>
+  );
+}
+
+function SecondFactor({ ticket, offer, onCancel }: Pending & { onCancel: () => void }) {
+  const [codes, setCodes] = useState<readonly string[]>();
+  if (codes !== undefined) return <RecoveryCodes codes={codes} onDone={() => keepSession(ticket)} />;
+  const answer = async (code: string) => keepSession((await ask('answer-code', { ticket, code })).session);
+  if (offer === undefined) return <CodeForm button={t.logIn} onCode={answer} onCancel={onCancel} />;
+  const enrol = async (code: string) =>
+    setCodes((await ask('add-required-factor', { ticket, secret: offer.secret, code })).recoveryCodes);
+  return (
+    <>
+      <p class="notice weak">{t.mustEnrol}</p>
+      <EnrolmentForm offer={offer} onCode={enrol} onCancel={onCancel} />
+    </>
   );
 }

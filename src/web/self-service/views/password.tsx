@@ -1,8 +1,10 @@
 /** The main password, or where it is changed, and the passkeys that open this page in its place. */
+
 import { useState } from 'preact/hooks';
 import { hasKeys, makeKey } from '../../parts/keys.ts';
 import { PageHead, Panel } from '../../parts/layout.tsx';
 import { Refusal } from '../../parts/request.ts';
+import { t } from '../../parts/texts/sign-in.ts';
 import { Form, Outcome, TextField, useConfirmation, useFields } from '../forms.tsx';
 import { ask, keepSession, type Mailbox } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
@@ -11,11 +13,11 @@ import { KeyList } from './key-list.tsx';
 export function PasswordView({ mailbox }: { mailbox: Mailbox }) {
   return (
     <>
-      <PageHead title="Password" />
-      <Panel title="Change your password">
+      <PageHead title={t.password} />
+      <Panel title={t.changeYours}>
         {mailbox.hasOwnPassword ? <PasswordForm mailbox={mailbox} /> : <Elsewhere url={mailbox.passwordUrl} />}
       </Panel>
-      <Panel title="Passkeys">
+      <Panel title={t.passkeys}>
         <Passkeys mailbox={mailbox} />
       </Panel>
     </>
@@ -27,24 +29,19 @@ function PasswordForm({ mailbox: { address, leastPasswordCharacters } }: { mailb
   const change = useChange();
   const save = async (): Promise<string> => {
     const { again, ...passwords } = values;
-    if (again !== passwords.next) throw new Refusal(0, 'The two new passwords differ. Type them again.');
+    if (again !== passwords.next) throw new Refusal(0, t.differ);
     keepSession((await ask('change-password', passwords)).session);
     reset();
-    return 'Your password is changed. Enter the new one in your mail programs. App passwords and passkeys stay valid.';
+    return t.changed;
   };
   const secret = { type: 'password', required: true, autoComplete: 'new-password' } as const;
   return (
-    <Form change={change} button="Change password" onSubmit={save}>
+    <Form change={change} button={t.changePassword} onSubmit={save}>
       {/* By it a password manager knows which entry changes. */}
       <input hidden readOnly autoComplete="username" value={address} />
-      <TextField label="Current password" {...secret} autoComplete="current-password" {...field('current')} />
-      <TextField
-        label="New password"
-        help={`At least ${leastPasswordCharacters} characters.`}
-        {...secret}
-        {...field('next')}
-      />
-      <TextField label="New password again" {...secret} {...field('again')} />
+      <TextField label={t.currentPassword} {...secret} autoComplete="current-password" {...field('current')} />
+      <TextField label={t.newPassword} help={t.atLeast(leastPasswordCharacters)} {...secret} {...field('next')} />
+      <TextField label={t.newAgain} {...secret} {...field('again')} />
     </Form>
   );
 }
@@ -52,12 +49,12 @@ function PasswordForm({ mailbox: { address, leastPasswordCharacters } }: { mailb
 function Elsewhere({ url }: { url: string }) {
   return (
     <div class="inset stack">
-      <p>Your mail uses the password of your organisation's directory, so it is changed there.</p>
+      <p>{t.inDirectory}</p>
       {url === '' ? (
-        <p class="quiet">Ask your administrator how.</p>
+        <p class="quiet">{t.askHow}</p>
       ) : (
         <a class="button" href={url} target="_blank" rel="noopener noreferrer">
-          Change it there
+          {t.changeThere}
         </a>
       )}
     </div>
@@ -74,28 +71,23 @@ function Passkeys({ mailbox }: { mailbox: Mailbox }) {
     const { ticket, options } = await ask('offer-passkey', confirmation.take());
     await ask('add-passkey', { ticket, name, response: { ...(await makeKey(options)) } });
     setName('');
-    return 'The passkey is added. Use it the next time you log in here.';
+    return t.passkeyAdded;
   };
   const remove = (passkey: string): void =>
     removing.run(async () => {
       adding.clear();
       await ask('remove-passkey', { name: passkey });
-      return `The passkey ${passkey} is removed.`;
+      return t.passkeyRemoved(passkey);
     });
   return (
     <>
       <Outcome change={removing} />
-      <KeyList
-        asked={asked}
-        whenEmpty="A passkey opens this page with your fingerprint, face or PIN. You have none yet."
-        verb="Remove"
-        onRemove={remove}
-      />
+      <KeyList asked={asked} whenEmpty={t.noPasskeys} verb={t.remove} onRemove={remove} />
       {hasKeys() ? (
-        <Form change={adding} button="Add a passkey" onSubmit={add}>
+        <Form change={adding} button={t.addPasskey} onSubmit={add}>
           <TextField
-            label="Passkey name"
-            help="For example: Laptop"
+            label={t.passkeyName}
+            help={t.passkeyExample}
             required
             maxLength={64}
             value={name}
@@ -104,7 +96,7 @@ function Passkeys({ mailbox }: { mailbox: Mailbox }) {
           {confirmation.field}
         </Form>
       ) : (
-        <p class="inset quiet">To add one, use a current browser and the server name, not its IP address.</p>
+        <p class="inset quiet">{t.passkeyUnavailable}</p>
       )}
     </>
   );

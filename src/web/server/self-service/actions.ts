@@ -2,55 +2,23 @@
  * The actions of a logged-in user on the self-service page. The routes and the page's types derive from this table. No
  * action takes a mailbox name: each gets the session's mailbox, and can reach no other.
  */
+
 import * as v from 'valibot';
 import { publicPorts } from '../../../admin/internet/public-services.ts';
 import { readPastedEntries } from '../../../admin/policy/pasted-entries.ts';
-import { type LastLogin, type LoginAccount, recentLogins } from '../../../admin/recipients/login-methods.ts';
+import { recentLogins } from '../../../admin/recipients/login-methods.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
-import type { Checked } from '../../../base/wire/method.ts';
 import { count, list, text } from '../../../base/wire/schemas.ts';
 import { ownerMethods as methods } from '../../../copy-api/owner-methods.ts';
+import { appToken } from '../../../directory/sign-in/tokens.ts';
 import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 import { listNames } from '../../../mail/policy/sender-lists.ts';
 import { absenceSchema, simpleRuleLimits, simpleRulesSchema } from '../../../mail/sieve/simple-rules.ts';
-import type { SelfServiceSettings } from '../../../settings/self-service-settings.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
-import type { PublicSite } from '../public/public-routes.ts';
-import type { SecurityKeys } from '../security-keys.ts';
-import type { BrowserPlace } from '../session-routes.ts';
+import { action, entrance, type Visit } from './action.ts';
 import { selfServiceLimits as limits } from './limits.ts';
-import type { Entered, UserLogins } from './user-logins.ts';
-import type { SessionUser } from './user-sessions.ts';
-
-export interface ActionParts {
-  readonly logins: UserLogins;
-  readonly keys: SecurityKeys;
-  readonly site: PublicSite;
-  readonly settings: () => SelfServiceSettings;
-  /** One answer for each host with front ends; undefined: that one has not answered. */
-  readonly recentLogins: (account: LoginAccount) => Promise<readonly (readonly LastLogin[] | undefined)[]>;
-}
-
-export interface Visit extends ActionParts, SessionUser {
-  readonly place: BrowserPlace;
-  /** Into the host's log, with who has done it and from where. */
-  readonly log: (what: string, fields?: object) => void;
-  readonly logOut: () => void;
-}
-
-export interface Action<P, I, O> {
-  readonly input: v.GenericSchema;
-  run(this: void, parts: P, input: I): Promise<O>;
-}
-
-const declaring =
-  <P>() =>
-  <E extends v.ObjectEntries, O>(
-    entries: E,
-    run: (parts: P, input: Checked<v.StrictObjectSchema<E, undefined>>) => Promise<O>,
-  ): Action<P, Checked<v.StrictObjectSchema<E, undefined>>, O> => ({ input: v.strictObject(entries), run });
-const action = declaring<Visit>();
-const entrance = declaring<Pick<Visit, 'logins' | 'place'>>();
+import { signInActions, signInEntrances } from './sign-in-actions.ts';
+import type { Entered } from './user-logins.ts';
 
 const typed = text(4_096);
 /** The store enforces the limit that users see. */
@@ -66,13 +34,14 @@ async function confirm(visit: Visit, password: string | undefined): Promise<void
 
 /** These need no session. */
 export const entrances = {
+  ...signInEntrances,
   'log-in': entrance({ name: typed, password: typed }, ({ logins, place }, given) => logins.byPassword(given, place)),
   'ask-passkey': entrance({}, ({ logins, place }) => logins.askPasskey(place)),
   'answer-passkey': entrance(keyAnswer, ({ logins, place }, given) => logins.byPasskey(given, place)),
 };
 
 const mailActions = {
-  mailbox: action({}, async ({ mailbox, settings, site, logins }) => {
+  mailbox: action({}, async ({ mailbox, settings, site, logins, stored }) => {
     const { address, displayName, otherAddresses = [], forwarding, quota } = await mailbox.read(methods.mailbox, {});
     const { usedBytes = 0, usedMessages = 0, storageBytes = UNLIMITED, retentionMs = 0 } = quota ?? {};
     const { imap, imaps, submission, submissions, pop3s, sieve } = publicPorts(site.settings(), site.ports);
@@ -89,8 +58,10 @@ const mailActions = {
       retentionMs,
       hasOwnPassword: mailbox.owner.phc !== null,
       leastPasswordCharacters: logins.minPasswordLength,
+      isJmapEnabled: settings().isJmapEnabled,
       passwordUrl: settings().passwordUrl,
-      confirmsPassword: settings().confirmsPassword,
+      isProviderOnly: stored?.account.isProviderOnly === true,
+      confirmsPassword: settings().confirmsPassword && !stored?.account.isProviderOnly,
       /** '': the cluster has no public name. */
       server: site.settings().fqdn,
       ports: { imap, imaps, submission, submissions, pop3s, sieve },
@@ -158,11 +129,14 @@ const accountActions = {
     const { address } = await mailbox.read(methods.mailbox, {});
     await logins.changePassword(visit, given, place);
     visit.log('the password was changed');
-    visit.logOut();
-    return await logins.byPassword({ name: address, password: given.next }, place).catch((error: unknown) => {
-      if (!isProblem(error)) throw error;
-      return { session: '' }; // The change stands all the same.
-    });
+    if (visit.stored === undefined) await visit.logOut();
+    const isVerified = visit.stored?.stage === 'verified';
+    return await logins
+      .byPassword({ name: address, password: given.next }, place, isVerified)
+      .catch((error: unknown) => {
+        if (!isProblem(error)) throw error;
+        return { session: '' }; // The change stands all the same.
+      });
   }),
 
   'app-passwords': action({}, ({ mailbox }) => mailbox.read(methods.appPasswords, {})),
@@ -170,7 +144,7 @@ const accountActions = {
     await confirm(visit, password);
     const made = await visit.mailbox.change(methods.addAppPassword, given);
     visit.log('an app password was created', { device: made.name });
-    return made;
+    return { ...made, token: appToken(visit.mailbox.owner.guid, made.password) };
   }),
   'remove-app-password': action({ name }, async ({ mailbox, log }, given) => {
     await mailbox.change(methods.removeAppPassword, given);
@@ -213,7 +187,7 @@ const accountActions = {
   }),
 };
 
-export const actions = { ...mailActions, ...accountActions };
+export const actions = { ...mailActions, ...accountActions, ...signInActions };
 
 type All = typeof actions & typeof entrances;
 export type ActionName = keyof All;

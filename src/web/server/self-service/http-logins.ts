@@ -1,7 +1,12 @@
 /** Authenticates the requests of HTTP protocols such as JMAP by their Authorization header. */
+import { BoundedMap } from '../../../base/bounded-map.ts';
 import type { Cancel } from '../../../base/clock.ts';
-import type { LoginResult } from '../../../directory/login/authentication.ts';
+import { isProblem } from '../../../base/problem.ts';
+import type { LoginRequest } from '../../../directory/login/authentication.ts';
+import { parseAppToken } from '../../../directory/sign-in/tokens.ts';
+import type { StoredSession } from '../../../directory/sign-in/web-sessions.ts';
 import type { LoginProtocol } from '../../../settings/protocol-settings.ts';
+import { selfServiceLimits as limits } from './limits.ts';
 import type { UserLoginsOptions } from './user-logins.ts';
 import type { UserSessions } from './user-sessions.ts';
 
@@ -25,18 +30,61 @@ export type Authenticate = (
   protocol: LoginProtocol,
 ) => Promise<HttpLogin>;
 
-export function httpLogins(options: UserLoginsOptions, sessions: UserSessions): Authenticate {
-  const { authenticator } = options;
-  const verify = async (authorization: string, remoteAddress: string): Promise<LoginResult> => {
-    const [scheme = '', value = ''] = authorization.split(' ');
-    if (scheme.toLowerCase() !== 'basic') return sessions.use(value)?.login ?? { outcome: 'wrong' };
-    const [user = '', ...rest] = Buffer.from(value, 'base64').toString().split(':');
-    return await authenticator.verify({ user, password: rest.join(':'), remoteAddress });
+/** Accepts Basic with a password or an app password, and Bearer with a stored session or an app password's token. */
+export function httpLogins(options: UserLoginsOptions, { stored }: UserSessions): Authenticate {
+  const byPassword = passwordLogins(options);
+  const authenticate: Authenticate = async (authorization, remoteAddress, protocol) => {
+    const [, scheme, value = ''] = /^(Basic|Bearer) +(\S+)$/i.exec(authorization ?? '') ?? [];
+    // Many clients try without credentials first, which is no failed login.
+    if (scheme === undefined) return { outcome: 'wrong' };
+    if (scheme.toLowerCase() === 'basic') {
+      const [user = '', ...rest] = Buffer.from(value, 'base64').toString().split(':');
+      return await byPassword({ user, password: rest.join(':'), remoteAddress }, protocol);
+    }
+    const token = parseAppToken(value);
+    if (token === undefined) return bySession(await stored.use(value, remoteAddress), protocol);
+    const account = await stored.accounts.find(token.guid);
+    const user = typeof account === 'string' ? '' : account.address;
+    return await byPassword({ user, password: token.password, remoteAddress }, protocol);
   };
-  return async (authorization, remoteAddress, protocol) => {
-    const login = authenticator.forProtocol(await verify(authorization ?? '', remoteAddress), protocol);
-    if (login.outcome !== 'ok') return login;
-    if (login.guid === undefined || login.delegate !== undefined) return { outcome: 'wrong' };
-    return { ...login, guid: login.guid, watch: (end) => options.watch(login, end) };
+  return (...request) =>
+    authenticate(...request).catch((error: unknown) => {
+      if (!isProblem(error)) throw error;
+      return { outcome: 'unavailable' };
+    });
+}
+
+function bySession(session: StoredSession | undefined, protocol: LoginProtocol): HttpLogin {
+  if (session === undefined) return { outcome: 'wrong' };
+  const { guid, address, mailboxId, finder, disabledProtocols } = session.account;
+  if (disabledProtocols?.includes(protocol)) return { outcome: 'disabled' };
+  const watch: HttpUser['watch'] = (end) => session.watch(protocol, end);
+  return { outcome: 'ok', guid, address, mailboxId, storageGroup: finder.storageGroup, watch };
+}
+
+function passwordLogins({ authenticator, clock, onLogin, watch }: UserLoginsOptions) {
+  const countedUntilMs = new BoundedMap<string, number>(limits.sessions);
+  return async (request: LoginRequest, protocol: LoginProtocol): Promise<HttpLogin> => {
+    const login = authenticator.forProtocol(await authenticator.verify(request), protocol);
+    const count = (): void => onLogin(login, { from: request.remoteAddress, protocol });
+    if (login.outcome !== 'ok') {
+      count();
+      return login;
+    }
+    const { guid, address, storageGroup, mailboxId } = login;
+    // A delegate logs in under the own name, and finds shared mailboxes as further accounts.
+    if (guid === undefined || login.delegate !== undefined) return { outcome: 'wrong' };
+    const client = JSON.stringify([guid, protocol, request.remoteAddress, login.appPassword]);
+    const isNew = (countedUntilMs.get(client) ?? 0) <= clock.monotonicMs();
+    if (isNew) {
+      countedUntilMs.set(client, clock.monotonicMs() + limits.httpLoginMs);
+      count();
+    }
+    const watchLogin: HttpUser['watch'] = (end) => {
+      // Get-MailboxAccess lists only the sessions of counted logins.
+      if (!isNew) count();
+      return watch(login, end);
+    };
+    return { outcome: 'ok', guid, address, storageGroup, mailboxId, watch: watchLogin };
   };
 }

@@ -1,7 +1,7 @@
 /** The bounds of the self-service page, in one place. */
 import { HOUR_MS, KIB, MINUTE_MS } from '../../../base/units.ts';
 export const selfServiceLimits = {
-  /** A session ends after this time without a request, and after a working day in any case. */
+  /** Below format level 8, a session ends after this time without a request, and after a working day in any case. */
   idleMs: 30 * MINUTE_MS,
   sessionMs: 12 * HOUR_MS,
   /** The oldest go first: of that mailbox, so that nobody pushes others out. */
@@ -17,6 +17,14 @@ export const selfServiceLimits = {
   leastPasswordCharacters: 8,
   /** The newest deleted messages that are listed. */
   deletedItems: 1_000,
+  /** For a user without a password, a login this recent replaces the password confirmation. */
+  recentLoginMs: 10 * MINUTE_MS,
+  /** An HTTP client sends its password with each request. That counts as one login in this time. */
+  httpLoginMs: MINUTE_MS,
+  /** Requests to the OpenID provider, how long its metadata is cached, and the logins that wait for it. */
+  providerRequest: { timeoutMs: 8_000, maxResponseBytes: 512 * KIB },
+  providerMetadataMs: 10 * MINUTE_MS,
+  providerLogins: { maxConcurrentHashes: 8, maxFirstHashes: 8, maxWaitingHashes: 64, maxWaitingPerAddress: 16 },
   /** New passwords are hashed one after the other. */
   hashes: { maxConcurrentHashes: 1, maxFirstHashes: 1, maxWaitingHashes: 32, maxWaitingPerAddress: 1 },
 };

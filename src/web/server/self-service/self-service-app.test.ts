@@ -57,6 +57,10 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'remove-app-password': { name: 'private' },
     'add-passkey': { ticket: '', response: {}, name: 'Key' },
     'remove-passkey': { name: 'private' },
+    'add-second-factor': { secret: 'A'.repeat(32), code: '' },
+    'renew-recovery-codes': { code: '' },
+    'remove-second-factor': { code: '' },
+    'end-session': { id: '' },
   };
   const names = Object.keys(actions) as (keyof typeof actions)[];
   for (const name of [...names.filter((each) => each !== 'change-password'), 'change-password' as const]) {

@@ -19,13 +19,18 @@ import { foreignRequest, type OwnHost } from '../own-host.ts';
 import { addMailFrames, addPageFiles, type PageFiles, selfServicePage, sendPage } from '../pages.ts';
 import { isPublic } from '../public/public-routes.ts';
 import { placeOf } from '../session-routes.ts';
-import { type Action, type ActionParts, actions, entrances, type Visit } from './actions.ts';
+import type { Action, ActionParts, Visit } from './action.ts';
+import { actions, entrances } from './actions.ts';
 import { httpLogins } from './http-logins.ts';
 import { selfServiceLimits as limits } from './limits.ts';
+import { OpenIdClient, type OpenIdOptions } from './openid-client.ts';
 import { UserLogins, type UserLoginsOptions } from './user-logins.ts';
 import { type SessionUser, UserSessions } from './user-sessions.ts';
 
-export interface SelfServiceOptions extends UserLoginsOptions, Omit<ActionParts, 'logins'> {
+export interface SelfServiceOptions
+  extends UserLoginsOptions,
+    OpenIdOptions,
+    Omit<ActionParts, 'logins' | 'webSessions' | 'openId'> {
   readonly files: PageFiles | undefined;
   readonly jmap: Pick<JmapRouteOptions, 'network' | 'traffic'>;
   readonly clock: Clock;
@@ -35,13 +40,14 @@ export interface SelfServiceOptions extends UserLoginsOptions, Omit<ActionParts,
 
 type Place = Pick<ServerOptions, 'certificate' | 'certificateFor' | 'shared'> & Pick<OwnHost, 'port' | 'isOurs'>;
 
-/** The app, not yet listening. Its sessions end when it is closed. */
+/** The app, not yet listening. */
 export function createSelfService(options: SelfServiceOptions, place: Place): FastifyInstance {
   const { site, files, logger } = options;
   const { app, bounds } = openApp({ ...place, site, logger });
   const own = { ...place, scheme: 'https', publicName: () => site.settings().fqdn } as const;
   const sessions = new UserSessions(options);
   const logins = new UserLogins(options, sessions);
+  const parts = { ...options, logins, webSessions: sessions.stored, openId: new OpenIdClient(options) };
   app.addHook('onRequest', (request, _reply, done) =>
     done(isPublic(request) ? undefined : foreignRequest(request.headers, own)),
   );
@@ -54,8 +60,12 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   if (files !== undefined) addPageFiles(app, selfServicePage, files);
   addMailFrames(app);
   for (const [name, entrance] of Object.entries(entrances))
-    app.post(`/my/${name}`, (request) => answer(entrance, { logins, place: placeOf(request) }, request, logger));
-  addActions(app, { ...options, logins }, sessions, (request) => bounds.trusted(connectionKey(request.raw.socket)));
+    app.post(`/my/${name}`, (request) => {
+      const log: Visit['log'] = (what, fields) =>
+        logger.info({ remoteAddress: request.ip, ...fields }, `self-service: ${what}`);
+      return answer(entrance, { ...parts, place: placeOf(request), log }, request, logger);
+    });
+  addActions(app, parts, sessions, (request) => bounds.trusted(connectionKey(request.raw.socket)));
   const authenticate = httpLogins(options, sessions);
   addJmapRoutes(app, {
     ...options,
@@ -72,7 +82,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
 
 function addActions(
   app: FastifyInstance,
-  { logins, keys, site, settings, recentLogins, logger }: ActionParts & { readonly logger: Logger },
+  { logger, ...parts }: ActionParts & { readonly logger: Logger },
   sessions: UserSessions,
   onKnown: (request: FastifyRequest) => void,
 ): void {
@@ -80,7 +90,7 @@ function addActions(
   const underWay = new Map<string, number>();
   // Before the body is read.
   const onRequest = async (request: FastifyRequest): Promise<void> => {
-    const person = sessions.use(bearerTokenOf(request));
+    const person = await orTryAgain(sessions.use(bearerTokenOf(request), request.ip), request, logger);
     if (person === undefined)
       throw new Problem('Unauthorized', 'Cannot continue: the session has ended. Log in again.');
     people.set(request, person);
@@ -90,8 +100,8 @@ function addActions(
     const person = present(people.get(request), 'The session was looked up');
     const who = { mailbox: person.address, remoteAddress: request.ip };
     const log = (what: string, fields?: object): void => logger.info({ ...who, ...fields }, `self-service: ${what}`);
-    const logOut = (): void => sessions.end(bearerTokenOf(request));
-    return { logins, keys, site, settings, recentLogins, ...person, place: placeOf(request), log, logOut };
+    const logOut = () => sessions.end(bearerTokenOf(request), person);
+    return { ...parts, ...person, place: placeOf(request), log, logOut };
   };
   for (const [name, action] of Object.entries(actions))
     app.post(`/my/${name}`, { onRequest, bodyLimit: limits.requestBytes }, async (request) => {
@@ -101,7 +111,7 @@ function addActions(
       try {
         return await amongFew(underWay, visit.mailbox.owner.guid, () => answer(action, visit, request, own));
       } catch (error) {
-        if (isProblem(error, 'Unauthorized')) visit.logOut();
+        if (isProblem(error, 'Unauthorized') && visit.stored === undefined) await visit.logOut();
         throw error;
       }
     });
@@ -129,8 +139,12 @@ async function answer<P>(action: Action<P, never, unknown>, parts: P, request: F
     const at = v.getDotPath(input.issues[0])?.slice(0, 100) ?? 'its body';
     throw new Problem('RequestInvalid', `Cannot read the request: ${at} is missing or wrong.`);
   }
+  return (await orTryAgain(action.run(parts, input.output as never), request, logger)) ?? {};
+}
+
+async function orTryAgain<T>(work: Promise<T>, request: FastifyRequest, logger: Logger): Promise<T> {
   try {
-    return (await action.run(parts, input.output as never)) ?? {};
+    return await work;
   } catch (error) {
     if (!isProblem(error) || !error.temporary) throw error;
     // Its words name hosts and copies, and are for administrators.

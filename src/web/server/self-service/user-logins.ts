@@ -3,37 +3,56 @@
  * wrong guesses count together. An app password does not open the page, because a stolen phone must not create further
  * ones. Nor does full access, which covers a mailbox's mail and not its account.
  */
-import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
-import type { CopyFinder } from '../../../copy-api/copy-finder.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { isProblem, Problem } from '../../../base/problem.ts';
 import { type Owner, ownerMethods } from '../../../copy-api/owner-methods.ts';
+import type { KnownGroups } from '../../../directory/known-groups.ts';
 import type { Authenticator, LoginResult } from '../../../directory/login/authentication.ts';
 import { networkOf } from '../../../directory/login/failure-delays.ts';
 import { HashScheduler } from '../../../directory/login/hash-scheduler.ts';
 import { findPasskeyOwner } from '../../../directory/login/passkey-owner.ts';
 import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
 import { OwnMailbox } from '../../../directory/own-mailbox.ts';
+import { unreachable } from '../../../directory/sign-in/account-finder.ts';
+import { type LinkRefusal, linkedAccount, type ProviderUser } from '../../../directory/sign-in/provider-links.ts';
+import type { SessionOrigin } from '../../../directory/sign-in/web-sessions.ts';
 import { type AccountPolicy, passwordLength } from '../../../settings/account-policy.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace, KeyChallenge } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import type { SessionUser, UserSessions } from './user-sessions.ts';
 
-export interface UserLoginsOptions {
+export interface UserLoginsOptions extends KnownGroups {
   readonly authenticator: Authenticator;
-  readonly finders: readonly CopyFinder[];
+  readonly clock: Clock;
   readonly keys: SecurityKeys;
   /** What a mailbox keeps of a new password. */
   readonly credentialOf: (password: string) => Promise<string>;
   readonly accountPolicy: () => AccountPolicy;
   /** Hears of each attempt. `passkey`: its name. */
-  readonly onLogin: (result: LoginResult, way: { from: string; passkey?: string | undefined }) => void;
+  readonly onLogin: (
+    result: LoginResult,
+    way: { from: string; protocol?: string; passkey?: string | undefined },
+  ) => void;
   readonly watch: Authenticator['watch'];
 }
 
 export interface Entered {
   /** The bearer token for further requests. If it is empty, the user has to log in. */
   readonly session: string;
+  /** The login needs a code, or a new second factor. After that step the ticket is the session's token. */
+  readonly pending?: { readonly ticket: string; readonly next: 'code' | 'enrol' };
 }
+
+const ASK_FOR_RESET = 'Ask your administrator to run Reset-OpenIdLink';
+const linkRefusals: Readonly<Record<LinkRefusal, string>> = {
+  unknown: 'no mailbox has that primary address. Use another account, or ask your administrator',
+  closed: 'the mailbox does not allow logins. Ask your administrator',
+  outside: "the identity provider is not enabled for the mailbox's domain. Use your password",
+  former: `your account at the identity provider is linked to a former mailbox. ${ASK_FOR_RESET} with -Subject`,
+  taken: `the mailbox is linked to another account at the identity provider. ${ASK_FOR_RESET}`,
+  revoked: `the mailbox's link to the identity provider was revoked. ${ASK_FOR_RESET}`,
+};
 
 /** All throw Problems: 'LoginRefused', 'KeyRefused', and temporary ones. */
 export class UserLogins {
@@ -51,18 +70,34 @@ export class UserLogins {
     return Math.max(limits.leastPasswordCharacters, this.#options.accountPolicy().minPasswordLength);
   }
 
-  async byPassword(given: { name: string; password: string }, { remoteAddress }: BrowserPlace): Promise<Entered> {
-    const login = await this.#options.authenticator.verify({
-      user: given.name,
-      password: given.password,
-      remoteAddress,
-    });
+  /** `isVerified`: the session that this one replaces had proved the second factor. */
+  async byPassword(
+    given: { name: string; password: string },
+    { remoteAddress }: BrowserPlace,
+    isVerified = false,
+  ): Promise<Entered> {
+    const proof = { user: given.name, password: given.password };
+    const login = await this.#options.authenticator.verify({ ...proof, remoteAddress, isForPage: true });
     if (login.outcome === 'ok' && login.appPassword !== undefined)
       throw refused('that is an app password, which is for mail programs only. Use your own password');
     if (login.outcome === 'ok' && login.delegate !== undefined)
       throw refused('this page is for your own mailbox only. Use your own address');
     this.#options.onLogin(login, { from: remoteAddress });
-    return this.#begin(login, 'the address or the password is wrong', { name: given.name });
+    const origin = { method: 'password', proof, isVerified, remoteAddress } as const;
+    return await this.#begin(login, 'the address or the password is wrong', origin);
+  }
+
+  /** `user` comes from a verified ID token. `isVerified`: the provider is trusted to ask for a second factor. */
+  async byProvider(user: ProviderUser, isVerified: boolean, { remoteAddress }: BrowserPlace): Promise<Entered> {
+    const account = await linkedAccount(this.#options, this.#sessions.stored.accounts, user);
+    if (typeof account === 'string') {
+      const subject = account === 'former' ? ` ${JSON.stringify(user.subject)}` : '';
+      throw new Problem('LoginRefused', `Cannot log in as ${user.address}: ${linkRefusals[account]}${subject}.`);
+    }
+    const login = await this.#options.authenticator.admit(account, remoteAddress);
+    this.#options.onLogin(login, { from: remoteAddress, protocol: 'OpenID' });
+    const origin = { method: 'provider', proof: user.issuer, isVerified, remoteAddress } as const;
+    return await this.#begin(login, linkRefusals.closed, origin);
   }
 
   askPasskey(place: BrowserPlace): Promise<KeyChallenge> {
@@ -75,7 +110,14 @@ export class UserLogins {
     const proved = await this.#checkPasskey(given, place);
     const login = await (proved === undefined ? authenticator.refuse(from) : authenticator.admit(proved, from));
     onLogin(login, { from, passkey: proved?.passkey.name });
-    return this.#begin(login, 'this passkey is not accepted. Use your password', { passkey: proved?.passkey.id });
+    // The device has checked a PIN or a fingerprint, so a passkey is two factors.
+    const origin = {
+      method: 'passkey',
+      proof: proved?.passkey.id ?? '',
+      isVerified: true,
+      remoteAddress: from,
+    } as const;
+    return await this.#begin(login, 'this passkey is not accepted. Use your password', origin);
   }
 
   /** Undefined: no passkey of the mailbox that it names has signed it. */
@@ -84,7 +126,7 @@ export class UserLogins {
     const asked = keys.take(ticket, 'ask');
     const guid = guidIn(response);
     const owner = guid === undefined ? 'unknown' : await findPasskeyOwner(finders, guid);
-    if (owner === 'unavailable') throw unavailable();
+    if (owner === 'unavailable') throw unreachable();
     if (owner === 'unknown' || guid === undefined) return undefined;
     try {
       return { guid, address: owner.address, passkey: await keys.check(asked, owner.passkeys, response, place) };
@@ -108,12 +150,16 @@ export class UserLogins {
     if (!(await this.#isOwnPassword(person, current, place)))
       throw notChanged('the current password is wrong. Type it again');
     const made = await this.#hashes.run(mailbox.owner.guid, async () => ({ credential: await credentialOf(next) }));
-    if (made === undefined) throw unavailable();
+    if (made === undefined) throw unreachable();
     await mailbox.change(ownerMethods.setCredential, made);
   }
 
   /** Proves that the user at the keyboard owns the session. Problem('PasswordNeeded' | 'PasswordRefused') */
   async confirm(person: SessionUser, password: string | undefined, place: BrowserPlace): Promise<void> {
+    if (person.stored?.account.isProviderOnly) {
+      if (this.#options.clock.wallMs() - person.stored.createdMs < limits.recentLoginMs) return;
+      throw new Problem('RecentLoginNeeded', 'Cannot make this change: it needs a recent login. Log out and in again.');
+    }
     if (password === undefined || password === '') {
       const next = 'Enter it. If the form has no field for it, reload the page.';
       throw new Problem('PasswordNeeded', `Cannot make this change: it needs your password. ${next}`);
@@ -127,30 +173,28 @@ export class UserLogins {
     const { authenticator } = this.#options;
     // A directory may accept only the user name, and the address of the login may be another user's by now.
     const user = directoryName ?? (await mailbox.read(ownerMethods.mailbox, {})).address;
-    const login = await authenticator.verify({ user, password, remoteAddress });
-    if (login.outcome === 'unavailable') throw unavailable();
+    const login = await authenticator.verify({ user, password, remoteAddress, isForPage: true });
+    if (login.outcome === 'unavailable') throw unreachable();
     const [held] = login.outcome === 'ok' && login.appPassword === undefined ? authenticator.heldBy(login) : [];
     return held?.guid === mailbox.owner.guid;
   }
 
-  #begin(
-    login: LoginResult,
-    whyNot: string,
-    { name, passkey }: { name?: string; passkey?: string | undefined },
-  ): Entered {
+  async #begin(login: LoginResult, whyNot: string, origin: SessionOrigin): Promise<Entered> {
     const { authenticator, finders } = this.#options;
-    if (login.outcome !== 'ok') throw login.outcome === 'wrong' ? refused(whyNot) : unavailable();
-    const { guid, phc = null } = authenticator.heldBy(login)[0] ?? {};
-    if (guid === undefined) throw unavailable(); // Its copy does not know the new format level yet.
+    if (login.outcome !== 'ok') throw login.outcome === 'wrong' ? refused(whyNot) : unreachable();
+    const [account] = authenticator.heldBy(login);
+    if (account?.guid === undefined) throw unreachable(); // Its copy does not know the new format level yet.
+    const { guid, phc, generation } = account;
+    // A copy reports the generation from format level 8 on, which also has stored sessions.
+    if (generation !== undefined) {
+      const { token, next } = await this.#sessions.stored.begin(account, origin);
+      return next === 'done' ? { session: token } : { session: '', pending: { ticket: token, next } };
+    }
+    const [passkey, name] = typeof origin.proof === 'string' ? [origin.proof] : [undefined, origin.proof.user];
     const owner: Owner = { guid, phc, passkey };
     const mailbox = new OwnMailbox(owner, () => finders.find((each) => each.storageGroup === login.storageGroup));
-    const watch = (end: () => void) => this.#options.watch(login, end);
-    return {
-      session: this.#sessions.begin(
-        { address: login.address, mailbox, login, directoryName: phc === null ? name : undefined },
-        watch,
-      ),
-    };
+    const person = { address: login.address, mailbox, directoryName: phc === null ? name : undefined };
+    return { session: this.#sessions.begin(person, (end) => this.#options.watch(login, end)) };
   }
 }
 
@@ -175,8 +219,4 @@ function refused(state: string): Problem {
 
 function notChanged(state: string): Problem {
   return new Problem('PasswordRefused', `Cannot change the password: ${state}.`);
-}
-
-function unavailable(): Problem {
-  return temporaryProblem('Busy', 'Cannot check the login: the account is temporarily unavailable.');
 }

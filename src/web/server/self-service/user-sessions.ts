@@ -1,20 +1,23 @@
 /**
- * User sessions on the self-service page. They share only their format with administrators' sessions, so neither is
- * accepted as the other. Each is watched like an IMAP session, and ends with its account. They are in the memory of one
- * process, so users log in again at another front end or after a restart.
+ * Finds the user behind a session token. From format level 8 on, sessions are stored with their mailbox
+ * (directory/sign-in/web-sessions.ts). Below it they are in the memory of this process, each watched like an IMAP
+ * session, so users log in again at another front end. Neither kind is accepted as an administrator's session.
  */
+
 import type { Cancel, Clock } from '../../../base/clock.ts';
 import type { Random } from '../../../base/random.ts';
-import type { LoginResult } from '../../../directory/login/authentication.ts';
-import type { OwnMailbox } from '../../../directory/own-mailbox.ts';
+import { signInMethods } from '../../../copy-api/sign-in/sign-in-methods.ts';
+import { OwnMailbox } from '../../../directory/own-mailbox.ts';
+import { type StoredSession, WebSessions, type WebSessionsOptions } from '../../../directory/sign-in/web-sessions.ts';
 import { keyOfSession, newSession } from '../sessions.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 
 export interface SessionUser {
-  /** As at the login. It is for the log: the mailbox is not found by it. */
+  /** It is for the log: the mailbox is not found by it. */
   readonly address: string;
   readonly mailbox: OwnMailbox;
-  readonly login: LoginResult;
+  /** Absent for a session that began below format level 8. */
+  readonly stored?: StoredSession;
   /** The name by which a directory has accepted the user. Absent: the password is stored here. */
   readonly directoryName?: string | undefined;
 }
@@ -26,17 +29,19 @@ interface Session {
 }
 
 export class UserSessions {
+  readonly stored: WebSessions;
   readonly #clock: Clock;
   readonly #random: Random;
   /** Oldest first. */
   readonly #sessions = new Map<string, Session>();
 
-  constructor({ clock, random }: { readonly clock: Clock; readonly random: Random }) {
-    this.#clock = clock;
-    this.#random = random;
+  constructor(options: WebSessionsOptions) {
+    this.stored = new WebSessions(options);
+    this.#clock = options.clock;
+    this.#random = options.random;
   }
 
-  /** Returns the secret. `watch` calls `end` when the account has changed. */
+  /** Begins a session in memory, and returns its token. `watch` calls `end` when the account has changed. */
   begin(person: SessionUser, watch: (end: () => void) => Cancel): string {
     const secret = newSession(this.#random);
     const key = keyOfSession(secret);
@@ -50,8 +55,16 @@ export class UserSessions {
     return secret;
   }
 
-  /** For a request. Undefined: it is none, or has ended. */
-  use(secret: string): SessionUser | undefined {
+  /** Undefined if the token is no session's. Throws a temporary Problem while that cannot be checked. */
+  async use(token: string, remoteAddress: string): Promise<SessionUser | undefined> {
+    const stored = await this.stored.use(token, remoteAddress);
+    if (stored === undefined) return this.#useInMemory(token);
+    const { guid, address, phc, finder } = stored.account;
+    const mailbox = new OwnMailbox({ guid, phc, session: stored.hash }, () => finder);
+    return { address, mailbox, stored, directoryName: stored.directoryName };
+  }
+
+  #useInMemory(secret: string): SessionUser | undefined {
     const key = keyOfSession(secret);
     const session = this.#sessions.get(key);
     if (session === undefined) return undefined;
@@ -60,10 +73,12 @@ export class UserSessions {
     return session.person;
   }
 
-  end(secret: string): void {
-    this.#end(keyOfSession(secret));
+  async end(token: string, { stored }: SessionUser): Promise<void> {
+    if (stored === undefined) this.#end(keyOfSession(token));
+    else await stored.call(signInMethods.end, { ended: stored.hash });
   }
 
+  /** Stored sessions stay. */
   endAll(): void {
     for (const key of this.#sessions.keys()) this.#end(key);
   }

@@ -7,18 +7,19 @@ import { SeededRandom } from '../../../../base/random.ts';
 import { MemoryNetwork } from '../../../../base/testing/memory-network.ts';
 import { loginCredential } from '../../../../directory/login/login-credential.ts';
 import { loginWorld, makeUser, PASSWORD } from '../../../../directory/testing/login-world.ts';
-import { defaultAccountPolicy } from '../../../../settings/account-policy.ts';
 import { defaultInternetSettings } from '../../../../settings/internet-settings.ts';
 import { SecurityKeys } from '../../security-keys.ts';
 import type { ActionName, InputOf, OutputOf } from '../actions.ts';
-import { createSelfService } from '../self-service-app.ts';
+import { httpLogins } from '../http-logins.ts';
+import { createSelfService, type SelfServiceOptions } from '../self-service-app.ts';
+import { UserSessions } from '../user-sessions.ts';
 
 export const [ANNA, BO] = ['anna@example.test', 'bo@example.test'];
 export const HOST = 'mail.example.test:444';
 
-export async function pageWorld() {
-  const world = await loginWorld();
-  const { clock, authenticator, groups, done } = world;
+export async function pageWorld(formatLevel = 7, webRequest: SelfServiceOptions['webRequest'] = () => assert.fail()) {
+  const world = await loginWorld(formatLevel);
+  const { clock, authenticator, groups, done, accountPolicy } = world;
   for (const { store } of [world.first, world.second]) await store.migrate();
   const [anna, bo] = [await makeUser(world.first.store, ANNA), await makeUser(world.first.store, BO)];
   const random = new SeededRandom(3);
@@ -33,31 +34,38 @@ export async function pageWorld() {
     isJmapEnabled: false,
     passwordUrl: 'https://id.example.test/password',
     confirmsPassword: false,
+    generation: 0,
   };
-  const accountPolicy = { ...defaultAccountPolicy };
-  const app = createSelfService(
-    {
-      authenticator,
-      finders: groups.map(({ finder }) => finder),
-      keys: new SecurityKeys({ acceptedDomains, clock, random }),
-      credentialOf: (password) => loginCredential(password, false, random),
-      accountPolicy: () => accountPolicy,
-      onLogin: () => undefined,
-      watch: (login, end) => authenticator.watch(login, end),
-      recentLogins: async () => hostLogins,
-      site,
-      jmap: {
-        network: new MemoryNetwork().host('access'),
-        traffic: { requests: { answered: 0, refused: 0, failed: 0 }, streams: () => 0 },
-      },
-      settings: () => pageSettings,
-      files: { script: '', style: '' },
-      clock,
-      random,
-      logger: { ...silentLogger, info: (fields, event) => void logged.push({ event, fields }) },
+  const options: SelfServiceOptions = {
+    authenticator,
+    webRequest,
+    finders: groups.map(({ finder }) => finder),
+    keys: new SecurityKeys({ acceptedDomains, clock, random }),
+    credentialOf: (password) => loginCredential(password, false, random),
+    accountPolicy: () => accountPolicy,
+    onLogin: () => undefined,
+    watch: (login, end) => authenticator.watch(login, end),
+    recentLogins: async () => hostLogins,
+    site,
+    jmap: {
+      network: new MemoryNetwork().host('access'),
+      traffic: { requests: { answered: 0, refused: 0, failed: 0 }, streams: () => 0 },
     },
-    { port: 444, isOurs: () => false },
-  );
+    settings: () => pageSettings,
+    files: { script: '', style: '' },
+    clock,
+    random,
+    logger: { ...silentLogger, info: (fields, event) => void logged.push({ event, fields }) },
+  };
+  /** A further one shares no memory with the first, except the Authenticator. */
+  const newFrontEnd = () => frontEnd(options, done);
+  return { ...world, ...newFrontEnd(), newFrontEnd, site, pageSettings, anna, bo, logged, hostLogins };
+}
+
+function frontEnd(options: SelfServiceOptions, done: <T>(work: Promise<T>) => Promise<T>) {
+  const app = createSelfService(options, { port: 444, isOurs: () => false });
+  const authenticate = httpLogins(options, new UserSessions(options));
+  const http = (authorization?: string) => done(authenticate(authorization, '192.0.2.1', 'JMAP'));
   const post = (session: string, name: string, payload: object = {}, headers: object = {}) => {
     const own = { host: HOST, origin: `https://${HOST}`, authorization: `Bearer ${session}`, ...headers };
     return done(app.inject({ method: 'POST', url: `/my/${name}`, payload, headers: own, remoteAddress: '192.0.2.1' }));
@@ -70,5 +78,5 @@ export async function pageWorld() {
   };
   const enter = async (name: string, password = PASSWORD) => (await ask('', 'log-in', { name, password })).session;
   const isOpen = async (session: string) => (await post(session, 'mailbox')).statusCode === 200;
-  return { ...world, app, site, pageSettings, accountPolicy, anna, bo, logged, hostLogins, post, ask, enter, isOpen };
+  return { app, http, post, ask, enter, isOpen };
 }

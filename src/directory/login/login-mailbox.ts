@@ -1,0 +1,56 @@
+/** A mailbox as a login sees it, and the checks that need nothing else. */
+import type { ResponseOf } from '../../base/wire/method.ts';
+import type { mailMethods } from '../../copy-api/mail-methods.ts';
+import { hashOfAppPassword } from '../../store/recipients/app-password-text.ts';
+import type { HeldAccount } from './account-watch.ts';
+import type { OwnAddresses } from './own-addresses.ts';
+
+export interface NamedMailbox {
+  readonly mailboxId: number;
+  /** The primary one, whichever was typed. */
+  readonly address: string;
+  /** Further ones, if there are any. */
+  readonly others?: readonly string[] | undefined;
+  readonly storageGroup: string;
+  /** Absent below format level 7. */
+  readonly guid?: string | undefined;
+}
+
+type Access = NonNullable<NonNullable<ResponseOf<typeof mailMethods.credential>['found']>['access']>;
+
+export interface LoginMailbox extends NamedMailbox {
+  readonly phc: string | null;
+  readonly keys?: string | undefined;
+  readonly isLocked?: boolean | undefined;
+  /** Absent below format level 7. */
+  readonly access?: Access | undefined;
+  readonly isStillKnown?: HeldAccount['isStillKnown'];
+  readonly addresses: OwnAddresses;
+  /** The app password with which the user logged in, if any. */
+  readonly appPassword?: Access['appPasswords'][number] | undefined;
+}
+
+export type Credential = LoginMailbox & { readonly phc: string };
+
+export function hasPassword(mailbox: LoginMailbox | undefined): mailbox is Credential {
+  return typeof mailbox?.phc === 'string';
+}
+
+/** To a login in its own name. */
+export function isOpen(mailbox: LoginMailbox | undefined): boolean {
+  return mailbox !== undefined && mailbox.isLocked !== true && mailbox.access?.isShared !== true;
+}
+
+/** The time that the comparison takes tells of hashes only, and those lead to no password. */
+export function byAppPassword(
+  mailbox: LoginMailbox | undefined,
+  { password }: { password: string },
+): LoginMailbox | undefined {
+  const hash = hashOfAppPassword(password);
+  const appPassword = mailbox?.access?.appPasswords.find((each) => each.hash === hash);
+  return mailbox && appPassword && { ...mailbox, appPassword };
+}
+
+export function namesOf({ mailboxId, address, others, storageGroup, access }: LoginMailbox): NamedMailbox {
+  return { mailboxId, address, storageGroup, ...(others && { others }), ...(access && { guid: access.guid }) };
+}

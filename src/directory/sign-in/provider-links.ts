@@ -1,0 +1,57 @@
+/**
+ * Finds the mailbox of an OpenID provider's user. The address counts only at the first login, which links the mailbox
+ * to issuer and subject. So an address that is reused, here or at the provider, passes no mailbox on.
+ */
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { type OpenIdProvider, signInMethods } from '../../copy-api/sign-in/sign-in-methods.ts';
+import { tryActive } from '../../copy-api/try-active.ts';
+import type { KnownGroups } from '../known-groups.ts';
+import { ownMailboxLimits } from '../own-mailbox.ts';
+import { type AccountFinder, callActive, type FoundAccount, firstOrAll, unreachable } from './account-finder.ts';
+
+export interface ProviderUser {
+  readonly issuer: string;
+  readonly subject: string;
+  readonly address: string;
+}
+
+export type LinkRefusal = 'unknown' | 'closed' | 'former' | 'taken' | 'revoked' | 'outside';
+
+/** Every storage group has the setting, and the newest version counts. Throws a temporary Problem if none responds. */
+export async function fetchProvider(finders: readonly CopyFinder[]): Promise<OpenIdProvider | null> {
+  const options = { ofEarlier: { provider: null, version: 0 } };
+  const responses = await Promise.all(
+    finders.map((finder) => tryActive(finder, signInMethods.providerWithSecret, undefined, options)),
+  );
+  const [newest] = responses.flatMap((each) => each ?? []).sort((a, b) => b.version - a.version);
+  if (newest === undefined) throw unreachable();
+  return newest.provider;
+}
+
+/** A first login throws a temporary Problem unless every storage group responds, since any may have a link. */
+export async function linkedAccount(
+  groups: KnownGroups,
+  accounts: AccountFinder,
+  user: ProviderUser,
+): Promise<FoundAccount | LinkRefusal> {
+  const knowsAll = (await groups.catchUp?.()) !== false;
+  const options = { waitMs: ownMailboxLimits.waitForActiveMs };
+  const isLive = ({ state }: { state: string }): boolean => state === 'live';
+  const responses = await firstOrAll(
+    groups.finders.map((finder) => tryActive(finder, signInMethods.findLinks, user, options)),
+    (response) => response?.linked.some(isLive) === true,
+  );
+  const linked = responses.flatMap((response) => response?.linked ?? []);
+  const live = linked.find(isLive);
+  if (live === undefined) {
+    if (!knowsAll || responses.includes(undefined)) throw unreachable();
+    // A move leaves rows behind. They are outdated if the mailbox is in use elsewhere without the link.
+    for (const { guid } of linked) if (typeof (await accounts.find(guid)) === 'string') return 'former';
+  }
+  const guid = live?.guid ?? responses.find((response) => response?.named)?.named;
+  const account = guid ? await accounts.find(guid) : 'unknown';
+  if (typeof account === 'string') return account;
+  const { issuer, subject } = user;
+  const result = await callActive(account.finder, signInMethods.link, { guid: account.guid, issuer, subject });
+  return result === 'linked' ? account : result;
+}

@@ -1,0 +1,136 @@
+/**
+ * Web sessions as a front end sees them. They are stored with the mailbox, and each request checks its session at the
+ * active copy. So every front end accepts a session, and its end takes effect at once.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
+import type { Method, ResponseOf } from '../../base/wire/method.ts';
+import { signInMethods } from '../../copy-api/sign-in/sign-in-methods.ts';
+import type { KnownGroups } from '../known-groups.ts';
+import type { HeldAccount } from '../login/account-watch.ts';
+import type { Authenticator } from '../login/authentication.ts';
+import { AccountFinder, callActive, type FoundAccount, unreachable } from './account-finder.ts';
+import { type DirectoryLogin, guidOfSession, newSessionToken, sealLogin, sessionHash, unsealLogin } from './tokens.ts';
+
+export interface WebSessionsOptions extends KnownGroups {
+  readonly authenticator: Authenticator;
+  readonly accountPolicy: () => { readonly requiresSecondFactor: boolean };
+  /** `generation` counts how often the page was turned off, which ends all sessions. */
+  readonly settings: () => { readonly generation?: number | undefined };
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+export interface SessionOrigin {
+  readonly method: 'password' | 'passkey' | 'provider';
+  /** The passkey's id, the provider's issuer, or what the user has typed. */
+  readonly proof: string | DirectoryLogin;
+  /** The login has proved two factors by itself. */
+  readonly isVerified: boolean;
+  readonly remoteAddress: string;
+}
+
+export type NextStep = ResponseOf<typeof signInMethods.begin>;
+
+export interface StoredSession extends NonNullable<FoundAccount['session']> {
+  readonly account: FoundAccount;
+  /** The name by which a directory has accepted the user's password. */
+  readonly directoryName: string | undefined;
+  /** Sends a request in the name of this session. */
+  call<Q, A>(method: Method<Q, A>, request: NoInfer<Omit<Q, 'guid' | 'hash'>>): Promise<A>;
+  /** Calls `end` when the session ends, the protocol is disabled or the mailbox moves. */
+  watch(protocol: string, end: () => void): Cancel;
+}
+
+/** Its methods throw a temporary Problem while the mailbox or the directory is unreachable. */
+export class WebSessions {
+  readonly accounts: AccountFinder;
+  readonly #options: WebSessionsOptions;
+
+  constructor(options: WebSessionsOptions) {
+    this.#options = options;
+    this.accounts = new AccountFinder(options);
+  }
+
+  /** The caller has authenticated the user. Unless `next` is `done`, the session is pending. */
+  async begin(account: HeldAccount, origin: SessionOrigin): Promise<{ token: string; next: NextStep }> {
+    const { finders, random, accountPolicy, settings } = this.#options;
+    const { guid = '', generation = 0, phc, storageGroup } = account;
+    const token = newSessionToken(guid, random);
+    const proof = typeof origin.proof === 'string' ? origin.proof : phc === null ? sealLogin(origin.proof, token) : '';
+    const policy = { isRequired: accountPolicy().requiresSecondFactor, pageGeneration: settings().generation ?? 0 };
+    const request = { ...origin, ...policy, guid, hash: sessionHash(token), proof, phc, generation };
+    const finder = finders.find((each) => each.storageGroup === storageGroup);
+    return { token, next: await callActive(finder, signInMethods.begin, request) };
+  }
+
+  /** Undefined if the token is not that of a session, or the session is pending or has ended. */
+  async use(token: string, remoteAddress: string): Promise<StoredSession | undefined> {
+    const session = await this.find(token, remoteAddress);
+    return session?.stage === 'pending' ? undefined : session;
+  }
+
+  /** Like `use`, but also returns a pending session. */
+  async find(token: string, remoteAddress: string): Promise<StoredSession | undefined> {
+    const { authenticator } = this.#options;
+    const [guid, hash] = [guidOfSession(token), sessionHash(token)];
+    if (guid === undefined) return undefined;
+    const account = await this.accounts.find(guid, hash);
+    // An invented GUID costs a request to every storage group.
+    if (account === 'unknown') await authenticator.refuse(remoteAddress);
+    if (typeof account === 'string' || account.session === undefined) return undefined;
+    const { session, finder } = account;
+    const call: StoredSession['call'] = (method, request) =>
+      callActive(finder, method, { ...request, guid, hash } as never);
+    const login = session.method === 'password' && session.proof !== '' ? unsealLogin(session.proof, token) : undefined;
+    const held = this.isAllowed(session) ? await this.#hold(account, login, remoteAddress) : undefined;
+    if (held === undefined) {
+      await call(signInMethods.end, { ended: hash });
+      return undefined;
+    }
+    const watched = { ...held, webSession: hash, isSingleFactor: session.stage === 'single' };
+    const watch: StoredSession['watch'] = (protocol, end) => this.#watch({ ...watched, protocol }, session.endMs, end);
+    return { ...session, account, directoryName: login?.user, call, watch };
+  }
+
+  /** Applies the settings in the register, which the copy does not know. */
+  isAllowed({ stage, pageGeneration }: Pick<StoredSession, 'stage' | 'pageGeneration'>): boolean {
+    const { accountPolicy, settings } = this.#options;
+    return (
+      pageGeneration >= (settings().generation ?? 0) && !(stage === 'single' && accountPolicy().requiresSecondFactor)
+    );
+  }
+
+  /** Undefined if the directory no longer admits the user. */
+  async #hold(
+    account: FoundAccount,
+    login: DirectoryLogin | undefined,
+    remoteAddress: string,
+  ): Promise<HeldAccount | undefined> {
+    const { authenticator } = this.#options;
+    const { guid, address, mailboxId, phc, generation, finder } = account;
+    if (phc !== null || (account.isProviderOnly && login === undefined))
+      return { storageGroup: finder.storageGroup, mailboxId, guid, phc, generation };
+    const result = await (login === undefined
+      ? authenticator.admit({ address, guid }, remoteAddress)
+      : authenticator.verify({ ...login, remoteAddress, isForPage: true }));
+    if (result.outcome === 'unavailable') throw unreachable();
+    return result.outcome === 'ok' && result.guid === guid ? authenticator.heldBy(result)[0] : undefined;
+  }
+
+  #watch(account: HeldAccount, endMs: number, end: () => void): Cancel {
+    const { authenticator, clock } = this.#options;
+    const release = (): void => {
+      for (const cancel of cancels) cancel();
+    };
+    const onEnd = (): void => {
+      release();
+      end();
+    };
+    const cancels = [
+      authenticator.accounts.watch(account, onEnd),
+      clock.after(Math.max(0, endMs - clock.wallMs()), onEnd),
+    ];
+    return release;
+  }
+}

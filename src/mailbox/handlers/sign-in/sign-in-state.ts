@@ -1,0 +1,62 @@
+/** Reads what is in effect of a mailbox's web sessions, second factor and link to the OpenID provider. */
+import type { AccessEntry } from '../../../copy-api/review-methods.ts';
+import type { OpenIdProvider } from '../../../copy-api/sign-in/sign-in-methods.ts';
+import { isInDomains } from '../../../mail/domains.ts';
+import type { Mailbox } from '../../../store/mail-store.ts';
+import type { WebSession } from '../../../store/sign-in/sign-in-facts.ts';
+import type { CopyStore } from '../../committed.ts';
+
+/** Its name among the organisation's settings. */
+export const PROVIDER_SETTING = 'openid-provider';
+
+export function providerOf({ outbox }: CopyStore): OpenIdProvider | null {
+  const stored = outbox.settings.all().find(({ name }) => name === PROVIDER_SETTING);
+  return stored === undefined ? null : (JSON.parse(stored.value.toString()) as OpenIdProvider);
+}
+
+export function acceptsIssuer(store: CopyStore, { address }: Mailbox, issuer: string): boolean {
+  const provider = providerOf(store);
+  return provider?.issuer === issuer && isInDomains(provider.domains, address);
+}
+
+export function hasActiveLink(store: CopyStore, mailbox: Mailbox): boolean {
+  const link = store.recipients.signIn.link(mailbox.id);
+  return link?.isRevoked === false && acceptsIssuer(store, mailbox, link.issuer);
+}
+
+export function isProviderOnly(store: CopyStore, mailbox: Mailbox): boolean {
+  const { signIn } = store.recipients;
+  return mailbox.credential === null && hasActiveLink(store, mailbox) && !signIn.isBoundToDirectory(mailbox.id);
+}
+
+/** The organisation's requirement is in the register, so front ends add it. */
+export function needsSecondFactor({ recipients, settings }: CopyStore, mailboxId: number): boolean {
+  return recipients.signIn.factor(mailboxId) !== undefined || settings.of(mailboxId).requiresSecondFactor === true;
+}
+
+/** Includes pending sessions. */
+export function liveSessions(store: CopyStore, mailbox: Mailbox): readonly WebSession[] {
+  const sessions = store.recipients.signIn.sessions(mailbox.id);
+  const needsTwo = sessions.length > 0 && needsSecondFactor(store, mailbox.id);
+  return sessions
+    .filter(({ stage }) => stage !== 'single' || !needsTwo)
+    .filter(({ method, proof }) => method !== 'provider' || acceptsIssuer(store, mailbox, proof));
+}
+
+/** For Get-MailboxAccess. */
+export function signInEntries(store: CopyStore, mailbox: Mailbox): readonly AccessEntry[] {
+  const { signIn, access } = store.recipients;
+  const entries: AccessEntry[] = [];
+  const add = (type: AccessEntry['type'], name: string, details: string, sinceMs: number) =>
+    entries.push({ type, mailbox: mailbox.address, name, details, sinceMs });
+  const [factor, link] = [signIn.factor(mailbox.id), signIn.link(mailbox.id)];
+  if (factor) add('SecondFactor', 'TOTP', `recovery codes left: ${factor.recoveryCodes}`, factor.createdMs);
+  if (link?.isRevoked === false) add('OpenIdLink', link.subject, link.issuer, link.createdMs);
+  for (const { stage, method, proof, remoteAddress, createdMs } of liveSessions(store, mailbox)) {
+    const passkey = access.passkeys(mailbox.id).find(({ id }) => id === proof);
+    const first = method === 'provider' ? 'OpenID Connect' : passkey ? `passkey ${passkey.name}` : method;
+    const second = { pending: ', waiting for a code', verified: ', two factors' }[stage] ?? '';
+    add('Session', `Web from ${remoteAddress}`, first + second, createdMs);
+  }
+  return entries;
+}

@@ -1,0 +1,75 @@
+/** A second factor from its setup to a recovery code, two tabs, and a login through a real OpenID provider. */
+import assert from 'node:assert/strict';
+import { TOTP } from 'otpauth';
+import type { Page } from 'playwright-core';
+import { startIdentityProvider } from '../../../src/web/server/self-service/testing/identity-provider.ts';
+import { checkView, logIn, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
+
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+
+/** Returns a recovery code. */
+async function enrol(page: Page, view: string): Promise<string> {
+  const secret = (await page.locator('.secret code').innerText()).replaceAll(' ', '');
+  await checkView(page, view);
+  await page.getByLabel('Code', { exact: true }).fill(new TOTP({ secret }).generate());
+  await press(page, 'Turn on');
+  const code = await page.locator('.recovery-codes code').first().innerText();
+  await checkView(page, `${view}-codes`);
+  await press(page, 'I have saved them');
+  return code;
+}
+
+const secondFactor: Walk = async (page, demo) => {
+  await logIn(page, demo, USER, '#second-factor');
+  await press(page, 'Set up');
+  await page.getByLabel('Your password').fill('demo');
+  const recoveryCode = await enrol(page, 'second-factor');
+  const tab = await page.context().newPage();
+  await tab.goto(webmailUrl(demo, '#logins'));
+  await tab.getByText('This browser').waitFor();
+  await checkView(tab, 'sessions');
+  await press(tab, 'Log out');
+  await tab.getByLabel('Email address').waitFor();
+  await tab.close();
+
+  await page.getByText('Your session has ended').waitFor();
+  await page.getByLabel('Password', { exact: true }).fill('demo');
+  await press(page, 'Log in');
+  await page.getByLabel('Code', { exact: true }).fill(recoveryCode);
+  await checkView(page, 'login-code');
+  await press(page, 'Log in');
+  await page.getByText('Recovery codes left: 9').waitFor();
+};
+
+const singleSignOn: Walk = async (page, demo, t) => {
+  const users = { first: { email: USER, email_verified: true } };
+  const { issuer, clientId, clientSecret } = await startIdentityProvider(t, webmailUrl(demo), users);
+  const client = { Issuer: issuer, ClientId: clientId, ClientSecret: clientSecret };
+  await demo.cmdlet('Set-OpenIdProvider', { ...client, Domains: ['example.test'] });
+  await demo.cmdlet('Set-OpenIdProvider', { DisplayName: 'Staff account' });
+  await demo.cmdlet('Set-Mailbox', { Identity: USER, RequireSecondFactor: true });
+  // Closing the browser has the same effect.
+  await page.context().clearCookies();
+  await page.reload();
+  const signOn = async (subject: string) => {
+    await press(page, 'Log in with Staff account');
+    await page.getByLabel('Subject').fill(subject);
+    await press(page, 'Continue');
+  };
+  await signOn('nobody');
+  await page.getByText('the provider responded with access_denied').waitFor();
+  await checkView(page, 'login-provider');
+  await demo.cmdlet('Reset-SecondFactor', { Identity: USER });
+  await signOn('first');
+  await enrol(page, 'login-enrolment');
+  await page.getByText('Recovery codes left: 10').waitFor();
+  await checkView(page, 'second-factor-on');
+  assert.equal(page.url(), webmailUrl(demo, '#second-factor'));
+  await demo.cmdlet('Remove-OpenIdProvider');
+  await page.getByText('Your session has ended').waitFor();
+};
+
+export const walk: Walk = async (...parts) => {
+  await secondFactor(...parts);
+  await singleSignOn(...parts);
+};

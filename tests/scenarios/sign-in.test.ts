@@ -1,0 +1,67 @@
+/** The commands for second factors and OpenID Connect, on real stores. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { TOTP } from 'otpauth';
+import { neededLevel } from '../../src/base/format-levels.ts';
+import { signInMethods } from '../../src/copy-api/sign-in/sign-in-methods.ts';
+import { withoutCryptography } from '../life-cycle/world/front-end.ts';
+import { OPERATOR } from '../life-cycle/world/names.ts';
+import { World } from '../life-cycle/world/world.ts';
+
+const Identity = 'anna@a.test';
+const provider = { Issuer: 'https://id.a.test', ClientId: 'mail', ClientSecret: 'hidden', Domains: ['A.test'] };
+
+async function start(t: TestContext, formatLevel = neededLevel.signIn) {
+  for (const undo of withoutCryptography()) t.after(undo);
+  const world = new World(formatLevel);
+  t.after(() => world.close());
+  await world.start();
+  const run = (command: string, parameters = {}, caller = OPERATOR) => world.execute(caller, command, parameters);
+  await run('New-Mailbox', { Identity, Password: '1' });
+  return { world, run };
+}
+
+test('sign-in commands: Get- and Revoke-MailboxAccess: cover factor, link and session, and show no secret', async (t) => {
+  const { world, run } = await start(t);
+  const [{ frontEnd }, secret] = [world, 'SECRET23'.repeat(4)];
+  await run('Set-OpenIdProvider', provider);
+  await run('Reset-OpenIdLink', { Identity, Subject: 'anna' });
+  await run('Set-Mailbox', { Identity, RequireSecondFactor: true }, 'a.test');
+  const { token = '', next } = (await world.finish(frontEnd.logInToPage(Identity, '1'))) ?? {};
+  assert.equal(next, 'enrol');
+  const session = (await world.finish(frontEnd.webSessions.find(token, ''))) ?? assert.fail();
+  const code = new TOTP({ secret }).generate({ timestamp: session.createdMs });
+  await world.finish(session.call(signInMethods.enrol, { secret, code }));
+  for (const command of ['Reset-SecondFactor', 'Reset-OpenIdLink'])
+    await assert.rejects(run(command, { Identity }, 'b.test'), { code: 'MailboxNotFound' });
+  const shown = [await run('Get-MailboxAccess', { Identity }), await run('Get-OpenIdProvider')];
+  assert.doesNotMatch(JSON.stringify(shown), /SECRET23|hidden/);
+  const typesOf = async (command: string) => (await run(command, { Identity }, 'a.test')).map((row) => row['Type']);
+  assert.deepEqual(await typesOf('Get-MailboxAccess'), ['Password', 'SecondFactor', 'OpenIdLink', 'Session']);
+  assert.deepEqual(await typesOf('Revoke-MailboxAccess'), ['SecondFactor', 'OpenIdLink', 'Session']);
+  assert.deepEqual(await typesOf('Get-MailboxAccess'), ['Password']);
+});
+
+test('sign-in commands: bad providers and links: are refused', async (t) => {
+  const { run } = await start(t);
+  await assert.rejects(run('Set-OpenIdProvider', { ClientId: 'mail' }), /none is set yet/);
+  await assert.rejects(run('Reset-OpenIdLink', { Identity, Subject: 'anna' }), { code: 'ProviderNotFound' });
+  await run('Set-OpenIdProvider', provider);
+  for (const Issuer of ['http://id.a.test', 'id.a.test', 'https://u:p@id.a.test', 'https://id.a.test/.well-known/x'])
+    await assert.rejects(run('Set-OpenIdProvider', { ...provider, Issuer }), /not an issuer URL/);
+  await assert.rejects(run('Set-OpenIdProvider', { Issuer: 'https://id.b.test' }), /secret .* is missing/);
+  await assert.rejects(run('Set-OpenIdProvider', { Domains: ['far.test'] }), /not an accepted domain/);
+  await assert.rejects(run('Reset-OpenIdLink', { Identity, Subject: 'bo' }, 'a.test'), { code: 'PermissionDenied' });
+  await run('New-Mailbox', { Identity: 'bo@a.test', Password: '2' });
+  await run('Reset-OpenIdLink', { Identity: 'bo@a.test', Subject: 'bo' });
+  await assert.rejects(run('Reset-OpenIdLink', { Identity, Subject: 'bo' }), { code: 'SubjectTaken' });
+  await run('Remove-OpenIdProvider');
+  assert.deepEqual(await run('Get-OpenIdProvider'), []);
+});
+
+test('sign-in commands: below their format level: are refused', async (t) => {
+  const { run } = await start(t, neededLevel.signIn - 1);
+  const tooLow = { code: 'FormatLevelTooLow' };
+  await assert.rejects(run('Set-OpenIdProvider', provider), tooLow);
+  await assert.rejects(run('Set-Mailbox', { Identity, RequireSecondFactor: true }), tooLow);
+});
