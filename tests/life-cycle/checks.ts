@@ -10,8 +10,8 @@ import type { Account } from '../../src/mailbox/account/account.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { hasReaders, holds, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
 import { checkSenderLists } from './operations/sender-lists.ts';
-import { checkUploads } from './operations/uploads.ts';
 import { checkWebSessions } from './operations/sign-in.ts';
+import { checkUploads } from './operations/uploads.ts';
 import { Mismatch, type Scene } from './scene.ts';
 import { FRIEND, STRANGER } from './world/names.ts';
 

@@ -14,6 +14,9 @@ const HEAVY = [
   'imapflow',
   'tldts',
   'bcryptjs',
+  'openid-client',
+  'otpauth',
+  'uqr',
   '@peculiar/x509',
   '@simplewebauthn/server',
 ];

@@ -49,7 +49,7 @@ const accountSchema = v.object({
   /** The user has no password, here or in a directory, and logs in through the provider. */
   isProviderOnly: v.boolean(),
   /** The session that was asked for, unless it has ended. */
-  session: v.optional(v.object({ ...shownSession, proof: v.string(), endMs: count })),
+  session: v.optional(v.object({ ...shownSession, proof: v.string(), remainingMs: count })),
 });
 export type SignInAccount = Checked<typeof accountSchema>;
 

@@ -89,7 +89,8 @@ export class WebSessions {
       return undefined;
     }
     const watched = { ...held, webSession: hash, isSingleFactor: session.stage === 'single' };
-    const watch: StoredSession['watch'] = (protocol, end) => this.#watch({ ...watched, protocol }, session.endMs, end);
+    const watch: StoredSession['watch'] = (protocol, end) =>
+      this.#watch({ ...watched, protocol }, session.remainingMs, end);
     return { ...session, account, directoryName: login?.user, call, watch };
   }
 
@@ -118,7 +119,7 @@ export class WebSessions {
     return result.outcome === 'ok' && result.guid === guid ? authenticator.heldBy(result)[0] : undefined;
   }
 
-  #watch(account: HeldAccount, endMs: number, end: () => void): Cancel {
+  #watch(account: HeldAccount, remainingMs: number, end: () => void): Cancel {
     const { authenticator, clock } = this.#options;
     const release = (): void => {
       for (const cancel of cancels) cancel();
@@ -127,10 +128,7 @@ export class WebSessions {
       release();
       end();
     };
-    const cancels = [
-      authenticator.accounts.watch(account, onEnd),
-      clock.after(Math.max(0, endMs - clock.wallMs()), onEnd),
-    ];
+    const cancels = [authenticator.accounts.watch(account, onEnd), clock.after(remainingMs, onEnd)];
     return release;
   }
 }

@@ -371,6 +371,7 @@ function noFolders(): Problem {
 
 const noSignIn: CopyStore['recipients']['signIn'] = {
   sessions: () => [],
+  remainingMs: () => 0,
   factor: () => undefined,
   link: () => undefined,
   linkedTo: () => [],

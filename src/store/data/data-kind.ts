@@ -53,7 +53,15 @@ export interface ExportedFile {
 
 /** One way into or out of a mailbox that a revocation ends. */
 export interface Revocation {
-  readonly kind: 'AppPassword' | 'Passkey' | 'SecondFactor' | 'OpenIdLink' | 'Sessions' | 'Script' | 'FolderRight' | 'Sending';
+  readonly kind:
+    | 'AppPassword'
+    | 'Passkey'
+    | 'SecondFactor'
+    | 'OpenIdLink'
+    | 'Sessions'
+    | 'Script'
+    | 'FolderRight'
+    | 'Sending';
   /** The name of the app password, passkey, script or folder. */
   readonly name: string;
   readonly facts: readonly Fact[];

@@ -15,8 +15,8 @@ import type { DataKind, DataSource, ExportedFile, FolderPlace, Part, Revocation 
 import * as jmapData from './jmap-data.ts';
 import * as mailData from './mail-data.ts';
 import * as scriptData from './script-data.ts';
-import { signIn } from './sign-in-data.ts';
 import { sendingData } from './sending-data.ts';
+import { signIn } from './sign-in-data.ts';
 
 /** Facts are recorded in this order. */
 export const MAILBOX_DATA: readonly DataKind[] = [

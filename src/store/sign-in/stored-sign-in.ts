@@ -9,6 +9,7 @@ import type { ProviderLink, WebSession } from './sign-in-facts.ts';
 export interface SignIn {
   /** Those that have not expired, including pending ones. */
   sessions(mailboxId: number): readonly WebSession[];
+  remainingMs(session: WebSession): number;
   /** Without the secret. */
   factor(mailboxId: number): { readonly createdMs: number; readonly recoveryCodes: number } | undefined;
   link(mailboxId: number): ProviderLink | undefined;
@@ -26,6 +27,7 @@ export function storedSignIn(port: ChangePort, random: Random): SignIn {
       const { queries, wallMs } = port.state();
       return queries.signIn.sessionsOf(mailboxId).filter((session) => wallMs < sessionEndMs(session));
     },
+    remainingMs: (session) => Math.max(0, Math.ceil(sessionEndMs(session) - port.state().wallMs)),
     factor: (mailboxId) => {
       const factor = rows().factorOf(mailboxId);
       const recoveryCodes = factor?.recoveryHashes.match(/\S+/g)?.length ?? 0;

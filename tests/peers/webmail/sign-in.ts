@@ -9,14 +9,14 @@ const press = (page: Page, name: string) => page.getByRole('button', { name, exa
 
 /** Returns a recovery code. */
 async function enrol(page: Page, view: string): Promise<string> {
-  const secret = (await page.locator('.secret code').innerText()).replaceAll(' ', '');
+  const secret = String(await page.locator('.secret code').textContent()).replaceAll(' ', '');
   await checkView(page, view);
   await page.getByLabel('Code', { exact: true }).fill(new TOTP({ secret }).generate());
   await press(page, 'Turn on');
-  const code = await page.locator('.recovery-codes code').first().innerText();
+  const code = await page.locator('.recovery-codes code').first().textContent();
   await checkView(page, `${view}-codes`);
   await press(page, 'I have saved them');
-  return code;
+  return String(code);
 }
 
 const secondFactor: Walk = async (page, demo) => {

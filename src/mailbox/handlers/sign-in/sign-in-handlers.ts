@@ -6,13 +6,7 @@ import { isSamePassword } from '../../../directory/login/imported-credential.ts'
 import { loadStepFinder } from '../../../directory/sign-in/totp.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import type { Mailbox } from '../../../store/mail-store.ts';
-import {
-  endSessions,
-  planCode,
-  planEnrolment,
-  planSession,
-  sessionEndMs,
-} from '../../../store/sign-in/plan-sign-in.ts';
+import { endSessions, planCode, planEnrolment, planSession } from '../../../store/sign-in/plan-sign-in.ts';
 import type { SignInFact } from '../../../store/sign-in/sign-in-facts.ts';
 import { type CopyHandler, type CopyStore, committed, mailboxAt, type Served } from '../../committed.ts';
 import { mailboxCalled, openAccount } from '../mail-handlers.ts';
@@ -147,7 +141,7 @@ function accountOf(
     disabledProtocols,
     needsSecondFactor,
     isProviderOnly: isProviderOnly(store, mailbox),
-    session: session && { ...session, endMs: sessionEndMs(session) },
+    session: session && { ...session, remainingMs: store.recipients.signIn.remainingMs(session) },
   };
 }
 

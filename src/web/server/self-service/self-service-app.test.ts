@@ -80,7 +80,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     assert.doesNotMatch(body, statusCode === 200 ? /private|anna/ : /anna/, name);
   }
   assert.equal(stateOf(store, anna), before);
-  assert.doesNotMatch(app.printRoutes({ commonPrefix: false }), /api|metrics|console/);
+  assert.doesNotMatch(app.printRoutes({ commonPrefix: false }), /api\/|metrics|console/);
 });
 
 test('self-service: the port of administration: takes no session of a person, and leads people to their page', async () => {

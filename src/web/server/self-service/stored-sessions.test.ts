@@ -88,9 +88,9 @@ test('web sessions: each way to end one: every front end refuses it, and its eve
   pageSettings.generation += 1;
   assert.equal(await isOpen(bos), false, 'the page was turned off');
   const last = await enter(BO);
-  await first.clock.advance(signInLimits.sessionMs - 60_000);
+  first.clock.nowMs += signInLimits.sessionMs - 60_000;
   assert.ok(await isOpen(last));
-  await first.clock.advance(60_000);
+  first.clock.nowMs += 60_000;
   assert.equal(await isOpen(last), false);
 });
 
@@ -120,7 +120,7 @@ test('HTTP logins: Basic and tokens: one hash for many requests, and neither ope
   assert.equal(hashes.mock.callCount(), 0);
   const tokens = [`${anna.guid}.${PASSWORD}`, ...[token, session].map((each) => each.replace(anna.guid, bo.guid))];
   for (const authorization of [undefined, 'Basic', 'Basic %%', 'Digest a', ...tokens.map((each) => `Bearer ${each}`)])
-    assert.equal((await http(authorization)).outcome, 'wrong', authorization);
+    assert.equal((await http(authorization)).outcome, 'wrong', String(authorization));
   await first.store.recipients.rename(anna.id, { address: 'berg@example.test', removed: [ANNA] });
   assert.partialDeepStrictEqual(await http(`Bearer ${token}`), { address: 'berg@example.test' });
   await ask(session, 'remove-app-password', { name: 'Script' });
@@ -165,7 +165,7 @@ test('second factor: codes: each works once, guesses are throttled across front 
   for (let guess = 0; guess < signInLimits.freeGuesses; guess++)
     await assert.rejects(ask('', 'answer-code', { ticket, code: codeOf(world, secret, 5) }), /is wrong/);
   await assert.rejects(logIn(codeOf(world, secret, 1)), /too many/);
-  await first.clock.advance(signInLimits.firstWaitMs);
+  first.clock.nowMs += signInLimits.firstWaitMs;
   assert.ok(await isOpen(await logIn(codeOf(world, secret))));
   assert.ok(await isOpen(await logIn(` ${spare.toUpperCase()}`)));
   for (const wrong of [spare, '', '１２３４５６']) await assert.rejects(logIn(wrong), /is wrong/);
