@@ -182,7 +182,7 @@ export class StorageGroup implements MailStore {
     this.recentMarks = new RecentMarks(port);
     this.quotaWarnings = new QuotaWarnings(port, clock);
     this.messageIdentities = new MessageIdentities(port, packs);
-    this.emailIndex = new EmailIndex({ port, queries: this.#queries, random, store: this });
+    this.emailIndex = new EmailIndex({ port, queries: this.#queries, clock, random, store: this });
     this.imported = new ImportedMail(port);
     this.discovery = new Discovery(port, database, this);
     this.departing = new DepartingMailboxes(port, packs, this.recentMarks);

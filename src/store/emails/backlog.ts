@@ -17,8 +17,8 @@ export class Backlog {
   folderIds: ReadonlySet<number> = new Set();
   /** `setFolders` must be called before `next`. */
   needsFolders = true;
-  /** Folders with a message that could not be read. They are not recorded as complete, so a later scan retries. */
-  readonly damagedFolderIds = new Set<number>();
+  /** Folders with an unreadable message, and when to compare them again. They are not recorded as complete. */
+  readonly #retryTimesMs = new Map<number, number>();
   readonly #invalidated = new Set<number>();
   #ranges: PendingRange[] = [];
 
@@ -72,6 +72,20 @@ export class Backlog {
     this.needsFolders = true;
   }
 
+  noteDamage(folderId: number, nowMs: number): void {
+    this.#retryTimesMs.set(folderId, nowMs + emailLimits.damageRetryMs);
+  }
+
+  /** The repair of a message writes no record, so no event announces it. */
+  retryDamaged(nowMs: number): void {
+    for (const [folderId, retryMs] of this.#retryTimesMs) {
+      if (nowMs < retryMs) continue;
+      this.#retryTimesMs.delete(folderId);
+      this.#invalidated.add(folderId);
+      this.needsFolders = true;
+    }
+  }
+
   /** Removals come last, so that a moved email is not destroyed and created again. */
   next(throughLsn: number): PendingRange | undefined {
     const isDue = ({ lsn }: PendingRange): boolean => lsn <= throughLsn;
@@ -80,7 +94,7 @@ export class Backlog {
 
   /** Whether the folder matches the index once `range` is done up to `throughUid`. */
   completes(range: PendingRange, throughUid: number): boolean {
-    if (throughUid < range.last || this.damagedFolderIds.has(range.folderId)) return false;
+    if (throughUid < range.last || this.#retryTimesMs.has(range.folderId)) return false;
     return !this.#ranges.some((other) => other !== range && other.folderId === range.folderId);
   }
 

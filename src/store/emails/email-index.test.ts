@@ -14,6 +14,7 @@ import { changeRandomly, modelEmails, numberedMessage } from '../testing/email-m
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { move } from '../testing/store-moves.ts';
 import { makeMailbox, makeWorld, rebuild, type World } from '../testing/store-world.ts';
+import { sequenceOf } from './email-rows.ts';
 import { EmailView } from './email-view.ts';
 import type { Changes } from './emails.ts';
 import { emailLimits } from './limits.ts';
@@ -233,4 +234,39 @@ test('email index: before the first use and after an erasure: a mailbox has no r
   await world.store.deletedItems.erasure.erase(world.mailbox.guid, true);
   await open(world);
   assert.deepEqual(filled(), []);
+});
+
+test('email index: a damaged message: the others are listed, and it appears after its repair', async (t) => {
+  const world = await start(1);
+  await open(world);
+  await world.store.append(world.inbox, [numberedMessage(1)]);
+  const read = t.mock.method(world.device, 'read', () => Buffer.alloc(0));
+  assert.equal((await (await open(world)).counts(world.inbox)).totalEmails, 1);
+  read.mock.restore();
+  world.clock.nowMs += emailLimits.damageRetryMs;
+  await compare(world);
+});
+
+test('email index: an email is moved while a reader catches up: the reader finds it', async () => {
+  const world = await start(2);
+  const [id = ''] = await (await open(world)).ids('emailId', 1);
+  await world.store.append(world.inbox, [numberedMessage(2)]);
+  const view = await open(
+    world,
+    undefined,
+    async () => void (await world.store.move(world.inbox, upTo(2), world.archive)),
+  );
+  assert.deepEqual(view.email(id)?.folderIds, [world.archive]);
+});
+
+test('email index: a failover and a retry during the first use: each message is indexed once', async () => {
+  const world = await start(100);
+  const count = world.journal.records.length;
+  await open(world);
+  const firstRows = world.journal.records.findIndex(({ payload }, index) => index >= count && payload.length > 1_000);
+  const other = takeOver(world, firstRows + 1);
+  const [view] = await Promise.all([open(other), open(other)]);
+  // The change log begins with one entry of its own.
+  assert.equal(sequenceOf(view.state('Email')), 101);
+  await compare(other);
 });

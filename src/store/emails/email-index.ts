@@ -5,6 +5,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import type { MessageIdentity } from '../../mail/message/identity.ts';
@@ -22,6 +23,7 @@ const NONCE_BYTES = 6;
 interface EmailIndexOptions {
   readonly port: ChangePort;
   readonly queries: Queries;
+  readonly clock: Clock;
   readonly random: Random;
   readonly store: Pick<MailStore, 'messageIdentities'> & { migrate(): Promise<void> };
 }
@@ -54,19 +56,14 @@ export class EmailIndex {
    * so that users can still read. Throws the journal's other Problems.
    */
   async catchUp(mailboxId: number, pacer: Pacer): Promise<void> {
-    const { port, queries, store } = this.#options;
-    const throughLsn = queries.tally.appliedLsn;
+    const { queries, clock, store } = this.#options;
     if (!queries.emails.hasTables) await store.migrate();
     assert(queries.emails.hasTables, 'JMAP is offered only at a format level that has the index');
+    this.#byMailbox.get(mailboxId)?.retryDamaged(clock.monotonicMs());
     try {
-      while (this.#backlogOf(mailboxId).next(throughLsn) !== undefined) {
-        await pacer.step();
-        await port.change(() => {
-          const backlog = this.#backlogOf(mailboxId);
-          const range = backlog.next(throughLsn);
-          if (range !== undefined) this.#compare(mailboxId, backlog, range);
-        });
-      }
+      // An email that another session moves during a pass cannot be found until the next one.
+      for (let pass = 0; pass <= emailLimits.extraPasses; pass++)
+        if (!(await this.#indexThrough(mailboxId, queries.tally.appliedLsn, pacer))) break;
     } catch (error) {
       if (!isReadOnly(error) || queries.emails.position(mailboxId) === '') throw error;
     }
@@ -88,13 +85,26 @@ export class EmailIndex {
     }
   }
 
+  /** Returns whether later changes are waiting. */
+  async #indexThrough(mailboxId: number, lsn: number, pacer: Pacer): Promise<boolean> {
+    while (this.#backlogOf(mailboxId).next(lsn) !== undefined) {
+      await pacer.step();
+      await this.#options.port.change(() => {
+        const backlog = this.#backlogOf(mailboxId);
+        const range = backlog.next(lsn);
+        if (range !== undefined) this.#compare(mailboxId, backlog, range);
+      });
+    }
+    return this.#backlogOf(mailboxId).next(Infinity) !== undefined;
+  }
+
   #compare(mailboxId: number, backlog: Backlog, range: PendingRange): void {
-    const { port, queries, random } = this.#options;
+    const { port, queries, clock, random } = this.#options;
     const { folderId } = range;
     const { uids, throughUid } = queries.emails.differences(mailboxId, range);
     const plan = planDifferences(queries, { mailboxId, folderId, uids }, (bodyId) => {
       const identity = this.#identify(bodyId);
-      if (identity === undefined) backlog.damagedFolderIds.add(folderId);
+      if (identity === undefined) backlog.noteDamage(folderId, clock.monotonicMs());
       return identity;
     });
     const folder = queries.folderById(folderId);

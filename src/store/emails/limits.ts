@@ -1,10 +1,14 @@
 /** The bounds of the email index. */
-import { MIB } from '../../base/units.ts';
+import { MIB, MINUTE_MS } from '../../base/units.ts';
 
 export const emailLimits = {
   /** One step compares this many rows with the index, and records at most `messagesPerRecord` differences. */
   comparedRows: 1_024,
   messagesPerRecord: 32,
+  /** How often a reader goes on to the changes that arrived while it was indexing. */
+  extraPasses: 2,
+  /** Between two attempts to index a damaged message. */
+  damageRetryMs: MINUTE_MS,
   /** Rows that a reader fetches between two chances to yield. */
   pageRows: 128,
   /** Further duplicates stay out of the index until there is room, because each change of an email reads them all. */
