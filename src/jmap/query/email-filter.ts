@@ -26,7 +26,7 @@ export interface ThreadKeywords {
   readonly all: ReadonlySet<string>;
 }
 
-const TEXT_FIELDS = ['from', 'to', 'cc', 'bcc', 'subject', 'body'] as const;
+export const TEXT_FIELDS = ['from', 'to', 'cc', 'bcc', 'subject', 'body'] as const;
 
 export const keyword = v.pipe(v.string(), v.check(isKeyword), v.toLowerCase());
 const date = v.pipe(v.unknown(), v.transform(parseUtcDate), v.number());

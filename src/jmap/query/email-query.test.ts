@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, SeededRandom } from '../../base/random.ts';
+import { FLAG_FLAGGED, FLAG_SEEN } from '../../mail/flags.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { folderObjectId } from '../../mailbox/account/object-ids.ts';
 import { CheckedRows } from '../../store/database/row-sum.ts';
@@ -32,9 +33,10 @@ const SORTS: readonly Meaning<number>[] = [
 
 function filtersFor({ store, inbox }: TestUser, random: Random): Meaning<boolean>[] {
   const id = folderObjectId(store, inbox);
+  const isInInbox = ({ folderIds }: ModelEmail): boolean => folderIds.includes(inbox.id);
   const filters: Meaning<boolean>[] = [
     [{}, () => true],
-    [{ inMailbox: id }, ({ folderIds }) => folderIds.includes(inbox.id)],
+    [{ inMailbox: id }, isInInbox],
     [{ inMailbox: 'unknown' }, () => false],
     [{ inMailboxOtherThan: [id] }, ({ folderIds }) => folderIds.some((each) => each !== inbox.id)],
     [{ before: printUtcDate(MIDDLE_MS) }, ({ receivedMs }) => receivedMs < MIDDLE_MS],
@@ -43,6 +45,12 @@ function filtersFor({ store, inbox }: TestUser, random: Random): Meaning<boolean
     [{ maxSize: SIZE }, ({ text }) => text.length < SIZE],
     [{ hasKeyword: 'WORK' }, isWork],
     [{ notKeyword: '$seen' }, ({ keywords }) => !keywords.includes('$seen')],
+    [{ inMailbox: id, notKeyword: '$seen' }, (email) => isInInbox(email) && !email.keywords.includes('$seen')],
+    [{ inMailbox: id, hasKeyword: '$flagged' }, (email) => isInInbox(email) && email.keywords.includes('$flagged')],
+    [
+      { inMailboxOtherThan: [id], body: 'word' },
+      ({ folderIds, text }) => text.includes('word') && folderIds.some((each) => each !== inbox.id),
+    ],
     [{ allInThreadHaveKeyword: 'work' }, (_, thread) => thread.every(isWork)],
     [{ someInThreadHaveKeyword: 'work' }, (_, thread) => thread.some(isWork)],
     [{ noneInThreadHaveKeyword: 'work' }, (_, thread) => !thread.some(isWork)],
@@ -156,7 +164,7 @@ test("Email/query: bad arguments: each gets the RFC's error", async (t) => {
   assert.equal((await jo.call('Email/queryChanges', { sinceQueryState: 'x' })).type, 'cannotCalculateChanges');
 });
 
-test('Email/query: a folder that has grown fivefold: the first page and a resync read as many rows', async (t) => {
+test('Email/query: a folder that has grown fivefold: its first page, a resync and flag filters read as many rows', async (t) => {
   const jo = await (await JmapWorld.start(t)).addUser('jo@example.org');
   const args = {
     filter: { inMailbox: folderObjectId(jo.store, jo.inbox) },
@@ -167,7 +175,10 @@ test('Email/query: a folder that has grown fivefold: the first page and a resync
   const add = (length: number) =>
     jo.store.append(
       jo.inbox.id,
-      Array.from({ length }, () => numberedMessage(number++, 999)),
+      Array.from({ length }, () => ({
+        ...numberedMessage(number++, 999),
+        flags: number < 4 ? FLAG_FLAGGED : FLAG_SEEN,
+      })),
     );
   const rowsAfter = async (count: number): Promise<number> => {
     await add(count);
@@ -176,8 +187,20 @@ test('Email/query: a folder that has grown fivefold: the first page and a resync
     const { mock } = t.mock.method(CheckedRows.prototype, 'all');
     assert.equal((await jo.call('Email/query', { ...args, limit: 20 })).total, number);
     assert.equal((await jo.call('Email/queryChanges', { ...args, sinceQueryState: queryState })).added.length, 2);
+    for (const filter of [{ notKeyword: '$seen' }, { ...args.filter, hasKeyword: '$flagged' }])
+      assert.equal((await jo.call('Email/query', { ...args, filter })).total, 3);
     mock.restore();
     return mock.calls.flatMap(({ result }) => result).length;
   };
   assert.equal(await rowsAfter(150), await rowsAfter(600));
+});
+
+test('Email/queryChanges: the folder was deleted: its emails are removed', async (t) => {
+  const jo = await (await JmapWorld.start(t)).addUser('jo@example.org');
+  const folder = await jo.store.createFolder(jo.mailbox.id, 'Plans');
+  await jo.store.append(folder.id, [numberedMessage(1)]);
+  const filter = { inMailbox: folderObjectId(jo.store, folder) };
+  const { ids, queryState } = await jo.call('Email/query', { filter });
+  await jo.store.deleteFolder(jo.mailbox.id, 'Plans');
+  assert.deepEqual((await jo.call('Email/queryChanges', { filter, sinceQueryState: queryState })).removed, [ids[0]]);
 });

@@ -2,17 +2,17 @@
 import * as v from 'valibot';
 import { readableFolders } from '../../mailbox/account/emails.ts';
 import { folderObjectId } from '../../mailbox/account/object-ids.ts';
-import { ALL_FOLDERS } from '../../store/emails/email-rows.ts';
+import { ALL_FOLDERS, type Subset } from '../../store/emails/email-rows.ts';
 import { MethodError } from '../core/errors.ts';
 import { type ArgumentsOf, type MethodContext, resolveId } from '../core/method.ts';
 import { parseFilter, type queryArguments } from '../core/query.ts';
-import { allConditions, parseCondition, requiredParts } from './email-filter.ts';
+import { allConditions, type Condition, parseCondition, requiredParts } from './email-filter.ts';
 import { parseComparator } from './email-sort.ts';
 import { queryLimits } from './limits.ts';
 
 export const collapseThreads = v.nullish(v.boolean(), false);
 
-/** Stands for an unknown or unreadable Mailbox, which has no emails. */
+/** Stands for an unknown or unreadable Mailbox. It has no emails, but a deleted one had some at an earlier state. */
 const NO_FOLDER = -1;
 
 type Selection = Pick<ArgumentsOf<typeof queryArguments>, 'filter' | 'sort'> & { readonly collapseThreads: boolean };
@@ -34,7 +34,9 @@ export function planQuery(args: Selection, context: MethodContext) {
   const filtered = conditions.flatMap(({ names }) => names);
   const names = [...filtered, ...comparators.map(({ property }) => property)];
   const isByDate = comparators.every(({ property }) => property === 'receivedAt');
+  const folderId = required.find((condition) => condition.folderId !== undefined)?.folderId ?? ALL_FOLDERS;
   return {
+    mailboxId: mailbox.id,
     filter,
     comparators,
     collapsesThreads: args.collapseThreads,
@@ -42,9 +44,11 @@ export function planQuery(args: Selection, context: MethodContext) {
     required,
     searches: conditions.filter(({ searchKeys }) => searchKeys.length > 0),
     /** Every result is in this folder. */
-    folderId: required.find(({ folderId }) => folderId !== undefined)?.folderId ?? ALL_FOLDERS,
+    folderId,
+    subset: subsetOf(required),
     /** The results are all emails of that folder, so its stored counts give the total. */
-    isWholeFolder: parts.length === required.length && ['', 'inMailbox'].includes(filtered.join()),
+    isWholeFolder:
+      folderId !== NO_FOLDER && parts.length === required.length && ['', 'inMailbox'].includes(filtered.join()),
     /** The index has the results in order, so reading can stop early. The default is newest first. */
     isByDate,
     isAscending: isByDate && comparators[0]?.isAscending === true,
@@ -52,4 +56,10 @@ export function planQuery(args: Selection, context: MethodContext) {
     usesThreads: names.some((name) => name.includes('InThread')),
     usesFolders: names.some((name) => name.startsWith('inMailbox')),
   };
+}
+
+/** Every result has a message in this subset. */
+function subsetOf(required: readonly Condition[]): Subset | undefined {
+  if (required.some(({ hasKeyword }) => hasKeyword === '$flagged')) return 'flagged';
+  return required.some(({ notKeyword }) => notKeyword === '$seen') ? 'unseen' : undefined;
 }

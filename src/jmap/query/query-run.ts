@@ -1,20 +1,17 @@
-/** Finds the results of a planned query in order. Texts go through the folder search and its content index. */
+/** Finds the results of a planned query in order. */
 import type { Steps } from '../../base/async/turns.ts';
 import { isProblem } from '../../base/problem.ts';
 import { hasAttachment } from '../../mail/message/body-parts.ts';
 import type { Account } from '../../mailbox/account/account.ts';
-import { readableFolders } from '../../mailbox/account/emails.ts';
-import { searchFolder } from '../../mailbox/account/folder-search.ts';
-import { FolderView } from '../../mailbox/account/folder-view.ts';
 import { keywordsOf } from '../../store/emails/email-keywords.ts';
 import { ALL_FOLDERS, type IndexedMessage } from '../../store/emails/email-rows.ts';
 import { compareDates, type EmailView } from '../../store/emails/email-view.ts';
-import { UidList } from '../../store/messages/uid-list.ts';
 import { matchesFilter } from '../core/query.ts';
 import { type Candidate, type Condition, matchesIndex, type ThreadKeywords } from './email-filter.ts';
 import { type SortKey, sortedIndexes } from './email-sort.ts';
 import { queryLimits } from './limits.ts';
 import type { QueryPlan } from './query-plan.ts';
+import { type Hits, searchTexts } from './text-search.ts';
 
 export interface Result {
   readonly emailId: string;
@@ -32,9 +29,8 @@ export class QueryRun {
   /** The state at the start. */
   readonly state: string;
   readonly #account: Account;
-  /** The messages that contain a condition's texts, by folder. */
-  readonly #hits = new Map<Condition, Map<number, UidList>>();
   readonly #longThreads = new Map<string, ThreadKeywords>();
+  #hits: ReadonlyMap<Condition, Hits> = new Map();
   #hasMissingBody = false;
 
   constructor(account: Account, emails: EmailView, plan: QueryPlan) {
@@ -59,18 +55,9 @@ export class QueryRun {
 
   /** Must precede `visit` and `test`. */
   async searchTexts(): Promise<void> {
-    const { searches, folderId } = this.plan;
-    for (const condition of searches) {
-      const hits = new Map<number, UidList>();
-      this.#hits.set(condition, hits);
-      for (const folder of readableFolders(this.#account, this.emails.mailboxId)) {
-        if (folder.messageCount === 0 || (folderId !== ALL_FOLDERS && folderId !== folder.id)) continue;
-        await this.#account.slice.step();
-        const view = new FolderView(this.#account, folder);
-        const search = searchFolder(this.#account, view, { key: 'and', children: condition.searchKeys });
-        hits.set(folder.id, new UidList(await search.finally(() => view.leave())));
-      }
-    }
+    this.#hits = await searchTexts(this.#account, this.plan, () => {
+      this.#hasMissingBody = true;
+    });
   }
 
   visit(visitor: Visitor): Promise<void> {
@@ -116,8 +103,8 @@ export class QueryRun {
   }
 
   *#byDate(visitor: Visitor): Steps<void> {
-    const { isAscending, folderId } = this.plan;
-    for (const messages of (yield* this.#fewHits()) ?? this.emails.byDate(isAscending, folderId)) {
+    const { isAscending, folderId, subset } = this.plan;
+    for (const messages of (yield* this.#fewHits()) ?? this.emails.byDate(isAscending, folderId, subset)) {
       const result = yield* this.test(messages);
       if (result !== undefined && !visitor(result)) return;
     }

@@ -2,6 +2,7 @@
  * Searches a folder by testing each message against the criteria. A message's content is read only if a criterion needs
  * it and the content index cannot decide.
  */
+import { isProblem } from '../../base/problem.ts';
 import { flagTest, matches, needsContent, type SearchKey } from '../../mail/search/search.ts';
 import { NOT_THERE } from '../../store/messages/message-blocks.ts';
 import type { Account } from './account.ts';
@@ -14,12 +15,22 @@ import { type SearchedFolder, SearchedMessage } from './searched-message.ts';
 
 const ROWS_A_LOOK = 64;
 
-/** Their UIDs, ascending. Problem('SearchFailed' | 'BodyDamaged') */
-export async function searchFolder(account: Account, view: SearchedFolder, key: SearchKey): Promise<Uint32Array> {
+/**
+ * Their UIDs, ascending. With `onUnreadable`, a message that is damaged or has just been removed is skipped.
+ * Problem('SearchFailed' | 'BodyDamaged')
+ */
+export async function searchFolder(
+  account: Account,
+  view: SearchedFolder,
+  key: SearchKey,
+  onUnreadable?: () => void,
+): Promise<Uint32Array> {
   const { uids, isAnswer } = namedMessages(key, view.uids);
   if (isAnswer) return uids.filter((uid) => !view.isGone(uid));
   const test = flagTest(key, true);
-  return await (test === undefined ? matching(account, view, key, uids) : withFlags(account, view, uids, test));
+  return await (test === undefined
+    ? matching(account, view, key, uids, onUnreadable)
+    : withFlags(account, view, uids, test));
 }
 
 async function matching(
@@ -27,6 +38,7 @@ async function matching(
   view: SearchedFolder,
   key: SearchKey,
   named: Uint32Array,
+  onUnreadable?: () => void,
 ): Promise<Uint32Array> {
   const { store, slice } = account;
   const index = await IndexedSearch.ask(store, view.folder.id, key);
@@ -39,8 +51,13 @@ async function matching(
   let unwatched = 0;
   for (const row of messageRows(store, view, uids)) {
     const message = new SearchedMessage(store, view, row, index);
-    const isFound = large.isFor(row) ? await large.matches(message, row) : matches(key, message);
-    if (isFound) found[count++] = row.uid;
+    try {
+      const isFound = large.isFor(row) ? await large.matches(message, row) : matches(key, message);
+      if (isFound) found[count++] = row.uid;
+    } catch (error) {
+      if (!onUnreadable || !(isProblem(error, 'BodyDamaged') || isProblem(error, 'BodyNotFound'))) throw error;
+      onUnreadable();
+    }
     // A look at the clock costs more than one at a row.
     if ((readsContent || ++unwatched % ROWS_A_LOOK === 0) && slice.isOver()) await slice.step();
   }

@@ -278,13 +278,15 @@ CREATE INDEX recipient_elsewhere_member ON recipient_elsewhere (${MEMBER_KEY});
     version: 21,
     level: neededLevel.emailIndex,
     tables: EMAIL_INDEX_TABLES,
-    // 17 = FLAG_SEEN | FLAG_DRAFT
+    // 1 = FLAG_SEEN, 4 = FLAG_FLAGGED, 17 = FLAG_SEEN | FLAG_DRAFT
     sql: `
 ${created('email_message', 'mailbox INTEGER, folder INTEGER, uid INTEGER, body INTEGER NOT NULL, email_id TEXT NOT NULL, thread_id TEXT NOT NULL, received_ms INTEGER NOT NULL, size_bytes INTEGER NOT NULL, flags INTEGER NOT NULL, keywords TEXT, is_unread INTEGER NOT NULL, has_duplicates INTEGER NOT NULL')}
 CREATE INDEX email_by_id ON email_message (mailbox, email_id);
 CREATE INDEX email_by_thread ON email_message (mailbox, thread_id, folder, is_unread);
 CREATE INDEX email_by_date ON email_message (mailbox, received_ms, email_id);
 CREATE INDEX email_by_folder_date ON email_message (mailbox, folder, received_ms, email_id);
+CREATE INDEX email_unseen ON email_message (mailbox, received_ms, email_id) WHERE flags & 1 = 0;
+CREATE INDEX email_flagged ON email_message (mailbox, received_ms, email_id) WHERE flags & 4 = 4;
 CREATE INDEX email_read_elsewhere ON email_message (mailbox, folder, uid) WHERE flags & 17 = 0 AND NOT is_unread;
 ${created('email_folder', 'mailbox INTEGER, folder INTEGER, validity INTEGER NOT NULL, modseq INTEGER NOT NULL, emails INTEGER NOT NULL, unread_emails INTEGER NOT NULL, threads INTEGER NOT NULL, unread_threads INTEGER NOT NULL, positions TEXT NOT NULL')}
 ${created('email_change', 'mailbox INTEGER, sequence INTEGER, nonce INTEGER NOT NULL, folder INTEGER NOT NULL, impact INTEGER NOT NULL, email_id TEXT NOT NULL, thread_id TEXT NOT NULL, transitions TEXT NOT NULL')}

@@ -13,6 +13,9 @@ export const ALL_FOLDERS = 0;
 /** How much a change affects. Each level includes the lower ones. */
 export const IMPACT = { keywords: 0, counts: 1, membership: 2, arrival: 3 } as const;
 
+/** The messages of a mailbox that have their own index by date. */
+export type Subset = 'unseen' | 'flagged';
+
 export interface IndexedMessage {
   readonly folderId: number;
   readonly uid: number;
@@ -90,6 +93,8 @@ const SQL = {
   ),
   folderByDate: byDate('email_by_folder_date', 'folder = ?2'),
   mailboxByDate: byDate('email_by_date', 'true'),
+  unseen: byDate('email_unseen', 'flags & 1 = 0'),
+  flagged: byDate('email_flagged', 'flags & 4 = 4'),
   folder: select('email_folder', 'WHERE mailbox = ? AND folder = ?'),
   folders: select('email_folder', `WHERE mailbox = ? AND folder > ${ALL_FOLDERS}`),
   changes: select('email_change', `WHERE mailbox = ? AND sequence BETWEEN ? AND ? ORDER BY sequence ${PAGE}`),
@@ -147,9 +152,15 @@ export class EmailRows {
     });
   }
 
-  /** At least one message of each email, ordered by date and email id. */
-  byDate(mailboxId: number, folderId: number, isAscending: boolean): Generator<IndexedMessage> {
-    const { ascending, descending } = folderId === ALL_FOLDERS ? SQL.mailboxByDate : SQL.folderByDate;
+  /**
+   * At least one message of each email that is in both the folder and the subset, ordered by date and email id. Only
+   * one of the two indexes is read, so the caller must still test both conditions.
+   */
+  byDate(mailboxId: number, folderId: number, isAscending: boolean, subset?: Subset): Generator<IndexedMessage> {
+    const count = (id: number, name: keyof FolderCounts): number => this.folder(mailboxId, id)?.counts[name] ?? 0;
+    const isFolderSmaller = subset === 'unseen' && count(folderId, 'totalEmails') < count(ALL_FOLDERS, 'unreadEmails');
+    const whole = folderId === ALL_FOLDERS ? SQL.mailboxByDate : SQL.folderByDate;
+    const { ascending, descending } = subset === undefined || isFolderSmaller ? whole : SQL[subset];
     const [sql, startMs] = isAscending ? [ascending, Number.MIN_SAFE_INTEGER] : [descending, Number.MAX_SAFE_INTEGER];
     return paged((last) => this.#messages(sql, mailboxId, folderId, last?.receivedMs ?? startMs, last?.emailId ?? ''));
   }

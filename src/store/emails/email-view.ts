@@ -3,7 +3,7 @@ import { runInTurns, type Steps } from '../../base/async/turns.ts';
 import { ChangeLog, type Scope } from './change-log.ts';
 import type { EmailIndex } from './email-index.ts';
 import { isUnread, keywordsOf } from './email-keywords.ts';
-import { ALL_FOLDERS, type EmailRows, type IndexedMessage } from './email-rows.ts';
+import { ALL_FOLDERS, type EmailRows, type IndexedMessage, type Subset } from './email-rows.ts';
 import {
   type Changes,
   type Email,
@@ -135,9 +135,9 @@ export class EmailView implements Emails {
   }
 
   /** The readable messages of each email, in the order of `compareDates`. An empty list is only a chance to yield. */
-  *byDate(isAscending: boolean, folderId = ALL_FOLDERS): Generator<IndexedMessage[]> {
+  *byDate(isAscending: boolean, folderId = ALL_FOLDERS, subset?: Subset): Generator<IndexedMessage[]> {
     let lastId = '';
-    for (const row of this.#rows.byDate(this.mailboxId, folderId, isAscending)) {
+    for (const row of this.#rows.byDate(this.mailboxId, folderId, isAscending, subset)) {
       if (row.emailId === lastId) continue;
       lastId = row.emailId;
       if (row.hasDuplicates) yield this.messagesOf(row.emailId);

@@ -251,6 +251,16 @@ export class SearchIndex {
     return either(this.#findIn('text', 'body', folded, range), this.#findIn('header', '', folded, range));
   }
 
+  /** Within `work`, which changes nothing, one walk of the vocabulary serves a text in all its fields. */
+  sharingWalks<T>(work: () => T): T {
+    this.#tables.text.walks = new Map();
+    try {
+      return work();
+    } finally {
+      this.#tables.text.walks = undefined;
+    }
+  }
+
   /** How many words `find` compares with a text in this field. */
   wordsWalked(field: TextField): number {
     const { text, header } = this.#tables;
@@ -348,6 +358,8 @@ export class SearchIndex {
 class TableStatements {
   /** In its vocabulary. */
   words = 0;
+  /** While it is set, it holds the last result of `wordsWith`. */
+  walks: Map<string, readonly string[] | undefined> | undefined;
   readonly #insertWords: StatementSync;
   readonly #count: StatementSync;
   readonly #wordsWith: StatementSync;
@@ -380,7 +392,10 @@ class TableStatements {
 
   /** Undefined: too many to ask for. */
   wordsWith(text: string): readonly string[] | undefined {
-    return fewWords(this.#wordsWith, text);
+    if (this.walks?.has(text)) return this.walks.get(text);
+    const words = fewWords(this.#wordsWith, text);
+    this.walks &&= new Map([[text, words]]);
+    return words;
   }
 
   /** As `wordsWith`, by a pattern of GLOB. */

@@ -157,7 +157,9 @@ export class SearchIndexer {
       // Heads follow the body that they share.
       const range = { first: Math.max(0, (first ?? 0) - MAX_DELIVERY_INBOXES), last: last ?? 0 };
       const scanned = this.#byScan({ id: folderId, messages, range }, requests);
-      const answers = requests.map((request) => scanned.get(request) ?? this.#byWords(folderId, request, range));
+      const answers = this.#options.index.sharingWalks(() =>
+        requests.map((request) => scanned.get(request) ?? this.#byWords(folderId, request, range)),
+      );
       return { uidNext, indexedLsn: this.#options.index.indexedLsn, answers };
     });
   }
