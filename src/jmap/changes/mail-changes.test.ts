@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { folderObjectId } from '../../mailbox/account/object-ids.ts';
-import { newDelivery } from '../../store/testing/store-world.ts';
+import { emailLimits } from '../../store/emails/limits.ts';
+import { newDelivery, newMessage } from '../../store/testing/store-world.ts';
 import { JmapWorld, type Json, type TestUser } from '../testing/jmap-world.ts';
 
 /** Each call of the result returns the changes since the call before. */
@@ -50,4 +51,19 @@ test('mail changes: a folder is shared, renamed and withdrawn: the grantee follo
   assert.deepEqual([renamed.updated, renamed.updatedProperties], [ids, null]);
   await grant(folder.id, '');
   assert.deepEqual((await mailboxes()).destroyed, ids);
+});
+
+test('mail changes: an email with more duplicates than the index holds: a move and a destroy cover all', async (t) => {
+  t.mock.property(emailLimits, 'messagesPerEmail', 4);
+  const jo = await (await JmapWorld.start(t)).addUser('jo@example.org');
+  const fill = () => jo.store.append(jo.inbox.id, Array(10).fill(newMessage('again')));
+  await fill();
+  const emails = await follow(jo, 'Email');
+  const { ids } = await jo.call('Email/query');
+  const mailboxIds = { [folderObjectId(jo.store, await jo.store.createFolder(jo.mailbox.id, 'Plans'))]: true };
+  await jo.call('Email/set', { update: { [ids[0]]: { mailboxIds } } });
+  assert.deepEqual([(await emails()).updated, jo.inbox.messageCount], [ids, 0]);
+  await fill();
+  assert.deepEqual((await jo.call('Email/set', { destroy: ids })).destroyed, ids);
+  assert.deepEqual([(await emails()).destroyed, jo.inbox.messageCount], [ids, 0]);
 });

@@ -6,13 +6,14 @@
 import { present } from '../../base/assert.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Email } from '../../store/emails/emails.ts';
+import { emailLimits } from '../../store/emails/limits.ts';
 import { CHANGE_SLICE_MESSAGES } from '../../store/limits.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { MessageEdit } from '../../store/messages/edit-messages.ts';
-import { MethodError, toSetError } from '../core/errors.ts';
+import { MethodError, SetError, toSetError } from '../core/errors.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { EmailWriter } from './email-writer.ts';
-import { MAX_EDIT_ATTEMPTS } from './limits.ts';
+import { MAX_DUPLICATE_ROUNDS, MAX_EDIT_ATTEMPTS } from './limits.ts';
 import { rightsFor } from './metadata.ts';
 import { batchKey, type EmailTarget, mergePlans, planEdits } from './plan-edits.ts';
 
@@ -51,6 +52,8 @@ export class EmailEditor {
         for (const { id } of batch) await this.#editOne(id, decide).catch(fail(id));
       }
     }
+    for (const { id } of plans.filter(mayRevealDuplicates))
+      if (!failed.has(id)) await this.#editDuplicates(id, decide).catch(fail(id));
     return { done: all.filter((id) => !failed.has(id)), failed };
   }
 
@@ -62,6 +65,18 @@ export class EmailEditor {
         if (!isProblem(error, 'MessageChanged') || attempt === MAX_EDIT_ATTEMPTS) throw error;
       }
     }
+  }
+
+  async #editDuplicates(id: string, decide: Decide): Promise<void> {
+    const { emails } = this.#writer;
+    for (let round = 0; round < MAX_DUPLICATE_ROUNDS; round++) {
+      await emails.refresh();
+      if (emails.email(id) === undefined) return;
+      const plan = await this.#plan(id, decide);
+      await this.#apply([plan]);
+      if (!mayRevealDuplicates(plan)) return;
+    }
+    throw new SetError('tooLarge', 'Cannot finish the change: the email has thousands of identical copies. Repeat it.');
   }
 
   async #plan(id: string, decide: Decide): Promise<Planned> {
@@ -98,6 +113,12 @@ export class EmailEditor {
     this.#folders.set(id, folder);
     return folder;
   };
+}
+
+/** The index holds only so many messages of one email. Further ones take the places of those that leave. */
+function mayRevealDuplicates({ edits }: Planned): boolean {
+  const count = edits.reduce((sum, { messages }) => sum + messages.length, 0);
+  return count >= emailLimits.messagesPerEmail && edits.some(({ isLeaving }) => isLeaving);
 }
 
 function* batchesOf(plans: readonly Planned[]): Generator<Planned[]> {

@@ -29,6 +29,8 @@ export const draftLimits = {
 
 /** How often an update is planned while other sessions keep changing the same email. */
 export const MAX_EDIT_ATTEMPTS = 5;
+/** How often a change is repeated for identical messages that the email index had no room for. */
+export const MAX_DUPLICATE_ROUNDS = 8;
 
 /** The text of one email that is searched for a snippet. */
 export const MAX_SNIPPET_SOURCE_BYTES = 512 * KIB;

@@ -1,12 +1,11 @@
 /** Mailbox/get (RFC 8621 2.1). */
 import { openEmails } from '../../mailbox/account/emails.ts';
-import type { FolderCounts } from '../../store/emails/emails.ts';
+import { NO_COUNTS } from '../../store/emails/emails.ts';
 import { MAX_FOLDERS_PER_MAILBOX } from '../../store/limits.ts';
 import { getArguments, standardGet } from '../core/get.ts';
 import { defineJmapMethod, MAIL } from '../core/method.ts';
 import { mailboxOutline } from './outline.ts';
 
-export const NO_COUNTS: FolderCounts = { totalEmails: 0, unreadEmails: 0, totalThreads: 0, unreadThreads: 0 };
 const COUNTS = Object.keys(NO_COUNTS);
 
 export const mailboxGet = defineJmapMethod('Mailbox/get', {

@@ -4,6 +4,7 @@ import { isProblem } from '../../base/problem.ts';
 import { HIERARCHY_SEPARATOR, isOthers, normaliseMailboxName, specialUseCalled } from '../../mail/mailbox-name.ts';
 import { openEmails } from '../../mailbox/account/emails.ts';
 import { folderObjectId } from '../../mailbox/account/object-ids.ts';
+import { NO_COUNTS } from '../../store/emails/emails.ts';
 import type { Folder, SpecialUse } from '../../store/mail-store.ts';
 import { nameOfFolder } from '../../store/sharing/other-users.ts';
 import { mailCapability } from '../core/capabilities.ts';
@@ -12,7 +13,6 @@ import { id, type JsonObject, unsignedInt } from '../core/json.ts';
 import { type ArgumentsOf, defineJmapMethod, MAIL, type MethodContext, resolveId } from '../core/method.ts';
 import { differingFrom, parsePatch, parseProperties } from '../core/properties.ts';
 import { setArguments, standardSet } from '../core/set.ts';
-import { NO_COUNTS } from './get.ts';
 import { MAX_SORT_ORDER, type MailboxEntry, mailboxOutline, SORT_ORDER_ENTRY } from './outline.ts';
 
 const settable = {

@@ -17,6 +17,7 @@ import type { StoredRecord } from '../../store/apply.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database } from '../../store/database/database.ts';
 import { encodeFact } from '../../store/facts.ts';
+import type { ContentIndex } from '../../store/index/content-index.ts';
 import type { Folder, Mailbox } from '../../store/mail-store.ts';
 import { Replayer } from '../../store/replay.ts';
 import { StorageGroup } from '../../store/storage-group.ts';
@@ -33,7 +34,7 @@ import { JmapService } from '../jmap-service.ts';
 export type Json = ReturnType<typeof JSON.parse>;
 
 interface WorldOptions {
-  readonly ports?: Partial<ServicePorts>;
+  readonly ports?: Partial<ServicePorts> & { readonly contentIndex?: Pick<ContentIndex, 'search'> };
 }
 
 class Group {
