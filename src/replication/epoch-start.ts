@@ -53,7 +53,9 @@ export async function enterEpoch(
   const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
   const isUnverified = (grant.unverified?.epoch ?? 0) > files.log.epoch;
   await beginEpoch(files, { ...options, ...grant, loss, isUnverified });
-  if (isRestored || loss !== null) await endDoubtfulSubmissions(files, isRestored, options.clock);
+  // A restored cluster and a standby start with a loss that an administrator has accepted.
+  const isSetBack = isRestored || loss?.cause === 'administrator';
+  if (isSetBack || loss !== null) await endDoubtfulSubmissions(files, isSetBack, options.clock);
   return { lossy: loss !== null, isUnverified };
 }
 

@@ -4,7 +4,9 @@
  */
 
 import type { Row } from '../../src/admin/command.ts';
+import { neededLevel } from '../../src/base/format-levels.ts';
 import type { LoginResult } from '../../src/directory/login/authentication.ts';
+import { findSenders } from '../../src/jmap/submission/senders.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
@@ -198,6 +200,10 @@ async function checkSending({ world, model }: Scene, isSuspect: Suspects): Promi
       .filter((each) => each === user || holds(each.senders, user))
       .flatMap((each) => each.addresses);
     compare('sends', `The list of addresses that ${user.label} can send from`, found, expected);
+    if (world.cluster.formatLevel < neededLevel.jmap) return;
+    const { senders } = await findSenders(world.cluster.finders, user.guid);
+    const identities = new Set(senders.flatMap(({ address, others }) => [address, ...others]));
+    compare('sends', `The list of JMAP identities of ${user.label}`, [...identities], expected);
   });
   await Promise.all(attempts);
 }

@@ -15,7 +15,7 @@ import { findMembership } from '../../directory/group-membership.ts';
 import { locateGuids } from '../../directory/guid-locator.ts';
 import { jmapLimits } from '../core/limits.ts';
 import { type Access, accountNotFound, copyMethods, frontEndMethods, guidOfAccount } from '../core/protocol.ts';
-import { sendersHandler } from '../submission/senders.ts';
+import { findSenders, sendersMethod } from '../submission/senders.ts';
 
 export interface CopyClientOptions {
   /** Its owner adds and removes storage groups in place. */
@@ -38,13 +38,14 @@ export class CopyClient {
     const relays = [
       handler(frontEndMethods.run, (run) => this.call(run, copyMethods.run, run)),
       handler(frontEndMethods.download, (request) => this.call(request, copyMethods.download, request)),
+      handler(sendersMethod, (userGuid) => findSenders(options.finders, userGuid)),
       handler(frontEndMethods.isMember, async ({ userGuid, groups }) => {
         const path = await findMembership(options.finders, userGuid, groups);
         return path === 'undecided' ? null : path !== 'denied';
       }),
     ];
     this.#handlers = handlersOf(
-      [...relays, sendersHandler(options.finders)],
+      relays,
       () => undefined,
       () => undefined,
     );

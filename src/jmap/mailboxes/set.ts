@@ -28,14 +28,22 @@ export const mailboxSet = defineJmapMethod('Mailbox/set', {
   capability: MAIL,
   writes: true,
   arguments: { ...setArguments, onDestroyRemoveEmails: v.nullish(v.boolean(), false) },
-  run: (args, context) =>
-    standardSet({ ...args, destroy: args.destroy && childrenFirst(context, args.destroy) }, context, {
+  run(args, context) {
+    const outline = args.destroy === null ? [] : mailboxOutline(context);
+    // A placeholder disappears with its last child.
+    const isGonePlaceholder = (mailboxId: string): boolean =>
+      outline.some((each) => each.id === mailboxId && each.folder === undefined) &&
+      !mailboxOutline(context).some((each) => each.id === mailboxId);
+    return standardSet({ ...args, destroy: args.destroy && childrenFirst(context, outline, args.destroy) }, context, {
       state: async () => (await openEmails(context.account, context.mailbox.id)).mailboxState(mailboxOutline(context)),
       parentProperty: 'parentId',
       create: (record, creationId) => create(context, record, creationId).catch(explainRefusal),
       update: (mailboxId, patch) => update(context, mailboxId, patch).catch(explainRefusal),
-      destroy: (mailboxId) => destroy(context, mailboxId, args.onDestroyRemoveEmails),
-    }),
+      destroy: async (mailboxId) => {
+        if (!isGonePlaceholder(mailboxId)) await destroy(context, mailboxId, args.onDestroyRemoveEmails);
+      },
+    });
+  },
 });
 
 async function create(context: MethodContext, record: JsonObject, creationId: string) {
@@ -96,8 +104,8 @@ async function destroy(context: MethodContext, mailboxId: string, removesEmails:
   await account.unsubscribe(account.nameOf(folder));
 }
 
-function childrenFirst(context: MethodContext, ids: readonly string[]): string[] {
-  const places = new Map(mailboxOutline(context).map((entry, index) => [entry.id, index]));
+function childrenFirst(context: MethodContext, outline: readonly MailboxEntry[], ids: readonly string[]): string[] {
+  const places = new Map(outline.map((entry, index) => [entry.id, index]));
   const placeOf = (given: string): number => places.get(resolveId(context, given)) ?? places.size;
   return ids.toSorted((one, other) => placeOf(other) - placeOf(one));
 }

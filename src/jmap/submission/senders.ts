@@ -1,7 +1,7 @@
 /** Finds the mailboxes and groups that a user may send as. Only a front end reaches all storage groups. */
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
-import { defineMethod, handler, type MethodHandler } from '../../base/wire/method.ts';
+import { defineMethod, type ResponseOf } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { mailboxGuid } from '../../copy-api/copy-protocol.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -18,11 +18,12 @@ export const sendersMethod = defineMethod('jmap-senders', {
   response: v.object({ senders: v.array(senderSchema), isComplete: v.boolean() }),
 });
 
-export function sendersHandler(finders: readonly CopyFinder[]): MethodHandler<undefined> {
-  return handler(sendersMethod, async (userGuid) => {
-    const { paths, isComplete } = await membershipsOf(finders, [userGuid]);
-    const request = { userGuid, holders: [userGuid, ...paths.keys()].slice(0, directoryLimits.guidsAtOnce) };
-    const found = await Promise.all(finders.map((finder) => tryActive(finder, submissionMethods.senders, request)));
-    return { senders: found.flatMap((each) => each ?? []), isComplete: isComplete && !found.includes(undefined) };
-  });
+export async function findSenders(
+  finders: readonly CopyFinder[],
+  userGuid: string,
+): Promise<ResponseOf<typeof sendersMethod>> {
+  const { paths, isComplete } = await membershipsOf(finders, [userGuid]);
+  const request = { userGuid, holders: [userGuid, ...paths.keys()].slice(0, directoryLimits.guidsAtOnce) };
+  const found = await Promise.all(finders.map((finder) => tryActive(finder, submissionMethods.senders, request)));
+  return { senders: found.flatMap((each) => each ?? []), isComplete: isComplete && !found.includes(undefined) };
 }

@@ -54,7 +54,7 @@ export class SubmissionSender implements SubmissionPort {
   close(): void {
     this.#isClosed = true;
     this.#cancelTimer?.();
-    for (const respond of this.#waiting.values()) respond(undefined);
+    for (const id of this.#waiting.keys()) this.#respond(id);
   }
 
   wake(): void {

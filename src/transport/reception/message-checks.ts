@@ -1,5 +1,5 @@
 /**
- * The steps between RCPT and acceptance.ts: the checks of recipients, sender, authors and loops, sender authentication,
+ * The steps between RCPT and acceptance.ts: checks of recipients, sender, authors and loops, sender authentication,
  * the sender lists, the spam filter, the header changes of a submission, and the trace.
  */
 

@@ -1,0 +1,124 @@
+/** Mailbox/get, /set, /query and /queryChanges, compared with the folders that IMAP shows. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { folderObjectId } from '../../mailbox/account/object-ids.ts';
+import { move } from '../../store/testing/store-moves.ts';
+import { newMessage } from '../../store/testing/store-world.ts';
+import { folderOf } from '../testing/emails.ts';
+import { JmapWorld, type Json, type TestUser } from '../testing/jmap-world.ts';
+
+const idOf = (user: TestUser, name: string): string => folderObjectId(user.store, folderOf(user, name));
+const errorsOf = (errors: Json): string[] =>
+  Object.values<Json>(errors).map((each) => each.properties?.join() ?? each.type);
+
+async function byName(user: TestUser, accountId = user.accountId): Promise<Json> {
+  const { list } = await user.call('Mailbox/get', { accountId });
+  return Object.fromEntries(list.map((each: Json) => [each.name, each]));
+}
+
+test('Mailbox/set: a tree in any order: is created, changed, moved with its mailbox and destroyed', async (t) => {
+  const world = await JmapWorld.start(t);
+  const jo = await world.addUser('jo@example.org');
+  const create = { b: { name: 'B', parentId: '#a', sortOrder: 7 }, a: { name: 'A', isSubscribed: false } };
+  const { a, b } = (await jo.call('Mailbox/set', { create })).created;
+  assert.equal(b.id, idOf(jo, 'A/B'));
+  const update = { [idOf(jo, 'Sent')]: { role: null }, [a.id]: { ...(await byName(jo)).A, name: 'C', role: 'sent' } };
+  assert.equal((await jo.call('Mailbox/set', { update })).notUpdated, null);
+  await jo.store.append(folderOf(jo, 'C/B').id, [newMessage('one')]);
+  world.failOver();
+  await move(jo.store, world.groups[1].store, jo.user.guid);
+  assert.partialDeepStrictEqual(await byName(jo), {
+    C: { id: a.id, role: 'sent', isSubscribed: false },
+    B: { id: b.id, parentId: a.id, sortOrder: 7, isSubscribed: true, totalEmails: 1 },
+  });
+  const destroy = [a.id, b.id];
+  assert.deepEqual(errorsOf((await jo.call('Mailbox/set', { destroy })).notDestroyed), [
+    'mailboxHasEmail',
+    'mailboxHasChild',
+  ]);
+  assert.deepEqual((await jo.call('Mailbox/set', { destroy, onDestroyRemoveEmails: true })).destroyed, [b.id, a.id]);
+  assert.ok(!jo.store.subscriptions(jo.mailbox.id).includes('C/B'));
+});
+
+test('Mailbox/set: invalid names, parents and roles: are refused, and change nothing', async (t) => {
+  const jo = await (await JmapWorld.start(t)).addUser('jo@example.org');
+  await jo.store.createFolder(jo.mailbox.id, 'A/B');
+  const names = ['a/b', '', '..', 'a\n', 'Other Users', 'ü'.repeat(128)];
+  const others = [{ name: 'inbox' }, { name: 'x', role: 'trash' }, { name: 'x', totalEmails: 1 }];
+  const create = { ...[...names.map((name) => ({ name })), ...others], loop: { name: 'x', parentId: '#loop' } };
+  const update = {
+    [idOf(jo, 'A')]: { parentId: idOf(jo, 'A/B') },
+    [idOf(jo, 'A/B')]: { name: 'C', role: 'flagged' },
+    [idOf(jo, 'INBOX')]: { name: 'Old' },
+  };
+  const response = await jo.call('Mailbox/set', { create, update, destroy: [idOf(jo, 'INBOX')] });
+  assert.deepEqual(errorsOf(response.notCreated), [
+    ...names.map(() => 'name'),
+    'alreadyExists',
+    'role',
+    'totalEmails',
+    'parentId',
+  ]);
+  assert.deepEqual(errorsOf(response.notUpdated), ['parentId', 'role', 'forbidden']);
+  assert.equal(response.newState, response.oldState);
+});
+
+test('Mailbox/set: a failover loses its last records: the retry creates one folder', async (t) => {
+  const world = await JmapWorld.start(t);
+  const jo = await world.addUser('jo@example.org');
+  for (let lost = 1; lost <= 7; lost++) {
+    const create = { a: { name: `N${lost}`, sortOrder: 3 } };
+    const send = () => jo.request([['Mailbox/set', { create }, '0']], { idempotencyKey: `key-${lost}` });
+    await send();
+    world.failOver(lost);
+    const { id } = (await send()).methodResponses[0][1].created.a;
+    assert.partialDeepStrictEqual((await byName(jo))[`N${lost}`], { id, sortOrder: 3, isSubscribed: true });
+  }
+});
+
+test('Mailbox/get: a deleted or unshared parent: is a placeholder without rights', async (t) => {
+  const world = await JmapWorld.start(t);
+  const [jo, kim] = [await world.addUser('jo@example.org'), await world.addUser('kim@example.org')];
+  const { accountId, store } = jo;
+  const child = await store.createFolder(jo.mailbox.id, 'A/B');
+  await store.settings.setRights(child.id, { granteeId: kim.mailbox.id, rights: 'lr' });
+  const { A, B, ...rest } = await byName(kim, accountId);
+  assert.deepEqual([B.parentId, B.myRights.mayReadItems, A.myRights.mayReadItems, rest], [A.id, true, false, {}]);
+  const create = { top: { name: 'x' }, below: { name: 'x', parentId: B.id } };
+  const refused = await kim.call('Mailbox/set', {
+    accountId,
+    create,
+    update: { [B.id]: { name: 'C' } },
+    destroy: [B.id],
+  });
+  assert.deepEqual(
+    [refused.notCreated, refused.notUpdated, refused.notDestroyed].flatMap(errorsOf),
+    Array(4).fill('forbidden'),
+  );
+  await kim.call('Mailbox/set', { accountId, update: { [B.id]: { isSubscribed: true, sortOrder: 2 } } });
+  assert.partialDeepStrictEqual((await byName(kim, accountId)).B, { isSubscribed: true, sortOrder: 2 });
+  await store.deleteFolder(jo.mailbox.id, 'A');
+  assert.partialDeepStrictEqual((await byName(jo)).B, { parentId: A.id, isSubscribed: false, sortOrder: 0 });
+  assert.deepEqual((await jo.call('Mailbox/set', { destroy: [A.id, B.id] })).destroyed, [B.id, A.id]);
+});
+
+test('Mailbox/queryChanges: a parent is renamed in a sorted tree: the changes lead to the new results', async (t) => {
+  const jo = await (await JmapWorld.start(t)).addUser('jo@example.org');
+  for (const name of ['a/z', 'B', 'Sent/c']) await jo.store.createFolder(jo.mailbox.id, name);
+  const query = { filter: { hasAnyRole: false }, sort: [{ property: 'name' }] };
+  const { ids, queryState } = await jo.call('Mailbox/query', { ...query, sortAsTree: true, filterAsTree: true });
+  assert.deepEqual(
+    ids,
+    ['a', 'a/z', 'B'].map((name) => idOf(jo, name)),
+  );
+  await jo.store.renameFolder(jo.mailbox.id, 'a', 'c');
+  const { removed, added } = await jo.call('Mailbox/queryChanges', { ...query, sinceQueryState: queryState });
+  const patched = ids.filter((id: string) => !removed.includes(id));
+  for (const { id, index } of added) patched.splice(index, 0, id);
+  assert.deepEqual(
+    patched,
+    ['B', 'c', 'c/z'].map((name) => idOf(jo, name)),
+  );
+  assert.equal((await jo.call('Mailbox/query', { filter: { size: 1 } })).type, 'unsupportedFilter');
+  assert.equal((await jo.call('Mailbox/query', { sort: [{ property: 'constructor' }] })).type, 'unsupportedSort');
+});

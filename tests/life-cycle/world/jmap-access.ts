@@ -1,0 +1,57 @@
+/** The real JMAP service in both storage groups, and a front end on a host without a hub. */
+import { present } from '../../../src/base/assert.ts';
+import { silentLogger as logger } from '../../../src/base/logger.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import type { Network } from '../../../src/base/wire/network.ts';
+import { copyEndpoint } from '../../../src/copy-api/copy-protocol.ts';
+import { serverCapabilities } from '../../../src/jmap/core/capabilities.ts';
+import { accountIdOf, type JmapUser } from '../../../src/jmap/core/protocol.ts';
+import { JmapFrontEnd } from '../../../src/jmap/front/front-end.ts';
+import { JmapService } from '../../../src/jmap/jmap-service.ts';
+import type { Json } from '../../../src/jmap/testing/jmap-world.ts';
+import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
+import { HOSTS } from '../../../src/mailbox/testing/copies.ts';
+import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
+import type { World } from './world.ts';
+
+export const ACCESS = 'access';
+
+export class JmapAccess {
+  readonly #world: World;
+  readonly #front: JmapFrontEnd;
+
+  constructor(world: World) {
+    const { clock, groups } = world;
+    const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
+    const ports = { clock, random: new SeededRandom(4), logger, turns, searchReader: searchHere };
+    for (const group of groups)
+      group.copies.onOther = (_hello, channel) => {
+        const service = new JmapService(ports);
+        service.serve(group.store);
+        service.join(channel);
+      };
+    // Each storage group has a network of its own.
+    const connect: Network['connect'] = (endpoint, timeoutMs) => {
+      const group = groups.find(({ name }) =>
+        HOSTS.some((host) => JSON.stringify(copyEndpoint(host, name)) === JSON.stringify(endpoint)),
+      );
+      return present(group, 'The endpoint is a copy').copies.network.host(ACCESS).connect(endpoint, timeoutMs);
+    };
+    const finders = groups.map(({ copies }) => copies.finder(ACCESS));
+    this.#world = world;
+    this.#front = new JmapFrontEnd({ ...ports, finders, network: { connect } as Network });
+  }
+
+  userAt(address: string): JmapUser {
+    const [mailbox] = this.#world.groups.flatMap(({ store }) => store.mailboxByAddress(address) ?? []);
+    return { guid: present(mailbox, 'The user exists').guid, address };
+  }
+
+  /** Returns the arguments of the first response. */
+  async call(user: JmapUser, name: string, args: object = {}): Promise<Json> {
+    const methodCalls = [[name, { accountId: accountIdOf(user), ...args }, '0']];
+    const body = Buffer.from(JSON.stringify({ using: Object.keys(serverCapabilities), methodCalls }));
+    const response: Json = await this.#world.finish(this.#front.request({ user, remoteAddress: '192.0.2.1' }, body));
+    return response.methodResponses[0][1];
+  }
+}
