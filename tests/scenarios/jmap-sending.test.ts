@@ -218,7 +218,7 @@ test('JMAP sending: the node, the hub or the front end fails after any record: e
       expected.push(`mail-${name}-${records}`);
       const args = await prepare(expected.at(-1) ?? '', { to: [BO, CY, FRIEND] });
       Object.assign(armed, { records, strike });
-      assert.ok((await call('EmailSubmission/set', args)).created, expected.at(-1));
+      assert.ok((await call('EmailSubmission/set', args)).created, `${name} ${records}`);
       hasStruck = armed.records <= 0;
       armed.records = 0;
       await world.deliverNewMail();

@@ -38,6 +38,7 @@ for (const restored of ['copy', 'cluster'])
     const files: CopyFiles = new CopyFiles({
       ...parts,
       fileSizeBytes: FILE_BYTES,
+      circularLogging: false,
       committedLsn: () => files.durableLsn,
     });
     try {
