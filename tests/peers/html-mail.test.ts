@@ -98,7 +98,7 @@ async function openViewer(t: TestContext) {
 test('HTML mail: the corpus: renders without any outside request', { skip }, async (t) => {
   const { show, outside, tracker } = await openViewer(t);
   const counts = { messages: 0, withText: 0, withRemotePictures: 0 };
-  for (const { name, bytes } of corpusMails(process.env['HOLDFAST_CORPUS'] === 'all' ? 1 : 41)) {
+  for (const { name, bytes } of corpusMails(process.env['HOLDFAST_CORPUS'] === 'all' ? 1 : 61)) {
     const html = /text\/html/i.test(bytes.toString('latin1')) && (await PostalMime.parse(bytes)).html;
     if (!html) continue;
     const { text, height, hasRemote } = await show(html);

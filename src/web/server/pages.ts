@@ -80,6 +80,9 @@ export function addPageFiles(app: FastifyInstance, { name, aliases = [] }: Page,
   }
 }
 
+/** This doctype selects limited-quirks mode, in which a table cell is no higher than its picture. Mail relies on it. */
+const EMPTY_FRAME = '<!doctype html public "-//W3C//DTD XHTML 1.0 Transitional//EN"><html id="mail-frame"></html>';
+
 /**
  * The empty documents that the webmail fills with sanitised mail. A `srcdoc` frame would inherit the page's policy, so
  * it could neither forbid the page's own scripts nor allow remote pictures.
@@ -102,7 +105,7 @@ export function addMailFrames(app: FastifyInstance): void {
         .header('x-dns-prefetch-control', 'off')
         .header('cache-control', 'max-age=3600')
         .type('text/html; charset=utf-8')
-        .send('<!doctype html><html id="mail-frame"></html>'),
+        .send(EMPTY_FRAME),
     );
   }
 }

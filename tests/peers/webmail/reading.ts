@@ -64,11 +64,13 @@ async function conversation(page: Page, demo: Demo): Promise<void> {
   await messages.getByRole('link', { name: 'https://wiki.example.test/move', exact: true }).waitFor();
   assert.equal(await messages.locator('blockquote').isVisible(), false);
   await checkView(page, 'conversation');
-  const height = async () => (await page.locator('.mail-frame').boundingBox())?.height ?? 0;
-  await frameOf(page).getByText('Quoted text').hover();
-  const folded = await height();
   await frameOf(page).getByText('Quoted text').click();
-  await waitFor('the frame has grown', async () => (await height()) > folded || undefined);
+  await frameOf(page).getByText('The second weekend').waitFor();
+  const fits = () =>
+    frameOf(page)
+      .locator('html')
+      .evaluate((root) => root.scrollHeight <= root.clientHeight || undefined);
+  await waitFor('the frame has grown', fits);
 
   await fillMailbox(demo, [
     { subject: 'Re: Office move in March', references: '<move-1@nordlicht.test>', text: 'One more thing' },

@@ -39,6 +39,8 @@ export function fillFrame(frame: HTMLIFrameElement, html: RenderedHtml): () => v
   root.style.colorScheme = html.hasColours ? 'light' : getComputedStyle(frame).colorScheme;
   root.addEventListener('click', (event) => followAnchor(event, root));
   root.addEventListener('keydown', (event) => forwardKey(event, frame));
+  // The browser closes a menu only on a click in the menu's own document.
+  root.addEventListener('pointerdown', () => document.querySelector<HTMLElement>(':popover-open')?.hidePopover());
   inner.documentElement.replaceWith(root);
   return followSize(frame, root, body);
 }

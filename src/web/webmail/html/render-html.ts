@@ -20,6 +20,7 @@ export interface RenderedHtml {
 export const DEFAULT_STYLES = `
 html { font: 15px/1.5 system-ui, sans-serif; color: light-dark(#17202b, #e4e8ec); overflow-wrap: break-word }
 body { margin: 0 }
+table { line-height: normal }
 :where(body > p:first-child) { margin-top: 0 }
 :where(body:not([link]) :any-link) { color: light-dark(#0b57a4, #8cc2ff) }
 img:where(:not(table *)) { max-width: 100%; object-fit: contain }
@@ -56,10 +57,18 @@ export function renderHtml(html: string, { allowsRemote, urlOfPart }: PictureOpt
       .replace(VIEWPORT_HEIGHT, (_, percent) => `${(Number(percent) * ASSUMED_HEIGHT_PIXELS) / 100}px`);
   };
   for (const name of ['src', 'background']) rewriteAttribute(root, name, resolve);
+  for (const picture of root.querySelectorAll<HTMLImageElement>('img:not([src])')) keepSpace(picture);
   rewriteAttribute(root, 'style', rewriteCss);
   for (const sheet of root.querySelectorAll('style')) sheet.textContent = rewriteCss(sheet.textContent);
   root.prepend(element('style', { textContent: DEFAULT_STYLES }));
   root.removeAttribute('style');
   root.dir ||= 'auto';
   return { root, hasRemotePictures, hasColours };
+}
+
+/** Without a source, a spacer would collapse or get a border. A picture with an alternative text shows that. */
+function keepSpace(picture: HTMLImageElement): void {
+  if (picture.alt.trim() !== '') return;
+  const size = `width="${picture.width || 1}" height="${picture.height || 1}"`;
+  picture.src = `data:image/svg+xml,%3Csvg xmlns="http://www.w3.org/2000/svg" ${size}/%3E`;
 }

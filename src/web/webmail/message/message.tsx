@@ -37,7 +37,7 @@ export function Message(props: MessageProps) {
         <Avatar address={from?.[0]} />
         <span class="letter-from">
           <strong>{author}</strong>
-          <span class="quiet">{isExpanded ? addresses !== author && addresses : email.preview}</span>
+          <span class="quiet letter-second-line">{isExpanded ? addresses !== author && addresses : email.preview}</span>
         </span>
         <span class="letter-marks quiet">
           {keywords['$draft'] && <span class="badge weak">{t.draft}</span>}
