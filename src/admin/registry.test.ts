@@ -122,6 +122,8 @@ test('registry: every row that a command returns has exactly its columns', async
     filter: null,
     requiresTls: true,
   };
+  const client = { issuer: '', clientId: '', displayName: '' };
+  cluster.copyAnswers['openid-provider'] = { ...client, claim: '', domains: [], trustsSecondFactor: false };
   cluster.copyAnswers['people-settings'] = { settings: { ...directory, authority: null } };
   cluster.answers['ask-directory'] = { fault: null, isInvalid: false, found: null };
   cluster.administrators = { ada: { role: 'all', credential: '' } };

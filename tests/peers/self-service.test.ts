@@ -212,7 +212,6 @@ story('a new password and a passkey both log in, and typing survives the end of 
   await open('Automatic replies');
   await field('Message').fill('Half a sentence');
   await demo.cmdlet('Set-Mailbox', { Identity: ANNA, Password: NEW_PASSWORD });
-  await press('Save');
   await sees('Your session has ended. Log in again');
   await press('Log in with a passkey');
   await page.getByRole('heading', { name: 'Automatic replies' }).waitFor();

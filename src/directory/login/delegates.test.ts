@@ -52,8 +52,8 @@ test('delegates: a login that names both: opens the shared mailbox, with her pas
   assert.equal(rebuild(second).digest, digestApplied(second.database).sha256);
 });
 
-test('delegates: by SCRAM: the same', async () => {
-  const { authenticator, done } = await story();
+test('delegates: by SCRAM: the same, and refused once a second factor is required', async () => {
+  const { authenticator, done, accountPolicy } = await story();
   const opens = async (user: string): Promise<string> => {
     const [client, talk] = [new ScramClient(user, PASSWORD), authenticator.scram.begin('192.0.2.1')];
     const first = await done(talk.next(client.first()));
@@ -63,6 +63,8 @@ test('delegates: by SCRAM: the same', async () => {
     return last.outcome === 'ok' ? last.address : last.outcome;
   };
   assert.deepEqual([await opens(BOTH), await opens(`${BO}/${INFO}`)], [INFO, 'wrong']);
+  accountPolicy.requiresSecondFactor = true;
+  assert.deepEqual([await opens(BOTH), await opens(BO)], ['wrong', 'wrong']);
 });
 
 test('delegates: people of a directory: open it with that password, and nobody logs in as it', async () => {

@@ -19,7 +19,7 @@ const KEY = 'dkim/';
 const CERTIFICATE = 'certificate/';
 const ACME_ACCOUNT = 'acme-account';
 /** How the directory of people is reached. */
-const DIRECTORY_SETTING = 'people';
+export const DIRECTORY_SETTING = 'people';
 
 export function sendConnectors(store: Pick<MailStore, 'outbox'>): readonly SendConnector[] {
   return settingsOf(store, CONNECTOR_SETTING) as SendConnector[];

@@ -38,13 +38,15 @@ addEventListener('storage', ({ key }) => {
 });
 
 export function keptSession(): string {
-  return localStorage.getItem(SESSION) ?? '';
+  return sessionStorage.getItem(SESSION) ?? localStorage.getItem(SESSION) ?? '';
 }
 
 export function keepSession(session: string): void {
   // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API is asynchronous, and older browsers lack it.
-  document.cookie = `${MARKER}; Secure; SameSite=Strict`;
-  localStorage.setItem(SESSION, session);
+  document.cookie = `${MARKER}; Secure; SameSite=Lax`;
+  sessionStorage.removeItem(SESSION);
+  // Below format level 8 a token has no dot, and stays in its tab.
+  (/^[^.]+$/.test(session) ? sessionStorage : localStorage).setItem(SESSION, session);
   sessionEvents.dispatchEvent(new Event('change'));
 }
 
@@ -75,7 +77,7 @@ export async function logOut(): Promise<void> {
 
 /** The request outlives the page, because the front end may have to wait for a failover. */
 async function endSession(token: string): Promise<void> {
-  localStorage.removeItem(SESSION);
+  for (const storage of [sessionStorage, localStorage]) storage.removeItem(SESSION);
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   await fetch('/my/log-out', { method: 'POST', headers, body: '{}', keepalive: true }).catch(() => undefined);
 }

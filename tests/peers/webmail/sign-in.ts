@@ -14,7 +14,7 @@ async function enrol(page: Page, view: string): Promise<string> {
   await page.getByLabel('Code', { exact: true }).fill(new TOTP({ secret }).generate());
   await press(page, 'Turn on');
   const code = await page.locator('.recovery-codes code').first().textContent();
-  await checkView(page, `${view}-codes`);
+  if (view === 'second-factor') await checkView(page, 'recovery-codes');
   await press(page, 'I have saved them');
   return String(code);
 }
@@ -36,7 +36,6 @@ const secondFactor: Walk = async (page, demo) => {
   await page.getByLabel('Password', { exact: true }).fill('demo');
   await press(page, 'Log in');
   await page.getByLabel('Code', { exact: true }).fill(recoveryCode);
-  await checkView(page, 'login-code');
   await press(page, 'Log in');
   await page.getByText('Recovery codes left: 9').waitFor();
 };

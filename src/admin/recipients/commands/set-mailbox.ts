@@ -56,7 +56,7 @@ export const setMailbox = declareCommand({
         'Unlinks the mailbox from its LDAP entry. It then belongs to the directory user with its address, unless that user has another mailbox.',
       ),
       RemovePassword: flag(
-        'Removes the local password. The LDAP password then applies (Set-LdapDirectory); without one the user cannot log in.',
+        'Removes the local password. The LDAP password then applies (Set-LdapDirectory); without that or an OpenID provider the user cannot log in.',
       ),
     }),
   permission: 'Recipient Administrator',

@@ -1,10 +1,12 @@
 /** Reads what is in effect of a mailbox's web sessions, second factor and link to the OpenID provider. */
+
 import type { AccessEntry } from '../../../copy-api/review-methods.ts';
 import type { OpenIdProvider } from '../../../copy-api/sign-in/sign-in-methods.ts';
 import { isInDomains } from '../../../mail/domains.ts';
 import type { Mailbox } from '../../../store/mail-store.ts';
 import type { WebSession } from '../../../store/sign-in/sign-in-facts.ts';
 import type { CopyStore } from '../../committed.ts';
+import { DIRECTORY_SETTING } from '../settings-handlers.ts';
 
 /** Its name among the organisation's settings. */
 export const PROVIDER_SETTING = 'openid-provider';
@@ -24,9 +26,11 @@ export function hasActiveLink(store: CopyStore, mailbox: Mailbox): boolean {
   return link?.isRevoked === false && acceptsIssuer(store, mailbox, link.issuer);
 }
 
+/** With a directory, it alone decides whether a user without a local password is enabled. */
 export function isProviderOnly(store: CopyStore, mailbox: Mailbox): boolean {
-  const { signIn } = store.recipients;
-  return mailbox.credential === null && hasActiveLink(store, mailbox) && !signIn.isBoundToDirectory(mailbox.id);
+  if (mailbox.credential !== null || !hasActiveLink(store, mailbox)) return false;
+  const hasDirectory = store.outbox.settings.all().some(({ name }) => name === DIRECTORY_SETTING);
+  return !hasDirectory && !store.recipients.signIn.isBoundToDirectory(mailbox.id);
 }
 
 /** The organisation's requirement is in the register, so front ends add it. */

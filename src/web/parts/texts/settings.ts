@@ -199,7 +199,10 @@ export const t = defineTexts({
   anyProgram: ['Settings for any mail program', 'Einstellungen für jedes E-Mail-Programm'],
   userName: ['User name', 'Benutzername'],
   server: ['Server', 'Server'],
-  whichPassword: ['Create an app password, or use your own', 'App-Passwort erstellen oder das eigene verwenden'],
+  whichPassword: [
+    'Create an app password. Without a second factor, your own works too',
+    'App-Passwort erstellen. Ohne zweiten Faktor geht auch das eigene',
+  ],
   commonPrograms: ['Thunderbird, Outlook and Android', 'Thunderbird, Outlook und Android'],
   commonProgramsHelp: [
     'Add an account with your address and password. Most programs find the other settings by themselves. If you are asked for the type of account, choose IMAP.',

@@ -74,8 +74,8 @@ export const t = defineTexts({
     'Die beiden neuen Passwörter sind verschieden. Geben Sie sie erneut ein.',
   ],
   changed: [
-    'Your password is changed. Enter the new one in your mail programs. App passwords and passkeys stay valid.',
-    'Ihr Passwort ist geändert. Tragen Sie das neue in Ihren E-Mail-Programmen ein. App-Passwörter und Passkeys bleiben gültig.',
+    'Your password is changed. Enter the new one in the mail programs that used it. App passwords and passkeys stay valid.',
+    'Ihr Passwort ist geändert. Tragen Sie das neue in den E-Mail-Programmen ein, die das alte verwenden. App-Passwörter und Passkeys bleiben gültig.',
   ],
   inDirectory: [
     "Your mail uses the password of your organisation's directory, so it is changed there.",
