@@ -11,7 +11,7 @@ const demo = await Demo.start({ users: 1, takeover: 'long' });
 try {
   await fillMailbox(demo);
   await withWebmail(browser, async (page) => {
-    await page.setViewportSize({ width: 1_280, height: 744 });
+    await page.setViewportSize({ width: 1_400, height: 744 });
     await logIn(page, demo);
     await page.getByRole('link', { name: 'Office move' }).click();
     await page.frameLocator('.reader-body iframe').getByText('Best wishes').waitFor();

@@ -21,6 +21,7 @@ const paths = {
   filter: 'M4 7h16M7 12h10M10 17h4',
   flag: 'M5 21V4h14l-3 4.5 3 4.5H5',
   fold: 'M7 4l5 5 5-5M7 20l5-5 5 5',
+  flagOff: 'M5 21V4h14l-3 4.5 3 4.5H5M3 2l18 18',
   folder: 'M3 5h6l2 3h10v11H3z',
   forward: 'M14 6l6 6-6 6M20 12H9a5 5 0 0 0-5 5v1',
   globe: 'M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0h18M12 3c-5 5-5 13 0 18 5-5 5-13 0-18',

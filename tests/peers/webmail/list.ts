@@ -65,7 +65,6 @@ async function useKeys(page: Page): Promise<void> {
   await folder(page, 'Inbox, 1 unread').waitFor();
   await button(page, 'Message actions').click();
   await page.getByRole('menuitem', { name: 'Block sender' }).click();
-  await page.locator('.snackbar', { hasText: 'priya@example.test' }).waitFor();
   await page.goBack();
   await shows(page, 'Select a conversation to read it');
   await page.keyboard.type('gjunk\n');

@@ -15,7 +15,7 @@ export const actionIcons: Readonly<Record<MailAction, IconName>> = {
   read: 'mailOpen',
   unread: 'mail',
   flag: 'flag',
-  unflag: 'flag',
+  unflag: 'flagOff',
 };
 const MAIN_BUTTONS = 3;
 
