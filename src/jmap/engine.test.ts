@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { CopyFinder } from '../copy-api/copy-finder.ts';
+import { referenceTo } from '../mail/transit/recipient-reference.ts';
 import { HOSTS } from '../mailbox/testing/copies.ts';
 import { decodeFact } from '../store/facts.ts';
 import { TEMPORARY } from '../store/limits.ts';
@@ -187,8 +188,15 @@ test('JMAP writes: a mailbox move during one: waits for its end', async (t) => {
   assert.equal(departing.leftFor(guid), 'there');
 });
 
-test('JMAP retries: a storage group stays offline: its calls fail as unavailable, and its account stays listed', async (t) => {
-  const { world, jo, info } = await start(t);
+test('JMAP retries: a storage group stays offline: its calls fail as unavailable, and all accounts stay listed', async (t) => {
+  const { world, jo, bo, info } = await start(t);
+  const elsewhere = [referenceTo(jo.user)];
+  await info.store.recipients.createGroup(
+    { address: 'team@example.org', displayName: '' },
+    [jo.user.address],
+    elsewhere,
+  );
+  await grant(bo, info.store.mailboxByAddress('team@example.org')?.guid ?? assert.fail());
   await grant(info, jo.user.guid);
   const clock = new ManualClock();
   const finders = world.groups.map(
@@ -203,7 +211,8 @@ test('JMAP retries: a storage group stays offline: its calls fail as unavailable
   );
   const front = new JmapFrontEnd({ ...world.frontOptions, finders, clock });
   await clock.advance(1);
-  const { state } = await front.sessions.current(jo.user);
+  const { state, accounts } = await front.sessions.current(jo.user);
+  assert.equal(Object.keys(accounts).length, 3);
   world.groups[1].copies.crash('node1');
   await clock.advance(1);
   const methodCalls = [
@@ -269,8 +278,20 @@ test('JMAP uploads: survive a failover, are copied across storage groups, belong
   assert.equal(rows.all().length, 2);
   await world.clock.advance(TEMPORARY.lifetimeMs);
   assert.equal(await jo.download(blobId), undefined);
-  await info.store.deletedItems.purgeExpired();
+  assert.equal(await info.store.deletedItems.purgeExpired(), 0, 'no further pass is requested');
   assert.equal(rows.all().length, 0);
+});
+
+test('JMAP uploads and results: an erasure: removes both, and the uploads in steps of their own', async (t) => {
+  const { world, jo } = await start(t);
+  const { journal, database, store } = world.groups[0];
+  t.mock.property(TEMPORARY, 'purgedBytesAtOnce', 1);
+  await Promise.all([jo.upload('one'), jo.upload('two'), jo.call('Email/set')]);
+  await store.deletedItems.erasure.erase(jo.user.guid, true);
+  while (store.deletedItems.hasBacklog) await store.deletedItems.purgeExpired();
+  const types = journal.records.slice(-3).map(({ kind, payload }) => decodeFact(kind, payload).type);
+  assert.deepEqual(types, ['UploadRemoved', 'UploadRemoved', 'MailboxPurged']);
+  assert.deepEqual(database.connection.prepare('SELECT 1 FROM upload_chunk UNION SELECT 1 FROM call_result').all(), []);
 });
 
 test('JMAP uploads and results: over their caps: the oldest are removed', async (t) => {

@@ -16,6 +16,7 @@ type Session = ReturnType<typeof sessionOf>;
 
 interface Loaded {
   readonly session: Session;
+  readonly groups: readonly string[];
   readonly byStorageGroup: ReadonlyMap<CopyFinder, readonly ListedAccount[]>;
   readonly loadedMs: number;
 }
@@ -36,7 +37,7 @@ export class Sessions {
   /** The session resource without its URLs. */
   async current(user: JmapUser): Promise<Session> {
     const { finders, clock } = this.#options;
-    const groups = [...(await membershipsOf(finders, [user.guid])).paths.keys()];
+    const groups = await this.#groupsOf(user);
     const [home, own] = await this.#copies.withCopy({ user, accountId: accountIdOf(user) }, async (rpc, finder) => {
       return [finder, await call(rpc, copyMethods.accounts, { user, groups, isHome: true })] as const;
     });
@@ -44,7 +45,7 @@ export class Sessions {
       [finder, finder === home ? own : await this.#listElsewhere(finder, user, groups)] as const;
     const byStorageGroup = new Map(await Promise.all(finders.map(listOf)));
     const session = sessionOf(user, [...byStorageGroup.values()].flat());
-    this.#loaded.set(user.guid, { session, byStorageGroup, loadedMs: clock.monotonicMs() });
+    this.#loaded.set(user.guid, { session, groups, byStorageGroup, loadedMs: clock.monotonicMs() });
     return session;
   }
 
@@ -59,6 +60,13 @@ export class Sessions {
         logger.warn({ user: user.address, reason: messageOf(error) }, 'cannot list JMAP accounts'),
       );
     return loaded.session;
+  }
+
+  /** A storage group that is offline may hold a group that opens mailboxes elsewhere. Those stay listed too. */
+  async #groupsOf({ guid }: JmapUser): Promise<string[]> {
+    const { paths, isComplete } = await membershipsOf(this.#options.finders, [guid]);
+    const earlier = isComplete ? [] : (this.#loaded.get(guid)?.groups ?? []);
+    return [...new Set([...paths.keys(), ...earlier])];
   }
 
   /** While a storage group is offline, its last list stands: clients discard the data of a missing account. */

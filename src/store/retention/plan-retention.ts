@@ -10,6 +10,7 @@ import { folderOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
 import { checkQuota, checkUidsLeft } from '../messages/quota.ts';
 import { removalOf, rightsEndingWith } from '../sharing/folder-rights.ts';
+import { planUploadRemoval } from '../temporary/temporary-data.ts';
 import type { FolderRanges } from './retention-facts.ts';
 
 /** Removes the first slice of a folder's messages. `isWhole`: there are no others. */
@@ -59,6 +60,8 @@ export function planEndOfMailbox(
   if (folderIds.length > 0) return { facts: [{ type: 'FoldersDeleted', folderIds }], size: folderIds.length };
   const indexed = planIndexRemoval(state.queries, mailboxId);
   if (indexed !== undefined) return { facts: [indexed], size: indexed.removedUids.length };
+  const uploads = planUploadRemoval(state, mailboxId);
+  if (uploads.length > 0) return { facts: uploads, size: uploads.length };
   const held = rightsEndingWith(state, mailboxId).slice(0, CHANGE_SLICE_MESSAGES);
   if (held.length > 0) return { facts: held.map(removalOf), size: held.length };
   return { facts: [{ type: 'MailboxPurged', mailboxId }], size: 1 };

@@ -4,8 +4,9 @@
  */
 import { Problem } from '../../base/problem.ts';
 import type { ChangePort } from '../database/change-port.ts';
+import type { Fact } from '../facts.ts';
 import { TEMPORARY } from '../limits.ts';
-import { mailboxOrProblem } from '../messages/plan-folders.ts';
+import { mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import { removalOf, type Upload } from './temporary-rows.ts';
 
 type UploadName = Pick<Upload, 'mailboxId' | 'uploadId' | 'userGuid'>;
@@ -75,18 +76,34 @@ export class TemporaryData {
   }
 }
 
-/** Removes some of what has expired, and returns the number of records that it took. */
+/**
+ * Removes some of what has expired. Returns the number of records, or 0 if nothing is left: in a busy storage group
+ * something expires every second, and any other result makes the whole purge run again at once.
+ */
 export function purgeTemporary(port: ChangePort): number {
   const { queries, wallMs } = port.state();
   let records = 0;
   for (let freedBytes = 0; records < TEMPORARY.purgedAtOnce && freedBytes < TEMPORARY.purgedBytesAtOnce; records++) {
     const fact = queries.temporary.nextExpiry(wallMs);
-    if (fact === undefined) break;
+    if (fact === undefined) return 0;
     if (fact.type === 'UploadRemoved')
       freedBytes += queries.temporary.upload(fact.mailboxId, fact.uploadId)?.sizeBytes ?? 0;
     port.record([fact]);
   }
   return records;
+}
+
+/** One short step in the purge of a mailbox, whose uploads can take hundreds of megabytes. */
+export function planUploadRemoval({ queries }: PlanContext, mailboxId: number): Fact[] {
+  let freedBytes = 0;
+  return queries.temporary
+    .uploadsOf(mailboxId)
+    .slice(0, TEMPORARY.purgedAtOnce)
+    .filter(({ sizeBytes }, index) => {
+      freedBytes += sizeBytes;
+      return index === 0 || freedBytes <= TEMPORARY.purgedBytesAtOnce;
+    })
+    .map(removalOf);
 }
 
 function uploadLost(): Problem {
