@@ -12,6 +12,7 @@ import { responseTooLarge } from './core/get.ts';
 import type { JsonObject } from './core/json.ts';
 import { jmapLimits } from './core/limits.ts';
 import type { AccountContext, JmapMethod, MethodContext } from './core/method.ts';
+import { type Printed, printArray, printedBytes, printResult, printValue, printWith } from './core/printed-json.ts';
 import type { copyMethods, Invocation, PendingCall, Run } from './core/protocol.ts';
 import { referencesIn, resolveReferences } from './core/references.ts';
 import { sessionMethods } from './core/session-methods.ts';
@@ -45,15 +46,18 @@ export class CallRunner {
     this.#responseBytes = run.responseBytes;
   }
 
-  async run(): Promise<ResponseOf<typeof copyMethods.run>> {
+  /** Returns the encoded response of `copyMethods.run`. */
+  async run(): Promise<Buffer> {
     const { accountId } = this.#context;
     const rest = [...this.#run.calls];
+    const printed: Printed[] = [];
     for (let next = rest.shift(); next !== undefined; next = rest.shift()) {
       const {
         step,
         call: [, , callId],
       } = next;
-      const { name, result, createdIds = [], implicit = [] } = await this.#outcomeOf(next);
+      const { name, result, createdIds = [], implicit = [], json = printValue(result) } = await this.#outcomeOf(next);
+      printed.push(printArray([printValue(name), json, printValue(callId)]));
       this.#responses.push([name, result, callId]);
       for (const [creationId, id] of createdIds) this.#createdIds.set(creationId, id);
       rest.unshift(
@@ -61,10 +65,15 @@ export class CallRunner {
       );
       if (implicit.some(([, args]) => args['accountId'] !== accountId)) break;
     }
-    return { responses: this.#responses, rest, createdIds: [...this.#createdIds], responseBytes: this.#responseBytes };
+    const progress: Omit<ResponseOf<typeof copyMethods.run>, 'responses'> = {
+      rest,
+      createdIds: [...this.#createdIds],
+      responseBytes: this.#responseBytes,
+    };
+    return Buffer.concat(printWith(progress, 'responses', printArray(printed)));
   }
 
-  async #outcomeOf({ call: [name, args], step }: PendingCall): Promise<Outcome> {
+  async #outcomeOf({ call: [name, args], step }: PendingCall): Promise<Outcome & { readonly json?: Printed }> {
     const method = methods.get(name);
     const isImplicit = step.includes('.');
     if (method === undefined || !(isImplicit || this.#run.using.includes(method.capability))) {
@@ -85,9 +94,10 @@ export class CallRunner {
       ? store.departing.exclusively(mailbox.guid, write)
       : this.#invoke(method, args, retrySupport(this.#context, callKey)));
     await account.slice.step();
-    this.#responseBytes += Buffer.byteLength(JSON.stringify(outcome.result));
+    const json = printResult(outcome.result);
+    this.#responseBytes += printedBytes(json);
     await account.slice.step();
-    return isFull() && !method.writes ? failure(responseTooLarge()) : outcome;
+    return isFull() && !method.writes ? failure(responseTooLarge()) : { ...outcome, json };
   }
 
   async #invoke(method: JmapMethod, given: JsonObject, retry: ReturnType<typeof retrySupport>): Promise<Outcome> {

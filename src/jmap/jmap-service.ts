@@ -65,6 +65,9 @@ export class JmapService {
   }
 }
 
+/** The runner encodes its response itself. */
+const encodedRun = { ...copyMethods.run, response: copyMethods.download.response };
+
 const handlers: readonly MethodHandler<Served>[] = [
   handler(copyMethods.accounts, async ({ user, groups, isHome }, served: Served) => {
     try {
@@ -74,7 +77,7 @@ const handlers: readonly MethodHandler<Served>[] = [
       await served.store.settled();
     }
   }),
-  handler(copyMethods.run, (run, served: Served) =>
+  handler(encodedRun, (run, served: Served) =>
     inAccount(served, run, async (context) => {
       const runner = new CallRunner(context, served.frontEnd, run);
       const response = await runner.run();

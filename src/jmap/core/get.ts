@@ -4,6 +4,7 @@ import { invalidArguments, MethodError } from './errors.ts';
 import { id, type JsonObject } from './json.ts';
 import { coreLimits, jmapLimits } from './limits.ts';
 import { type ArgumentsOf, type MethodContext, resolveId } from './method.ts';
+import { type Printed, printedBytes, printValue, withPrinted } from './printed-json.ts';
 
 export const getArguments = {
   ids: v.nullish(v.array(id), null),
@@ -37,6 +38,7 @@ export async function standardGet(args: ArgumentsOf<typeof getArguments>, contex
     .toArray();
   if (ids.length > maxIds) checkObjectCount(ids.length, 'maxObjectsInGet');
   const list: JsonObject[] = [];
+  const printed: Printed[] = [];
   const notFound: string[] = [];
   let sizeBytes = 0;
   for (const each of new Set(ids.map((given) => resolveId(context, given)))) {
@@ -47,11 +49,13 @@ export async function standardGet(args: ArgumentsOf<typeof getArguments>, contex
       continue;
     }
     const picked = Object.fromEntries(properties.map((name) => [name, name === 'id' ? each : (record[name] ?? null)]));
-    sizeBytes += JSON.stringify(picked).length;
+    const json = printValue(picked);
+    sizeBytes += printedBytes(json);
     if (sizeBytes > jmapLimits.responseBytes) throw responseTooLarge();
     list.push(picked);
+    printed.push(json);
   }
-  return { state: source.state, list, notFound };
+  return { state: source.state, list: withPrinted(list, printed), notFound };
 }
 
 /** MethodError('requestTooLarge') */

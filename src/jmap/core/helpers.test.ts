@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { parseUtcDate } from './json.ts';
 import { jmapLimits } from './limits.ts';
 import { applyPatch } from './patch.ts';
+import { printResult, printValue, withPrinted } from './printed-json.ts';
 import { resolveReferences } from './references.ts';
 
 const key = fc.oneof(
@@ -46,6 +47,18 @@ test('JMAP references: wildcards flatten, and wrong paths and large fan-outs are
   for (const path of ['list', '/list/01', '/list/length', '/list/*/x', '/__proto__', '/constructor'])
     assert.throws(() => resolve(result, path), { type: 'invalidResultReference' }, path);
   assert.throws(() => resolve(result, '/many/*'), { type: 'requestTooLarge' });
+});
+
+test('JMAP responses: any records: are printed once, and give the JSON of the whole', () => {
+  const object = fc.dictionary(key, fc.jsonValue({ maxDepth: 1 }), { maxKeys: 2 });
+  const property = fc.property(object, fc.array(object, { maxLength: 3 }), (rest, records) => {
+    const list = withPrinted(
+      records.map(() => ({ toJSON: assert.fail })),
+      records.map(printValue),
+    );
+    assert.equal(String(Buffer.concat(printResult({ ...rest, list }))), JSON.stringify({ ...rest, list: records }));
+  });
+  fc.assert(property);
 });
 
 test('JMAP dates: only existing times in UTC are read', () => {
