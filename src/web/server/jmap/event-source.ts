@@ -7,7 +7,7 @@ import { httpLimits } from './limits.ts';
 
 /** Resolves when the stream has ended. */
 export async function streamEvents(exchange: Exchange): Promise<undefined> {
-  const { request, reply, user, front, watch } = exchange;
+  const { request, user, front, watch, closed } = exchange;
   const { types, closesAfterState, pingSeconds } = parametersOf(request);
   const writer = new EventWriter(exchange, pingSeconds);
   const failed = Promise.withResolvers<never>();
@@ -22,7 +22,6 @@ export async function streamEvents(exchange: Exchange): Promise<undefined> {
     onFailure: failed.reject,
   });
   const stopWatching = watch(() => writer.end());
-  const closed = new Promise((resolve) => reply.raw.once('close', resolve));
   try {
     // The headers tell the client that no later change will be missed.
     await Promise.race([stream.start(), failed.promise]);

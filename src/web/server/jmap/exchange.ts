@@ -13,6 +13,8 @@ export interface Exchange {
   readonly user: JmapUser;
   /** Calls `end` when the user's credentials may have been revoked. */
   readonly watch: (end: () => void) => Cancel;
+  /** Resolves when the response has been sent, or the client has left. */
+  readonly closed: Promise<unknown>;
   readonly front: JmapFrontEnd;
   readonly clock: Clock;
   readonly isEnabled: () => boolean;

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';
+import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
@@ -10,6 +12,7 @@ import { JmapWorld, type Json } from '../../../jmap/testing/jmap-world.ts';
 import { newDelivery } from '../../../store/testing/store-world.ts';
 import { openApp } from '../http.ts';
 import { addJmapRoutes } from './jmap-routes.ts';
+import { httpLimits, requestKinds } from './limits.ts';
 
 const JSON_TYPE = { 'content-type': 'application/json' };
 const ECHO = JSON.stringify({ using: [CORE], methodCalls: [['Core/echo', { a: 1 }, 'c']] });
@@ -45,7 +48,7 @@ async function serve(t: TestContext) {
     request.on('error', () => undefined).write(start);
     return request;
   };
-  return { world, jo, state, traffic, origin, get, post, begin };
+  return { server: app.server, world, jo, state, traffic, origin, get, post, begin };
 }
 
 async function until(isTrue: () => boolean): Promise<void> {
@@ -65,7 +68,7 @@ test('JMAP over HTTP: the session: has URLs at the host that was asked, and the 
 });
 
 test('JMAP over HTTP: refused logins: only wrong credentials get 401, and the page gets no Basic challenge', async (t) => {
-  const { get, state, traffic } = await serve(t);
+  const { get, state, traffic, server } = await serve(t);
   for (const [outcome, status] of [
     ['unavailable', 503],
     ['disabled', 403],
@@ -79,8 +82,10 @@ test('JMAP over HTTP: refused logins: only wrong credentials get 401, and the pa
     String((await get('/jmap/events', headers)).headers.get('www-authenticate'));
   assert.match(await challenge(), /^Basic /);
   assert.doesNotMatch(await challenge({ authorization: 'Bearer old' }), /Basic/);
+  assert.equal(server.maxConnections, httpLimits.connections);
   state.isEnabled = false;
   assert.equal((await get('/.well-known/jmap')).status, 404);
+  assert.ok(server.maxConnections < httpLimits.connections);
 });
 
 test('JMAP over HTTP: requests past the announced limits: get the limit error, and free their slots', async (t) => {
@@ -104,6 +109,39 @@ test('JMAP over HTTP: requests past the announced limits: get the limit error, a
     for (const signal = AbortSignal.timeout(HANG_LIMIT_MS); !(await post(path, ECHO)).ok; ) signal.throwIfAborted();
   }
   assert.equal(traffic.requests.failed, 0);
+});
+
+test("JMAP over HTTP: slow bodies: only an accepted upload outlasts the port's timeout, up to its own", async (t) => {
+  const { begin, jo, state, server } = await serve(t);
+  const [path, start] = [`/jmap/upload/${jo.accountId}`, Buffer.alloc(1)];
+  const cutOff = (at: string) => new Promise((resolve) => begin(at, start).once('close', resolve));
+  const upload = begin(path, start);
+  await until(() => state.logins === 1);
+  t.mock.property(httpLimits, 'uploadMs', 1);
+  await cutOff(path);
+  const api = once(begin('/jmap/api', start), 'response');
+  await until(() => state.logins === 3);
+  Object.assign(server, { headersTimeout: 1, requestTimeout: 1 });
+  assert.equal((await api)[0].statusCode, 408);
+  assert.equal((await once(upload.end(), 'response'))[0].statusCode, 200);
+});
+
+test('JMAP over HTTP: a response that cannot be sent yet: keeps its slot', async (t) => {
+  const { post, server, traffic } = await serve(t);
+  t.mock.property(requestKinds.api, 'perUser', 1);
+  server.once('connection', (socket) => t.mock.method(socket, 'write', () => false));
+  post('/jmap/api', ECHO).catch(() => undefined);
+  await until(() => traffic.requests.answered === 1);
+  assert.equal((await post('/jmap/api', ECHO)).status, 429);
+});
+
+test('JMAP over HTTP: a client leaves with pipelined requests: no slot stays taken', async (t) => {
+  const { origin, traffic } = await serve(t);
+  const socket = connect(Number(new URL(origin).port), '127.0.0.1');
+  socket.write('GET /jmap/events HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(2));
+  await once(socket, 'data');
+  socket.destroy();
+  await until(() => traffic.streams() === 0);
 });
 
 test('JMAP over HTTP: an aborted upload: leaves nothing', async (t) => {

@@ -1,5 +1,6 @@
 /** JMAP's routes on the users' port. Each request is authenticated and counted before its body is read. */
 
+import { once } from 'node:events';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { ByteWriter } from '../../../base/bytes.ts';
 import { errorCode, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
@@ -12,6 +13,7 @@ import { bodyOf, type Exchange, invalidVariable } from './exchange.ts';
 import { httpLimits, type RequestKind, requestKinds } from './limits.ts';
 import { problemDetails } from './problem-details.ts';
 import { RequestSlots } from './request-slots.ts';
+import { slowUploads } from './slow-uploads.ts';
 
 type Login =
   | (JmapUser & Pick<Exchange, 'watch'> & { readonly outcome: 'ok' })
@@ -55,14 +57,18 @@ export function addJmapRoutes(app: FastifyInstance, options: JmapRouteOptions): 
   const front = new JmapFrontEnd(options);
   const slots = new RequestSlots();
   traffic.streams = () => slots.count('events');
-  // Node has these limits only for a whole server. ConnectionBounds still limits the clients that have not logged in.
-  Object.assign(app.server, { requestTimeout: httpLimits.receiveMs, maxConnections: httpLimits.connections });
+  const allowSlowUpload = slowUploads(app.server, clock);
+  const { maxConnections } = app.server;
   app.addHook('onClose', () => front.close());
   void app.register(async (scope) => {
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser('*', (_request, _body, done) => done(null));
     for (const [kind, method, url, handle] of routes) {
-      const respond = async (request: FastifyRequest, reply: FastifyReply): Promise<object | undefined> => {
+      const respond = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
+        // A pipelined response has no socket before its turn, and no `close` event if the client leaves until then.
+        if (reply.raw.socket === null) await once(reply.raw, 'socket');
+        // ConnectionBounds still limits the clients that have not logged in.
+        app.server.maxConnections = isEnabled() ? httpLimits.connections : maxConnections;
         if (!isEnabled()) throw new Problem('NotFound', 'Cannot use JMAP: it is turned off. Ask an administrator.');
         const login = await authenticate(request);
         if (login.outcome !== 'ok') throw refusals[login.outcome]();
@@ -70,11 +76,24 @@ export function addJmapRoutes(app: FastifyInstance, options: JmapRouteOptions): 
         if (request.raw.socket.destroyed) return void reply.hijack();
         const { guid, address, watch } = login;
         reply.raw.setTimeout(requestKinds[kind].silenceMs);
-        const response = await slots.run(kind, guid, () =>
-          handle({ request, reply, user: { guid, address }, watch, front, clock, isEnabled }),
-        );
-        traffic.requests.answered += 1;
-        return response;
+        const closed = new Promise((resolve) => reply.raw.once('close', resolve));
+        await slots.run(kind, guid, async () => {
+          if (kind === 'upload') allowSlowUpload(request.raw);
+          const response = await handle({
+            request,
+            reply,
+            user: { guid, address },
+            watch,
+            closed,
+            front,
+            clock,
+            isEnabled,
+          });
+          if (response !== undefined) void reply.send(response);
+          traffic.requests.answered += 1;
+          // An unread response takes memory, so it keeps its slot.
+          await closed;
+        });
       };
       scope.route({
         method,

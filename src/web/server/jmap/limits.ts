@@ -3,10 +3,10 @@ import { KIB, MINUTE_MS, SECOND_MS } from '../../../base/units.ts';
 import { coreLimits, jmapLimits } from '../../../jmap/core/limits.ts';
 
 export const httpLimits = {
-  /** On the users' port. Each open webmail tab keeps one. */
+  /** On the users' port, while JMAP is on. Each open webmail tab keeps one. */
   connections: 10_000,
-  /** For receiving a whole request: the largest upload at 30 KB a second. */
-  receiveMs: 30 * MINUTE_MS,
+  /** For receiving an upload: the largest at 30 KB a second. */
+  uploadMs: 30 * MINUTE_MS,
   idempotencyKeyCharacters: 255,
   /** RFC 8620 7.3 allows no lower maximum. */
   maxPingSeconds: 300,

@@ -11,6 +11,7 @@ const statusByCode = {
   NotFound: 404,
   AccountNotFound: 404,
   BlobNotFound: 404,
+  BodyNotFound: 404,
   TooManyRequests: 429,
   UploadLost: 503,
 };
