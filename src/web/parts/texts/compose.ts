@@ -38,8 +38,8 @@ export const t = defineTexts({
     (limit: number) => `Nichts hinzugefügt: Ein Feld fasst bis zu ${limit} Empfänger. Teilen Sie die Liste auf.`,
   ],
   refusedRecipients: [
-    (list: string, reason: string) => `Nothing was sent. Correct or remove ${list}. ${reason}`,
-    (list: string, reason: string) => `Es wurde nichts gesendet. Korrigieren oder entfernen Sie ${list}. ${reason}`,
+    (list: string, reason: string) => `Nothing was sent. ${reason} Correct or remove ${list}.`,
+    (list: string, reason: string) => `Es wurde nichts gesendet. Korrigieren oder entfernen Sie ${list}. Der Server meldet: ${reason}`,
   ],
 
   formatting: ['Formatting', 'Formatierung'],

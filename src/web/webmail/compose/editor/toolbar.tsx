@@ -99,4 +99,8 @@ export async function editLink(editor: Editor): Promise<void> {
   const scheme = isValidAddress({ name: null, email: typed }) && !typed.includes('/') ? 'mailto:' : 'https://';
   if (typed === '') editor.removeLink();
   else editor.makeLink(/^(https?|mailto|tel):/i.test(typed) ? typed : scheme + typed);
+  // Squire leaves the link selected, so the next key would replace it.
+  const end = editor.getSelection();
+  end.collapse(false);
+  editor.setSelection(end);
 }
