@@ -3,13 +3,12 @@ import { Icon } from '../../parts/icon.tsx';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/compose.ts';
 import { formatSize } from '../../parts/texts/parts.ts';
-import { useObserved } from '../client/observable.ts';
 import { IconButton } from '../ui/controls.tsx';
 import { usedAttachments } from './draft/draft.ts';
 import type { OpenDraft } from './open-draft.ts';
 
 export function AttachmentList({ open }: { open: OpenDraft }) {
-  const files = useObserved(open.files);
+  const { files } = open;
   const listed = usedAttachments(open.draft).filter(({ cid, blob }) => cid === null || blob === null);
   if (listed.length === 0) return null;
   return (

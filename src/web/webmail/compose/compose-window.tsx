@@ -25,9 +25,15 @@ interface Props {
 
 export function ComposeWindow({ open, isShown }: Props & { isShown: boolean }) {
   const { draft, error, saveError, sync } = useObserved(open);
+  useObserved(open.files);
   const element = useRef<HTMLDivElement>(null);
   const [isLarge, setIsLarge] = useState(false);
   useLayoutEffect(() => (isShown ? takeFocus(element.current!, open) : undefined), [isShown]);
+  // A removed or inert control drops the focus, and further keys would then be shortcuts of the mail list.
+  const hadFocus = element.current?.contains(document.activeElement);
+  useLayoutEffect(() => {
+    if (hadFocus && document.activeElement?.matches('body, [inert] *')) element.current?.focus();
+  });
   const title = draft.subject.trim() || t.newMessage;
   const attach = (event: Event, data: DataTransfer | null): void => {
     const files = filesIn(event, data);
@@ -95,11 +101,8 @@ function takeFocus(element: HTMLElement, { draft }: OpenDraft): () => void {
 function runShortcut(event: KeyboardEvent, open: OpenDraft): void {
   if (event.defaultPrevented || event.isComposing || event.altKey || document.querySelector(':popover-open')) return;
   const hasModifier = event.ctrlKey || event.metaKey;
-  if (hasModifier && event.key === 'Enter') {
-    // The fields become inert, and would drop the focus.
-    (event.currentTarget as Element).querySelector<HTMLElement>('.primary')?.focus();
-    void open.send();
-  } else if (hasModifier && event.key === 's') void open.save();
+  if (hasModifier && event.key === 'Enter') void open.send();
+  else if (hasModifier && event.key === 's') void open.save();
   else if (event.key === 'Escape') void open.saveAndClose();
   else return;
   event.preventDefault();
