@@ -270,3 +270,12 @@ test('email index: a failover and a retry during the first use: each message is 
   assert.equal(sequenceOf(view.state('Email')), 101);
   await compare(other);
 });
+
+test('email index: a mailbox with very many folders: each step indexes one message', async (t) => {
+  t.mock.property(emailLimits, 'folderLookupsPerRecord', 2);
+  const world = await start(30);
+  let steps = 0;
+  await open(world, undefined, async () => void steps++);
+  assert.ok(steps >= 30);
+  await compare(world);
+});

@@ -101,7 +101,9 @@ export class EmailIndex {
   #compare(mailboxId: number, backlog: Backlog, range: PendingRange): void {
     const { port, queries, clock, random } = this.#options;
     const { folderId } = range;
-    const { uids, throughUid } = queries.emails.differences(mailboxId, range);
+    const { messagesPerRecord, folderLookupsPerRecord } = emailLimits;
+    const maxCount = Math.min(messagesPerRecord, Math.ceil(folderLookupsPerRecord / backlog.folderIds.size));
+    const { uids, throughUid } = queries.emails.differences(mailboxId, range, maxCount);
     const plan = planDifferences(queries, { mailboxId, folderId, uids }, (bodyId) => {
       const identity = this.#identify(bodyId);
       if (identity === undefined) backlog.noteDamage(folderId, clock.monotonicMs());

@@ -179,12 +179,12 @@ export class EmailRows {
     return folders;
   }
 
-  /** Compares the beginning of a range, up to `throughUid`. */
-  differences(mailboxId: number, { kind, folderId, first, last }: Comparison): { uids: number[]; throughUid: number } {
+  /** Compares the beginning of a range, up to `throughUid`. `maxCount` is at most `messagesPerRecord`. */
+  differences(mailboxId: number, { kind, folderId, first, last }: Comparison, maxCount: number) {
     const sql = COMPARISONS[kind];
     const endUid = Number(this.#values(sql.end, mailboxId, folderId, first, last)[0]?.[0] ?? last);
     const uids = this.#values(sql.uids, mailboxId, folderId, first, endUid).map(([uid]) => Number(uid));
-    return { uids, throughUid: uids[emailLimits.messagesPerRecord - 1] ?? endUid };
+    return { uids: uids.slice(0, maxCount), throughUid: uids[maxCount - 1] ?? endUid };
   }
 
   folder(mailboxId: number, folderId: number): IndexedFolder | undefined {

@@ -5,6 +5,8 @@ export const emailLimits = {
   /** One step compares this many rows with the index, and records at most `messagesPerRecord` differences. */
   comparedRows: 1_024,
   messagesPerRecord: 32,
+  /** A difference costs a lookup in each folder of its thread, so a mailbox with many folders gets smaller records. */
+  folderLookupsPerRecord: 8_192,
   /** How often a reader goes on to the changes that arrived while it was indexing. */
   extraPasses: 2,
   /** Between two attempts to index a damaged message. */
