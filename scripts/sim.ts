@@ -18,7 +18,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, type MessagePort, parentPort, Worker, workerData } from 'node:worker_threads';
-import { failedAsDrawn, failedOnEtcd, failedSeeds } from '../src/sim/failed-seeds.ts';
+import { failedAsDrawn, failedOnEtcd, failedSeeds, failedWithJmap } from '../src/sim/failed-seeds.ts';
 import { foldStory } from '../src/sim/fold-story.ts';
 import { plantedBugs } from '../src/sim/planted-bugs/all.ts';
 import { likelySeeds } from '../src/sim/planted-bugs/likely-seeds.ts';
@@ -90,7 +90,7 @@ async function main(): Promise<boolean> {
   const first = wholeNumber('--from', values.from, 1);
   const only = values.only?.split(',').map((number) => wholeNumber('--only', number, 0));
   const seeds = [
-    ...(values.failed === true ? [...failedSeeds, ...failedOnEtcd, ...failedAsDrawn] : []),
+    ...(values.failed === true ? [...failedSeeds, ...failedOnEtcd, ...failedAsDrawn, ...failedWithJmap] : []),
     ...Array.from({ length: count }, (_, at) => first + at),
   ];
   const tasks = seeds.map((seed) => seedTask(seed, { only, register }));
@@ -257,8 +257,8 @@ function tellStory(result: SeedResult, isWhole: boolean): void {
   console.log((isWhole ? story : story.slice(-STORY_LINES)).join('\n'));
 }
 
-function headline({ seed, register, violation }: SeedResult): string {
-  return `Seed ${seed} (${register}): ${violation?.message ?? 'all promises kept'}`;
+function headline({ seed, register, hasJmap, violation }: SeedResult): string {
+  return `Seed ${seed} (${register}${hasJmap ? ', JMAP' : ''}): ${violation?.message ?? 'all promises kept'}`;
 }
 
 function summary(results: readonly SeedResult[], tookMs: number, withPairs: boolean): string {
@@ -273,6 +273,7 @@ function summary(results: readonly SeedResult[], tookMs: number, withPairs: bool
   const rows: string[][] = [
     ['seeds', String(results.length)],
     ['with etcd', String(results.filter(({ register }) => register === 'etcd').length)],
+    ['with JMAP', String(results.filter(({ hasJmap }) => hasJmap).length)],
     ['failed', String(results.filter(({ violation }) => violation !== undefined).length)],
     ['simulated hours', (simulatedMs / 3_600_000).toFixed(2)],
     ['simulated / real time', (simulatedMs / tookMs).toFixed(0)],

@@ -22,3 +22,6 @@ export const failedAsDrawn: readonly number[] = [
   11_002_175, 13_000_087, 14_000_844, 17_000_686, 17_000_719, 20_002_170, 20_002_913, 21_000_234, 21_000_537,
   22_100_040, 22_100_181, 22_100_746, 23_100_268, 24_000_195, 24_000_966, 24_001_787, 25_000_834,
 ];
+
+/** Seeds that failed with JMAP clients. Those above run without any, whatever they would draw. */
+export const failedWithJmap: readonly number[] = [];

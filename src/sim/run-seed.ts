@@ -45,6 +45,8 @@ import { planRollback } from './faults/rollback-faults.ts';
 import { type CoreOutcome, drawCore, liveInCore } from './faults/smallest-core.ts';
 import { isOfVersions, planUpdate } from './faults/version-faults.ts';
 import { voteFaults } from './faults/vote-faults.ts';
+import { JmapClients } from './jmap/jmap-clients.ts';
+import { drawsJmap } from './jmap/plan-jmap.ts';
 import type { PlantedBug } from './planted-bugs/planted-bug.ts';
 import { drawWorld, type RegisterKind, type SeedWorld } from './seed-world.ts';
 import { SimulatedCluster, Violation } from './simulated-cluster.ts';
@@ -53,6 +55,7 @@ import { earlierSoftware } from './software.ts';
 export interface SeedResult {
   readonly seed: number;
   readonly register: RegisterKind;
+  readonly hasJmap: boolean;
   readonly violation: { readonly invariant: string; readonly message: string } | undefined;
   readonly simulatedMs: number;
   readonly events: number;
@@ -133,19 +136,24 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const plan = options.only === undefined ? whole : { ...whole, faults: chosen(whole, options.only) };
   const held = new HeldDatabases(cluster);
   cluster.watch(...allCheckers(cluster), held);
+  const hasJmap = bug === undefined ? !isUpdate && drawsJmap(seed, planned.mode) : bug.hasJmap === true;
+  const jmap = hasJmap ? new JmapClients(cluster, life.slowness) : undefined;
   let core: CoreOutcome | undefined;
   const inCore = world === undefined ? planCore(seed) : world.livesInCore === true;
   const violation = await violationOf(cluster, async () => {
     await cluster.begin();
     if (bug === undefined && new SeededRandom(seed ^ 0x51e7).below(RULED) === 0) await cluster.client.setScript();
+    if (jmap !== undefined) await jmap.begin();
+    jmap?.start(plan.durationMs);
     const load = await storm(cluster, random, { life, plan, log });
     if (inCore) core = await surviveInCore(cluster, new SeededRandom(seed ^ 0xc07f), life);
-    await becomeWell(cluster, random, { life, load, held });
+    await becomeWell(cluster, random, { life, load, held, jmap });
     checkSeeds(cluster, plan, truncation);
   });
   return {
     seed,
     register,
+    hasJmap,
     violation,
     faults: log.counts,
     faultPairs: log.pairs,
@@ -315,7 +323,7 @@ async function surviveInCore(
 async function becomeWell(
   cluster: SimulatedCluster,
   random: SeededRandom,
-  { life, load, held }: { life: LifePlan; load: Load; held: HeldDatabases },
+  { life, load, held, jmap }: { life: LifePlan; load: Load; held: HeldDatabases; jmap: JmapClients | undefined },
 ): Promise<void> {
   const recoveryLimitMs = RECOVERY_LIMIT_MS * life.slowness;
   healEverything(cluster);
@@ -333,6 +341,7 @@ async function becomeWell(
   const { activations } = cluster;
   await probe(cluster, PROBE_LIMIT_MS * life.slowness, 'all is well');
   load.stop();
+  if (jmap !== undefined) await jmap.stop();
   await cluster.until(() => cluster.client.openOperations === 0, recoveryLimitMs);
   const isDrained = (): boolean => cluster.queuedMessages === 0;
   if (!(await cluster.until(isDrained, DRAIN_LIMIT_MS * life.slowness)))

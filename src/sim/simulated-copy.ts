@@ -2,12 +2,13 @@
 import { allSessions } from '../access/all-sessions.ts';
 import { AssembledCopy, type AssemblyOptions, type Offer } from '../assembly/assembled-copy.ts';
 import { Problem } from '../base/problem.ts';
+import { JmapService } from '../jmap/jmap-service.ts';
 import type { Copy } from '../replication/copy.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import type { MailStore } from '../store/mail-store.ts';
 
 export interface SimulatedCopyOptions
-  extends Omit<AssemblyOptions, 'gate' | 'sessions' | 'acceptRepair' | 'wrapOffer'> {
+  extends Omit<AssemblyOptions, 'gate' | 'sessions' | 'jmap' | 'acceptRepair' | 'wrapOffer'> {
   /** It promised everything up to `lsn` to somebody under this epoch, right now. */
   readonly onAnswer: (epoch: number, lsn: number) => void;
   /** For planted bugs: what stands between the store and its clients. */
@@ -21,14 +22,17 @@ export class SimulatedCopy {
   readonly #assembled: AssembledCopy;
 
   constructor(options: SimulatedCopyOptions) {
-    const { clock, logger, yieldTurn } = options;
+    const { clock, logger, yieldTurn, random } = options;
+const parts = { clock, logger, yieldTurn, openFile: notSimulated, searchReader: notSimulated };
+const sessions = allSessions(parts);
     this.#options = options;
     this.#assembled = new AssembledCopy({
       ...options,
       // Simulated hosts have no certificates, and no threads that look for damaged bodies.
       gate: () => undefined,
       acceptRepair: (channel) => channel.close('no body is repaired here'),
-      sessions: allSessions({ clock, logger, yieldTurn, openFile: notSimulated, searchReader: notSimulated }),
+      sessions,
+jmap: new JmapService({ ...parts, random, turns: sessions.turns }),
       wrapOffer: (serving) => this.#offer(serving),
     });
     this.copy = this.#assembled.copy;

@@ -27,6 +27,7 @@ const ARCHIVE = 'tests/scenarios/archive.test.ts';
 const ARCHIVE_FORK = 'tests/scenarios/archive-fork.test.ts';
 const ARCHIVE_CLOCKS = 'src/transfer/restore/archive-clocks.test.ts';
 const FROM_ARCHIVE = 'src/transfer/restore/assemble-from-archive.test.ts';
+const JMAP = 'tests/scenarios/jmap.test.ts';
 const ETCD = 'tests/scenarios/etcd.test.ts';
 const REAL_ETCD = 'tests/long/etcd.test.ts';
 const FORCED = 'tests/scenarios/forced-quorum.test.ts';
@@ -112,6 +113,9 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['A copy that cannot prove its lease', GUARANTEES, 'guarantee: No split brain:'],
   ['A copy that has promised a higher epoch', GUARANTEES, 'guarantee: a copy that has promised a higher epoch:'],
   ['Flags, moves, drafts', GUARANTEES, 'guarantee: Flags, moves, drafts, deletes'],
+  ['A JMAP client that follows', JMAP, 'guarantee: A JMAP client that follows changes converges:'],
+  ['Its states stay valid', JMAP, 'M13: a write is replicated'],
+  ['Whenever UIDs jump ahead', JMAP, 'M14: a client at a replicated state'],
   [
     'So do quotas, deleted items',
     'tests/crash/settings-states.test.ts',

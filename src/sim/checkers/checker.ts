@@ -18,6 +18,8 @@ export class Violation extends Error {
 /** Looks at everything that happens; throws a Violation. */
 export interface Checker {
   readonly name: string;
+  /** It is not among `allCheckers`, and stays when those are replaced. */
+  readonly isOptional?: boolean;
   serving?(host: SimulatedHost, serving: Serving | undefined): void;
   /** Its copy holds the lease for so long from now on, on its own clock. */
   leased?(host: SimulatedHost, forMs: number): void;

@@ -5,6 +5,7 @@ import { frontEndBugs } from './front-ends.ts';
 import { furtherCopiesBugs } from './further-copies.ts';
 import { hangBugs } from './hangs.ts';
 import { hubBugs } from './hub.ts';
+import { jmapBugs } from './jmap.ts';
 import { leaseBugs, ownershipBugs } from './lease-and-ownership.ts';
 import { logAndDiskBugs } from './log-and-disk.ts';
 import type { PlantedBug } from './planted-bug.ts';
@@ -35,4 +36,5 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...frontEndBugs,
   ...hangBugs,
   ...archiveBugs,
+  ...jmapBugs,
 ];

@@ -104,6 +104,7 @@ export interface PlantedBug extends SeedWorld {
   readonly register?: RegisterKind;
   /** Without it its world has none. */
   readonly hasArchive?: boolean;
+  readonly hasJmap?: boolean;
   readonly ports: BugPorts;
 }
 
