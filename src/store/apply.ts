@@ -13,7 +13,7 @@ import type { Packs } from './bodies/packs.ts';
 import { PURGED_ROWS } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS, SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
-import { emailHandlers } from './emails/apply-emails.ts';
+import { emailHandlers, endEmailStates } from './emails/apply-emails.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
 import type { ImportedFact } from './imported/imported-facts.ts';
 import { migrateAnnotations } from './legacy-rows/migrate-annotations.ts';
@@ -80,6 +80,7 @@ export class Applier {
         coming.giveUp();
         forgetUndoneCommand(queries.commands, database.tally);
         folders.epochStarted(fact, lsn);
+        endEmailStates(database, fact);
       },
       MessagePiece: (fact) => coming.add(fact),
       CommandNoted: (fact, lsn) => recordCommand(queries.commands, database.tally, fact, lsn),

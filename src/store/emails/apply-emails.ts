@@ -43,6 +43,12 @@ export function emailHandlers(database: Database, rows: EmailRows) {
   };
 }
 
+/** Ends all states after a possible loss. Even a client whose state has survived may have fetched lost changes. */
+export function endEmailStates(database: Database, { epoch, uidJump }: FactOf<'EpochStarted'>): void {
+  if (uidJump > 0 && database.has('email_folder'))
+    database.prepare('UPDATE email_folder SET validity = ? WHERE folder = ?').run(epoch, ALL_FOLDERS);
+}
+
 class IndexUpdate {
   readonly #tables: Tables;
   readonly #rows: EmailRows;

@@ -1,7 +1,7 @@
 /**
  * One user's view of a mailbox's change log, and the states that point into it. A state is a position in the log and a
- * tag for the set of readable folders. It is valid only while the log has an entry with that position's random nonce,
- * which rules out states from a lost tail, a fork or another storage group.
+ * tag for the last possible loss and the set of readable folders. It is valid only while the log has an entry with that
+ * position's random nonce, which rules out states from a lost tail, a fork or another storage group.
  */
 import { sha256 } from '../../base/checksum.ts';
 import { ALL_FOLDERS, type EmailRows, IMPACT, type LoggedChange, sequenceOf, type Transition } from './email-rows.ts';
@@ -27,12 +27,17 @@ export type Existence = readonly [was: boolean, is: boolean];
 export class ChangeLog {
   readonly #rows: EmailRows;
   readonly #scope: Scope;
-  readonly #tag: string;
+  #cachedTag: string | undefined;
 
   constructor(rows: EmailRows, scope: Scope) {
     this.#rows = rows;
     this.#scope = scope;
-    this.#tag = scope.folderIds === undefined ? '-all' : `-${shortHash([...scope.folderIds].sort().join())}`;
+  }
+
+  get #tag(): string {
+    const { mailboxId, folderIds } = this.#scope;
+    this.#cachedTag ??= `-${this.#rows.lossEpoch(mailboxId)}-${folderIds ? shortHash([...folderIds].sort().join()) : 'all'}`;
+    return this.#cachedTag;
   }
 
   state(type: keyof typeof IMPACT_OF): string {
@@ -50,6 +55,10 @@ export class ChangeLog {
   /** Whether the state was issued for the folders that are readable now. */
   hasSameFolders(state: string): boolean {
     return state.endsWith(this.#tag);
+  }
+
+  isFromBeforeLoss(state: string): boolean {
+    return state.split('-').at(-2) !== this.#tag.split('-').at(-2);
   }
 
   /** Passes the visible changes between two states to `visit`, until it returns false. False if they are unknown. */

@@ -33,6 +33,7 @@ export interface IndexedMessage {
 
 export interface IndexedFolder {
   readonly folderId: number;
+  /** For ALL_FOLDERS: see `lossEpoch`. */
   readonly validity: number;
   readonly modseq: number;
   readonly counts: FolderCounts;
@@ -198,6 +199,11 @@ export class EmailRows {
   /** The end of the change log. Empty before the mailbox's first record. */
   position(mailboxId: number): string {
     return this.folder(mailboxId, ALL_FOLDERS)?.positions[IMPACT.keywords] ?? '';
+  }
+
+  /** The last epoch that began with a possible loss of records, since the mailbox was first indexed. 0 if none did. */
+  lossEpoch(mailboxId: number): number {
+    return this.folder(mailboxId, ALL_FOLDERS)?.validity ?? 0;
   }
 
   /** One page of the entries between two sequence numbers, inclusive. */

@@ -50,6 +50,7 @@ export class MailboxStates {
   async #between(from: string, to: string) {
     const [before, after] = [this.#load(from), this.#load(to)];
     if (before === undefined || after === undefined || !this.#log.hasSameFolders(to)) return undefined;
+    if (this.#log.isFromBeforeLoss(from)) return undefined;
     const counted = new Set<number>();
     // After a change of rights, any count may differ.
     const hasNewRights = !this.#log.hasSameFolders(from);
