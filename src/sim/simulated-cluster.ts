@@ -229,7 +229,7 @@ export class SimulatedCluster {
     const kept = this.#checkers.filter((checker) => checker.registerWentBack !== undefined);
     for (const checker of kept) checker.registerWentBack?.(forgetsSkip);
     const renewed = newCheckers().map((fresh) => kept.find(({ name }) => name === fresh.name) ?? fresh);
-this.#checkers = [...renewed, ...kept.filter(({ isOptional }) => isOptional)];
+    this.#checkers = [...renewed, ...kept.filter(({ isOptional }) => isOptional)];
   }
 
   /** C16: a reverted copy may lack acknowledged changes only if it says that it could not compare its log. */

@@ -23,8 +23,8 @@ export class SimulatedCopy {
 
   constructor(options: SimulatedCopyOptions) {
     const { clock, logger, yieldTurn, random } = options;
-const parts = { clock, logger, yieldTurn, openFile: notSimulated, searchReader: notSimulated };
-const sessions = allSessions(parts);
+    const parts = { clock, logger, yieldTurn, openFile: notSimulated, searchReader: notSimulated };
+    const sessions = allSessions(parts);
     this.#options = options;
     this.#assembled = new AssembledCopy({
       ...options,
@@ -32,7 +32,7 @@ const sessions = allSessions(parts);
       gate: () => undefined,
       acceptRepair: (channel) => channel.close('no body is repaired here'),
       sessions,
-jmap: new JmapService({ ...parts, random, turns: sessions.turns }),
+      jmap: new JmapService({ ...parts, random, turns: sessions.turns }),
       wrapOffer: (serving) => this.#offer(serving),
     });
     this.copy = this.#assembled.copy;

@@ -21,18 +21,26 @@ export interface ListedFolder<Message = ListedMessage> {
   readonly messages: readonly Message[];
 }
 
-const FLAG_BITS = Object.entries({ '\\Seen': FLAG_SEEN, '\\Answered': FLAG_ANSWERED, '\\Flagged': FLAG_FLAGGED, '\\Draft': FLAG_DRAFT, '\\Deleted': FLAG_DELETED });
+const FLAG_BITS = Object.entries({
+  '\\Seen': FLAG_SEEN,
+  '\\Answered': FLAG_ANSWERED,
+  '\\Flagged': FLAG_FLAGGED,
+  '\\Draft': FLAG_DRAFT,
+  '\\Deleted': FLAG_DELETED,
+});
 
 export function storedFolders(store: MailStore, mailboxId: number): ListedFolder[] {
   return store.folders(mailboxId).map((folder) => ({
     id: folderObjectId(store, folder),
     path: folder.name,
-    messages: store.messages(folder.id, 1, MAX_UID, MAX_UID).map(({ bodyId, sizeBytes, flags, keywords }) => ({
-      emailId: objectIdOf(store, bodyId, 'emailId'),
-      threadId: objectIdOf(store, bodyId, 'threadId'),
-      size: sizeBytes,
-      flags: [...FLAG_BITS.flatMap(([name, bit]) => (flags & bit ? name : [])), ...keywords],
-    })),
+    messages: store
+      .messages(folder.id, 1, MAX_UID, folder.messageCount)
+      .map(({ bodyId, sizeBytes, flags, keywords }) => ({
+        emailId: objectIdOf(store, bodyId, 'emailId'),
+        threadId: objectIdOf(store, bodyId, 'threadId'),
+        size: sizeBytes,
+        flags: [...FLAG_BITS.flatMap(([name, bit]) => (flags & bit ? name : [])), ...keywords],
+      })),
   }));
 }
 
@@ -48,8 +56,12 @@ export function expectedRecords(folders: readonly ListedFolder[]): Record<Follow
     }
   }
   const all = [...emails.values()];
-  const threads = [...byThread(all)].map(([id, members]) => [id, { emailIds: members.map((each) => each.id).sort() }] as const);
-  const mailboxes = folders.map(({ id, path }) => [id, { path, ...countsOf(all.filter(({ mailboxIds }) => mailboxIds[id])) }] as const);
+  const threads = [...byThread(all)].map(
+    ([id, members]) => [id, { emailIds: members.map((each) => each.id).sort() }] as const,
+  );
+  const mailboxes = folders.map(
+    ({ id, path }) => [id, { path, ...countsOf(all.filter(({ mailboxIds }) => mailboxIds[id])) }] as const,
+  );
   return { Email: emails, Thread: new Map(threads), Mailbox: new Map(mailboxes) };
 }
 

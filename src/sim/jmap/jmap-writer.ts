@@ -76,12 +76,18 @@ export class JmapWriter {
 
   check(where: string, folders: readonly ListedFolder[]): void {
     const messages = folders.flatMap((folder) => folder.messages);
-    const duplicates = Map.groupBy(messages, ({ size }) => size).values().find(({ length }) => length > 1);
+    const duplicates = Map.groupBy(messages, ({ size }) => size)
+      .values()
+      .find(({ length }) => length > 1);
     if (duplicates) throw new Violation('M13', `${where}: one creation left ${JSON.stringify(duplicates)}`);
     const stored = expectedRecords(folders).Email;
     for (const [id, { properties, lossCount }] of this.#emails) {
       const email = stored.get(id) ?? null;
-      const wanted = properties && { ...email, ...properties, ...(this.#losses.isForked && { mailboxIds: email?.mailboxIds }) };
+      const wanted = properties && {
+        ...email,
+        ...properties,
+        ...(this.#losses.isForked && { mailboxIds: email?.mailboxIds }),
+      };
       if (lossCount === this.#losses.count && !isDeepStrictEqual(email, wanted))
         throw new Violation('M13', `${where}: ${id} is ${JSON.stringify(email)} instead of ${JSON.stringify(wanted)}`);
     }
