@@ -128,7 +128,7 @@ test("JMAP over HTTP: slow bodies: only an accepted upload outlasts the port's t
 
 test('JMAP over HTTP: a response that cannot be sent yet: keeps its slot', async (t) => {
   const { post, server, traffic } = await serve(t);
-  t.mock.property(requestKinds.api, 'perUser', 1);
+  t.mock.property(requestKinds.api as { perUser: number }, 'perUser', 1);
   server.once('connection', (socket) => t.mock.method(socket, 'write', () => false));
   post('/jmap/api', ECHO).catch(() => undefined);
   await until(() => traffic.requests.answered === 1);
