@@ -84,11 +84,15 @@ export class JmapClients implements Checker {
   /** Its cache is compared with the store at the end. */
   follow(address: string, type: FollowedType): Follower {
     const gapsByState = new Map<string, number>();
+    const lossesByState = new Map<string, number>();
     const callNotingState: Call = async (name, args) => {
-      const gaps = this.#gaps;
+      const [gaps, losses] = [this.#gaps, this.#losses.count];
       const response = await this.#callAs(address)(name, args);
       const state = response.newState ?? response.state;
       if (!gapsByState.has(state)) gapsByState.set(state, gaps);
+      if (response.oldState && (lossesByState.get(response.oldState) ?? losses) < losses && !this.#losses.isForked)
+        throw new Violation('M14', `${name} of ${address} accepts ${response.oldState}, which is from before a loss`);
+      lossesByState.set(state, this.#losses.count);
       return response;
     };
     const follower = new Follower(type, callNotingState, (state) => {

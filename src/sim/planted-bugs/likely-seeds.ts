@@ -62,4 +62,5 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'does not step down': 3,
   'heartbeats decide': 4,
   'seed not synced': 5,
+  'lost state accepted': 3,
 };
