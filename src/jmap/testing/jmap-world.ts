@@ -57,10 +57,10 @@ class Group {
   failOver(lostRecords = 0): void {
     const { records } = this.journal;
     this.journal.depose();
-    this.#activate(records.slice(0, records.length - lostRecords), this.copies.epoch + 1);
+    this.#activate(records.slice(0, records.length - lostRecords), this.copies.epoch + 1, lostRecords);
   }
 
-  #activate(records: readonly StoredRecord[], epoch: number): void {
+  #activate(records: readonly StoredRecord[], epoch: number, lostRecords = 0): void {
     const host = epoch % 2 === 1 ? 'node1' : 'node2';
     const journal = new MemoryJournal({ epoch, formatLevel: HIGHEST_LEVEL });
     for (const record of records) journal.records.push(record);
@@ -72,7 +72,7 @@ class Group {
       host,
       incarnation: 1,
       timeMs: 0,
-      uidJump: 0,
+      uidJump: 1_000 * lostRecords,
     });
     journal.append(started.kind, started.payload);
     const files = {

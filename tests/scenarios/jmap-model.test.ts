@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { folderChanges, messageChanges } from '../support/jmap-model/changes.ts';
+import { runSequence } from '../support/jmap-model/sequence.ts';
+
+const FIRST_SEED = Number(process.env['HOLDFAST_SEED'] ?? 1);
+const SEQUENCES = Number(process.env['HOLDFAST_SEQUENCES'] ?? 4);
+
+test('JMAP model: random changes through IMAP and JMAP: both show the same mail, and all caches converge', async (t) => {
+  const accepted = new Set<string>();
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCES; seed++)
+    await t.test(`seed ${seed}`, (sequence) => runSequence(sequence, seed, accepted));
+  // Other seeds may miss a change by chance.
+  if (FIRST_SEED === 1) assert.deepEqual(accepted, new Set(Object.keys({ ...messageChanges, ...folderChanges })));
+});

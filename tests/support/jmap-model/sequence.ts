@@ -1,0 +1,95 @@
+/** One seeded sequence of changes by a mailbox's owner and a grantee, with real IMAP sessions and JMAP on one store. */
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { setImmediate as yieldTurn } from 'node:timers/promises';
+import { allSessions } from '../../../src/access/all-sessions.ts';
+import { silentLogger } from '../../../src/base/logger.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
+import { decodeHello, encodeHello, IMAP_SERVICE } from '../../../src/copy-api/copy-protocol.ts';
+import { FOLLOWED_TYPES } from '../../../src/jmap/testing/follower.ts';
+import { JmapWorld, type TestUser } from '../../../src/jmap/testing/jmap-world.ts';
+import { folderObjectId } from '../../../src/mailbox/account/object-ids.ts';
+import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
+import { oneOf } from '../../../src/sim/faults/fault.ts';
+import { ImapLine, LOGIN_TAG } from '../../../src/sim/sessions/imap-line.ts';
+import { Caches } from './caches.ts';
+import { Actor, folderChanges, GRANTEE, messageChanges } from './changes.ts';
+import { Client } from './client.ts';
+
+const STEPS = 25;
+const STEPS_PER_FAILOVER = 10;
+/** The index catches up when JMAP is read, so it must also meet several changes at once. */
+const MAX_CHANGES_PER_STEP = 4;
+const weighted = Object.entries({ ...messageChanges, ...folderChanges }).flatMap(([name, [weight, run]]) =>
+  Array.from({ length: weight }, () => ({ name, run })),
+);
+
+/** Adds the names of the changes that the server accepted to `accepted`. */
+export async function runSequence(t: TestContext, seed: number, accepted: Set<string>): Promise<void> {
+  const world = await JmapWorld.start(t);
+  const [random, log] = [new SeededRandom(seed), [] as string[]];
+  const jo = await world.addUser('jo@example.org');
+  const join = (user: TestUser) => {
+    const client = new Client(user, jo, () => openImap(world, user));
+    return {
+      client,
+      actor: new Actor(client, random, log),
+      caches: new Caches(client, random, folderObjectId(jo.store, jo.inbox)),
+    };
+  };
+  const [owner, grantee] = [join(jo), join(await world.addUser(GRANTEE))];
+  const recordCount = (): number => world.groups[0].journal.records.length;
+  // The log's lengths after the last few changes. A lossy failover returns to one of them.
+  let cuts: number[] = [];
+  const change = async (): Promise<void> => {
+    const { actor } = grantee.client.folders.length > 0 && random.below(4) === 0 ? grantee : owner;
+    const { name, run } = oneOf(random, weighted);
+    log.push(`${name}:`);
+    if (await run(actor)) accepted.add(name);
+    if (name in folderChanges) grantee.caches.allowReload(['Thread', 'Email']);
+    cuts = [...cuts.slice(-2 * MAX_CHANGES_PER_STEP), recordCount()];
+  };
+  const failOver = (): void => {
+    const lost = random.below(2) * (recordCount() - oneOf(random, cuts.splice(0)));
+    log.push(`A failover loses ${lost} records`);
+    world.failOver(lost);
+    for (const { client, caches } of [owner, grantee]) {
+      client.disconnect();
+      if (lost > 0) caches.allowReload(FOLLOWED_TYPES);
+    }
+  };
+  const check = async (isFinal: boolean): Promise<void> => {
+    for (const { client, caches } of [owner, grantee]) {
+      log.push(`Comparing for ${client.user.user.address}`);
+      await client.fetchAll(owner.client.folders);
+      await caches.check(isFinal);
+    }
+  };
+  try {
+    await check(true);
+    for (let step = 1; step <= STEPS; step++) {
+      for (let count = random.below(MAX_CHANGES_PER_STEP); count >= 0; count--) await change();
+      if (random.below(STEPS_PER_FAILOVER) === 0) failOver();
+      await check(step === STEPS);
+    }
+  } catch (error) {
+    t.diagnostic(log.join('\n'));
+    throw error;
+  }
+}
+
+async function openImap({ clock }: JmapWorld, { store, mailbox }: TestUser): Promise<ImapLine> {
+  const openFile = () => assert.fail('Short messages need no file');
+  const sessions = allSessions({ clock, logger: silentLogger, yieldTurn, openFile, searchReader: searchHere });
+  sessions.serve(store);
+  const network = new MemoryNetwork();
+  network
+    .host('node')
+    .listen('node/imap', (channel) => channel.onFrame((hello) => sessions.join(channel, decodeHello(hello))));
+  const channel = await network.host('client').connect('node/imap', 1_000);
+  channel.send(encodeHello({ service: IMAP_SERVICE, mailboxId: mailbox.id, tag: LOGIN_TAG }));
+  const line = new ImapLine(channel, clock, 1_000);
+  assert.equal((await line.ready).status, 'OK');
+  return line;
+}
