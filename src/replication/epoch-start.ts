@@ -52,17 +52,8 @@ export async function enterEpoch(
   // The register keeps both marks for longer, but each applies only to the first epoch that this log starts after it.
   const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
   const isUnverified = (grant.unverified?.epoch ?? 0) > files.log.epoch;
-  await beginEpoch(files, { ...options, ...grant, loss, isUnverified });
-  // A restored cluster and a standby start with a loss that an administrator has accepted.
-  const isSetBack = isRestored || loss?.cause === 'administrator';
-  if (isSetBack || loss !== null) await endDoubtfulSubmissions(files, isSetBack, options.clock);
+  await beginEpoch(files, { ...options, ...grant, loss, isUnverified, isRestored });
   return { lossy: loss !== null, isUnverified };
-}
-
-async function endDoubtfulSubmissions(files: CopyFiles, isRestored: boolean, clock: Clock): Promise<void> {
-  const facts = planAfterDataLoss(new Queries(files.openStore.database), isRestored, clock.wallMs());
-  for (const { kind, payload } of facts.map((fact) => encodeFact(fact))) files.log.append(kind, payload);
-  if (facts.length > 0) await files.applyAll();
 }
 
 /** Mail in the tail returns from quarantine with new UIDs. Applied records were committed, so they are never cut. */
@@ -77,12 +68,17 @@ async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGrant): P
   await files.endAt(lsn, { folder: `${QUARANTINE}/before-epoch-${lossy.epoch}`, returns: true });
 }
 
-type Beginning = Omit<EpochStart, 'log'> & RepairParts & Publisher & Pick<ActivationGrant, 'needsFirstHint'>;
+type Beginning = Omit<EpochStart, 'log'> &
+  RepairParts &
+  Publisher &
+  Pick<ActivationGrant, 'needsFirstHint'> &
+  Pick<CopyFiles, 'isRestored'>;
 
 /** Resolves when its first records are durable and applied. Problem('CannotActivate') */
 async function beginEpoch(files: CopyFiles, start: Beginning): Promise<void> {
   const { kind, payload } = epochStart({ ...start, log: files.log });
   files.startEpoch(start.epoch, kind, payload);
+  endDoubtfulSubmissions(files, start);
   if (start.needsFirstHint) {
     await files.log.durable(files.endLsn);
     try {
@@ -95,6 +91,15 @@ async function beginEpoch(files: CopyFiles, start: Beginning): Promise<void> {
   }
   await files.applyAll();
   await repairMoves(files, start);
+}
+
+/** Nothing may be awaited between the epoch's first record and these: a later activation no longer sees the loss. */
+function endDoubtfulSubmissions(files: CopyFiles, { isRestored, loss, clock }: Beginning): void {
+  if (!isRestored && loss === null) return;
+  // A restored cluster and a standby start with a loss that an administrator has accepted.
+  const isSetBack = isRestored || loss?.cause === 'administrator';
+  const facts = planAfterDataLoss(new Queries(files.openStore.database), isSetBack, clock.wallMs());
+  for (const { kind, payload } of facts.map((fact) => encodeFact(fact))) files.log.append(kind, payload);
 }
 
 export function epochStart(start: EpochStart): { kind: number; payload: Buffer } {

@@ -77,6 +77,7 @@ export class Applier {
       ...movingHandlers(new MovingWriter(database, queries, messages)),
       // An operation that spans several records does not outlive its epoch.
       EpochStarted: (fact, lsn) => {
+        queries.sending.epochStarted(fact, lsn);
         coming.giveUp();
         forgetUndoneCommand(queries.commands, database.tally);
         folders.epochStarted(fact, lsn);
@@ -89,7 +90,10 @@ export class Applier {
       CallResultsChanged: (fact) => queries.temporary.resultsChanged(fact),
       TimePassed: (fact, lsn) => retained.timePassed(fact, lsn),
       MessagesAged: (fact, lsn) => queries.ages.aged(fact, lsn),
-      MailboxErased: (fact, lsn) => queries.former.erased(fact, lsn),
+      MailboxErased: (fact, lsn) => {
+        queries.former.erased(fact, lsn);
+        queries.sending.userErased(fact.guid);
+      },
       AnnotationsSet: (fact) =>
         isRecipientAnnotation(fact) ? queries.recipients.note(fact) : settings.annotationsSet(fact),
       SendingRowsSet: (fact) => queries.sending.set(fact),

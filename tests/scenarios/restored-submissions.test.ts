@@ -48,13 +48,17 @@ for (const restored of ['copy', 'cluster'])
         (nowMs) => planAfterDataLoss(queries, false, nowMs).length,
       );
       assert.deepEqual(afterLossyFailover, [0, 1]);
-      const options = { ...parts, host: 'node1', incarnation: 1, copies: { become: () => undefined } };
+      const requests = { publishHint: async () => 'refused', nudge: () => undefined };
+      const options = { ...parts, host: 'node1', incarnation: 1, copies: { become: () => undefined }, requests };
       // As service/restore leaves a copy: without its marker, and with a loss in the register.
       if (restored === 'cluster') await files.markComplete();
       const lossy = restored === 'cluster' ? { epoch: 2, cause: 'administrator' } : null;
       const grant = { epoch: 2, lossy, formatLevel: HIGHEST_LEVEL } as ActivationGrant;
-      await enterEpoch(files, grant, options as unknown as CopyOptions);
-      assert.match(String(openSubmissions(queries, 1)[0]?.replies), /^554 .* restored/);
+      // The first activation fails after its first record, so the second one has no loss of its own.
+      const enter = (changes: object) => enterEpoch(files, { ...grant, ...changes }, options as unknown as CopyOptions);
+      await assert.rejects(enter({ needsFirstHint: true }), { code: 'CannotActivate' });
+      await enter({ epoch: 3 });
+      assert.match(String(openSubmissions(new Queries(files.openStore.database), 1)[0]?.replies), /^554 .* restored/);
     } finally {
       await files.close();
       await storage.close();

@@ -75,7 +75,6 @@ export class LastChanges {
       case 'UploadExtended':
       case 'UploadRemoved':
       case 'CallResultsChanged':
-        return [fact.mailboxId];
       case 'SendingRowsSet':
         return [fact.mailboxId];
       case 'AnnotationsSet':

@@ -1,6 +1,7 @@
 /**
  * A mailbox's objects of one kind, with a state and a log for JMAP's /changes. A state names a log entry by its number
- * and an LSN. It survives a move, and one from a lost tail of the transaction log is recognised as unknown.
+ * and an LSN. It survives a move. A loss of records ends all states, because a client at an older state may have
+ * fetched lost objects too.
  */
 import type { ChangePort } from '../database/change-port.ts';
 import type { FactOf } from '../facts.ts';
@@ -8,6 +9,7 @@ import { LOGGED_SENDING_CHANGES } from '../limits.ts';
 import { mailboxOrProblem } from '../messages/plan-folders.ts';
 import type { Queries } from '../queries.ts';
 import type { SendingRow } from './sending-facts.ts';
+import { logOf } from './sending-rows.ts';
 
 export interface StoredObject {
   readonly id: string;
@@ -28,7 +30,6 @@ interface LogEntry {
 }
 
 const FIRST_STATE = '0';
-const logOf = (kind: string): string => `log ${kind}`;
 const logId = (number: number): string => String(number).padStart(12, '0');
 
 /** Does not validate: the store's checksums protect the value. */
@@ -65,7 +66,11 @@ export class ObjectList<T extends StoredObject> {
   }
 
   state(): string {
-    return stateOf(this.#port.state().queries, this.#mailboxId, this.#kind);
+    return this.#statePrefix() + stateOf(this.#port.state().queries, this.#mailboxId, this.#kind);
+  }
+
+  #statePrefix(): string {
+    return `${this.#port.state().queries.sending.lastGap(this.#mailboxId)}-`;
   }
 
   /** Undefined if the state is unknown or too old. */
@@ -74,15 +79,16 @@ export class ObjectList<T extends StoredObject> {
       .state()
       .queries.sending.ofKind(this.#mailboxId, logOf(this.#kind))
       .map(objectIn<LogEntry>);
-    const state = this.state();
-    const start = sinceState === state ? log.length : log.findIndex(({ fromState }) => fromState === sinceState);
+    const [state, prefix] = [this.state(), this.#statePrefix()];
+    const start =
+      sinceState === state ? log.length : log.findIndex(({ fromState }) => prefix + fromState === sinceState);
     if (start === -1) return undefined;
     const merged = new Map<string, LogEntry>();
     let newState = sinceState;
     for (const entry of log.slice(start)) {
       if (merged.size >= maxChanges && !merged.has(entry.id)) break;
       merged.set(entry.id, { ...entry, wasVisible: (merged.get(entry.id) ?? entry).wasVisible });
-      newState = entry.toState;
+      newState = prefix + entry.toState;
     }
     const ids = (was: boolean, is: boolean): string[] =>
       [...merged.values()].flatMap(({ id, wasVisible, isVisible }) =>

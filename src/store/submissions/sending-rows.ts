@@ -11,12 +11,20 @@ export interface StoredRow extends SendingRow {
   readonly value: string;
 }
 
+/** Followed by a user's GUID, it is the kind of that user's identities. */
+export const IDENTITY_PREFIX = 'identity ';
+export const logOf = (kind: string): string => `log ${kind}`;
+
+/** The kind of the row that has the LSN of the last epoch that began with a gap. */
+const GAP = 'gap';
 const KEY = 'mailbox = ? AND kind = ? AND id = ?';
 /** What a move has left behind is the target's work. */
 const NEXT_DUE = `SELECT mailbox, id, due_ms FROM sending_object s WHERE due_ms IS NOT NULL AND NOT EXISTS (
     SELECT 1 FROM removed_mailbox r JOIN moving_mailbox m ON m.mailbox = r.mailbox
     WHERE r.mailbox = s.mailbox AND m.storage_group IS NOT NULL
   ) ORDER BY due_ms LIMIT +?`;
+const WITH_OPEN = 'SELECT mailbox FROM sending_object WHERE due_ms IS NOT NULL ORDER BY due_ms';
+const WITH_ROWS = 'SELECT id FROM mailbox m WHERE EXISTS (SELECT 1 FROM sending_object WHERE mailbox = m.id)';
 const BODIES_OF_SIZE = `SELECT body FROM retained WHERE mailbox = ?1 AND size_bytes = ?2
   UNION SELECT m.body FROM folder f CROSS JOIN message m ON m.folder = f.id WHERE f.mailbox = ?1 AND m.size_bytes = ?2`;
 
@@ -51,6 +59,21 @@ export class SendingRows {
     return this.#where('mailbox = ?', mailboxId);
   }
 
+  /** Those of the owner and of all delegates. */
+  identities(mailboxId: number): StoredRow[] {
+    return this.#where('mailbox = ? AND kind > ? AND kind < ?', mailboxId, IDENTITY_PREFIX, `${IDENTITY_PREFIX}~`);
+  }
+
+  /** Changes whenever records of the mailbox may have been lost. */
+  lastGap(mailboxId: number): string {
+    return this.row(mailboxId, GAP, '')?.value ?? '0';
+  }
+
+  /** Includes the mailboxes that have moved away, because a restore can undo a move. */
+  mailboxesWithOpen(): number[] {
+    return this.#mailboxIds(WITH_OPEN);
+  }
+
   /** The submissions that are not finished. */
   open(mailboxId: number): StoredRow[] {
     return this.#where("mailbox = ? AND kind = 'submission' AND due_ms IS NOT NULL", mailboxId);
@@ -68,12 +91,28 @@ export class SendingRows {
     return (this.#bodiesOfSize().all(mailboxId, sizeBytes) as unknown as readonly [number][]).flat();
   }
 
-  /** For apply.ts, the only writer. */
+  /** For apply.ts, the only writer, as are the next two. */
   set({ mailboxId, rows }: FactOf<'SendingRowsSet'>): void {
     for (const { kind, id, dueMs, value } of rows) {
       if (value === null) this.#rows.remove(KEY, mailboxId, kind, id);
       else this.#rows.put(mailboxId, kind, id, dueMs, value);
     }
+  }
+
+  epochStarted({ uidJump }: FactOf<'EpochStarted'>, lsn: number): void {
+    if (uidJump > 0) for (const id of this.#mailboxIds(WITH_ROWS)) this.#rows.put(id, GAP, '', null, String(lsn));
+  }
+
+  /** A delegate's identities are in the mailboxes of others. */
+  userErased(guid: string): void {
+    const kind = IDENTITY_PREFIX + guid;
+    if (this.#database.has('sending_object'))
+      this.#rows.remove('mailbox IN (SELECT id FROM mailbox) AND kind IN (?, ?)', kind, logOf(kind));
+  }
+
+  #mailboxIds(sql: string): number[] {
+    if (!this.#database.has('sending_object')) return [];
+    return [...new Set((this.#database.prepare(sql).all() as unknown as readonly [number][]).flat())];
   }
 
   #where(condition: string, ...values: Column[]): StoredRow[] {

@@ -9,9 +9,9 @@ import type { DeletedItem } from '../mailbox-state.ts';
 import type { MessageIdentities } from '../messages/message-identities.ts';
 import type { Queries } from '../queries.ts';
 import { ObjectList, objectIn, planObjects, type StoredObject } from './object-list.ts';
+import { IDENTITY_PREFIX } from './sending-rows.ts';
 
 export const SUBMISSION = 'submission';
-export const IDENTITY_PREFIX = 'identity ';
 
 export interface Submission extends StoredObject {
   readonly userGuid: string;
@@ -34,6 +34,8 @@ export interface Submission extends StoredObject {
   readonly release?: { readonly acceptedMs: number; readonly outbox: string };
   /** The final SMTP reply for each recipient. */
   readonly replies?: readonly string[];
+  /** An attempt ended without stored replies, so a later refusal does not prove that the message is undelivered. */
+  readonly mayHaveArrived?: boolean;
 }
 
 /** Why no recipient gets the message, or why some would not. `type` and `details` are those of a JMAP SetError. */
@@ -160,10 +162,8 @@ export function openSubmissions({ sending }: Queries, mailboxId: number): Submis
 
 export function divertingIdentities({ sending }: Queries, mailboxId: number) {
   return sending
-    .ofMailbox(mailboxId)
-    .flatMap((row) =>
-      row.kind.startsWith(IDENTITY_PREFIX) ? { kind: row.kind, identity: objectIn<Identity>(row) } : [],
-    )
+    .identities(mailboxId)
+    .map((row) => ({ kind: row.kind, identity: objectIn<Identity>(row) }))
     .filter(({ identity: { settings } }) => settings.bcc?.length || settings.replyTo?.length);
 }
 
@@ -176,18 +176,17 @@ export function withoutSubmitted(queries: Queries, mailboxId: number, items: rea
 }
 
 const AFTER_DATA_LOSS =
-  '554 5.3.0 The server was restored to a time when this message was still waiting. It may have been sent or canceled since, so it is not sent now. Send it again if it has not arrived';
+  '554 5.3.0 The server was restored to a time when this message was still waiting, so it is not sent now';
 
 /**
  * Ends the submissions that may have been sent or canceled in records that are lost: after a restore all, and after a
  * lossy failover those that were due long before it.
  */
 export function planAfterDataLoss(queries: Queries, isRestored: boolean, nowMs: number): Fact[] {
-  const mailboxIds = new Set(queries.sending.nextDue(Number.MAX_SAFE_INTEGER).map(({ mailboxId }) => mailboxId));
-  return [...mailboxIds].flatMap((mailboxId) => {
+  return queries.sending.mailboxesWithOpen().flatMap((mailboxId) => {
     const ended = openSubmissions(queries, mailboxId)
-      .filter(({ sendAtMs }) => isRestored || sendAtMs < nowMs - LOSSY_RESEND_MS)
-      .map((submission) => failed(submission, AFTER_DATA_LOSS));
+      .filter(({ sendAtMs, replies }) => !replies && (isRestored || sendAtMs < nowMs - LOSSY_RESEND_MS))
+      .map((submission) => failed({ ...submission, mayHaveArrived: true }, AFTER_DATA_LOSS));
     return planObjects(queries, mailboxId, SUBMISSION, ended);
   });
 }
