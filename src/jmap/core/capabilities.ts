@@ -1,7 +1,7 @@
 /** The capabilities that the session resource announces (RFC 8620 2, RFC 8621 1.3). */
 import { DAY_MS, SECOND_MS } from '../../base/units.ts';
 import { MAX_MAILBOX_LEVELS } from '../../mail/limits.ts';
-import type { JsonObject } from './json.ts';
+import { type JsonObject, printUtcDate } from './json.ts';
 import { coreLimits } from './limits.ts';
 import { type AccountContext, CORE, MAIL, SUBMISSION, VACATION } from './method.ts';
 
@@ -33,15 +33,16 @@ export const mailCapability = {
   ],
 };
 
-const maxDelayedSend = (30 * DAY_MS) / SECOND_MS;
-/** SMTP also announces the latest release date, which would change the session's state every second. */
-export const submissionCapability = {
-  maxDelayedSend,
-  submissionExtensions: { FUTURERELEASE: [String(maxDelayedSend)] },
-};
+export const maxDelayedSend = (30 * DAY_MS) / SECOND_MS;
+
+/** The latest release time (RFC 4865 3) is rounded down to a day, because each change alters the session's state. */
+function submissionCapability(nowMs: number): JsonObject {
+  const latest = printUtcDate(nowMs - (nowMs % DAY_MS) + maxDelayedSend * SECOND_MS);
+  return { maxDelayedSend, submissionExtensions: { FUTURERELEASE: [String(maxDelayedSend), latest] } };
+}
 
 /** A method of any other capability fails with `accountNotSupportedByMethod`. */
-export function accountCapabilities(role: AccountContext['role']): JsonObject {
+export function accountCapabilities(role: AccountContext['role'], nowMs = 0): JsonObject {
   const mail = { [CORE]: {}, [MAIL]: { ...mailCapability, mayCreateTopLevelMailbox: role !== 'grantee' } };
-  return role === 'grantee' ? mail : { ...mail, [SUBMISSION]: submissionCapability, [VACATION]: {} };
+  return role === 'grantee' ? mail : { ...mail, [SUBMISSION]: submissionCapability(nowMs), [VACATION]: {} };
 }

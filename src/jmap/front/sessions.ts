@@ -44,7 +44,7 @@ export class Sessions {
     const listOf = async (finder: CopyFinder) =>
       [finder, finder === home ? own : await this.#listElsewhere(finder, user, groups)] as const;
     const byStorageGroup = new Map(await Promise.all(finders.map(listOf)));
-    const session = sessionOf(user, [...byStorageGroup.values()].flat());
+    const session = sessionOf(user, [...byStorageGroup.values()].flat(), clock.wallMs());
     this.#loaded.set(user.guid, { session, groups, byStorageGroup, loadedMs: clock.monotonicMs() });
     return session;
   }
@@ -86,7 +86,7 @@ export class Sessions {
 }
 
 /** The order is fixed, so that every front end computes the same state. */
-function sessionOf(user: JmapUser, listed: readonly ListedAccount[]) {
+function sessionOf(user: JmapUser, listed: readonly ListedAccount[], nowMs: number) {
   const sortKey = ({ role, name }: ListedAccount): string =>
     `${['owner', 'delegate', 'grantee'].indexOf(role)} ${name}`;
   const sorted = listed
@@ -95,7 +95,7 @@ function sessionOf(user: JmapUser, listed: readonly ListedAccount[]) {
   const accounts = sorted.map(({ accountId, name, role, isReadOnly }) => {
     return [
       accountId,
-      { name, isPersonal: role === 'owner', isReadOnly, accountCapabilities: accountCapabilities(role) },
+      { name, isPersonal: role === 'owner', isReadOnly, accountCapabilities: accountCapabilities(role, nowMs) },
     ] as const;
   });
   const withAccounts = Object.keys(serverCapabilities).filter((capability) => capability !== CORE);

@@ -4,7 +4,7 @@ import { text } from '../../base/wire/schemas.ts';
 import { canonicalAddress, formatAddress, parseAddress } from '../../mail/address.ts';
 import { readWholeEnvelope } from '../../mail/message/envelope.ts';
 import type { Submission } from '../../store/submissions/submissions.ts';
-import { submissionCapability } from '../core/capabilities.ts';
+import { maxDelayedSend } from '../core/capabilities.ts';
 import { invalidProperties, SetError } from '../core/errors.ts';
 import { parseUtcDate } from '../core/json.ts';
 import { submissionLimits } from './limits.ts';
@@ -84,7 +84,6 @@ function releaseTimeMs(parameters: Readonly<Record<string, string | null>>, nowM
   if (seconds !== undefined && until !== undefined) throw invalid('it has both HOLDFOR and HOLDUNTIL');
   if (seconds !== undefined && !/^\d{1,9}$/.test(seconds)) throw invalid('HOLDFOR must be a number of seconds');
   const timeMs = until === undefined ? nowMs + Number(seconds ?? 0) * 1000 : parseDateTime(until);
-  const { maxDelayedSend } = submissionCapability;
   if (timeMs > nowMs + maxDelayedSend * 1000)
     throw invalid(`a message can be held for at most ${maxDelayedSend} seconds`);
   return Math.max(nowMs, timeMs);
