@@ -65,7 +65,8 @@ async function create(context: MethodContext, record: JsonObject, creationId: st
 
 async function update(context: MethodContext, mailboxId: string, patch: JsonObject): Promise<JsonObject | null> {
   const { account, store } = context;
-  const counts = await countsOf(context, mailboxId);
+  // A patch may repeat the counts.
+  const counts = Object.keys(NO_COUNTS).some((name) => name in patch) && (await countsOf(context, mailboxId));
   const outline = mailboxOutline(context);
   const entry = entryOf(outline, mailboxId);
   const { folder, properties } = entry;
