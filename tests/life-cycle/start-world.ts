@@ -10,11 +10,16 @@ import { World } from './world/world.ts';
 export const PASSWORD = 'password-1';
 
 /** `users`: the addresses for each storage group. */
-export async function startWorld(t: TestContext, users: readonly (readonly string[])[], level = HIGHEST_LEVEL) {
+export async function startWorld(
+  t: TestContext,
+  users: readonly (readonly string[])[],
+  level = HIGHEST_LEVEL,
+  hub: Parameters<World['start']>[0] = {},
+) {
   for (const undo of withoutCryptography()) t.after(undo);
   const world = new World(level);
   t.after(() => world.close());
-  await world.start();
+  await world.start(hub);
   const run = (command: string, parameters = {}) => world.execute(OPERATOR, command, parameters);
   for (const [index, addresses] of users.entries())
     for (const Identity of addresses)

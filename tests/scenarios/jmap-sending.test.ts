@@ -2,13 +2,16 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { DAY_MS, HOUR_MS, MIB } from '../../src/base/units.ts';
 import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import type { Json } from '../../src/jmap/testing/jmap-world.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
 import { objectIdOf } from '../../src/mailbox/account/object-ids.ts';
+import { notActive } from '../../src/replication/active/journal-problems.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';
 import { newMessage } from '../../src/store/testing/store-world.ts';
+import type { HubOptions } from '../../src/transport/hub.ts';
 import { subjectOf } from '../life-cycle/checks.ts';
 import { startWorld } from '../life-cycle/start-world.ts';
 import { ACCESS, JmapAccess } from '../life-cycle/world/jmap-access.ts';
@@ -29,11 +32,16 @@ interface Mail {
   readonly account?: string;
 }
 
-async function start(t: TestContext) {
-  const started = await startWorld(t, [
-    [ANNA, BO],
-    [CY, INFO],
-  ]);
+async function start(t: TestContext, hub: Partial<HubOptions> = {}) {
+  const started = await startWorld(
+    t,
+    [
+      [ANNA, BO],
+      [CY, INFO],
+    ],
+    HIGHEST_LEVEL,
+    hub,
+  );
   const { world } = started;
   const access = new JmapAccess(world);
   const anna = access.userAt(ANNA);
@@ -47,7 +55,7 @@ async function start(t: TestContext) {
   const prepare = async (subject: string, mail: Mail = {}) => {
     const { from = ANNA, mailFrom = from, to = [BO], body = 'Hello', parameters, account = ANNA } = mail;
     const { store } = groupOf(account);
-    const bytes = Buffer.from(`From: ${from}\r\nBcc: ${to.join(', ')}\r\nSubject: ${subject}\r\n\r\n${body}\r\n`);
+    const bytes = Buffer.from(`From: ${from}\r\nBcc: ${to.join(', ')}\r\nSubject: ${subject}\r\n\r\n${body}`);
     const folderId = store.folderByName(store.mailboxByAddress(account)?.id ?? 0, 'Drafts')?.id ?? 0;
     const { uids } = await world.finish(
       store.append(folderId, [newMessage('', { bytes, structure: parseMessage(bytes) })]),
@@ -96,7 +104,7 @@ test('JMAP sending: a message: loses its Bcc, and is journaled and tracked once'
   const { world, run, call, send, subjectsOf, messagesOf, left } = await start(t);
   await run('New-TransportRule', { Name: 'journal', BlindCopyTo: [INFO] });
   const { state } = await call('EmailSubmission/get');
-  const body = `${'x'.repeat(126)}\r\n`.repeat((1.5 * MIB) / 128);
+  const body = `${'x'.repeat(126)}\r\n`.repeat((1.5 * MIB) / 128).trimEnd();
   const sent = await send('mail-1', { to: [BO, CY, FRIEND], body });
   assert.equal(sent.undoStatus, 'final');
   await world.deliverWaitingMail();
@@ -111,6 +119,38 @@ test('JMAP sending: a message: loses its Bcc, and is journaled and tracked once'
   assert.match((await call('EmailSubmission/get')).list[0].deliveryStatus[FRIEND].smtpReply, /^250 /);
   assert.deepEqual((await call('EmailSubmission/changes', { sinceState: state })).created, [sent.id]);
   assert.equal((await call('EmailSubmission/changes', { sinceState: '1-lost' })).type, 'cannotCalculateChanges');
+});
+
+test('JMAP sending: to another domain: is signed with its disclaimer, and counts once towards the limit', async (t) => {
+  const signed: string[] = [];
+  const sign = async (message: Buffer) => {
+    signed.push(String(message));
+    return Buffer.alloc(0);
+  };
+  const { world, run, call, send, left } = await start(t, { signer: { sign } });
+  await run('Set-Mailbox', { Identity: ANNA, ExternalRecipientsPerHour: '2' });
+  await run('New-TransportRule', { Name: 'legal', ApplyHtmlDisclaimerText: 'Confidential' });
+  const { id } = await send('mail-0', { to: [FRIEND], parameters: HELD });
+  await call('EmailSubmission/set', { update: { [id]: { undoStatus: 'canceled' } } });
+  for (const subject of ['mail-1', 'mail-2']) await send(subject, { to: [BO, FRIEND] });
+  assert.equal((await send('mail-3', { to: [FRIEND] })).type, 'rateLimit');
+  await world.deliverWaitingMail();
+  assert.deepEqual(left(), ['mail-1', 'mail-2']);
+  assert.deepEqual(signed, world.frontEnd.left.get(FRIEND)?.map(String));
+  assert.match(String(signed[0]), /Hello\s+Confidential/);
+});
+
+test('JMAP sending: the copy refuses changes at the release, and stays active: the message is sent later', async (t) => {
+  const { send, wait, subjectsOf } = await start(t);
+  await send('mail-1', { parameters: HELD });
+  const admit = t.mock.method(MemoryJournal.prototype, 'admit', () => {
+    throw notActive('it is being moved to another host');
+  });
+  await wait();
+  assert.ok(admit.mock.callCount() > 0);
+  admit.mock.restore();
+  await wait();
+  assert.deepEqual(subjectsOf(BO), ['mail-1']);
 });
 
 test('JMAP sending: what SMTP refuses: gets its SetError at once, also when held, and keeps the draft', async (t) => {
@@ -247,6 +287,51 @@ test('JMAP sending: the mailbox moves before the hub has confirmed: no second ou
   await wait(0);
   assert.match((await call('EmailSubmission/get')).list[0].deliveryStatus[FRIEND].smtpReply, /^250 /);
   assert.deepEqual(left(), ['mail-1']);
+});
+
+test('JMAP sending: refused after an unconfirmed attempt: the report says that it may have arrived', async (t) => {
+  const { world, run, call, prepare, wait, subjectsOf, messagesOf } = await start(t);
+  const args = await prepare('mail-1');
+  const armed = faultsAfterRecords(t);
+  const strike = () =>
+    subjectsOf(BO).length > 0 ? world.frontEnd.cutOffHub(true) : Object.assign(armed, { records: 1 });
+  Object.assign(armed, { records: 1, strike });
+  await call('EmailSubmission/set', args);
+  await run('Set-Mailbox', { Identity: ANNA, AccountDisabled: true });
+  world.frontEnd.cutOffHub(false);
+  await wait();
+  await run('Set-Mailbox', { Identity: ANNA, AccountDisabled: false });
+  assert.deepEqual(subjectsOf(BO), ['mail-1']);
+  assert.match(String(messagesOf(ANNA)), /locked .* may have delivered/);
+  assert.equal((await call('EmailSubmission/get')).list[0].deliveryStatus[BO].delivered, 'unknown');
+});
+
+test("JMAP sending: a delegate's held message and Bcc: are listed, and the Bcc is erased with the user", async (t) => {
+  const { run, call, groupOf, prepare } = await start(t);
+  await run('Add-MailboxPermission', { Identity: BO, User: ANNA });
+  const args = await prepare('mail-1', { account: BO, to: [FRIEND], parameters: HELD });
+  await call('EmailSubmission/set', args);
+  const update = { [args.create.s.identityId]: { bcc: [{ email: PARTNER }] } };
+  await call('Identity/set', { accountId: args.accountId, update });
+  const rows = await run('Get-MailboxAccess', { Identity: ANNA });
+  assert.deepEqual(
+    rows.flatMap((row) => (row['Type'] === 'DelegatedRule' ? row['Name'] : [])).sort(),
+    [FRIEND, PARTNER].sort(),
+  );
+  await run('Remove-Mailbox', { Identity: ANNA, Permanent: true });
+  const { store } = groupOf(BO);
+  assert.deepEqual(store.submissions.divertingIdentities(store.mailboxByAddress(BO)?.id ?? 0), []);
+});
+
+test('JMAP sending: finished submissions exceed their size limit: the oldest are destroyed', async (t) => {
+  const { call, groupOf, send } = await start(t);
+  const { store } = groupOf(ANNA);
+  const list = store.submissions.of(store.mailboxByAddress(ANNA)?.id ?? 0);
+  const first = present(list.get((await send('mail-1')).id), 'It is stored');
+  const replies = ['2'.repeat(MIB / 2)];
+  await list.change(() => [1, 2].map((sendAtMs) => ({ ...first, id: `S${sendAtMs}`, sendAtMs, replies })));
+  await send('mail-2');
+  assert.deepEqual((await call('EmailSubmission/get', { ids: ['S1', 'S2', first.id] })).notFound, ['S1']);
 });
 
 test('JMAP identities: Send As, a rename and a revocation: the list follows, and the signature stays', async (t) => {

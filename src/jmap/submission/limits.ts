@@ -8,6 +8,8 @@ export const submissionLimits = {
   open: 100,
   /** Finished submissions beyond this many are destroyed, the oldest first. */
   kept: 500,
+  /** The same for their JSON, which every new submission reads, and a move sends while the mailbox is offline. */
+  keptCharacters: MIB,
   /** A message that is held longer is not refused for the current sending rate. */
   rateCheckedMs: 10 * MINUTE_MS,
 };

@@ -37,7 +37,11 @@ export function propertiesOf(submission: Submission) {
   // A hub's acceptance is the last that a submission learns. Later failures arrive as reports.
   const statuses = replies?.map((smtpReply, index) => [
     recipients[index],
-    { smtpReply, delivered: isAccepted(smtpReply) ? 'unknown' : 'no', displayed: 'unknown' },
+    {
+      smtpReply,
+      delivered: isAccepted(smtpReply) || submission.mayHaveArrived ? 'unknown' : 'no',
+      displayed: 'unknown',
+    },
   ]);
   return {
     id: submission.id,

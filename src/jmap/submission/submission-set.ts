@@ -107,13 +107,18 @@ async function newSubmission(
 
 /** The ids of the finished submissions that make way for a new one. SetError('overQuota') */
 function makeRoom(all: readonly Submission[]): string[] {
-  const finished = all.filter(({ dueMs }) => dueMs === null).sort((one, other) => one.sendAtMs - other.sendAtMs);
-  if (all.length - finished.length >= limits.open)
+  const finished = all.filter(({ dueMs }) => dueMs === null).sort((one, other) => other.sendAtMs - one.sendAtMs);
+  const openCount = all.length - finished.length;
+  if (openCount >= limits.open)
     throw new SetError(
       'overQuota',
       `Cannot send the message: ${limits.open} others are waiting. Cancel one, or try again later.`,
     );
-  return finished.slice(0, Math.max(0, all.length + 1 - limits.kept)).map((each) => each.id);
+  let characters = 0;
+  return finished.flatMap((each, index) => {
+    characters += JSON.stringify(each).length;
+    return openCount + index + 1 >= limits.kept || characters > limits.keptCharacters ? each.id : [];
+  });
 }
 
 function patched(submission: Submission, patch: JsonObject): Submission[] {

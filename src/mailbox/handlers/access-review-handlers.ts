@@ -124,7 +124,7 @@ function forwardingEntries(store: CopyStore, mailbox: Mailbox, { ownDomains }: S
   return [{ type: 'Forwarding', mailbox: mailbox.address, name, targetGuid, details, isExternal }];
 }
 
-/** A delegate can change a mailbox's scripts through ManageSieve, so their effects are listed with the right. */
+/** A delegate can change a mailbox's scripts, and hold messages in it, so these are listed with the right. */
 async function grantsTo(store: CopyStore, request: OfMailbox): Promise<readonly AccessEntry[]> {
   const { guid, domains } = request;
   const { all, access } = store.recipients;
@@ -136,7 +136,10 @@ async function grantsTo(store: CopyStore, request: OfMailbox): Promise<readonly 
   await add(access.sendableBy(guid), ({ address }) => [{ type: 'CanSendAs', mailbox: address, name: address }]);
   await add(access.openTo(guid), (other) => [
     { type: 'CanOpen', mailbox: other.address, name: other.address },
-    ...(entries.length < limits.accessEntriesAPage ? ruleEntries(store, other, request) : []).map(delegated),
+    ...(entries.length < limits.accessEntriesAPage
+      ? [...ruleEntries(store, other, request), ...sendingEntries(store, other, request)]
+      : []
+    ).map(delegated),
   ]);
   return entries;
 }

@@ -9,18 +9,21 @@ import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import type { Submission } from '../../store/submissions/submissions.ts';
 
+const DOUBT = ' (an earlier attempt may have delivered the message: check before you send it again)';
+
 export function isAccepted(reply: string): boolean {
   return reply.startsWith('2');
 }
 
 /** Its delivery id follows from the submission's, so it arrives once. */
 export function failureReport(
-  { id, recipients: all, replies = [], sendAtMs, sizeBytes }: Submission,
+  { id, recipients: all, replies = [], sendAtMs, sizeBytes, mayHaveArrived }: Submission,
   mailbox: Mailbox,
   facts: Pick<ReportFacts, 'original' | 'host' | 'nowMs'>,
 ): Delivery {
   const recipients = replies
-    .map((lastReply, index): OutgoingRecipient => {
+    .map((reply, index): OutgoingRecipient => {
+      const lastReply = mayHaveArrived ? reply + DOUBT : reply;
       return { address: all[index] ?? '', lastReply, state: 'failed', attempts: 1, nextAttemptMs: 0, told: 'nothing' };
     })
     .filter(({ lastReply }) => !isAccepted(lastReply));

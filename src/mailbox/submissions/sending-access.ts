@@ -23,7 +23,7 @@ export function sendingEntries(
     ...submissions
       .held(id)
       .flatMap(({ recipients, sendAtMs }) =>
-        entry('HeldMessage', recipients, `until ${new Date(sendAtMs).toISOString()}`),
+        entry('HeldMessage', recipients, `held until ${new Date(sendAtMs).toISOString()}`),
       ),
   ];
 }

@@ -115,8 +115,10 @@ export class SubmissionSender implements SubmissionPort {
       await store.settled(mailboxId);
       if (open !== undefined) await (open.replies ? this.#report(mailboxId, open) : this.#attempt(mailboxId, open));
     } catch (error) {
-      if (this.#isClosed || isProblem(error, 'NotActive')) return this.close();
-      logger.error({ submission: id, error: messageOf(error) }, 'submission: a step failed, and is retried');
+      if (this.#isClosed) return;
+      // Even NotActive can pass without a new activation: a lease is renewed, or a planned move is abandoned.
+      if (!(isProblem(error) && error.temporary))
+        logger.error({ submission: id, error: messageOf(error) }, 'submission: a step failed, and is retried');
       await sleep(clock, limits.pauseAfterErrorMs);
     }
     this.#respond(id);
@@ -128,7 +130,14 @@ export class SubmissionSender implements SubmissionPort {
     const { store, clock, storageGroup } = this.#options;
     const { release = { acceptedMs: Math.floor(clock.wallMs()), outbox: storageGroup } } = open;
     const bodyId = store.submissions.findBody(mailboxId, open);
-    const released: Submission = { ...open, undoStatus: 'final', release, bodyId };
+    const isRetry = open.release !== undefined && open.replies === undefined;
+    const released: Submission = {
+      ...open,
+      undoStatus: 'final',
+      release,
+      bodyId,
+      ...(isRetry && { mayHaveArrived: true }),
+    };
     if (bodyId === null) return failed(released, '554 5.3.0 The message no longer exists');
     // The recipients' stores may have forgotten an attempt of that age.
     return this.#ageMs(released) > RETURN_WITHIN_MS ? failed(released, NO_HUB.retryAfterReply) : released;

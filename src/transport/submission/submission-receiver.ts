@@ -130,7 +130,9 @@ async function readInto(
       const piece = copy && (await call(copy.rpc, submissionMethods.contents, { id, from }));
       if (!piece?.length) return reader.abandon();
       from += piece.length;
-      await reader.add(piece);
+      // SMTP data always ends with a line break, so every later step gets what an SMTP client would have sent.
+      const isUnterminated = from >= sizeBytes && piece.at(-1) !== 0x0a;
+      await reader.add(isUnterminated ? Buffer.concat([piece, Buffer.from('\r\n')]) : piece);
     }
     reader.finish();
   };
