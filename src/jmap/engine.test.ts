@@ -136,7 +136,7 @@ test('JMAP retries: a failover after any record of a write: it takes effect once
     const before = records.length;
     const first = await send();
     written = records.length - before;
-    world.failOver(lost);
+    world.failOver(lost, { isLossy: false });
     await world.clock.advance(5_000);
     const second = await send();
     assert.deepEqual(second.destroyed, first.destroyed);

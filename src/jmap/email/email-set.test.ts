@@ -169,7 +169,7 @@ test('Email/set: a failover after any record: no email is in no folder, and the 
     const before = records.length;
     await send();
     recorded = records.length - before;
-    world.failOver(lost);
+    world.failOver(lost, { isLossy: false });
     await world.clock.advance(2_000);
     await getEmail(jo, id);
     const { created, updated, destroyed } = await send();

@@ -54,10 +54,10 @@ class Group {
   }
 
   /** The other host takes over with a database that is rebuilt from the log, without its last `lostRecords`. */
-  failOver(lostRecords = 0): void {
+  failOver(lostRecords = 0, { isLossy = true } = {}): void {
     const { records } = this.journal;
     this.journal.depose();
-    this.#activate(records.slice(0, records.length - lostRecords), this.copies.epoch + 1, lostRecords);
+    this.#activate(records.slice(0, records.length - lostRecords), this.copies.epoch + 1, isLossy ? lostRecords : 0);
   }
 
   #activate(records: readonly StoredRecord[], epoch: number, lostRecords = 0): void {
@@ -144,8 +144,9 @@ export class JmapWorld {
     return new TestUser(this, { guid: mailbox.guid, address });
   }
 
-  failOver(lostRecords = 0): void {
-    this.groups[0].failOver(lostRecords);
+  /** `isLossy: false` treats the lost records as uncommitted, so UIDs do not jump and states stay valid. */
+  failOver(lostRecords = 0, options: { isLossy?: boolean } = {}): void {
+    this.groups[0].failOver(lostRecords, options);
   }
 }
 
