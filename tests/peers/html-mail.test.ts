@@ -1,6 +1,6 @@
 /**
  * Real and hostile HTML mail in Chromium, through the webmail's sanitiser, frame and policies. No request can leave the
- * machine: the browser resolves nothing but 127.0.0.1, and all requests but those to the test's two servers are aborted.
+ * machine: the browser resolves only 127.0.0.1, and all requests but those to the test's two servers are aborted.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

@@ -1,6 +1,7 @@
 /** Uses security keys in the browser (WebAuthn), and replaces the browser's errors, which are meant for developers. */
 import { browserSupportsWebAuthn, startAuthentication, startRegistration } from '@simplewebauthn/browser';
 import { Refusal } from './request.ts';
+import { t } from './texts/parts.ts';
 
 type Options<Start extends (given: { optionsJSON: never }) => unknown> = Parameters<Start>[0]['optionsJSON'];
 
@@ -19,14 +20,10 @@ export function makeKey(options: object): Promise<object> {
 }
 
 async function orRefused(use: () => Promise<object>): Promise<object> {
-  if (!browserSupportsWebAuthn())
-    throw new Refusal(0, 'Security keys are not available here. Open this page over HTTPS, using a host name.');
+  if (!browserSupportsWebAuthn()) throw new Refusal(0, t.keysUnavailable);
   try {
     return await use();
   } catch {
-    throw new Refusal(
-      0,
-      'The security key was not accepted: the request timed out or was cancelled, or the key is not registered. Try again.',
-    );
+    throw new Refusal(0, t.keyRefused);
   }
 }

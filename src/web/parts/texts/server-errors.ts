@@ -1,4 +1,4 @@
-/** German texts for the common errors of the settings, by the code of the server's Problem. The server writes English. */
+/** German texts for the settings' common errors, by the code of their Problem. The server writes English. */
 import { language } from './catalogue.ts';
 
 const complete: Readonly<Record<string, string>> = {

@@ -67,7 +67,7 @@ export function Conversation({ accountId, emails, matchId, terms, actions }: Con
   );
 }
 
-/** A message without an entry in `expanded` is collapsed, and may be hidden. Messages that arrive later are expanded. */
+/** A message without an entry in `expanded` is collapsed, and may be hidden. New arrivals are expanded. */
 function useExpansion(emails: readonly EmailSummary[], matchId: string | undefined) {
   const [expanded, update] = useState(() => new Map(initiallyExpanded(emails, matchId).map((id) => [id, true])));
   const set = (ids: readonly string[], isExpanded: boolean): void =>
