@@ -37,6 +37,10 @@ export function invalidProperties(properties: readonly string[], description?: s
   return new SetError('invalidProperties', text, { properties });
 }
 
+export function stateMismatch(): MethodError {
+  return new MethodError('stateMismatch', 'Cannot make the changes: the state has changed. Fetch the changes first.');
+}
+
 export function notFound(): SetError {
   return new SetError('notFound', 'Cannot change the record: it does not exist.');
 }

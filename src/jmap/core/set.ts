@@ -1,6 +1,6 @@
 /** The standard /set method (RFC 8620 5.3), and the parts of it that /copy and /import share. */
 import * as v from 'valibot';
-import { invalidProperties, MethodError, SetError, toSetError } from './errors.ts';
+import { invalidProperties, SetError, stateMismatch, toSetError } from './errors.ts';
 import { checkObjectCount } from './get.ts';
 import { id, isObject, type JsonObject, jsonObject, objectOrNull } from './json.ts';
 import { type ArgumentsOf, type MethodContext, resolveId } from './method.ts';
@@ -65,7 +65,7 @@ export async function standardSet(args: ArgumentsOf<typeof setArguments>, contex
 export function checkState(context: MethodContext, ifInState: string | null, state: string): Promise<string> {
   return context.remember('state', () => {
     if (ifInState === null || ifInState === state) return state;
-    throw new MethodError('stateMismatch', 'Cannot make the changes: the state has changed. Fetch the changes first.');
+    throw stateMismatch();
   });
 }
 

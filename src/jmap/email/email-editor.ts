@@ -10,8 +10,9 @@ import { emailLimits } from '../../store/emails/limits.ts';
 import { CHANGE_SLICE_MESSAGES } from '../../store/limits.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { MessageEdit } from '../../store/messages/edit-messages.ts';
-import { MethodError, SetError, toSetError } from '../core/errors.ts';
+import { SetError, stateMismatch, toSetError } from '../core/errors.ts';
 import type { JsonObject } from '../core/json.ts';
+import { resolveId } from '../core/method.ts';
 import type { EmailWriter } from './email-writer.ts';
 import { MAX_DUPLICATE_ROUNDS, MAX_EDIT_ATTEMPTS } from './limits.ts';
 import { rightsFor } from './metadata.ts';
@@ -27,13 +28,26 @@ interface Planned {
 
 export class EmailEditor {
   readonly #writer: EmailWriter;
-  readonly #isConditional: boolean;
+  readonly #requiredVersions = new Map<string, string>();
   readonly #folders = new Map<number, Folder>();
 
-  /** `isConditional`: the call has an `ifInState`. */
-  constructor(writer: EmailWriter, isConditional: boolean) {
+  constructor(writer: EmailWriter) {
     this.#writer = writer;
-    this.#isConditional = isConditional && !writer.context.isRetry;
+  }
+
+  /**
+   * For `ifInState`, before the call's first change. IMAP sessions keep writing during the call, so each of these
+   * emails is changed only if it is still as in that state. MethodError('stateMismatch')
+   */
+  async requireUnchanged(ids: readonly string[]): Promise<void> {
+    const { emails, context, oldState } = this.#writer;
+    for (const id of ids) {
+      await context.account.slice.step();
+      const email = emails.email(resolveId(context, id));
+      if (email !== undefined) this.#requiredVersions.set(email.id, versionOf(email));
+    }
+    await emails.refresh();
+    if (emails.state('Email') !== oldState) throw stateMismatch();
   }
 
   /** MethodError('stateMismatch') */
@@ -84,6 +98,7 @@ export class EmailEditor {
     await context.account.slice.step();
     await emails.refresh();
     const email = emails.email(id);
+    this.#checkUnchanged(id, email);
     const folders = email?.folderIds.map(this.#folder) ?? [];
     const target = await decide(email);
     if (email === undefined) return { id, edits: [] };
@@ -92,17 +107,17 @@ export class EmailEditor {
     return { id, edits: planEdits(email, target, this.#folder) };
   }
 
+  #checkUnchanged(id: string, email: Email | undefined): void {
+    const { changedIds } = this.#writer;
+    const required = changedIds.has(id) ? undefined : this.#requiredVersions.get(id);
+    if (required === undefined || required === (email && versionOf(email))) return;
+    // A method error would promise that the call has changed nothing.
+    const error = stateMismatch();
+    throw changedIds.size === 0 ? error : new SetError(error.type, error.message);
+  }
+
   async #apply(batch: readonly Planned[]): Promise<void> {
-    const { emails, context, changedIds, oldState } = this.#writer;
-    // Planning has yielded, so the condition is checked again right before the first change.
-    if (this.#isConditional && changedIds.size === 0) {
-      await emails.refresh();
-      if (emails.state('Email') !== oldState)
-        throw new MethodError(
-          'stateMismatch',
-          'Cannot make the changes: the state has changed. Fetch the changes first.',
-        );
-    }
+    const { context, changedIds } = this.#writer;
     await context.account.editMessages(mergePlans(batch.map(({ edits }) => edits)));
     for (const { id } of batch) changedIds.add(id);
     await context.account.slice.step();
@@ -113,6 +128,10 @@ export class EmailEditor {
     this.#folders.set(id, folder);
     return folder;
   };
+}
+
+function versionOf({ messages }: Email): string {
+  return messages.map(({ folderId, uid, modseq }) => `${folderId} ${uid} ${modseq}`).join();
 }
 
 /** The index holds only so many messages of one email. Further ones take the places of those that leave. */

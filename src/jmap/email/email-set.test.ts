@@ -107,6 +107,33 @@ test('Email/set: destroy: leaves a deleted item, and without retention only on h
   assert.equal((await jo.call('Email/set', { destroy: [id] })).notDestroyed[id].type, 'notFound');
 });
 
+test('Email/set: destroying drafts: only a replaced, unsent version without a hold leaves no deleted item', async (t) => {
+  const { world, jo } = await start(t);
+  let saves = 0;
+  const save = async (messageId = 'a@x'): Promise<string> => {
+    const header = { messageId: [messageId], references: ['a@x'], subject: `${saves++}` };
+    const addresses = [{ email: 'jo@example.org' }];
+    return (await createEmail(jo, { ...header, from: addresses, to: addresses, keywords: { $draft: true } })).id;
+  };
+  const retained = async (...destroy: string[]): Promise<number> => {
+    const before = jo.store.deletedItems.list(jo.mailbox.id, 99).length;
+    assert.deepEqual((await jo.call('Email/set', { destroy })).destroyed, destroy);
+    return jo.store.deletedItems.list(jo.mailbox.id, 99).length - before;
+  };
+  const received = await appendEmail(jo, 'Message-ID: <a@x>\n\n');
+  await update(jo, received, { 'keywords/$draft': true, mailboxIds: mailboxIdsOf(jo, 'Drafts') });
+  const [otherReply, replaced, sent, held] = [await save('b@x'), await save(), await save(), await save()];
+  const identityId = (await jo.call('Identity/get')).list[0].id;
+  assert.ok((await jo.call('EmailSubmission/set', { create: { a: { identityId, emailId: sent } } })).created);
+  world.failOver();
+  assert.equal(await retained(replaced, received), 1);
+  assert.equal(await retained(otherReply, sent), 2);
+  assert.equal(await retained(await save(), await save()), 2);
+  await save();
+  await jo.store.settings.set(jo.mailbox.id, { isOnHold: true });
+  assert.equal(await retained(held), 1);
+});
+
 test('Email/set: another session writes between planning and recording: its change is not lost', async (t) => {
   const { jo, id } = await start(t);
   const edit = jo.store.editMessages.bind(jo.store);
@@ -124,6 +151,10 @@ test('Email/set: another session writes between planning and recording: its chan
   const ifInState = await state();
   const { oldState, newState } = await jo.call('Email/set', { ifInState, update: { [id]: { keywords: {} } } });
   assert.deepEqual([oldState, newState], [ifInState, await state()]);
+  beforeEdit(flag(FLAG_FLAGGED));
+  const create = { a: { mailboxIds: mailboxIdsOf(jo, 'Sent') } };
+  const { notDestroyed } = await jo.call('Email/set', { ifInState: newState, create, destroy: [id] });
+  assert.deepEqual([notDestroyed[id].type, messagesOf(jo)], ['stateMismatch', ['INBOX 4', 'Sent 0']]);
   beforeEdit(() => appendEmail(jo, 'Subject: Two\n\n'));
   assert.equal((await jo.call('Email/set', { destroy: [id] })).oldState, null);
 });

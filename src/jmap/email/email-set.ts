@@ -9,6 +9,7 @@ import { type JsonObject, objectOrNull } from '../core/json.ts';
 import { defineJmapMethod, MAIL, type MethodContext, resolveId } from '../core/method.ts';
 import { createEach, setArguments } from '../core/set.ts';
 import { parseDraft } from './draft.ts';
+import { isReplacedDraft, markComposed } from './draft-versions.ts';
 import { EmailEditor } from './email-editor.ts';
 import { EmailPatcher } from './email-patcher.ts';
 import { EmailWriter } from './email-writer.ts';
@@ -23,8 +24,10 @@ export const emailSet = defineJmapMethod('Email/set', {
     const [creations, updates] = [Object.entries(args.create ?? {}), Object.entries(args.update ?? {})];
     checkObjectCount(creations.length + updates.length + (args.destroy?.length ?? 0), 'maxObjectsInSet');
     const writer = await EmailWriter.open(context, args.ifInState);
+    const editor = new EmailEditor(writer);
+    if (args.ifInState !== null && !context.isRetry)
+      await editor.requireUnchanged([...updates.map(([id]) => id), ...(args.destroy ?? [])]);
     const creation = await createEach(context, creations, (...each) => createEmail(writer, ...each));
-    const editor = new EmailEditor(writer, args.ifInState !== null);
     const update = await updateEmails(writer, editor, updates);
     const destruction = await destroyEmails(writer, editor, args.destroy ?? []);
     return { ...(await writer.states()), ...creation, ...update, ...destruction };
@@ -40,10 +43,13 @@ async function createEmail(writer: EmailWriter, record: JsonObject, creationId: 
   const token = sha256(context.once(`token ${creationId}`).id).toString('hex', 0, 16);
   const nowMs = await context.remember('time', () => context.ports.clock.wallMs());
   const domain = domainToASCII(domainOf(context.mailbox.address)) || 'invalid';
-  return await writer.withMemory(blobBytes + textLength, async () => {
+  const created = await writer.withMemory(blobBytes + textLength, async () => {
     const message = await writeMessage(root, { token, domain, nowMs, blobs, yieldTurn: context.account.slice.step });
     return await writer.add(creationId, message, metadata);
   });
+  const messageIdField = root.fields.get('message-id')?.text;
+  if (messageIdField) await markComposed(writer, created.id, messageIdField);
+  return created;
 }
 
 /** SetError('blobNotFound' | 'tooLarge') */
@@ -75,15 +81,20 @@ async function updateEmails(writer: EmailWriter, editor: EmailEditor, updates: r
   return { updated: objectOrNull(updated), notUpdated: objectOrNull(failed) };
 }
 
-async function destroyEmails({ context, duplicateIds }: EmailWriter, editor: EmailEditor, given: readonly string[]) {
+async function destroyEmails(writer: EmailWriter, editor: EmailEditor, given: readonly string[]) {
+  const { context, duplicateIds } = writer;
   const ids = new Set(given.map((id) => resolveId(context, id)));
-  const { done, failed } = await editor.edit(ids, (email) => {
+  const { done, failed } = await editor.edit(ids, async (email) => {
     // The interrupted attempt may have destroyed it.
     if (email === undefined && !context.isRetry) throw notFound();
     // A client that replaces a draft with an identical one would lose both.
     if (email !== undefined && duplicateIds.has(email.id))
       throw new SetError('forbidden', 'Cannot destroy the email: this call also asks to create it.');
-    return { folders: [], keywords: [] };
+    return {
+      folders: [],
+      keywords: [],
+      isReplaced: email !== undefined && (await isReplacedDraft(writer, email, ids)),
+    };
   });
   return { destroyed: done.length === 0 ? null : done, notDestroyed: objectOrNull(failed) };
 }

@@ -27,6 +27,11 @@ export const draftLimits = {
   wordBytes: 900,
 } as const;
 
+/** A call that destroys more emails is no autosave. */
+export const MAX_REPLACED_DRAFTS = 16;
+/** The newest emails of a thread that are searched for a later version of a draft. */
+export const MAX_VERSION_CANDIDATES = 32;
+
 /** How often an update is planned while other sessions keep changing the same email. */
 export const MAX_EDIT_ATTEMPTS = 5;
 /** How often a change is repeated for identical messages that the email index had no room for. */

@@ -8,6 +8,8 @@ export interface EmailTarget {
   /** Absent if they stay as they are, and empty to destroy the email. */
   readonly folders?: readonly Folder[];
   readonly keywords: readonly string[];
+  /** See draft-versions.ts. */
+  readonly isReplaced?: boolean;
 }
 
 /**
@@ -15,6 +17,7 @@ export interface EmailTarget {
  * Further new folders get copies. Every remaining message gets all keywords, so none is lost with a removed one.
  */
 export function planEdits(email: Email, target: EmailTarget, folderOf: (id: number) => Folder): MessageEdit[] {
+  const { isReplaced = false } = target;
   const wantedIds = new Set(target.folders?.map(({ id }) => id) ?? email.folderIds);
   const entered = target.folders?.filter(({ id }) => !email.folderIds.includes(id)) ?? [];
   const copied = entered.splice(email.folderIds.filter((id) => !wantedIds.has(id)).length);
@@ -26,7 +29,7 @@ export function planEdits(email: Email, target: EmailTarget, folderOf: (id: numb
     const filed = rows.splice(0, targets.length > 0 ? 1 : 0);
     return [
       { folder, isLeaving, targets, messages: filed.map(withKeywords) },
-      { folder, isLeaving, targets: [], messages: isLeaving ? rows : rows.map(withKeywords) },
+      { folder, isLeaving, isReplaced, targets: [], messages: isLeaving ? rows : rows.map(withKeywords) },
     ].filter(({ messages }) => messages.length > 0);
   });
 }
@@ -34,7 +37,7 @@ export function planEdits(email: Email, target: EmailTarget, folderOf: (id: numb
 /** Plans with the same key differ only in their messages, and can be merged. */
 export function batchKey(plan: readonly MessageEdit[]): string {
   return JSON.stringify(
-    plan.map(({ folder, isLeaving, targets }) => [folder.id, isLeaving, targets.map(({ id }) => id)]),
+    plan.map((edit) => [edit.folder.id, edit.isLeaving, edit.isReplaced, edit.targets.map(({ id }) => id)]),
   );
 }
 

@@ -9,6 +9,7 @@ import { id, type JsonObject, jsonObject } from '../core/json.ts';
 import { defineJmapMethod, type MethodContext, resolveId, SUBMISSION } from '../core/method.ts';
 import { differingFrom, parsePatch, parseProperties } from '../core/properties.ts';
 import { setArguments, standardSet } from '../core/set.ts';
+import { markSubmitted } from '../email/draft-versions.ts';
 import { covers, currentIdentities, storedIdentities } from './current-identities.ts';
 import { checkEnvelope, envelopeOfHeader, envelopeSchema } from './envelope.ts';
 import { submissionLimits as limits } from './limits.ts';
@@ -101,6 +102,7 @@ async function newSubmission(
     envelope.sendAtMs > nowMs
       ? ({ undoStatus: 'pending', dueMs: envelope.sendAtMs } as const)
       : ({ undoStatus: 'final', dueMs: 0 } as const);
+  await markSubmitted(context, email);
   const message = { emailId, threadId, bodyId, sizeBytes };
   return { id: submissionId, userGuid: user.guid, remoteAddress, identityId, ...message, ...envelope, ...progress };
 }

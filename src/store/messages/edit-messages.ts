@@ -22,6 +22,8 @@ export interface MessageEdit {
   readonly targets: readonly Folder[];
   /** The messages are moved to the last target. Without a target they are expunged. */
   readonly isLeaving: boolean;
+  /** They are outdated versions of a draft, which become deleted items only during a hold. */
+  readonly isReplaced?: boolean;
 }
 
 export interface Filing extends CopyResult {
@@ -40,11 +42,17 @@ export function editMessages(port: ChangePort, edits: readonly MessageEdit[], ri
     const filings = edits.flatMap((edit) => edit.targets.map((target) => planFiling(state, edit, target, rights)));
     const removals = edits
       .filter(({ isLeaving, targets }) => isLeaving && targets.length === 0)
-      .map(({ folder, messages }) => planRemoval(state, folder, runsOf(messages.map(({ uid }) => uid))));
+      .map((edit) => planExpunge(state, edit));
     const facts = [...flags, ...filings.flatMap((filing) => filing.facts), ...removals];
     if (facts.length > 0) port.record(facts);
     return filings;
   });
+}
+
+function planExpunge(state: PlanContext, { folder, messages, isReplaced }: MessageEdit): Fact {
+  const ranges = runsOf(messages.map(({ uid }) => uid));
+  if (!isReplaced || state.queries.settings.isOnHold(folder.mailboxId)) return planRemoval(state, folder, ranges);
+  return { type: 'MessagesExpunged', folderId: folder.id, ranges };
 }
 
 function planNewFlags({ queries }: PlanContext, { folder, messages }: MessageEdit, only: FlagMask): Fact[] {

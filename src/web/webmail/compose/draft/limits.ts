@@ -2,7 +2,7 @@
 
 export const composeLimits = {
   firstSaveMs: 3_000,
-  /** Replaced versions stay among the deleted items, so the interval grows by this with each save. */
+  /** A hold keeps every replaced version, so the interval grows by this with each save. */
   saveIntervalStepMs: 30_000,
   saveIntervalSteps: 10,
   /** Below the hour for which a server must keep an upload (RFC 8620, section 6). */
