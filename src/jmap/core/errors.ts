@@ -53,6 +53,7 @@ const setErrorTypes: Readonly<Record<string, string>> = {
   MessageTooLarge: 'tooLarge',
   FolderNotFound: 'notFound',
   MessageNotFound: 'notFound',
+  BodyDamaged: 'serverFail',
 };
 
 /** Also translates the store's refusals. Any other error is thrown again. */

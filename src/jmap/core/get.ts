@@ -4,7 +4,7 @@ import { invalidArguments, MethodError } from './errors.ts';
 import { id, type JsonObject } from './json.ts';
 import { coreLimits, jmapLimits } from './limits.ts';
 import { type ArgumentsOf, type MethodContext, resolveId } from './method.ts';
-import { type Printed, printedBytes, printValue, withPrinted } from './printed-json.ts';
+import { type Printed, printedBytes, printResult, withPrinted } from './printed-json.ts';
 
 export const getArguments = {
   ids: v.nullish(v.array(id), null),
@@ -48,8 +48,9 @@ export async function standardGet(args: ArgumentsOf<typeof getArguments>, contex
       notFound.push(each);
       continue;
     }
-    const picked = Object.fromEntries(properties.map((name) => [name, name === 'id' ? each : (record[name] ?? null)]));
-    const json = printValue(picked);
+    const picked: Record<string, unknown> = {};
+    for (const name of properties) picked[name] = name === 'id' ? each : (record[name] ?? null);
+    const json = printResult(picked);
     sizeBytes += printedBytes(json);
     if (sizeBytes > jmapLimits.responseBytes) throw responseTooLarge();
     list.push(picked);

@@ -31,7 +31,7 @@ export const int = v.pipe(v.number(), v.safeInteger());
 export const unsignedInt = v.pipe(int, v.minValue(0));
 
 export function printUtcDate(timeMs: number): string {
-  return new Date(timeMs).toISOString().replace(/\.\d+Z$/, 'Z');
+  return `${new Date(timeMs).toISOString().slice(0, -'.000Z'.length)}Z`;
 }
 
 /** Milliseconds since 1970, or undefined if the value is no UTCDate. */

@@ -2,12 +2,15 @@
  * JSON that is assembled from printed pieces. A response can take 32 MiB, and printing it as a whole would block the
  * copy. So each record is printed once, when it is read, and the rest only copies bytes.
  */
-import type { JsonObject } from './json.ts';
+import type { Steps } from '../../base/async/turns.ts';
+import { cutText } from '../../mail/message/raw-text.ts';
+import { isObject, type JsonObject } from './json.ts';
 
 export type Printed = readonly Buffer[];
 
 const [OPEN, COMMA, CLOSE, END] = [Buffer.from('['), Buffer.from(','), Buffer.from(']'), Buffer.from('}')];
-const printedLists = new WeakMap<object, Printed>();
+const STEP_CHARACTERS = 65_536;
+const printedMembers = new WeakMap<object, Printed>();
 
 export function printValue(value: unknown): Printed {
   return [Buffer.from(JSON.stringify(value))];
@@ -25,13 +28,50 @@ export function printWith(object: object, name: string, member: Printed): Printe
 
 /** Lets `printResult` reuse the printed records, which must not change afterwards. */
 export function withPrinted(list: readonly JsonObject[], records: readonly Printed[]): readonly JsonObject[] {
-  printedLists.set(list, printArray(records));
+  printedMembers.set(list, printArray(records));
   return list;
 }
 
+/** The same for an object that may hold long texts. */
+export function* printAhead(member: JsonObject): Steps<void> {
+  const pieces: Buffer[] = [];
+  let pending = '';
+  for (const fragment of fragmentsOf(member)) {
+    pending += fragment;
+    if (pending.length < STEP_CHARACTERS) continue;
+    pieces.push(Buffer.from(pending));
+    pending = '';
+    yield;
+  }
+  printedMembers.set(member, [...pieces, Buffer.from(pending)]);
+}
+
+function* fragmentsOf(value: unknown): Generator<string> {
+  if (typeof value === 'string') {
+    yield '"';
+    for (let rest = value; rest !== ''; ) {
+      const piece = cutText(rest, STEP_CHARACTERS);
+      rest = rest.slice(piece.length);
+      yield JSON.stringify(piece).slice(1, -1);
+    }
+    yield '"';
+  } else if (isObject(value)) {
+    yield '{';
+    for (const [index, name] of Object.keys(value).entries()) {
+      yield `${index === 0 ? '' : ','}${JSON.stringify(name)}:`;
+      yield* fragmentsOf(value[name]);
+    }
+    yield '}';
+  } else yield JSON.stringify(value ?? null);
+}
+
+/** Prints a response's arguments or a record, of which one member may be printed already. */
 export function printResult(result: JsonObject): Printed {
-  const list = Array.isArray(result['list']) ? printedLists.get(result['list']) : undefined;
-  return list === undefined ? printValue(result) : printWith(result, 'list', list);
+  for (const name in result) {
+    const member = printedMembers.get(result[name] as object);
+    if (member !== undefined) return printWith(result, name, member);
+  }
+  return printValue(result);
 }
 
 export function printedBytes(printed: Printed): number {

@@ -3,7 +3,7 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { type Pieces, partOf } from '../../base/pieces.ts';
 import { KIB } from '../../base/units.ts';
-import { decodeCharset } from '../../mail/message/charset.ts';
+import { decodeCharsetInPieces } from '../../mail/message/charset.ts';
 import { canDecode } from '../../mail/message/decoded-part.ts';
 import type { Part } from '../../mail/message/mime.ts';
 import { findParameter } from '../../mail/message/parameters.ts';
@@ -19,6 +19,8 @@ export interface BodyValue {
 }
 
 const STEP_BYTES = 64 * KIB;
+/** UTF-7 can take a millisecond for each KiB. */
+const CHARSET_STEP_BYTES = 16 * KIB;
 /** A line end in UTF-16 becomes one byte of the value. */
 const MAX_SHRINK_FACTOR = 4;
 const REPLACEMENT = '\ufffd';
@@ -32,13 +34,13 @@ export async function readBodyValue(
 ): Promise<BodyValue> {
   const wantedBytes = Math.min(maxBytes * MAX_SHRINK_FACTOR, MAX_BODY_VALUE_BYTES);
   const { content, isWhole } = await decodeStart(message, part, wantedBytes, yieldTurn);
-  const decoded = decodeCharset(content, contentCharset(part, content));
-  const text = !isWhole && decoded.endsWith(REPLACEMENT) ? decoded.slice(0, -1) : decoded;
-  const value = (await withLineFeeds(text, yieldTurn)).toWellFormed();
-  const isTruncated = !isWhole || Buffer.byteLength(value) > maxBytes;
+  const pieces = decodeCharsetInPieces(content, contentCharset(part, content), CHARSET_STEP_BYTES);
+  const { text, isCut } = await joinUpTo(pieces, maxBytes, yieldTurn);
+  const isTruncated = isCut || !isWhole;
+  const value = isTruncated ? withoutOpenEnd(text, part.subtype === 'html') : text;
   return {
-    value: isTruncated ? truncate(value, maxBytes, part.subtype === 'html') : value,
-    isEncodingProblem: !canDecode(encoding) || hasCharsetProblem(part, content, text),
+    value,
+    isEncodingProblem: !canDecode(encoding) || hasCharsetProblem(part, content, value),
     isTruncated,
   };
 }
@@ -61,15 +63,32 @@ async function decodeStart(message: Pieces, part: Part, wantedBytes: number, yie
   return { content: isWhole ? content : content.subarray(0, characterStart(content, content.length - 1)), isWhole };
 }
 
-async function withLineFeeds(text: string, yieldTurn: YieldTurn): Promise<string> {
-  let result = '';
-  for (let start = 0; start < text.length; ) {
-    const end = start + STEP_BYTES + (text[start + STEP_BYTES] === '\n' ? 1 : 0);
+/** Joins them with LF for CR LF, up to `maxBytes` of UTF-8. */
+async function joinUpTo(pieces: Iterable<string>, maxBytes: number, yieldTurn: YieldTurn) {
+  let [text, leftBytes] = ['', maxBytes];
+  for (const piece of withWholePairs(pieces)) {
+    const added = piece.replaceAll('\r\n', '\n').toWellFormed();
+    const addedBytes = Buffer.byteLength(added);
+    if (addedBytes > leftBytes) {
+      const bytes = Buffer.from(added);
+      return { text: text + bytes.toString('utf8', 0, characterStart(bytes, leftBytes)), isCut: true };
+    }
+    text += added;
+    leftBytes -= addedBytes;
     await yieldTurn();
-    result += text.slice(start, end).split('\r\n').join('\n');
-    start = end;
   }
-  return result;
+  return { text, isCut: false };
+}
+
+/** No piece ends within a CR LF or a surrogate pair. */
+function* withWholePairs(pieces: Iterable<string>): Generator<string> {
+  let held = '';
+  for (const piece of pieces) {
+    const text = held + piece;
+    held = /[\r\ud800-\udbff]/.exec(text.slice(-1))?.[0] ?? '';
+    yield text.slice(0, text.length - held.length);
+  }
+  if (held !== '') yield held;
 }
 
 function hasCharsetProblem(part: Part, content: Buffer, text: string): boolean {
@@ -79,10 +98,9 @@ function hasCharsetProblem(part: Part, content: Buffer, text: string): boolean {
   return !canDecodeCharset(label) || text.includes(REPLACEMENT);
 }
 
-/** Cuts neither a character nor an HTML tag in two. */
-function truncate(text: string, maxBytes: number, isHtml: boolean): string {
-  const bytes = Buffer.from(text.slice(0, maxBytes + 1));
-  const start = bytes.toString('utf8', 0, characterStart(bytes, Math.min(maxBytes, bytes.length)));
+/** Drops the incomplete character or HTML tag at the end of a truncated text. */
+function withoutOpenEnd(text: string, isHtml: boolean): string {
+  const start = text.endsWith(REPLACEMENT) ? text.slice(0, -1) : text;
   const openTag = isHtml ? start.lastIndexOf('<') : -1;
   return openTag !== -1 && !start.includes('>', openTag) ? start.slice(0, openTag) : start;
 }

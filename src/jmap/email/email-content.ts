@@ -34,6 +34,7 @@ interface Header {
 const EVERY_NAME = { at: (bytes: Buffer, start: number, end: number) => bytes.toString('latin1', start, end) };
 /** Counted for the JSON around each value. */
 const VALUE_OVERHEAD_BYTES = 16;
+const FIELDS_PER_STEP = 1_000;
 
 export class EmailContent {
   readonly #message: Message;
@@ -159,6 +160,7 @@ export class EmailContent {
       return await Array.fromAsync(all, async (field) => ({ name: field.lowerName, value: await read(field, 'Raw') }));
     }
     const { lowerName, form, isAll } = present(NAMED_HEADERS.get(name) ?? parseHeaderProperty(name), 'It was checked');
+    if (fields.length > FIELDS_PER_STEP) await this.#yieldTurn();
     const instances = fields.filter((field) => field.lowerName === lowerName);
     if (isAll) return await Array.fromAsync(instances, (field) => read(field, form));
     const last = instances.at(-1);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import iconv from 'iconv-lite';
 import PostalMime from 'postal-mime';
 import { SeededRandom } from '../../base/random.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
@@ -7,7 +8,8 @@ import { findSection } from '../../mail/message/section.ts';
 import { decodeTransferEncoding } from '../../mail/message/transfer-encoding.ts';
 import { previewOf } from '../../mail/search/preview.ts';
 import { corpusMails } from '../../mail/testing/corpus.ts';
-import { appendEmail, assertEmail, getEmail, mailboxIdsOf } from '../testing/emails.ts';
+import { MemoryPacks } from '../../store/testing/memory-packs.ts';
+import { appendEmail, assertEmail, createEmail, getEmail, mailboxIdsOf } from '../testing/emails.ts';
 import { JmapWorld, type Json } from '../testing/jmap-world.ts';
 
 const start = async (t: test.TestContext) => (await JmapWorld.start(t)).addUser('jo@example.org');
@@ -110,6 +112,46 @@ test('Email/get: body values: report truncation and encoding problems', async (t
       { fetchAllBodyValues: true, maxBodyValueBytes },
     );
   }
+});
+
+test('Email/get: long texts: are decoded and printed in pieces without a change', async (t) => {
+  const jo = await start(t);
+  const text = `${'a😀東"'.repeat(14_000)}${'\r\nb'.repeat(9_000)}\r`;
+  const cases = [
+    ...['utf-8', 'utf-16le', 'utf-7', 'gb18030'].map((name) => [name, iconv.encode(text, name), text] as const),
+    ['hz', '~{0!0!~}a\r\n'.repeat(4_000), '啊啊a\n'.repeat(4_000)],
+    ['nothing', Buffer.alloc(40_000, 0x80), '€'.repeat(40_000)],
+  ] as const;
+  for (const [charset, bytes, expected] of cases) {
+    const id = await appendEmail(jo, base64Part(`text/plain; charset=${charset}`, bytes));
+    const { bodyValues } = await getEmail(jo, id, { fetchTextBodyValues: true });
+    assert.ok(bodyValues[1].value === expected.replaceAll('\r\n', '\n'), charset);
+  }
+});
+
+test('Email/get: a damaged message: fails no other email, and is complete after its repair', async (t) => {
+  const jo = await start(t);
+  const [bad, good] = [await appendEmail(jo, 'Subject: Bad\n\nx\n'), await appendEmail(jo, 'Subject: Good\n\nx\n')];
+  const { blobId } = await getEmail(jo, bad, { properties: ['blobId'] });
+  const { read } = MemoryPacks.prototype;
+  const { mock } = t.mock.method(
+    MemoryPacks.prototype,
+    'read',
+    function (this: MemoryPacks, ...args: Parameters<typeof read>) {
+      return Buffer.from(Buffer.from(read.apply(this, args)).toString('latin1').replace('Bad', 'Bed'), 'latin1');
+    },
+  );
+  const ids = [bad, good];
+  const { list } = await jo.call('Email/get', { ids, properties: ['subject', 'preview'] });
+  assert.deepEqual([list[0].subject, list[1].subject], [null, 'Good']);
+  assert.match(list[0].preview, /damaged/);
+  assert.deepEqual((await jo.call('Email/get', { ids })).notFound, [bad]);
+  assert.match((await jo.call('Email/get', { ids: [bad] })).description, /damaged/);
+  const snippets = await jo.call('SearchSnippet/get', { emailIds: ids, filter: { text: 'x' } });
+  assert.deepEqual([snippets.list[0].preview, snippets.list[1].preview], [null, '<mark>x</mark>']);
+  assert.equal((await createEmail(jo, { attachments: [{ blobId }] })).type, 'serverFail');
+  mock.restore();
+  await assertEmail(jo, bad, { subject: 'Bad', preview: 'x' });
 });
 
 test('Email/get: large attachments: are measured without reading them, and a repeated list reads nothing', async (t) => {

@@ -1,5 +1,7 @@
 /** Email/get (RFC 8621 4.2). */
+import { isProblem } from '../../base/problem.ts';
 import { openEmails } from '../../mailbox/account/emails.ts';
+import { MethodError } from '../core/errors.ts';
 import { getArguments, standardGet } from '../core/get.ts';
 import { coreLimits } from '../core/limits.ts';
 import { defineJmapMethod, MAIL } from '../core/method.ts';
@@ -9,10 +11,13 @@ import {
   DEFAULT_CONTENT_PROPERTIES,
   isEmailProperty,
   METADATA_PROPERTIES,
+  SUMMARY_PROPERTIES,
 } from './content-request.ts';
 import { EmailReader, ignoreExpunged } from './email-reader.ts';
 
 const DEFAULT_PROPERTIES = [...METADATA_PROPERTIES, ...DEFAULT_CONTENT_PROPERTIES];
+const LIST_PROPERTIES = new Set([...METADATA_PROPERTIES, ...SUMMARY_PROPERTIES]);
+const DAMAGED = 'Cannot read this message: it is damaged on the server. Try again later, or ask an administrator.';
 
 export const emailGet = defineJmapMethod('Email/get', {
   capability: MAIL,
@@ -32,7 +37,17 @@ export const emailGet = defineJmapMethod('Email/get', {
         // A change since the call began must be in the change log before the client sees it, or its reversal is missed.
         await emails.refresh();
         const email = emails.email(id);
-        return email && (await reader.read(email, properties, request).catch(ignoreExpunged));
+        if (email === undefined) return undefined;
+        try {
+          return await reader.read(email, properties, request);
+        } catch (error) {
+          if (!isProblem(error, 'BodyDamaged')) return ignoreExpunged(error);
+          // A list keeps its row. An empty body is never returned, because a client would store it as the content.
+          if (properties.every((name) => LIST_PROPERTIES.has(name)))
+            return { ...reader.metadata(email), hasAttachment: false, preview: DAMAGED };
+          if (allIds.length === 1) throw new MethodError('serverFail', DAMAGED);
+          return undefined;
+        }
       },
     });
   },

@@ -4,6 +4,7 @@ import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { checkObjectCount, getArguments } from '../core/get.ts';
 import { id, type JsonObject, objectOrNull } from '../core/json.ts';
 import { defineJmapMethod, MAIL } from '../core/method.ts';
+import { printAhead } from '../core/printed-json.ts';
 import {
   ContentRequest,
   contentArguments,
@@ -38,8 +39,10 @@ export const emailParse = defineJmapMethod('Email/parse', {
         email[name] = METADATA_PROPERTIES.includes(name) ? (metadata[name] ?? null) : await content.property(name);
       parsed.set(blobId, email);
     }
+    const emails = objectOrNull(parsed);
+    if (emails !== null) await context.account.slice.through(printAhead(emails));
     return {
-      parsed: objectOrNull(parsed),
+      parsed: emails,
       notParsable: notParsable.length === 0 ? null : notParsable,
       notFound: notFound.length === 0 ? null : notFound,
     };

@@ -4,8 +4,9 @@ import { isProblem } from '../../base/problem.ts';
 import { folderObjectId } from '../../mailbox/account/object-ids.ts';
 import type { Email } from '../../store/emails/emails.ts';
 import type { MailStore } from '../../store/mail-store.ts';
-import { type JsonObject, printUtcDate } from '../core/json.ts';
+import { isObject, type JsonObject, printUtcDate } from '../core/json.ts';
 import type { AccountContext } from '../core/method.ts';
+import { printAhead } from '../core/printed-json.ts';
 import { type ContentRequest, SUMMARY_PROPERTIES } from './content-request.ts';
 import { blobIdOf, storedBytes } from './email-blobs.ts';
 import { EmailContent } from './email-content.ts';
@@ -56,12 +57,15 @@ export class EmailReader {
     const message = { blobId: blobIdOf(email.id), bytes: storedBytes(account, email), root };
     const content = new EmailContent(message, request, account.slice.step);
     for (const name of missing) result[name] = await content.property(name);
+    if (isObject(result['bodyValues'])) await account.slice.through(printAhead(result['bodyValues']));
     if (missing.some((name) => SUMMARY_PROPERTIES.includes(name))) this.#cache(email, result);
     return result;
   }
 
   #cache({ bodyId }: Email, result: JsonObject): void {
-    const json = JSON.stringify(Object.fromEntries(SUMMARY_PROPERTIES.map((name) => [name, result[name]])));
+    const values: Record<string, unknown> = {};
+    for (const name of SUMMARY_PROPERTIES) values[name] = result[name];
+    const json = JSON.stringify(values);
     if (json.length > MAX_SUMMARY_BYTES) return;
     // Parsing makes new strings. A slice would keep the whole text that it was cut from in memory.
     this.#summaries.set(bodyId, { values: JSON.parse(json), sizeBytes: json.length + ENTRY_OVERHEAD_BYTES });

@@ -5,7 +5,7 @@ import { KIB, MIB } from '../../base/units.ts';
 export const MAX_FIELD_BYTES = 128 * KIB;
 export const MAX_FIELD_ADDRESSES = 4_000;
 export const MAX_FIELD_CHARSETS = 16;
-/** A longer text is reported as truncated, since its charset is decoded in one step. Its blob has all of it. */
+/** A longer text is reported as truncated. Its blob has all of it. */
 export const MAX_BODY_VALUE_BYTES = 8 * MIB;
 export const MAX_BODY_PROPERTIES = 64;
 /** Attached messages within one another that a blob id can name. */
@@ -38,7 +38,7 @@ export const MAX_EDIT_ATTEMPTS = 5;
 export const MAX_DUPLICATE_ROUNDS = 8;
 
 /** The text of one email that is searched for a snippet. */
-export const MAX_SNIPPET_SOURCE_BYTES = 512 * KIB;
+export const MAX_SNIPPET_SOURCE_BYTES = 256 * KIB;
 /** RFC 8621 5. */
 export const MAX_SNIPPET_BYTES = 255;
 

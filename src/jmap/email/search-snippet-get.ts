@@ -1,5 +1,6 @@
 /** SearchSnippet/get (RFC 8621 5.1). */
 import * as v from 'valibot';
+import { isProblem } from '../../base/problem.ts';
 import { leavesOf } from '../../mail/message/body-parts.ts';
 import type { Part } from '../../mail/message/mime.ts';
 import { isDelSp } from '../../mail/search/decoded-text.ts';
@@ -44,7 +45,9 @@ export const searchSnippetGet = defineJmapMethod('SearchSnippet/get', {
       await context.account.slice.step();
       await emails.refresh();
       const email = emails.email(emailId);
-      const snippet = email && (await snippetOf(email).catch(ignoreExpunged));
+      const unreadable = (error: unknown) =>
+        isProblem(error, 'BodyDamaged') ? { emailId, subject: null, preview: null } : ignoreExpunged(error);
+      const snippet = email && (await snippetOf(email).catch(unreadable));
       if (snippet === undefined) notFound.push(emailId);
       else list.push(snippet);
     }
@@ -65,6 +68,7 @@ async function bodySnippet(account: Account, email: Email, terms: readonly strin
   for (const part of textParts(account.store.structure(email.bodyId).root)) {
     const { value } = await readBodyValue(storedBytes(account, email), part, { maxBytes }, account.slice.step);
     const text = part.subtype === 'html' ? shownHtmlText(value) : plainText(value, isDelSp(part));
+    await account.slice.step();
     const snippet = await account.slice.through(highlightExcerpt(text, terms));
     maxBytes -= part.sizeBytes;
     if (snippet !== null || maxBytes <= 0) return snippet;

@@ -33,6 +33,36 @@ export function decodeCharset(bytes: Uint8Array, charset: string | undefined): s
   return decode(bytes);
 }
 
+/** Like `decodeCharset`, but decodes about `pieceBytes` for each piece of text. */
+export function* decodeCharsetInPieces(
+  bytes: Buffer,
+  charset: string | undefined,
+  pieceBytes: number,
+): Generator<string> {
+  if (bytes.length <= pieceBytes) return yield decodeCharset(bytes, charset);
+  const label = (charset ?? '').trim().toLowerCase();
+  const known = saysNothing(label)
+    ? undefined
+    : spellings(label).find((name) => SHIFTED.has(name) || knownDecoder(name));
+  const decoder = streamDecoder(known ?? (isUtf8(bytes) ? 'utf-8' : 'windows-1252'));
+  for (let start = 0; start < bytes.length; ) {
+    const piece = bytes.subarray(start, start + pieceBytes);
+    // The decoders of SHIFTED keep no state, but their runs end with the line.
+    const length = piece.lastIndexOf('\n') + 1 || piece.length;
+    yield decoder.write(piece.subarray(0, length));
+    start += length;
+  }
+  yield decoder.end() ?? '';
+}
+
+function streamDecoder(name: string): { write(bytes: Buffer): string; end(): string | undefined } {
+  const shifted = SHIFTED.get(name);
+  if (shifted !== undefined) return { write: shifted, end: () => '' };
+  const decoder = textDecoder(name);
+  if (decoder === undefined) return iconv.getDecoder(name);
+  return { write: (bytes) => decoder.decode(bytes, { stream: true }), end: () => decoder.decode() };
+}
+
 /** False where `decodeCharset` guesses. */
 export function isKnownCharset(charset = ''): boolean {
   const label = charset.trim().toLowerCase();
