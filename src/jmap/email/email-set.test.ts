@@ -27,7 +27,7 @@ function messagesOf({ store, mailbox }: TestUser): string[] {
   const rows = store
     .folders(mailbox.id)
     .flatMap(({ id, name }) =>
-      store.messages(id, 1, 1_000, 1_000).map(({ flags, keywords }) => [name, flags, ...keywords].join(' ')),
+      store.messages(id, 1, 1_000_000, 1_000).map(({ flags, keywords }) => [name, flags, ...keywords].join(' ')),
     );
   return rows.sort();
 }

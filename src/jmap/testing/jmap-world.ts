@@ -133,6 +133,8 @@ export class JmapWorld {
     t.after(async () => {
       await world.front.close();
       for (const finder of world.finders) finder.close();
+      // An open submission would be retried forever.
+      for (const { copies } of world.groups) for (const service of copies.services.values()) service.deactivate(0);
     });
     for (const { store } of world.groups) await store.migrate();
     await Promise.all(world.finders.map((finder) => finder.whenActive(10_000)));
