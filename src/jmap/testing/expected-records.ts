@@ -78,8 +78,8 @@ export function firstDifference(type: FollowedType, actual: Records, expected: R
   return undefined;
 }
 
-function pathOf({ name, parentId, role }: Json, mailboxes: Records): string | undefined {
-  if (role === 'inbox') return 'INBOX';
+function pathOf({ name, parentId }: Json, mailboxes: Records): string | undefined {
+  if (name === 'Inbox' && parentId === null) return 'INBOX';
   return parentId ? `${pathOf(mailboxes.get(parentId) ?? {}, mailboxes)}/${name}` : name;
 }
 

@@ -41,8 +41,8 @@ export class Caches {
     ]);
   }
 
-  allowReload(types: readonly FollowedType[]): void {
-    for (const cache of this.#caches) cache.mayReload ||= types.includes(cache.type);
+  allowReload(): void {
+    for (const cache of this.#caches) cache.mayReload = true;
   }
 
   /** Compares JMAP with what the client has fetched by IMAP, and the caches with JMAP. */

@@ -7,7 +7,6 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
 import { decodeHello, encodeHello, IMAP_SERVICE } from '../../../src/copy-api/copy-protocol.ts';
-import { FOLLOWED_TYPES } from '../../../src/jmap/testing/follower.ts';
 import { JmapWorld, type TestUser } from '../../../src/jmap/testing/jmap-world.ts';
 import { folderObjectId } from '../../../src/mailbox/account/object-ids.ts';
 import { searchHere } from '../../../src/mailbox/testing/search-here.ts';
@@ -47,7 +46,7 @@ export async function runSequence(t: TestContext, seed: number, accepted: Set<st
     const { name, run } = oneOf(random, weighted);
     log.push(`${name}:`);
     if (await run(actor)) accepted.add(name);
-    if (name in folderChanges) grantee.caches.allowReload(['Thread', 'Email']);
+    if (name in folderChanges) grantee.caches.allowReload();
     cuts = [...cuts.slice(-2 * MAX_CHANGES_PER_STEP), recordCount()];
   };
   const failOver = (): void => {
@@ -56,7 +55,7 @@ export async function runSequence(t: TestContext, seed: number, accepted: Set<st
     world.failOver(lost);
     for (const { client, caches } of [owner, grantee]) {
       client.disconnect();
-      if (lost > 0) caches.allowReload(FOLLOWED_TYPES);
+      if (lost > 0) caches.allowReload();
     }
   };
   const check = async (isFinal: boolean): Promise<void> => {
