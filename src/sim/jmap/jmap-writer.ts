@@ -9,7 +9,7 @@ import { oneOf } from '../faults/fault.ts';
 
 const KEYWORDS = ['$seen', '$flagged', 'work'];
 
-export interface LossHistory {
+interface LossHistory {
   /** Activations that may have lost acknowledged changes. */
   readonly count: number;
   /** After a fork, folders may get new ids at any later time (C17). */

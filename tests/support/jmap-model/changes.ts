@@ -1,6 +1,7 @@
 /** Random changes through IMAP and JMAP. They are drawn from an earlier view and ignore rights, so some are refused. */
 import assert from 'node:assert/strict';
 import type { Random } from '../../../src/base/random.ts';
+import type { Json } from '../../../src/jmap/testing/jmap-world.ts';
 import { newDelivery } from '../../../src/store/testing/store-world.ts';
 import type { Client, FetchedFolder } from './client.ts';
 
@@ -179,7 +180,8 @@ function createEmail(actor: Actor): Promise<boolean> {
 
 async function importEmail(actor: Actor): Promise<boolean> {
   const { user, owner, jmap } = actor.client;
-  if ((await jmap('Mailbox/query', {})).type === 'accountNotFound') return false;
+  const { list = [] } = await jmap('Mailbox/get', {});
+  if (!list.some(({ myRights }: Json) => myRights.mayAddItems)) return false;
   const blobId = await user.upload(actor.message(), owner.accountId);
   return await actor.jmap('Email/import', { emails: { email: { blobId, ...actor.metadata() } } });
 }
