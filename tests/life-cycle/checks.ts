@@ -6,9 +6,11 @@
 import type { Row } from '../../src/admin/command.ts';
 import { neededLevel } from '../../src/base/format-levels.ts';
 import type { LoginResult } from '../../src/directory/login/authentication.ts';
+import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import { findSenders } from '../../src/jmap/submission/senders.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
+import { objectIdOf } from '../../src/mailbox/account/object-ids.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { hasReaders, holds, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
 import { checkSenderLists } from './operations/sender-lists.ts';
@@ -32,6 +34,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   checkUploads(scene);
   if (isThorough) await checkMembers(scene);
   await world.finish(Promise.all([checkLogins(scene), checkWebSessions(scene), checkReading(scene, suspects)]));
+  if (world.cluster.formatLevel >= neededLevel.jmap) await world.finish(checkJmapReading(scene, suspects));
   if (model.queued === undefined) {
     await world.finish(Promise.all([checkSending(scene, suspects), sendToAll(scene)]));
     await world.deliverNewMail();
@@ -183,6 +186,41 @@ async function checkReading(scene: Scene, isSuspect: Suspects): Promise<void> {
     compare('reads', `The folder list of ${user.label}`, found, expected);
   });
   await Promise.all(attempts);
+}
+
+/** The session lists the mailboxes that the user may read, and the ids of all others give nothing. */
+async function checkJmapReading(scene: Scene, isSuspect: Suspects): Promise<void> {
+  const { mailboxes } = scene.model;
+  const hasJmap = ({ protocols }: Recipient): boolean => protocols.get('JMAP') !== false;
+  const attempts = mailboxes.filter(hasJmap).map(async (user) => {
+    const { guid, address, storageGroup, label } = user;
+    const others = mailboxes.filter((each) => each !== user && isSuspect(user, each));
+    if (user.workingPassword === undefined || others.length === 0) return;
+    const isGrantee = (on: Recipient) => on.storageGroup === storageGroup && holds(on.readers, user, storageGroup);
+    const readable = others.filter((on) => hasJmap(on) && (holds(on.delegates, user) || isGrantee(on)));
+    const expected = [user, ...readable].map((each) => each.address);
+    compare('reads', `The JMAP session of ${label}`, await scene.jmap.accountNames({ guid, address }), expected);
+    for (const on of others) {
+      const ids = firstEmailIds(scene, on);
+      const args = { accountId: accountIdOf(on), ids, properties: [] };
+      const { type, list } = await scene.jmap.send({ guid, address }, 'Email/get', args);
+      const found = list?.map(({ id }: { id: string }) => id) ?? [type];
+      compare(
+        'reads',
+        `Email/get of ${label} in ${on.label}`,
+        found,
+        readable.includes(on) ? ids : ['accountNotFound'],
+      );
+    }
+  });
+  await Promise.all(attempts);
+}
+
+/** Of the oldest message in the inbox, if it has any. */
+function firstEmailIds({ world }: Scene, { storageGroup, address }: Recipient): string[] {
+  const { store } = world.cluster.hosted(storageGroup);
+  const inbox = store.folderByName(store.mailboxByAddress(address)?.id ?? 0, 'INBOX');
+  return store.messages(inbox?.id ?? 0, 1, MAX_UID, 1).map(({ bodyId }) => objectIdOf(store, bodyId, 'emailId'));
 }
 
 // ── who can send ───────────────────────────────────────────────────────────────────────────────────────────────────

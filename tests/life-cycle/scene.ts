@@ -3,6 +3,7 @@ import type { Row } from '../../src/admin/command.ts';
 import { isProblem } from '../../src/base/problem.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import { Model, type Recipient } from './model.ts';
+import { JmapAccess } from './world/jmap-access.ts';
 import { OPERATOR, STRANGER } from './world/names.ts';
 import type { World } from './world/world.ts';
 
@@ -28,9 +29,15 @@ export class Scene {
   readonly model = new Model();
   readonly transcript: string[] = [];
   #messages = 0;
+  #jmap: JmapAccess | undefined;
 
   constructor(world: World) {
     this.world = world;
+  }
+
+  get jmap(): JmapAccess {
+    this.#jmap ??= new JmapAccess(this.world, this.world.cluster.finders);
+    return this.#jmap;
   }
 
   /** Runs a command, with GUIDs in place of labels. Undefined: it was refused. */

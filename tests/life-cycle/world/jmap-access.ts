@@ -6,7 +6,7 @@ import type { Network } from '../../../src/base/wire/network.ts';
 import { copyEndpoint } from '../../../src/copy-api/copy-protocol.ts';
 import { serverCapabilities } from '../../../src/jmap/core/capabilities.ts';
 import { accountIdOf, type JmapUser } from '../../../src/jmap/core/protocol.ts';
-import { JmapFrontEnd } from '../../../src/jmap/front/front-end.ts';
+import { JmapFrontEnd, type JmapFrontEndOptions } from '../../../src/jmap/front/front-end.ts';
 import { JmapService } from '../../../src/jmap/jmap-service.ts';
 import type { Json } from '../../../src/jmap/testing/jmap-world.ts';
 import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
@@ -20,7 +20,10 @@ export class JmapAccess {
   readonly #world: World;
   readonly #front: JmapFrontEnd;
 
-  constructor(world: World) {
+  constructor(
+    world: World,
+    finders: JmapFrontEndOptions['finders'] = world.groups.map(({ copies }) => copies.finder(ACCESS)),
+  ) {
     const { clock, groups } = world;
     const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
     const ports = { clock, random: new SeededRandom(4), logger, turns, searchReader: searchHere };
@@ -37,7 +40,6 @@ export class JmapAccess {
       );
       return present(group, 'The endpoint is a copy').copies.network.host(ACCESS).connect(endpoint, timeoutMs);
     };
-    const finders = groups.map(({ copies }) => copies.finder(ACCESS));
     this.#world = world;
     this.#front = new JmapFrontEnd({ ...ports, finders, network: { connect } as Network });
   }
@@ -48,10 +50,19 @@ export class JmapAccess {
   }
 
   /** Returns the arguments of the first response. */
-  async call(user: JmapUser, name: string, args: object = {}): Promise<Json> {
+  call(user: JmapUser, name: string, args: object = {}): Promise<Json> {
+    return this.#world.finish(this.send(user, name, args));
+  }
+
+  /** The addresses of the session's accounts. The caller advances the clock, as for `send`. */
+  async accountNames(user: JmapUser): Promise<string[]> {
+    return Object.values((await this.#front.sessions.current(user)).accounts).map(({ name }) => name);
+  }
+
+  async send(user: JmapUser, name: string, args: object): Promise<Json> {
     const methodCalls = [[name, { accountId: accountIdOf(user), ...args }, '0']];
     const body = Buffer.from(JSON.stringify({ using: Object.keys(serverCapabilities), methodCalls }));
-    const response: Json = await this.#world.finish(this.#front.request({ user, remoteAddress: '192.0.2.1' }, body));
+    const response: Json = await this.#front.request({ user, remoteAddress: '192.0.2.1' }, body);
     return response.methodResponses[0][1];
   }
 }
