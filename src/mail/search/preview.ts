@@ -15,8 +15,11 @@ import { isDelSp, textUpTo } from './decoded-text.ts';
 import { shownHtmlText } from './html-text.ts';
 import { plainText } from './plain-text.ts';
 
-/** Newsletters fill the preview up with characters that have no width. Between letters those have a meaning. */
-const BLANKS = /[\s\p{Cc}][\s\p{Cc}\p{Default_Ignorable_Code_Point}]*/gu;
+/**
+ * Newsletters fill the preview up with characters that have no width. Between letters those have a meaning. The
+ * lookahead saves replacing each ordinary space with itself.
+ */
+const BLANKS = /(?! [!-~])[\s\p{Cc}][\s\p{Cc}\p{Default_Ignorable_Code_Point}]*/gu;
 const QUOTED_LINES = /^>.*$/gm;
 const FIRST_CHARACTERS = new RegExp(`^.{1,${MAX_PREVIEW_CHARACTERS}}`, 'su');
 const ENCRYPTED = '-----BEGIN PGP MESSAGE-----';
