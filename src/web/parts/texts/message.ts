@@ -34,6 +34,10 @@ export const t = defineTexts({
     'This message failed the DMARC check of its domain. Be careful with its links and attachments.',
     'Diese Nachricht hat die DMARC-Prüfung ihrer Domain nicht bestanden. Vorsicht bei Links und Anhängen.',
   ],
+  dmarcIncomplete: [
+    'The DMARC check of this message could not be completed.',
+    'Die DMARC-Prüfung dieser Nachricht konnte nicht abgeschlossen werden.',
+  ],
 
   // The body
   message: ['Message', 'Nachricht'],

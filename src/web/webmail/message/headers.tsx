@@ -5,7 +5,7 @@ import { formatDateTime } from '../../parts/texts/catalogue.ts';
 import { t } from '../../parts/texts/message.ts';
 import type { EmailAddress } from '../client/types.ts';
 import type { Content } from './content.ts';
-import { differingSender, hasFailedDmarc } from './sender-checks.ts';
+import { differingSender, dmarcWarning } from './sender-checks.ts';
 
 /** A direction mark in a name could reverse the address beside it. */
 export function withoutDirectionMarks(text: string): string {
@@ -38,13 +38,14 @@ export function HeaderFields({ content }: { content: Content }) {
 
 export function SenderWarnings({ content }: { content: Content }) {
   const sender = differingSender(content);
+  const dmarc = dmarcWarning(content.headers ?? []);
   return (
     <>
-      {hasFailedDmarc(content.headers ?? []) && (
-        <div class="letter-notice bad" role="note">
+      {dmarc && (
+        <div class={dmarc === 'failed' ? 'letter-notice bad' : 'letter-notice weak'} role="note">
           <Icon name="warning" />
           <p>
-            <strong>{t.mayBeForged}</strong> {t.dmarcFailed}
+            <strong>{t.mayBeForged}</strong> {dmarc === 'failed' ? t.dmarcFailed : t.dmarcIncomplete}
           </p>
         </div>
       )}

@@ -11,11 +11,14 @@ export interface Header {
  * (mail/transit/trace-header.ts). Anything later is the sender's own text. A pass is never shown, because a message
  * that was uploaded can imitate these fields.
  */
-export function hasFailedDmarc(headers: readonly Header[]): boolean {
+export function dmarcWarning(headers: readonly Header[]): 'failed' | 'incomplete' | undefined {
   const isOurs = ['Return-Path', 'Delivered-To', 'Authentication-Results'].every(
     (name, index) => headers[index]?.name === name,
   );
-  return isOurs && /^[^;]*;\s*dmarc=fail\b/.test(headers[2]?.value ?? '');
+  const result = /^[^;]*;\s*dmarc=(\w+)/.exec(headers[2]?.value ?? '')?.[1];
+  if (!isOurs || result === 'pass' || result === 'none') return undefined;
+  // A forger can prevent a result: with a second From field, an oversized header, or a slow DNS server.
+  return result === 'fail' ? 'failed' : 'incomplete';
 }
 
 export function differingSender({ from, sender }: Pick<Email, 'from' | 'sender'>): EmailAddress | undefined {
