@@ -17,7 +17,8 @@ const APART = new Set(
 );
 const UNSEEN = new Set(['script', 'style']);
 const READ_ATTRIBUTES = new Set(['alt', 'href', 'title']);
-const NOT_ON_THE_PAGE = new Set([...UNSEEN, 'title']);
+/** The tokenizer reports the markup inside these elements as text. */
+const NOT_ON_THE_PAGE = new Set([...UNSEEN, 'title', 'iframe', 'noembed', 'noframes']);
 const STEP_CHARACTERS = 2_048;
 
 export function htmlText(html: string): string {

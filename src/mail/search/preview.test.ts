@@ -23,6 +23,7 @@ test('preview: kinds of mail: the first words that the writer shows', () => {
     [part('text/plain', '😀'.repeat(300)), '😀'.repeat(200)],
     [part('text/plain', 'می\u200cخواهم'), 'می\u200cخواهم'],
     [part('text/html', html), 'Müllabfuhr heute'],
+    [part('text/html', '<IFRAME><script src=a></script></IFRAME><noembed><a></noembed>News<noframes><p>'), 'News'],
     [multipart(part('text/plain', ' \r\n'), part('text/html', '<p>second')), 'second'],
     [multipart(part('text/plain', 'log', 'Content-Disposition: ATTACHMENT\r\n'), part('image/png', 'x')), ''],
     [part('text/plain', '-----BEGIN PGP MESSAGE-----\r\n\r\nhQEM'), ''],
