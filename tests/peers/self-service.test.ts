@@ -101,7 +101,7 @@ story('an absence note, a rule and forwarding act on delivered mail', async () =
   const { ports } = demo.description;
   assert.match(demo.output, new RegExp(`https://127.0.0.1:${ports.selfService}`));
   await demo.cmdlet('Set-Mailbox', { Identity: ANNA, ProhibitSendReceiveQuota: '1MB' });
-  await page.goto(`http://localhost:${ports.api}/account#overview`);
+  await page.goto(`http://localhost:${ports.api}/account`);
   await logIn(ANNA, 'wrong');
   await look('the address or the password is wrong');
   await logIn(ANNA, 'demo');

@@ -218,7 +218,7 @@ function addCommandRoutes(
 /** The target of /account, for users who know the server's name but not the self-service port. */
 function selfServiceUrl(site: PublicSite | undefined, { hostname }: FastifyRequest): string {
   const port = site && publicPorts(site.settings(), site.ports).selfService;
-  if (port !== undefined) return `https://${hostname}:${port}/`;
+  if (port !== undefined) return `https://${hostname}:${port}/account`;
   throw new Problem('NotFound', 'Cannot show the self-service page: it is turned off. Ask an administrator.');
 }
 

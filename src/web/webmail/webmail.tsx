@@ -72,6 +72,8 @@ function Activity() {
   );
 }
 
+// A redirect to #overview would override the fragment of a link such as /account#rules.
+if (location.pathname === '/account') history.replaceState(null, '', `/${location.hash || '#overview'}`);
 document.documentElement.lang = language;
 const root = document.getElementById('webmail');
 if (root !== null) render(<SignedIn>{pageOf}</SignedIn>, root);

@@ -105,8 +105,8 @@ test('self-service: the port of administration: takes no session of a person, an
   const headers = { host: 'mail.example.test', authorization: `Bearer ${await enter(ANNA)}` };
   for (const url of ['/api/v1/commands', '/api/v1/picture', '/metrics', '/my/mailbox'])
     assert.equal((await admin.inject({ url, headers })).statusCode, 401, url);
-  assert.equal((await admin.inject({ url: '/account', headers })).headers.location, `https://${HOST}/`);
-  const page = await app.inject({ url: '/', headers: { host: HOST } });
+  assert.equal((await admin.inject({ url: '/account', headers })).headers.location, `https://${HOST}/account`);
+  const page = await app.inject({ url: '/account', headers: { host: HOST } });
   assert.match(String(page.headers['content-security-policy']), /default-src 'none'.*frame-ancestors 'none'/);
   assert.deepEqual([page.headers['set-cookie'], page.headers['cache-control']], [undefined, 'no-store']);
   const profile = await app.inject({ url: `/mail.mobileconfig?emailaddress=${ANNA}`, headers: { host: HOST } });

@@ -55,8 +55,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   app.setNotFoundHandler(() => {
     throw new Problem('NotFound', 'Cannot find this page.');
   });
-  app.get('/', async (_request, reply) => sendPage(reply, selfServicePage));
-  app.get('/account', async (_request, reply) => reply.redirect('/'));
+  for (const path of ['/', '/account']) app.get(path, async (_request, reply) => sendPage(reply, selfServicePage));
   if (files !== undefined) addPageFiles(app, selfServicePage, files);
   addMailFrames(app);
   for (const [name, entrance] of Object.entries(entrances))
