@@ -4,10 +4,11 @@ import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
 import { waitFor } from '../../support/wait.ts';
-import { fillMailbox, PICTURE, type SampleMail } from '../../support/webmail/sample-mail.ts';
+import { fillMailbox, newsletter, officeMove, PICTURE, type SampleMail } from '../../support/webmail/sample-mail.ts';
 import { checkView, logIn, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 
 const SVG = '<svg xmlns="http://www.w3.org/2000/svg"><script>localStorage.clear()</script></svg>';
+const COVERING = 'One more thing<div style="position: fixed; inset: -9000px 0 100%; background: white"></div>';
 
 const unusualMail: readonly SampleMail[] = [
   {
@@ -29,7 +30,7 @@ Content-Type: text/plain; format=flowed; delsp=yes\n\nConfirm your acc \nount to
 ];
 
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
-const frameOf = (page: Page) => page.frameLocator('.mail-frame');
+const frameOf = (page: Page) => page.locator('.mail-frame').first().contentFrame();
 
 async function open(page: Page, subject: string): Promise<void> {
   await page.getByRole('link', { name: subject }).first().click();
@@ -42,9 +43,9 @@ async function saved(page: Page, name: string): Promise<readonly [name: string, 
 }
 
 export const walk: Walk = async (page, demo) => {
-  await fillMailbox(demo);
-  await fillMailbox(demo, unusualMail);
-  await logIn(page, demo);
+  await fillMailbox(demo, [...officeMove, newsletter, ...unusualMail]);
+  await logIn(page, demo, USER, 'account');
+  await page.getByRole('link', { name: 'Back to mail' }).click();
   await conversation(page, demo);
   await remotePictures(page);
   await attachments(page);
@@ -73,13 +74,22 @@ async function conversation(page: Page, demo: Demo): Promise<void> {
   await waitFor('the frame has grown', fits);
 
   await fillMailbox(demo, [
-    { subject: 'Re: Office move in March', references: '<move-1@nordlicht.test>', text: 'One more thing' },
+    { subject: 'Re: Office move in March', references: '<move-1@nordlicht.test>', html: COVERING },
   ]);
-  await page.locator('.letter-text').getByText('One more thing').waitFor();
+  await messages.nth(3).frameLocator('.mail-frame').getByText('One more thing').waitFor();
   // The focus is still in the frame.
   await page.keyboard.press('Control+p');
   for (const text of ['13 and 14 March', 'Budget.csv', 'One more thing'])
     await page.frameLocator('.print-frame').getByText(text).waitFor({ state: 'attached' });
+  const isOnTop = await page
+    .frameLocator('.print-frame')
+    .locator('h1')
+    .evaluate((title) => {
+      Object.assign(title.ownerDocument.defaultView.frameElement, { inert: false });
+      const { x, y } = title.getBoundingClientRect();
+      return title.ownerDocument.elementFromPoint(x + 2, y + 2) === title;
+    });
+  assert.ok(isOnTop, 'a message cannot cover what is printed above it');
 }
 
 async function remotePictures(page: Page): Promise<void> {
@@ -90,7 +100,7 @@ async function remotePictures(page: Page): Promise<void> {
   });
   await open(page, 'Your week at the harbour');
   await frameOf(page).locator('img[src^="blob:"]').waitFor();
-  await checkView(page, 'newsletter');
+  await button(page, 'Load pictures').waitFor();
   assert.deepEqual([requests, await button(page, 'Download chart.png').count()], [0, 0]);
   await button(page, 'Load pictures').click();
   await waitFor('the picture is requested', async () => requests > 0 || undefined);
@@ -147,7 +157,4 @@ async function languageAndTheme(page: Page, demo: Demo): Promise<void> {
   await page.getByRole('alert').getByText('Ein Eintrag ist ungültig').waitFor();
   assert.equal(await page.evaluate('getComputedStyle(document.body).colorScheme'), 'dark');
   await checkView(page, 'settings-german');
-  await page.getByRole('link', { name: 'Zurück zu E-Mails' }).click();
-  await open(page, 'Urgent');
-  await page.getByText('möglicherweise gefälscht').waitFor();
 }

@@ -17,7 +17,7 @@ export const PICTURE = readFileSync(new URL('../../../docs/images/console-plots.
 const [MARA, JONAS] = ['Mara Lindqvist <mara@nordlicht.test>', 'Jonas Müller <jonas@example.test>'];
 const SEEN = '\\Seen';
 
-const conversation: readonly SampleMail[] = [
+export const officeMove: readonly SampleMail[] = [
   {
     from: MARA,
     subject: 'Office move in March',
@@ -49,7 +49,7 @@ const conversation: readonly SampleMail[] = [
   },
 ];
 
-const newsletter: SampleMail = {
+export const newsletter: SampleMail = {
   from: 'Harbour Weekly <news@harbour.test>',
   subject: 'Your week at the harbour',
   html: '<body bgcolor="#eef2f6"><table width="600" align="center" bgcolor="#ffffff" cellpadding="24"><tr><td style="background:#10405e;color:#fff;font-size:24px">Harbour Weekly</td></tr><tr><td><p>The new ferry timetable starts on Monday.</p><img src="cid:chart" width="552" alt="Chart"><p><a href="https://harbour.test/ferries">Read more</a></p><img src="https://harbour.test/pixel.gif" width="1" height="1" alt=""></td></tr></table></body>',
@@ -70,7 +70,7 @@ const notes = [
 const officeMail: readonly SampleMail[] = [
   ...notes.map(([from, subject, text, flags], index) => ({ from, subject, text, flags, hoursAgo: 1 + 17 * index })),
   newsletter,
-  ...conversation,
+  ...officeMove,
   { from: JONAS, subject: 'Roadmap', text: 'Three releases are planned.', folder: 'Projects', hoursAgo: 200 },
 ];
 

@@ -22,7 +22,7 @@ dl { margin-top: 2em; padding: 0.5em 0; border-block: 1px solid #8592a3; font-si
 dl > div { display: grid; grid-template-columns: 8em 1fr }
 dt { font-weight: 600 }
 dd { margin: 0 }
-section { contain: layout }
+section { contain: layout; overflow-y: clip }
 svg { display: none }`;
 
 let current: AbortController | undefined;
@@ -71,7 +71,7 @@ async function print(frame: HTMLIFrameElement, messages: readonly Printed[]): Pr
     render(<Heading {...message} />, article.appendChild(element('div')));
     for (const { root, html } of message.sections) {
       const host = article.appendChild(element('section')).appendChild(element('div'));
-      // A shadow root keeps a message's style sheets away from the headers and the other messages.
+      // A shadow root keeps a message's style sheets away from the headers. The section keeps it from covering them.
       (html ? host.attachShadow({ mode: 'open' }) : host).append(root);
     }
   }
