@@ -23,7 +23,17 @@ export async function loadContent(source: Source, isLong: boolean, signal: Abort
   const common = {
     accountId,
     properties: [...PROPERTIES, 'htmlBody', ...('emailId' in source ? ['headers'] : [])],
-    bodyProperties: ['partId', 'blobId', 'size', 'name', 'type', 'disposition', 'cid', 'header:Content-Type'],
+    bodyProperties: [
+      'partId',
+      'blobId',
+      'size',
+      'name',
+      'type',
+      'charset',
+      'disposition',
+      'cid',
+      'header:Content-Type',
+    ],
     fetchHTMLBodyValues: true,
     maxBodyValueBytes: isLong ? messageLimits.longBodyBytes : messageLimits.bodyBytes,
   };

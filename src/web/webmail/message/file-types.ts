@@ -13,6 +13,9 @@ const SIGNATURES = {
   'image/bmp': /^BM/,
 };
 
+/** Includes common unregistered types, such as image/jpg. */
+const RASTER_TYPE = /^image\/(x-)?(png|p?jpe?g|gif|webp|avif|(ms-)?bmp)$/;
+
 export const SIGNATURE_BYTES = 12;
 
 /** SVG is not among these types: opened from an object URL, it would be a document of the page's origin. */
@@ -22,7 +25,24 @@ export function rasterType(start: Uint8Array): string | undefined {
 }
 
 export function mayBeRaster({ name, type }: File): boolean {
-  return Object.hasOwn(SIGNATURES, type) || /\.(png|jpe?g|gif|webp|avif|bmp)$/i.test(name ?? '');
+  return RASTER_TYPE.test(type) || /\.(png|jpe?g|gif|webp|avif|bmp)$/i.test(name ?? '');
+}
+
+/** Some programs give an inline picture neither a type nor a file extension. */
+export function mayBeInlinePicture({ name, type, cid }: File & Pick<BodyPart, 'cid'>): boolean {
+  return cid !== null && type === 'application/octet-stream' && !name?.includes('.');
+}
+
+/** UTF-8 comes first, because it is often not declared. `stream` holds back a character that is cut off at the end. */
+export function decodeText(bytes: Uint8Array, charset: string | null | undefined): string {
+  const decode = (label: string): string => new TextDecoder(label).decode(bytes, { stream: true });
+  const utf8 = decode('utf-8');
+  if (!utf8.includes('\ufffd') && !/^(utf-16|iso-2022)/i.test(charset ?? '')) return utf8;
+  try {
+    return decode(charset ?? 'windows-1252');
+  } catch {
+    return decode('windows-1252');
+  }
 }
 
 export function isMessage({ name, type }: File): boolean {

@@ -8,10 +8,10 @@ import type { BodyPart } from '../client/types.ts';
 import { element } from '../html/markup.ts';
 import { showError, showToast } from '../ui/toasts.tsx';
 import { type Content, filesOf } from './content.ts';
-import { fileName, mayBeRaster, rasterType, SIGNATURE_BYTES } from './file-types.ts';
+import { fileName, mayBeInlinePicture, mayBeRaster, rasterType, SIGNATURE_BYTES } from './file-types.ts';
 import { messageLimits } from './limits.ts';
 
-export type StoredFile = Pick<BodyPart, 'blobId' | 'name' | 'type'>;
+export type StoredFile = Pick<BodyPart, 'blobId' | 'name' | 'type'> & { readonly charset?: string | null };
 /** Object URLs by blob id. */
 export type Pictures = ReadonlyMap<string | null, string>;
 
@@ -49,7 +49,7 @@ export async function loadPicture(
 /** One at a time, to leave the browser's connections to other requests. Inline pictures come first. */
 export async function loadPictures(content: Content, signal: AbortSignal): Promise<Pictures> {
   const candidates = filesOf(content)
-    .filter(mayBeRaster)
+    .filter((part) => mayBeRaster(part) || mayBeInlinePicture(part))
     .sort((a, b) => Number(!a.cid) - Number(!b.cid));
   const pictures = new Map<string | null, string>();
   let remainingBytes = messageLimits.pictureBytes;

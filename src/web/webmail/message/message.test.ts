@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fileName, rasterType } from './file-types.ts';
+import { decodeText, fileName, mayBeInlinePicture, mayBeRaster, rasterType } from './file-types.ts';
 import { messageLimits } from './limits.ts';
 import { initiallyExpanded, outline } from './outline.ts';
 import { differingSender } from './sender-checks.ts';
@@ -34,4 +34,22 @@ test('attachments: misleading content and names: are not believed', () => {
   assert.deepEqual(types, ['image/png', 'image/webp', undefined, undefined]);
   assert.equal(fileName({ name: '../a\u202efdp.exe', type: 'application/pdf' }), '.._a_fdp.exe');
   assert.equal(fileName({ name: null, type: 'message/rfc822' }), 'Attachment.eml');
+});
+
+test('attachments: pictures with a wrong or missing type: are loaded, but other files are not', () => {
+  assert.ok(mayBeRaster({ name: null, type: 'image/jpg' }));
+  assert.ok(!mayBeRaster({ name: null, type: 'image/svg+xml' }));
+  const untyped = { type: 'application/octet-stream', cid: 'logo' };
+  assert.ok(mayBeInlinePicture({ ...untyped, name: null }));
+  assert.ok(!mayBeInlinePicture({ ...untyped, name: 'backup.zip' }));
+});
+
+test('attachments: text with a right, wrong or unknown charset: is readable', () => {
+  for (const [bytes, charset, text] of [
+    ['\xc4\xc1', 'koi8-r', 'да'],
+    ['a\0', 'UTF-16LE', 'a'],
+    ['\xc3\xbc\xc3', 'us-ascii', 'ü'],
+    ['\xfc', 'unknown-8bit', 'ü'],
+  ] as const)
+    assert.equal(decodeText(Buffer.from(bytes, 'latin1'), charset), text);
 });

@@ -6,7 +6,7 @@ import { download } from '../client/blobs.ts';
 import { openDialog } from '../ui/dialogs.tsx';
 import { Body } from './body.tsx';
 import { type Content, loadContent } from './content.ts';
-import { fileName, isMessage, mayBeRaster } from './file-types.ts';
+import { decodeText, fileName, isMessage, mayBeRaster } from './file-types.ts';
 import { loadPicture, messageFile, type StoredFile, saveFile } from './files.ts';
 import { HeaderFields } from './headers.tsx';
 import { messageLimits } from './limits.ts';
@@ -45,10 +45,7 @@ function Picture({ accountId, file }: PreviewProps) {
 async function loadText({ accountId, file }: PreviewProps, signal: AbortSignal) {
   const blob = await download(accountId, file.blobId ?? '', { signal });
   const bytes = await blob.slice(0, messageLimits.sourceBytes).arrayBuffer();
-  // `stream` holds back a character that the limit has cut in two.
-  const utf8 = new TextDecoder().decode(bytes, { stream: true });
-  const text = utf8.includes('\ufffd') ? new TextDecoder('windows-1252').decode(bytes) : utf8;
-  return { text, isCut: blob.size > bytes.byteLength };
+  return { text: decodeText(new Uint8Array(bytes), file.charset), isCut: blob.size > bytes.byteLength };
 }
 
 function TextFile(props: PreviewProps) {
