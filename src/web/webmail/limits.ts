@@ -3,10 +3,12 @@
 export const limits = {
   /** The front end itself waits for a failover, and responds sooner than this. */
   attemptMs: 40_000,
-  /** A request that takes longer shows the "reconnecting" notice. */
+  /** A request that takes longer shows a notice. */
   slowMs: 5_000,
   /** How long a request is retried. */
   retryWindowMs: 120_000,
+  /** The pause before an account that stayed unreachable is tried again. */
+  resyncMs: 30_000,
   firstRetryMs: 250,
   longestRetryMs: 4_000,
   /** RFC 8620 suggests that servers allow at least four. */
@@ -17,6 +19,10 @@ export const limits = {
   eventCharacters: 1_000_000,
   /** Per account. */
   cachedEmails: 10_000,
+  /** The most recent threads stay cached whatever their size, because they may be on the screen. */
+  keptThreads: 300,
+  /** A row takes its senders and its paperclip from this many of the newest emails. */
+  rowEmails: 20,
   /** With more changes than this, reloading the visible rows is cheaper. */
   changes: 250,
   /** Ids in one /get or /set. RFC 8620 suggests that servers allow at least 500. */

@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { t } from '../parts/texts/mail.ts';
 import { blockSender } from './actions/run.ts';
 import { ownAccountId } from './client/jmap.ts';
+import { hasContent } from './client/mail-cache.ts';
 import type { EmailSummary } from './client/types.ts';
 import type { MessageActions } from './contracts.ts';
 import { ActionBar } from './list/action-bar.tsx';
@@ -38,12 +39,16 @@ function Reader({ controller, threadId }: { controller: ListController; threadId
   const { cache, scope, page } = controller.list;
   const body = useRef<HTMLDivElement>(null);
   const [error, setError] = useState<unknown>();
-  const thread = cache.thread(threadId);
+  const cached = cache.thread(threadId);
+  // The list loads only a part of a long conversation. Once it is shown, it stays while further emails load.
+  const isShown = useRef(false);
+  isShown.current ||= cached?.every(hasContent) ?? false;
+  const thread = isShown.current ? cached?.filter(hasContent) : undefined;
   const load = (): void => {
     setError(undefined);
     cache.loadThreads([threadId]).catch(setError);
   };
-  useLayoutEffect(load, [cache.revision, thread === undefined]);
+  useLayoutEffect(load, [cache.revision, cached === undefined]);
   useLayoutEffect(() => {
     if (onePane.matches) body.current?.focus();
   }, []);

@@ -18,7 +18,20 @@ interface Changes {
   readonly destroyed: readonly string[];
 }
 
-const SUMMARY_PROPERTIES = [...STATE_PROPERTIES, 'from', 'to', 'subject', 'receivedAt', 'preview', 'hasAttachment'];
+interface CachedThread {
+  readonly emailIds: readonly string[];
+  isStale: boolean;
+  /** With the overlays applied. */
+  shown?: { readonly version: number; readonly emails: readonly EmailSummary[] };
+}
+
+const NO_CONTENT = { from: null, to: null, subject: null, receivedAt: '', preview: '', hasAttachment: false };
+const SUMMARY_PROPERTIES = [...STATE_PROPERTIES, ...Object.keys(NO_CONTENT)];
+
+/** False if only its folders and keywords are loaded. */
+export function hasContent(email: EmailSummary | undefined): boolean {
+  return Boolean(email?.receivedAt);
+}
 
 export function batches<T>(items: readonly T[]): T[][] {
   const size = limits.batchIds;
@@ -36,7 +49,7 @@ export class MailCache extends Observable {
   readonly #send: Send;
   readonly #emails = new Map<string, EmailSummary>();
   /** Least recently loaded first. A stale thread is shown until it has been loaded again. */
-  readonly #threads = new Map<string, { emailIds: readonly string[]; isStale: boolean }>();
+  readonly #threads = new Map<string, CachedThread>();
   readonly #overlays = new Set<ReadonlyMap<string, Patch>>();
   /** Emails that may have missed a change, because /changes was not available. */
   #staleEmails = new WeakSet<EmailSummary>();
@@ -59,13 +72,17 @@ export class MailCache extends Observable {
   }
 
   /** Oldest first. Undefined if it is not loaded, and empty if it does not exist. */
-  thread(threadId: string): EmailSummary[] | undefined {
+  thread(threadId: string): readonly EmailSummary[] | undefined {
     const thread = this.#threads.get(threadId);
-    const emails = thread?.emailIds.flatMap((id) => this.#emails.get(id) ?? []);
-    if (thread?.isStale && emails?.length === 0) return undefined;
-    return emails?.map((email) =>
-      [...this.#overlays].reduce((result, patches) => applyPatch(result, patches.get(email.id) ?? {}), email),
-    );
+    if (thread === undefined) return undefined;
+    // One render asks for each thread many times.
+    if (thread.shown?.version !== this.version) {
+      let emails = thread.emailIds.flatMap((id) => this.#emails.get(id) ?? []);
+      for (const patches of this.#overlays)
+        emails = emails.map((email) => (patches.has(email.id) ? applyPatch(email, patches.get(email.id)!) : email));
+      thread.shown = { version: this.version, emails };
+    }
+    return thread.isStale && thread.shown.emails.length === 0 ? undefined : thread.shown.emails;
   }
 
   /** Shows the patches, by email id, until the returned function is called. */
@@ -95,24 +112,41 @@ export class MailCache extends Observable {
     return found;
   }
 
-  loadThreads(threadIds: readonly string[]): Promise<void> {
+  /** With `rowIds`, only those emails and each thread's newest get content, for which the server reads the message. */
+  loadThreads(threadIds: readonly string[], rowIds?: readonly string[]): Promise<void> {
     return this.#enqueue(async () => {
       const missing = threadIds.filter((id) => this.#threads.get(id)?.isStale ?? true);
-      const threads = await this.getAll<{ id: string; emailIds: string[] }>('Thread', missing, ['emailIds']);
-      const emailIds = threads.flatMap((thread) => thread.emailIds);
-      const isCurrent = (id: string): boolean => this.#emails.has(id) && !this.#staleEmails.has(this.#emails.get(id)!);
-      const fetched = await this.getAll<EmailSummary>(
-        'Email',
-        emailIds.filter((id) => !isCurrent(id)),
-        SUMMARY_PROPERTIES,
-      );
-      const emails = [...emailIds.filter(isCurrent).map((id) => this.#emails.get(id)!), ...fetched];
+      const loaded = await this.getAll<{ id: string; emailIds: string[] }>('Thread', missing, ['emailIds']);
+      const current = threadIds.filter((id) => !missing.includes(id)).map((id) => this.thread(id)!.map(({ id }) => id));
+      const threads = [...loaded.map(({ emailIds }) => emailIds), ...current];
+      const shownIds = rowIds ? [...rowIds, ...threads.flatMap((ids) => ids.slice(-limits.rowEmails))] : threads.flat();
+      const emailIds = threads.flat();
+      const { kept, fetched } = await this.#loadEmails(emailIds, new Set(shownIds));
       for (const id of missing) this.#evict(id);
-      for (const email of emails) this.#emails.set(email.id, email);
-      for (const thread of threads) this.#threads.set(thread.id, { emailIds: thread.emailIds, isStale: false });
+      // One that the server did not return would otherwise wait for its content forever.
+      for (const id of emailIds) this.#emails.delete(id);
+      for (const email of [...kept, ...fetched]) this.#emails.set(email.id, email);
+      for (const { id, emailIds } of loaded) this.#threads.set(id, { emailIds, isStale: false });
       this.#keep(threadIds);
-      if (missing.length > 0) this.notify();
+      if (missing.length > 0 || kept.length < emailIds.length) this.notify();
     });
+  }
+
+  /** Content never changes, so a stale email needs only its state. */
+  async #loadEmails(ids: readonly string[], shownIds: ReadonlySet<string>) {
+    const needs = Object.groupBy(ids, (id) => {
+      const cached = this.#emails.get(id);
+      if (shownIds.has(id) && !hasContent(cached)) return 'content';
+      return cached && !this.#staleEmails.has(cached) ? 'nothing' : 'state';
+    });
+    const found = await Promise.all([
+      this.getAll<EmailSummary>('Email', needs.content ?? [], SUMMARY_PROPERTIES),
+      this.getAll<EmailState>('Email', needs.state ?? [], STATE_PROPERTIES),
+    ]);
+    return {
+      kept: (needs.nothing ?? []).map((id) => this.#emails.get(id)!),
+      fetched: found.flat().map((email) => ({ ...NO_CONTENT, ...this.#emails.get(email.id), ...email })),
+    };
   }
 
   /** Resolves when the cache has every change from before this call, or `error` is set. */
@@ -182,7 +216,8 @@ export class MailCache extends Observable {
       this.#threads.set(id, thread);
     }
     for (const id of this.#threads.keys()) {
-      if (Math.max(this.#emails.size, this.#threads.size) <= limits.cachedEmails || threadIds.includes(id)) break;
+      const { size } = this.#threads;
+      if (Math.max(this.#emails.size, size) <= limits.cachedEmails || size <= limits.keptThreads) break;
       this.#evict(id);
     }
   }

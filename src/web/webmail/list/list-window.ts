@@ -70,7 +70,7 @@ export class ListWindow extends Observable {
   }
 
   hasLeft(threadId: string): boolean {
-    return this.emailsOf(threadId)?.length === 0;
+    return this.cache.thread(threadId)?.some((email) => isInScope(this.scope, email)) === false;
   }
 
   /** Both ends are included. Rows outside the window are fetched. */
@@ -124,7 +124,10 @@ export class ListWindow extends Observable {
         })
       : await byPosition();
     await Promise.all([
-      this.cache.loadThreads(page.rows.map(({ threadId }) => threadId)),
+      this.cache.loadThreads(
+        page.rows.map(({ threadId }) => threadId),
+        page.rows.map(({ id }) => id),
+      ),
       isSearch && this.#loadSnippets(page.rows),
     ]);
     this.#loaded = { ...page, end: page.position + limit };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MailCache } from '../client/mail-cache.ts';
+import { hasContent, MailCache } from '../client/mail-cache.ts';
 import { limits } from '../limits.ts';
 import { email, mailboxes } from '../testing/fixtures.ts';
 import { LargeInbox } from '../testing/large-inbox.ts';
@@ -60,6 +60,20 @@ test('webmail list: long scrolling: evicts the conversations that were shown fir
   const { cache, list } = await open(0);
   for (let first = 200; first <= limits.cachedEmails; first += 200) await list.show(first, first + 200);
   assert.deepEqual([cache.thread('100000'), cache.thread('99000')?.length], [undefined, 1]);
+});
+
+test('webmail list: a thread that exceeds the cache: is read only when it is opened, and evicts no row', async () => {
+  const { server, cache, list, refresh } = await open(0);
+  server.replies.set(
+    '100001',
+    Array.from({ length: limits.cachedEmails }, (_, n) => `reply ${n}`),
+  );
+  server.count++;
+  server.previews = 0;
+  await refresh();
+  assert.deepEqual([server.previews, list.emailsOf('100001')?.length], [limits.rowEmails + 1, limits.cachedEmails + 1]);
+  await cache.loadThreads(['100001']);
+  assert.ok(list.page.rows.every(({ threadId }) => cache.thread(threadId)?.every(hasContent)));
 });
 
 test('webmail list: selection: counts rows that are not loaded, less the exceptions', () => {

@@ -5,6 +5,7 @@ import { email, mailboxes } from './fixtures.ts';
 
 interface Arguments {
   readonly ids?: string[];
+  readonly properties?: string[];
   readonly position?: number;
   readonly limit?: number;
   readonly anchor?: string;
@@ -14,7 +15,10 @@ interface Arguments {
 export class LargeInbox {
   count = 100_000;
   keywords: readonly string[] = [];
+  /** The further emails of a thread. */
+  readonly replies = new Map<string, string[]>();
   requests = 0;
+  previews = 0;
   #found: string[] = [];
 
   respond(calls: readonly Invocation[]): Responses {
@@ -27,15 +31,20 @@ export class LargeInbox {
     );
   }
 
-  #run(name: string, { ids = this.#found, position = 0, limit = 0, anchor, anchorOffset = 0 }: Arguments): object {
+  #email(id: string, properties: readonly string[]): object {
+    if (properties.includes('preview')) this.previews++;
+    const all = { ...email(id, ['inbox'], this.keywords), threadId: id, receivedAt: '2026-12-24T12:00:00Z' };
+    return Object.fromEntries(Object.entries(all).filter(([name]) => properties.includes(name)));
+  }
+
+  #run(name: string, args: Arguments): object {
+    const { ids = this.#found, properties = [], position = 0, limit = 0, anchor, anchorOffset = 0 } = args;
+    if (name.endsWith('/get') && (args.ids?.length ?? 0) > 500) return { type: 'requestTooLarge' };
     if (name === 'Mailbox/get') return { list: mailboxes };
     if (name === 'Email/changes') return { type: 'cannotCalculateChanges' };
-    if (name === 'Thread/get') return { list: ids.map((id) => ({ id, emailIds: [id] })) };
-    if (name === 'Email/get')
-      return {
-        state: 'state',
-        list: ids.map((id) => ({ ...email(id, ['inbox'], this.keywords), threadId: id })).reverse(),
-      };
+    if (name === 'Thread/get')
+      return { list: ids.map((id) => ({ id, emailIds: [id, ...(this.replies.get(id) ?? [])] })) };
+    if (name === 'Email/get') return { state: 'state', list: ids.map((id) => this.#email(id, properties)).reverse() };
     if (Number(anchor) > this.count) return { type: 'anchorNotFound' };
     const start = anchor === undefined ? position : this.count - Number(anchor) + anchorOffset;
     this.#found = Array.from({ length: Math.min(limit, this.count - start) }, (_, n) => String(this.count - start - n));
