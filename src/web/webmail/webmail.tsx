@@ -62,9 +62,9 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
 }
 
 function Activity() {
-  const isDelayed = useObserved(delayedRequests).value > 0;
+  const delays = [...useObserved(delayedRequests).value.values()];
   const work = useObserved(progress).value;
-  const text = isDelayed ? t.reconnecting : work;
+  const text = delays.includes('retrying') ? t.reconnecting : work || (delays.length > 0 && t.waiting);
   return (
     <p class="activity" aria-live="polite">
       {text && <span>{text}</span>}

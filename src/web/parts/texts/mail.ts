@@ -11,6 +11,7 @@ export const t = defineTexts({
   account: ['Account', 'Konto'],
   logOut: ['Log out', 'Abmelden'],
   reconnecting: ['Reconnecting…', 'Verbindung wird wiederhergestellt …'],
+  waiting: ['Waiting for the server…', 'Warten auf den Server …'],
   shortcuts: ['Keyboard shortcuts', 'Tastenkürzel'],
   useShortcuts: ['Use single-key shortcuts', 'Kürzel mit einzelnen Tasten verwenden'],
   nextPrevious: ['Next or previous conversation', 'Nächste oder vorherige Unterhaltung'],
@@ -45,6 +46,10 @@ export const t = defineTexts({
   unreadCount: [
     (count: number) => `${formatNumber(count)} unread`,
     (count: number) => `${formatNumber(count)} ungelesen`,
+  ],
+  confirmEmpty: [
+    (name: string, count: number) => `Move ${messages(count)} from “${name}” to Trash?`,
+    (name: string, count: number) => `${nachrichten(count)} aus „${name}“ in den Papierkorb verschieben?`,
   ],
   confirmDeleteFolder: [
     (name: string, count: number) => `Permanently delete “${name}” with ${messages(count)}?`,

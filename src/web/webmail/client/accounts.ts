@@ -1,8 +1,9 @@
 /** The caches of the session's accounts, and what keeps them current. */
-import { lastWrite, request } from './jmap.ts';
+import { limits } from '../limits.ts';
+import { lastWrite, ownAccountId, request } from './jmap.ts';
 import { MailCache } from './mail-cache.ts';
-import { listenForChanges } from './push.ts';
-import { checkSet } from './responses.ts';
+import { listenInOneTab } from './push.ts';
+import { checkSet, isTemporary } from './responses.ts';
 import type { SetResponse } from './types.ts';
 
 const caches = new Map<string, MailCache>();
@@ -16,28 +17,20 @@ export function cacheOf(accountId: string): MailCache {
   return cache;
 }
 
-/**
- * Returns the function that stops it. A browser opens only six connections to a host, so only one of the hidden tabs
- * keeps its event stream. The others catch up when they are shown.
- */
+/** Returns the function that stops it. */
 export function followChanges(): () => void {
   const sync = (accountId: string): void => void caches.get(accountId)?.sync();
-  let stop: AbortController | undefined;
-  const restart = (): void => {
-    stop?.abort();
-    stop = new AbortController();
-    const { signal } = stop;
-    const listen = () => listenForChanges(sync, signal);
-    const listening = document.hidden ? navigator.locks.request('holdfast-push', { signal }, listen) : listen();
-    listening.catch((error: unknown) => signal.aborted || reportError(error));
-  };
-  restart();
-  document.addEventListener('visibilitychange', restart);
+  // A hidden tab shows only the user's own unread count.
+  const stopListening = listenInOneTab((id) => (!document.hidden || id === ownAccountId()) && sync(id));
   const unsubscribe = lastWrite.subscribe(() => sync(lastWrite.value.accountId));
+  // No event announces the end of a long outage.
+  const timer = setInterval(() => {
+    for (const { accountId, error } of caches.values()) if (error && isTemporary(error)) sync(accountId);
+  }, limits.resyncMs);
   return () => {
-    stop?.abort();
-    document.removeEventListener('visibilitychange', restart);
+    stopListening();
     unsubscribe();
+    clearInterval(timer);
   };
 }
 

@@ -4,8 +4,43 @@ import { session } from './jmap.ts';
 import { stateEventParser } from './state-events.ts';
 import { chunksOf, fetchOk, localUrl, type RequestHeaders, sleep, withIdleTimeout, withRetries } from './transport.ts';
 
+const SHARED_NAME = 'holdfast-push';
+
+/**
+ * A browser opens only six connections to a host, so one tab holds the stream and tells the others. A tab that is
+ * shown takes it over, because the browser may have suspended the holder. Returns the function that stops it.
+ */
+export function listenInOneTab(onChange: (accountId: string) => void): () => void {
+  const channel = new BroadcastChannel(SHARED_NAME);
+  channel.onmessage = ({ data }) => onChange(data as string);
+  let current: AbortController | undefined;
+  const request = (steal: boolean): void => {
+    current?.abort();
+    current = new AbortController();
+    const { signal } = current;
+    const announce = (accountId: string): void => {
+      channel.postMessage(accountId);
+      onChange(accountId);
+    };
+    const listen = () => listenForChanges(announce, signal).catch(reportError);
+    navigator.locks.request(SHARED_NAME, steal ? { steal } : { signal }, listen).catch((error: DOMException) => {
+      // A stolen lock is reported as an abort.
+      if (error.name !== 'AbortError') reportError(error);
+      else if (!signal.aborted) request(false);
+    });
+  };
+  const takeOver = () => document.hidden || request(true);
+  request(!document.hidden);
+  document.addEventListener('visibilitychange', takeOver);
+  return () => {
+    document.removeEventListener('visibilitychange', takeOver);
+    current?.abort();
+    channel.close();
+  };
+}
+
 /** Runs until `stop` is aborted. After each connect it reports all accounts, because events may have been missed. */
-export async function listenForChanges(onChange: (accountId: string) => void, stop: AbortSignal): Promise<void> {
+async function listenForChanges(onChange: (accountId: string) => void, stop: AbortSignal): Promise<void> {
   const url = localUrl(session().eventSourceUrl, { types: '*', closeafter: 'no', ping: String(limits.pingSeconds) });
   const listen = async (signal: AbortSignal, onProgress: () => void): Promise<void> => {
     const connect = (headers: RequestHeaders) => fetchOk(url, { headers, signal, cache: 'no-store' });

@@ -6,8 +6,10 @@ import { isTemporary, JmapError } from './responses.ts';
 
 /** True while the session is known to belong to the user who loaded the page. Requests wait until it is. */
 export const isSignedIn = new Value(false);
-/** The number of requests that are being retried or are slow. */
-export const delayedRequests = new Value(0);
+/** The requests that are being retried or are slow, by their idempotency keys. */
+export const delayedRequests = new Value<ReadonlyMap<string, Delay>>(new Map());
+
+type Delay = 'slow' | 'retrying';
 
 export type RequestHeaders = Readonly<Record<string, string>>;
 
@@ -27,12 +29,7 @@ export function sleep(delayMs: number): Promise<void> {
 export async function withRetries<T>(attempt: (headers: RequestHeaders) => Promise<T>, options: RetryOptions = {}) {
   const { signal, idempotencyKey = crypto.randomUUID(), mayBeSlow } = options;
   const deadlineMs = Date.now() + limits.retryWindowMs;
-  let isDelayed = false;
-  const reportDelay = (): void => {
-    if (!isDelayed) delayedRequests.set(delayedRequests.value + 1);
-    isDelayed = true;
-  };
-  const timer = mayBeSlow ? undefined : setTimeout(reportDelay, limits.slowMs);
+  const timer = mayBeSlow ? undefined : setTimeout(() => reportDelay(idempotencyKey, 'slow'), limits.slowMs);
   try {
     for (let failures = 0; ; failures++) {
       while (!isSignedIn.value || keptSession() === '') await isSignedIn.nextChange();
@@ -45,13 +42,20 @@ export async function withRetries<T>(attempt: (headers: RequestHeaders) => Promi
         if (hasExpired && token === keptSession()) keepSession('');
         if (signal?.aborted || !(hasExpired || (isTemporary(error) && Date.now() < deadlineMs))) throw error;
       }
-      reportDelay();
+      clearTimeout(timer);
+      reportDelay(idempotencyKey, 'retrying');
       await sleep(Math.min(limits.longestRetryMs, limits.firstRetryMs * 2 ** failures) * (0.5 + Math.random() / 2));
     }
   } finally {
     clearTimeout(timer);
-    if (isDelayed) delayedRequests.set(delayedRequests.value - 1);
+    reportDelay(idempotencyKey, undefined);
   }
+}
+
+function reportDelay(key: string, delay: Delay | undefined): void {
+  const delays = new Map(delayedRequests.value);
+  if (delay) delayedRequests.set(delays.set(key, delay));
+  else if (delays.delete(key)) delayedRequests.set(delays);
 }
 
 /** Fills in a URL template of the session. The origin is dropped, so that the token goes only to the page's own. */
