@@ -31,7 +31,8 @@ export function MailView({ route }: { route: Route }) {
   const accountIds = [...new Set([ownAccountId(), ...mailAccounts])];
   const cache = useObserved(cacheOf(accountIds.find((id) => id === route.account) ?? ownAccountId()));
   const folder = route.folder === undefined ? cache.withRole('inbox') : cache.mailbox(route.folder);
-  const title = route.search ? t.results : folder ? folderName(folder) : t.mail;
+  const name = route.search ? t.results : folder ? folderName(folder) : t.mail;
+  const title = cache.accountId === ownAccountId() ? name : `${name} · ${accounts[cache.accountId]?.name}`;
   const drawer = useDrawer();
   const compose = (): void => openComposer({ mode: 'new', accountId: cache.accountId });
   const goToFolder = async (): Promise<void> => {

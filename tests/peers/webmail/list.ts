@@ -25,7 +25,7 @@ export const walk: Walk = async (page, demo) => {
   assert.ok(loadedBytes > 20_000 && loadedBytes < FIRST_LOAD_BYTES, `the first load has ${loadedBytes} bytes`);
   assert.equal(await page.title(), `(3) Inbox – ${USER}`);
   await checkView(page, 'inbox');
-  for (const step of [useKeys, search, manageFolders, surviveErrors, scroll, readShared, usePhone])
+  for (const step of [useKeys, search, manageFolders, surviveErrors, scroll, shareStream, readShared, usePhone])
     await step(page, demo);
   await page.route('**/.well-known/jmap', (route) => route.fulfill({ status: 404 }));
   await page.goto(webmailUrl(demo));
@@ -37,9 +37,13 @@ export const walk: Walk = async (page, demo) => {
 
 async function shareFolder(demo: Demo): Promise<void> {
   await fillMailbox(demo, [{ folder: 'Team', subject: 'Holiday plan', text: 'July' }], COLLEAGUE);
+  await overImap(demo, COLLEAGUE, `SETACL Team ${USER} lr`);
+}
+
+async function overImap(demo: Demo, user: string, ...commands: string[]): Promise<void> {
   const client = await ImapClient.open(demo.description.address, demo.description.ports.imap);
-  await client.login(COLLEAGUE, 'demo');
-  await client.ok(`SETACL Team ${USER} lr`);
+  await client.login(user, 'demo');
+  for (const command of commands) await client.ok(command);
   client.close();
 }
 
@@ -51,7 +55,9 @@ async function folderMenu(page: Page, name: string, item: string): Promise<void>
 async function useKeys(page: Page): Promise<void> {
   // A toast stays while the pointer is on it.
   await page.mouse.move(40, DESKTOP.height - 40);
-  await page.keyboard.type('je');
+  await page.keyboard.type('j');
+  // A held key acts once.
+  for (const action of ['down', 'down', 'up'] as const) await page.keyboard[action]('e');
   await shows(page, '3 messages moved to Archive');
   await folder(page, 'Archive, 1 unread').waitFor();
   await page.keyboard.type('z');
@@ -155,9 +161,27 @@ async function scroll(page: Page, demo: Demo): Promise<void> {
   await page.keyboard.type('#');
   await folder(page, 'Trash, 70 unread').waitFor();
   await folderMenu(page, 'Trash', 'Empty folder');
+  await shows(page, 'Permanently delete 70 messages?');
+  await overImap(demo, USER, 'SELECT Trash', 'MOVE 1 Reports');
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
   await folder(page, 'Trash').waitFor();
-  await folder(page, 'Reports, 1 unread').waitFor();
+  await folderMenu(page, 'Reports', 'Empty folder');
+  await shows(page, 'Move 2 messages from “Reports” to Trash?');
+  await button(page, 'Cancel').click();
+}
+
+/** The newer tab takes over the event stream, and hands it back when it closes. */
+async function shareStream(page: Page, demo: Demo): Promise<void> {
+  const other = await page.context().newPage();
+  await Promise.all([
+    page.waitForEvent('requestfailed', (request) => request.url().includes('/jmap/events')),
+    other.goto(webmailUrl(demo)),
+  ]);
+  await fillMailbox(demo, [{ folder: 'Reports', text: 'To both tabs' }]);
+  for (const tab of [page, other]) await folder(tab, 'Reports, 3 unread').waitFor();
+  await other.close();
+  await fillMailbox(demo, [{ folder: 'Reports', text: 'To the remaining tab' }]);
+  await folder(page, 'Reports, 4 unread').waitFor();
 }
 
 async function readShared(page: Page): Promise<void> {
@@ -165,6 +189,7 @@ async function readShared(page: Page): Promise<void> {
   await row(page, 'Holiday plan').click();
   await page.getByRole('heading', { name: 'Holiday plan' }).waitFor();
   await shows(page, 'Read-only');
+  await shows(page, `Team · ${COLLEAGUE}`);
   assert.equal(await page.locator('.action-bar button').count(), 0);
 }
 

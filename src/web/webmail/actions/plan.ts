@@ -85,10 +85,14 @@ export function deletesPermanently(emails: readonly EmailState[], place: Place):
   return !canFileInto('trash', place) || emails.every((email) => isIn('trash', place, email));
 }
 
+export function leavesNoFolder({ mailboxIds }: EmailState, patch: Patch): boolean {
+  return Object.keys(mailboxIds).every((id) => patch[`mailboxIds/${id}`] === null);
+}
+
 /** An email that is also in another folder stays there. */
 export function planDestroy(emails: readonly EmailState[], place: Place) {
   const allowed = emails.filter((email) => has('mayRemoveItems', place, email));
-  const destroyed = allowed.filter((email) => sources(place, email).length === Object.keys(email.mailboxIds).length);
+  const destroyed = allowed.filter((email) => leavesNoFolder(email, removal(place, email)));
   return {
     patches: patchesOf(allowed, (email) => removal(place, email)),
     destroyIds: new Set(destroyed.map(({ id }) => id)),

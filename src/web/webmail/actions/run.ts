@@ -2,14 +2,14 @@
 import { actionLabels, markedTexts, t } from '../../parts/texts/mail.ts';
 import { ask, errorMessageOf } from '../../self-service/server.ts';
 import { ensureMailbox } from '../client/accounts.ts';
-import { folderName, folderTree } from '../client/folder-tree.ts';
+import { folderName, folderTree, isTrashOrJunk } from '../client/folder-tree.ts';
 import { ownAccountId } from '../client/jmap.ts';
 import { batches, type MailCache } from '../client/mail-cache.ts';
 import { Value } from '../client/observable.ts';
-import { type EmailState, invertPatch, type Patch } from '../client/patches.ts';
+import { type EmailState, invertPatch, type Patch, STATE_PROPERTIES } from '../client/patches.ts';
 import { queryRange } from '../client/queries.ts';
 import { JmapError } from '../client/responses.ts';
-import type { EmailSummary, SetResponse } from '../client/types.ts';
+import type { EmailSummary, Mailbox, SetResponse } from '../client/types.ts';
 import type { MailAction } from '../contracts.ts';
 import { limits } from '../limits.ts';
 import { confirmAction } from '../ui/dialogs.tsx';
@@ -19,6 +19,7 @@ import {
   canRun,
   deletesPermanently,
   isMark,
+  leavesNoFolder,
   type Place,
   planDestroy,
   planMark,
@@ -31,8 +32,8 @@ type Patches = ReadonlyMap<string, Patch>;
 /** Describes a long action while it runs. */
 export const progress = new Value('');
 
-/** Saves run in order, so that an undo cannot overtake its action. */
-let lastSave: Promise<unknown> = Promise.resolve();
+/** An account's saves run in order, so that an undo cannot overtake its action. */
+const lastSaves = new WeakMap<MailCache, Promise<unknown>>();
 let closeLastToast: (() => void) | undefined;
 
 export class Actions {
@@ -57,7 +58,7 @@ export class Actions {
   async run(action: MailAction, emails: readonly EmailState[], targetId?: string): Promise<boolean> {
     if (!this.can(action, emails)) return false;
     if (isMark(action)) return this.#saveWithUndo(planMark(action, emails, this.#place), markedTexts[action]);
-    if (action === 'delete' && deletesPermanently(emails, this.#place)) return this.destroy(emails);
+    if (action === 'delete' && deletesPermanently(emails, this.#place)) return this.#destroy(emails);
     const target = this.#cache.mailbox(targetId ?? (await this.#targetId(action)));
     if (target === undefined) return false;
     const patches = planMove(target, emails, this.#place);
@@ -70,7 +71,15 @@ export class Actions {
     if (patches.size > 0) save(this.#cache, patches).catch(showError);
   }
 
-  async destroy(emails: readonly EmailState[]): Promise<boolean> {
+  /** Always asks: a whole folder is hard to pick out of the trash again. */
+  async empty(mailbox: Mailbox): Promise<void> {
+    const emails = await this.collect({ inMailbox: mailbox.id });
+    const question = t.confirmEmpty(folderName(mailbox), emails.length);
+    if (isTrashOrJunk(mailbox) || deletesPermanently(emails, this.#place)) await this.#destroy(emails);
+    else if (await confirmAction(t.emptyFolder, question, actionLabels.delete)) await this.run('delete', emails);
+  }
+
+  async #destroy(emails: readonly EmailState[]): Promise<boolean> {
     const { patches, destroyIds } = planDestroy(emails, this.#place);
     if (!(await confirmAction(t.destroy, t.confirmDestroy(patches.size), actionLabels.delete))) return false;
     closeLastToast?.();
@@ -83,7 +92,7 @@ export class Actions {
     progress.set(t.collecting);
     try {
       // An email whose undo is still being saved must not be deleted with the trash.
-      await lastSave;
+      await lastSaves.get(this.#cache);
       const emails = await queryRange(this.#cache, { filter });
       // Another client may have moved an email since the query.
       return emails.filter(({ mailboxIds }) => this.#folderId === undefined || mailboxIds[this.#folderId]).reverse();
@@ -122,8 +131,8 @@ async function save(cache: MailCache, patches: Patches, destroyIds: ReadonlySet<
   const removeOverlay = cache.overlay(patches);
   const warn = (event: Event): void => event.preventDefault();
   const timer = setTimeout(() => addEventListener('beforeunload', warn), limits.unsavedWarningMs);
-  const saved = lastSave.then(() => send(cache, patches, destroyIds));
-  lastSave = Promise.allSettled([saved]);
+  const saved = Promise.resolve(lastSaves.get(cache)).then(() => send(cache, patches, destroyIds));
+  lastSaves.set(cache, Promise.allSettled([saved]));
   try {
     await saved;
   } finally {
@@ -138,9 +147,13 @@ async function send(cache: MailCache, patches: Patches, destroyIds: ReadonlySet<
   const all = batches([...patches]);
   for (const [index, batch] of all.entries()) {
     if (all.length > 1) progress.set(t.working(Math.round((100 * index) / all.length)));
+    // Another client may have rescued an email while the question was open, or during earlier batches.
+    const candidateIds = batch.map(([id]) => id).filter((id) => destroyIds.has(id));
+    const candidates = await cache.getAll<EmailState>('Email', candidateIds, STATE_PROPERTIES);
+    const destroy = candidates.filter((email) => leavesNoFolder(email, patches.get(email.id)!)).map(({ id }) => id);
     const { notUpdated, notDestroyed } = await cache.call<SetResponse>('Email/set', {
-      update: Object.fromEntries(batch.filter(([id]) => !destroyIds.has(id))),
-      destroy: batch.map(([id]) => id).filter((id) => destroyIds.has(id)),
+      update: Object.fromEntries(batch.filter(([id]) => !destroy.includes(id))),
+      destroy,
     });
     // An email that another client has deleted is no reason to stop.
     const error = Object.values({ ...notUpdated, ...notDestroyed }).find(({ type }) => type !== 'notFound');

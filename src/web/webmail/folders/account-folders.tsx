@@ -5,7 +5,7 @@ import { formatNumber } from '../../parts/texts/catalogue.ts';
 import { t } from '../../parts/texts/mail.ts';
 import { cacheOf } from '../client/accounts.ts';
 import { canBecomeParent, type FolderNode, folderName, folderTree } from '../client/folder-tree.ts';
-import { ownAccountId, session } from '../client/jmap.ts';
+import { ownAccountId, SUBMISSION, session } from '../client/jmap.ts';
 import type { MailCache } from '../client/mail-cache.ts';
 import { useObserved } from '../client/observable.ts';
 import { errorText } from '../client/responses.ts';
@@ -32,14 +32,16 @@ export function AccountFolders({ accountId, currentId, onOpen }: Props) {
     localStorage.setItem(storageKey, next.join(' '));
     setCollapsed(next);
   };
-  const isOwn = accountId === ownAccountId();
-  const title = isOwn ? t.folders : session().accounts[accountId]?.name;
+  const account = session().accounts[accountId];
+  const title = accountId === ownAccountId() ? t.folders : account?.name;
+  // JMAP has no right for the top level. Full access allows it, and only that includes submission.
+  const mayCreate = account?.accountCapabilities[SUBMISSION] !== undefined;
   const shown = tree.filter(({ ancestorIds }) => !ancestorIds.some((id) => collapsed.includes(id)));
   return (
     <div>
       <div class="account-head">
         <span title={title}>{title}</span>
-        {isOwn && <IconButton icon="plus" label={t.newFolder} onClick={() => void createFolder(cache, null)} />}
+        {mayCreate && <IconButton icon="plus" label={t.newFolder} onClick={() => void createFolder(cache, null)} />}
       </div>
       {cache.error !== undefined && <p class="quiet inset">{errorText(cache.error)}</p>}
       <ul aria-label={title}>

@@ -6,7 +6,7 @@ import { t as common, errorTexts } from '../../parts/texts/common.ts';
 import { actionLabels, t } from '../../parts/texts/mail.ts';
 import { TextField } from '../../self-service/forms.tsx';
 import { Actions } from '../actions/run.ts';
-import { canBecomeParent, type FolderNode, folderTree, isTrashOrJunk } from '../client/folder-tree.ts';
+import { canBecomeParent, type FolderNode, folderTree } from '../client/folder-tree.ts';
 import type { MailCache } from '../client/mail-cache.ts';
 import { checkSet, errorText } from '../client/responses.ts';
 import type { Mailbox, SetResponse } from '../client/types.ts';
@@ -45,10 +45,7 @@ export function folderCommands(cache: MailCache, node: FolderNode): (Command | f
   });
   const markRead = async () => actions.run('read', await actions.collect({ inMailbox: id, notKeyword: '$seen' }));
   const rename = () => askName(t.rename, mailbox.name, (name) => setMailbox(cache, { update: { [id]: { name } } }));
-  const empty = async () => {
-    const emails = await actions.collect({ inMailbox: id });
-    return isTrashOrJunk(mailbox) ? actions.destroy(emails) : actions.run('delete', emails);
-  };
+  const empty = () => actions.empty(mailbox);
   return [
     myRights.maySetSeen && mailbox.unreadEmails > 0 && command('mailOpen', t.markAllRead, markRead),
     myRights.mayCreateChild && command('plus', t.newSubfolder, () => createFolder(cache, id)),

@@ -24,7 +24,8 @@ export function useShortcuts(handlers: Readonly<Record<string, (() => void) | un
       if (target instanceof HTMLElement && (target.isContentEditable || target.closest(OWN_KEYS))) return;
       if (document.querySelector(':modal') || (key.length === 1 && !hasShortcuts())) return;
       event.preventDefault();
-      handlers[key]();
+      // A held Delete key would remove one conversation after another, and only the last can be undone.
+      if (!event.repeat || key === 'j' || key === 'k') handlers[key]();
     };
     addEventListener('keydown', onKey);
     return () => removeEventListener('keydown', onKey);
