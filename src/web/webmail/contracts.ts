@@ -1,5 +1,5 @@
 /** What the frame passes to the conversation view and to the composer. */
-import type { EmailAddress, EmailSummary } from './client/types.ts';
+import type { EmailSummary } from './client/types.ts';
 
 /** `move` asks for the folder. `delete` moves to the trash, and from there deletes for good after a question. */
 export type MailAction = 'archive' | 'delete' | 'move' | 'junk' | 'notJunk' | 'read' | 'unread' | 'flag' | 'unflag';
@@ -25,12 +25,6 @@ export interface ConversationProps {
 }
 
 export type ComposeRequest =
-  | {
-      readonly mode: 'new';
-      readonly accountId?: string;
-      readonly to?: readonly EmailAddress[];
-      readonly subject?: string;
-      readonly body?: string;
-    }
+  | { readonly mode: 'new'; readonly accountId: string }
   | { readonly mode: 'mailto'; readonly url: string }
   | { readonly mode: 'reply' | 'replyAll' | 'forward' | 'draft'; readonly accountId: string; readonly emailId: string };

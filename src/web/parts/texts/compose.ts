@@ -39,7 +39,8 @@ export const t = defineTexts({
   ],
   refusedRecipients: [
     (list: string, reason: string) => `Nothing was sent. ${reason} Correct or remove ${list}.`,
-    (list: string, reason: string) => `Es wurde nichts gesendet. Korrigieren oder entfernen Sie ${list}. Der Server meldet: ${reason}`,
+    (list: string, reason: string) =>
+      `Es wurde nichts gesendet. Korrigieren oder entfernen Sie ${list}. Der Server meldet: ${reason}`,
   ],
 
   formatting: ['Formatting', 'Formatierung'],

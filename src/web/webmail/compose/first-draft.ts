@@ -39,19 +39,18 @@ async function loadEmail(accountId: string, id: string): Promise<Email> {
 }
 
 function contentFor(request: ComposeRequest, empty: Draft, email: Email): Partial<Draft> {
-  if (request.mode === 'new' || request.mode === 'mailto') {
-    const given: Partial<Draft> & { body?: string } = request.mode === 'new' ? request : parseMailto(request.url);
-    const { to = [], cc = [], bcc = [], subject = '', body = '' } = given;
-    return { to, cc, bcc: [...bcc, ...empty.bcc], subject, ...inPreferredFormat(textToHtml(body)) };
+  if (request.mode === 'new') return inPreferredFormat(textToHtml(''));
+  if (request.mode === 'mailto') {
+    const { bcc, body, ...fields } = parseMailto(request.url);
+    return { ...fields, bcc: [...bcc, ...empty.bcc], ...inPreferredFormat(textToHtml(body)) };
   }
   const { accountId, mode } = request;
   const isForward = mode === 'forward';
   const body = inPreferredFormat(quote(email, isForward));
   const attachments = attachmentsOf(accountId, email, body.html).filter(({ cid }) => isForward || cid !== null);
-  const own = identities.value.filter((identity) => identity.accountId === empty.from.accountId);
   return {
     ...body,
-    ...(!isForward && { ...replyRecipients(email, own, mode === 'replyAll'), inReplyTo: email.messageId }),
+    ...(!isForward && { ...replyRecipients(email, identities.value, mode === 'replyAll'), inReplyTo: email.messageId }),
     attachments,
     subject: prefixSubject(isForward ? 'Fwd' : 'Re', email.subject),
     references: referencesFor(email),
@@ -98,8 +97,8 @@ function reopened(state: DraftState, accountId: string, email: Email): DraftStat
     references,
     attachments: attachmentsOf(accountId, email, body.html),
   };
-  // Other mail in the Drafts folder serves as a template, and is kept.
-  if (!keywords['$draft']) return { ...state, draft };
+  // Other mail in Drafts, and a draft in a mailbox that the user cannot send from, serve as a template and are kept.
+  if (!keywords['$draft'] || draft.from.accountId !== accountId) return { ...state, draft };
   const uniqueId = /^[\w-]{16,64}(?=@)/.exec(messageId?.[0] ?? '')?.[0] ?? state.uniqueId;
   return { ...state, draft, uniqueId, version: { accountId, id } };
 }

@@ -14,10 +14,13 @@ export function identityKey({ accountId, id }: Identity): string {
 async function loadAccount(accountId: string): Promise<void> {
   const { list } = await call<GetResponse<Identity>>('Identity/get', { accountId });
   const { accounts } = session();
+  // A shared account ends its list with the user's own addresses. Mail from those belongs in the user's own folders.
+  const ownAt = list.findIndex(({ email }) => email === accounts[ownAccountId()]?.name);
+  const offered = accountId === ownAccountId() || ownAt < 0 ? list : list.slice(0, ownAt);
   const rank = (each: Identity) =>
     `${Number(each.accountId !== ownAccountId())} ${each.accountId} ${Number(each.email !== accounts[each.accountId]?.name)}`;
   const others = identities.value.filter((each) => each.accountId !== accountId && each.accountId in accounts);
-  const all = [...others, ...list.map((identity) => ({ ...identity, accountId }))];
+  const all = [...others, ...offered.map((identity) => ({ ...identity, accountId }))];
   identities.set(all.sort((a, b) => rank(a).localeCompare(rank(b))));
 }
 
