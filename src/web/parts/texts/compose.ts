@@ -133,6 +133,10 @@ export const t = defineTexts({
     (reason: string) => `The message may not have been stopped. ${reason}`,
     (reason: string) => `Die Nachricht wurde möglicherweise nicht angehalten. ${reason}`,
   ],
+  textTooLong: [
+    'This text is too long to quote or edit here. Download the message and attach it to a new one.',
+    'Dieser Text ist zu lang zum Zitieren oder Bearbeiten. Laden Sie die Nachricht herunter, und hängen Sie sie an.',
+  ],
   noIdentity: [
     'This mailbox has no address to send from. Ask your administrator.',
     'Dieses Postfach hat keine Absenderadresse. Wenden Sie sich an Ihren Administrator.',

@@ -35,6 +35,7 @@ export async function firstState(request: ComposeRequest): Promise<DraftState> {
 async function loadEmail(accountId: string, id: string): Promise<Email> {
   const { list } = await call<GetResponse<Email>>('Email/get', { accountId, ids: [id], fetchHTMLBodyValues: true });
   if (list[0] === undefined) throw new JmapError({ type: 'notFound' });
+  if (Object.values(list[0].bodyValues).some(({ isTruncated }) => isTruncated)) throw new DraftError(t.textTooLong);
   return list[0];
 }
 
