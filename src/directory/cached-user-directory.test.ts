@@ -92,3 +92,9 @@ test('people: more than there is room for: what was heard longest ago is forgott
   for (const name of ['a', 'b', 'c', 'c', 'b', 'a']) await people.resolve(`${name}@example.com`);
   assert.equal(elsewhere.asked, 4);
 });
+
+test('people: parallel logins: share one bind for each password', async () => {
+  const { elsewhere, verify } = world();
+  assert.deepEqual(await Promise.all(['old', 'secret', 'old', 'old'].map(verify)), ['wrong', ANNA, 'wrong', 'wrong']);
+  assert.equal(elsewhere.asked, 2);
+});

@@ -34,6 +34,8 @@ export class CachedUserDirectory implements UserDirectory {
   readonly #found: Memory<DirectoryMatch | undefined>;
   /** A large group takes seconds to read: concurrent lookups share one request. */
   readonly #lookups = new SingleFlight<string, DirectoryMatch | undefined>();
+  /** Parallel HTTP requests with an old password must count as one failure towards the directory's lockout. */
+  readonly #binds = new SingleFlight<string, DirectoryUser | 'wrong' | undefined>();
   /** By user: the right password, and the wrong one that was tried last. */
   readonly #right: Memory<CheckedPassword>;
   readonly #wrong: Memory<CheckedPassword>;
@@ -79,7 +81,7 @@ export class CachedUserDirectory implements UserDirectory {
     const known = tried.find((each) => each !== undefined && timingSafeEqual(each.answer.proof, proof));
     if (known !== undefined && this.#isFresh(known)) return known.answer.result;
     try {
-      const result = await this.#directory.verify(names, password);
+      const result = await this.#binds.run(proof.toString('hex') + key, () => this.#directory.verify(names, password));
       if (result === undefined || (result === 'wrong' && known === tried[0])) this.#right.delete(key);
       if (result !== undefined) (result === 'wrong' ? this.#wrong : this.#right).set(key, { proof, result }, 1);
       return result;
