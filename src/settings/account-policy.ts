@@ -32,7 +32,8 @@ export const accountPolicySettings = {
   },
 } as const satisfies Settings;
 
-export type AccountPolicy = ValuesOf<typeof accountPolicySettings>;
+/** Raising `pageGeneration` ends all web sessions for good, also in storage groups that are offline. */
+export type AccountPolicy = ValuesOf<typeof accountPolicySettings> & { readonly pageGeneration?: number };
 export const defaultAccountPolicy = defaultsOf(accountPolicySettings);
 
 /** Undefined while warnings are off. */

@@ -35,6 +35,5 @@ export const selfServiceSettings = {
   },
 } as const satisfies Settings;
 
-/** `generation` counts how often the page was turned off, from format level 8 on. Earlier sessions are refused. */
-export type SelfServiceSettings = ValuesOf<typeof selfServiceSettings> & { readonly generation?: number };
+export type SelfServiceSettings = ValuesOf<typeof selfServiceSettings>;
 export const defaultSelfServiceSettings = defaultsOf(selfServiceSettings);

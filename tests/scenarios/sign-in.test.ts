@@ -42,6 +42,29 @@ test('sign-in commands: Get- and Revoke-MailboxAccess: cover factor, link and se
   assert.deepEqual(await typesOf('Get-MailboxAccess'), ['Password']);
 });
 
+test('sign-in commands: a setting that ended all sessions is undone: they are neither open nor listed', async (t) => {
+  const { world, run } = await start(t);
+  const types = async () => (await run('Get-MailboxAccess', { Identity }, 'a.test')).map((row) => row['Type']);
+  for (const [command, name, value] of [
+    ['Set-OrganizationConfig', 'RequireSecondFactor', true],
+    ['Set-SelfServiceSettings', 'Enabled', false],
+  ] as const) {
+    const { token = '' } = (await world.finish(world.frontEnd.logInToPage(Identity, '1'))) ?? {};
+    assert.deepEqual(await types(), ['Password', 'Session']);
+    for (const each of [value, !value]) await run(command, { [name]: each });
+    assert.deepEqual(await types(), ['Password']);
+    assert.equal(await world.finish(world.frontEnd.useWebSession(token)), undefined);
+  }
+});
+
+test("sign-in commands: a mailbox becomes shared and regular again: its former user's link stays revoked", async (t) => {
+  const { run } = await start(t);
+  await run('Set-OpenIdProvider', provider);
+  await run('Reset-OpenIdLink', { Identity, Subject: 'anna' });
+  for (const Type of ['Shared', 'Regular']) await run('Set-Mailbox', { Identity, Type });
+  assert.deepEqual(await run('Get-MailboxAccess', { Identity }), []);
+});
+
 test('sign-in commands: bad providers and links: are refused', async (t) => {
   const { run } = await start(t);
   await assert.rejects(run('Set-OpenIdProvider', { ClientId: 'mail' }), /none is set yet/);

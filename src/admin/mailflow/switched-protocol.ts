@@ -1,6 +1,6 @@
 /** What the commands for POP3, ManageSieve and the self-service page have in common. */
 import { neededLevel } from '../../base/format-levels.ts';
-import { setSwitched } from '../../cluster/register/configuration-changes.ts';
+import { setSwitched, withoutWebSessions } from '../../cluster/register/configuration-changes.ts';
 import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { selfServiceSettings } from '../../settings/self-service-settings.ts';
 import {
@@ -33,8 +33,7 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
   await context.changeRegister((document) => {
     const closesPage = protocol === 'selfService' && settings.isEnabled === false;
     const endsSessions = closesPage && formatLevelOf(document) >= neededLevel.signIn;
-    const generation = (document.selfService?.generation ?? 0) + 1;
-    return setSwitched(document, protocol, { ...settings, ...(endsSessions && { generation }) });
+    return setSwitched(endsSessions ? withoutWebSessions(document) : document, protocol, settings);
   });
   await untilSettingsApplied(context);
   if ('isJmapEnabled' in settings && settings.isJmapEnabled && !(await context.register()).selfService?.isEnabled)

@@ -373,7 +373,14 @@ export function setSwitched(
 }
 
 export function setAccountPolicy(document: RegisterDocument, settings: RegisterDocument['accountPolicy']): Changed {
-  return { ...next(document), accountPolicy: { ...document.accountPolicy, ...settings } };
+  const isStricter = settings?.requiresSecondFactor && !document.accountPolicy?.requiresSecondFactor;
+  const { accountPolicy } = isStricter ? withoutWebSessions(document) : document;
+  return { ...next(document), accountPolicy: { ...accountPolicy, ...settings } };
+}
+
+export function withoutWebSessions(document: RegisterDocument): RegisterDocument {
+  const pageGeneration = (document.accountPolicy?.pageGeneration ?? 0) + 1;
+  return { ...document, accountPolicy: { ...document.accountPolicy, pageGeneration } };
 }
 
 export function setInternet(document: RegisterDocument, settings: NonNullable<RegisterDocument['internet']>): Changed {

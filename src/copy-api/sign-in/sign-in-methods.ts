@@ -36,7 +36,8 @@ const shownProvider = {
   domains: domainList,
   trustsSecondFactor: v.boolean(),
 };
-const providerSchema = v.object({ ...shownProvider, clientSecret: word });
+/** `generation` changes when trust in the provider is withdrawn, which ends its sessions for good. */
+const providerSchema = v.object({ ...shownProvider, clientSecret: word, generation: word });
 export type OpenIdProvider = Checked<typeof providerSchema>;
 
 const accountSchema = v.object({
@@ -92,7 +93,12 @@ export const signInMethods = {
   }),
   useCode: defineMethod('use-second-factor', {
     ...frontEnds,
-    request: v.strictObject({ ...ofSession, code, purpose: v.picklist(['login', 'renew', 'remove']) }),
+    request: v.strictObject({
+      ...ofSession,
+      code,
+      purpose: v.picklist(['login', 'renew', 'remove']),
+      isRequired: v.optional(v.boolean()),
+    }),
     response: checked,
   }),
   /** The mailboxes that are linked to the provider's user, and the one whose primary address is `address`. */

@@ -6,6 +6,7 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
 import { signInMethods } from '../../copy-api/sign-in/sign-in-methods.ts';
+import type { AccountPolicy } from '../../settings/account-policy.ts';
 import type { KnownGroups } from '../known-groups.ts';
 import type { HeldAccount } from '../login/account-watch.ts';
 import type { Authenticator } from '../login/authentication.ts';
@@ -14,16 +15,14 @@ import { type DirectoryLogin, guidOfSession, newSessionToken, sealLogin, session
 
 export interface WebSessionsOptions extends KnownGroups {
   readonly authenticator: Authenticator;
-  readonly accountPolicy: () => { readonly requiresSecondFactor: boolean };
-  /** `generation` counts how often the page was turned off, which ends all sessions. */
-  readonly settings: () => { readonly generation?: number | undefined };
+  readonly accountPolicy: () => AccountPolicy;
   readonly clock: Clock;
   readonly random: Random;
 }
 
 export interface SessionOrigin {
   readonly method: 'password' | 'passkey' | 'provider';
-  /** The passkey's id, the provider's issuer, or what the user has typed. */
+  /** The passkey's id, the provider's generation, or what the user has typed. */
   readonly proof: string | DirectoryLogin;
   /** The login has proved two factors by itself. */
   readonly isVerified: boolean;
@@ -54,12 +53,12 @@ export class WebSessions {
 
   /** The caller has authenticated the user. Unless `next` is `done`, the session is pending. */
   async begin(account: HeldAccount, origin: SessionOrigin): Promise<{ token: string; next: NextStep }> {
-    const { finders, random, accountPolicy, settings } = this.#options;
+    const { finders, random, accountPolicy } = this.#options;
     const { guid = '', generation = 0, phc, storageGroup } = account;
     const token = newSessionToken(guid, random);
     const proof = typeof origin.proof === 'string' ? origin.proof : phc === null ? sealLogin(origin.proof, token) : '';
-    const policy = { isRequired: accountPolicy().requiresSecondFactor, pageGeneration: settings().generation ?? 0 };
-    const request = { ...origin, ...policy, guid, hash: sessionHash(token), proof, phc, generation };
+    const { requiresSecondFactor: isRequired, pageGeneration = 0 } = accountPolicy();
+    const request = { ...origin, isRequired, pageGeneration, guid, hash: sessionHash(token), proof, phc, generation };
     const finder = finders.find((each) => each.storageGroup === storageGroup);
     return { token, next: await callActive(finder, signInMethods.begin, request) };
   }
@@ -96,10 +95,8 @@ export class WebSessions {
 
   /** Applies the settings in the register, which the copy does not know. */
   isAllowed({ stage, pageGeneration }: Pick<StoredSession, 'stage' | 'pageGeneration'>): boolean {
-    const { accountPolicy, settings } = this.#options;
-    return (
-      pageGeneration >= (settings().generation ?? 0) && !(stage === 'single' && accountPolicy().requiresSecondFactor)
-    );
+    const policy = this.#options.accountPolicy();
+    return pageGeneration >= (policy.pageGeneration ?? 0) && !(stage === 'single' && policy.requiresSecondFactor);
   }
 
   /** Undefined if the directory no longer admits the user. */

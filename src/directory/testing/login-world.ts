@@ -55,7 +55,7 @@ class TestDirectory implements UserDirectory {
 export async function loginWorld(formatLevel = 7, checkImported?: AuthenticatorOptions['checkImported']) {
   const directory = new TestDirectory();
   const { first, second, clock } = await peopleWorld(directory, formatLevel);
-  const accountPolicy = { ...defaultAccountPolicy };
+  const accountPolicy = { ...defaultAccountPolicy, pageGeneration: 0 };
   const authenticator = new Authenticator({
     finders: [first.finder, second.finder],
     mainDomain: 'example.test',

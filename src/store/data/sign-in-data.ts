@@ -4,6 +4,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { count } from '../../base/wire/schemas.ts';
 import type { Fact } from '../facts.ts';
 import type { Mailbox } from '../mail-store.ts';
+import { planSignInRevocation } from '../sign-in/plan-sign-in.ts';
 import { BY_MAILBOX, type DataKind, part, type Revocation } from './data-kind.ts';
 
 const text = v.string();
@@ -48,16 +49,12 @@ export const signIn: DataKind = {
   },
   export: null,
   restore: null,
-  // Sessions end with the account's generation. The link is marked and not removed: the next login would renew it.
-  revoke: ({ queries: { signIn: rows } }, { id: mailboxId }) => {
-    const ended: Revocation[] = [];
-    if (rows.factorOf(mailboxId) !== undefined)
-      ended.push({ kind: 'SecondFactor', name: '', facts: [{ type: 'SecondFactorRemoved', mailboxId }] });
-    const link = rows.linkOf(mailboxId);
-    if (link?.isRevoked === false) {
-      const fact: Fact = { type: 'ProviderLinkSet', mailboxId, ...link, isRevoked: true };
-      ended.push({ kind: 'OpenIdLink', name: link.subject, facts: [fact] });
-    }
-    return ended;
-  },
+  // Sessions end with the account's generation.
+  revoke: (state, { id }) =>
+    planSignInRevocation(state, id).map(
+      (fact): Revocation =>
+        fact.type === 'ProviderLinkSet'
+          ? { kind: 'OpenIdLink', name: fact.subject, facts: [fact] }
+          : { kind: 'SecondFactor', name: '', facts: [fact] },
+    ),
 };

@@ -13,6 +13,7 @@ import { MAX_APP_PASSWORDS, MAX_DELEGATES, MAX_DEVICE_NAME_CHARACTERS, MAX_PASSK
 import type { Mailbox } from '../mail-store.ts';
 import { mailboxOrProblem, type PlanContext, planMailbox } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
+import { planSignInRevocation } from '../sign-in/plan-sign-in.ts';
 import type { AppPassword, Passkey } from './access-facts.ts';
 import { refuseExpected } from './address-claims.ts';
 import { hashOfAppPassword, newAppPassword } from './app-password-text.ts';
@@ -221,7 +222,7 @@ export function planType(state: PlanContext, mailboxId: number, isShared: boolea
   if (!isShared) return [type];
   const passwords = removalsOf(mailboxId, access.appPasswordsOf(mailboxId));
   const passkeys = passkeyRemovalsOf(mailboxId, access.passkeysOf(mailboxId));
-  const ended = planEndOfSessions(state, mailboxId);
+  const ended = [...planEndOfSessions(state, mailboxId), ...planSignInRevocation(state, mailboxId)];
   return [type, { type: 'CredentialSet', mailboxId, credential: null }, ...passwords, ...passkeys, ...ended];
 }
 

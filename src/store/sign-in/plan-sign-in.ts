@@ -23,6 +23,8 @@ interface Attempt {
   readonly mailboxId: number;
   readonly session: WebSession;
   readonly code: string;
+  /** The organisation requires a second factor, so a session ends with its removal. */
+  readonly isRequired?: boolean | undefined;
   readonly findStep: StepFinder;
   readonly random: Random;
 }
@@ -74,6 +76,14 @@ export function endSessions(mailboxId: number, sessions: readonly WebSession[]):
   return sessions.map(({ hash }) => ({ type: 'WebSessionEnded', mailboxId, hash }));
 }
 
+/** Ends the second factor and the link. The link is marked, not removed: the next login would renew it. */
+export function planSignInRevocation({ queries: { signIn } }: PlanContext, mailboxId: number): SignInFact[] {
+  const facts: SignInFact[] = signIn.factorOf(mailboxId) ? [{ type: 'SecondFactorRemoved', mailboxId }] : [];
+  const link = signIn.linkOf(mailboxId);
+  if (link?.isRevoked === false) facts.push({ type: 'ProviderLinkSet', mailboxId, ...link, isRevoked: true });
+  return facts;
+}
+
 /** The code proves that the user's app has the secret. All other sessions end. Problem('SecondFactorExists') */
 export function planEnrolment(state: PlanContext, attempt: Attempt, secret: string): CodePlan {
   const { mailboxId, session, code, findStep, random } = attempt;
@@ -110,9 +120,10 @@ export function planCode(state: PlanContext, attempt: Attempt, purpose: 'login' 
   if (purpose === 'login')
     return { facts: [used, ...putSession(state, mailboxId, { ...session, stage: 'verified' })], result };
   if (purpose === 'remove') {
-    const ended = endSessions(mailboxId, otherSessions(state, mailboxId, session));
-    const own = { type: 'WebSessionSet', mailboxId, ...session, stage: 'single' } as const;
-    return { facts: [...ended, { type: 'SecondFactorRemoved', mailboxId }, own], result };
+    const ended = endSessions(mailboxId, state.queries.signIn.sessionsOf(mailboxId));
+    const isRequired = attempt.isRequired || state.queries.settings.of(mailboxId).requiresSecondFactor === true;
+    const own: SignInFact[] = isRequired ? [] : [{ type: 'WebSessionSet', mailboxId, ...session, stage: 'single' }];
+    return { facts: [...ended, { type: 'SecondFactorRemoved', mailboxId }, ...own], result };
   }
   const { recoveryCodes, recoveryHashes } = newRecoveryCodes(random);
   return { facts: [{ ...used, recoveryHashes }], result: { verdict, recoveryCodes } };

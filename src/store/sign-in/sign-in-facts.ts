@@ -10,11 +10,11 @@ const sessionFields = {
   stage: b.string,
   /** `password`, `passkey` or `provider`. */
   method: b.string,
-  /** The passkey's id, the provider's issuer, or a directory login that is encrypted with the token. Else empty. */
+  /** The passkey's id, the provider's generation, or a directory login encrypted with the token. Else empty. */
   proof: b.string,
   /** See `passwordTag`. */
   passwordTag: b.string,
-  /** How often the page had been turned off before the login. */
+  /** That of the account policy at the login. */
   pageGeneration: b.varint,
   remoteAddress: b.string,
   createdMs: b.varint,

@@ -14,6 +14,10 @@ export function passwordTag(credential: string | null): string {
   return sha256(Buffer.from(salt ?? phc)).toString('base64url', 0, 12);
 }
 
+function isRequirement({ name, json }: { name: string; json: string }): boolean {
+  return name === 'requiresSecondFactor' && json === 'true';
+}
+
 export class SignInRows {
   readonly #database: Database;
   readonly #sessions: TableRows;
@@ -98,6 +102,8 @@ export class SignInRows {
     else if (fact.type === 'PasskeyRemoved')
       this.#endSessions(fact.mailboxId, "AND method = 'passkey' AND proof = ?", fact.id);
     else if (fact.type === 'ProviderLinkSet') this.#endSessions(fact.mailboxId, "AND method = 'provider'");
+    else if (fact.type === 'SettingsSet' && fact.values.some(isRequirement))
+      this.#endSessions(fact.mailboxId, "AND stage = 'single'");
   }
 
   #endSessions(mailboxId: number, condition: string, ...values: string[]): void {

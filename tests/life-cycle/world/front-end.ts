@@ -59,9 +59,9 @@ export class FrontEnd {
     this.#cluster = cluster;
     this.#clock = clock;
     this.#authenticator = new Authenticator({ finders: cluster.finders, clock, random: this.#random, logger });
-    const settings = { accountPolicy: () => defaultAccountPolicy, settings: () => ({}) };
+    const accountPolicy = () => ({ ...defaultAccountPolicy, ...cluster.document().accountPolicy });
     const parts = { finders: cluster.finders, authenticator: this.#authenticator, clock, random: this.#random };
-    this.webSessions = new WebSessions({ ...parts, ...settings });
+    this.webSessions = new WebSessions({ ...parts, accountPolicy });
   }
 
   async start(overrides: Partial<HubOptions>): Promise<void> {

@@ -30,11 +30,17 @@ export async function storedAccess(context: AdminContext, { group, mailbox }: Fo
   for (const { group: other, problem } of silent)
     context.reportProgress(`Not shown: the rights of ${mailbox.address} in ${other.identity}. ${problem.message}`);
   const all = [
-    ...(await withUserNames(context, await withCurrentTarget(context, entries))),
+    ...(await withUserNames(context, await withCurrentTarget(context, await withoutEndedSessions(context, entries)))),
     ...answers.flat(),
     ...(await groupAccess(context, mailbox.guid)),
   ];
   return { ...account, entries: account.isLocked ? all.map(underLock) : all };
+}
+
+/** A copy does not know which sessions a change in the register has ended. */
+export async function withoutEndedSessions(context: AdminContext, entries: readonly AccessEntry[]) {
+  const current = (await context.register()).accountPolicy?.pageGeneration ?? 0;
+  return entries.filter(({ pageGeneration = current }) => pageGeneration >= current);
 }
 
 export async function groupAccess(context: AdminContext, userGuid: string): Promise<readonly AccessEntry[]> {

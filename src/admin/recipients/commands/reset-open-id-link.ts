@@ -21,11 +21,13 @@ export const resetOpenIdLink = declareCommand({
       Identity: mailboxIdentity,
       Subject: lineOfText(255)
         .min(1, 'it is empty')
-        .describe('Links the account with this sub claim at once. Not for administrators of single domains.')
+        .describe('Links the account with this sub claim at once.')
         .optional(),
     }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
+  // It could divert the login of another customer's user.
+  unboundOnly: ['Subject'],
   change: { asks: true, describe: ({ Identity: identity }) => `Reset the OpenID link of ${identity}` },
   examples: [{ line: 'Reset-OpenIdLink anna@example.test', what: "Lets Anna's next login link her mailbox again." }],
   handler: async (context, { Identity: identity, Subject: subject = '' }) => {
@@ -36,7 +38,6 @@ export const resetOpenIdLink = declareCommand({
   },
 });
 
-/** A domain administrator may not send these requests, and so cannot divert the login of another customer's user. */
 async function mustBeFree(context: AdminContext, { mailbox }: FoundMailbox, subject: string): Promise<void> {
   const issuer = (await storedProvider(context))?.issuer ?? '';
   for (const { name } of storageGroupsOf(await context.register())) {

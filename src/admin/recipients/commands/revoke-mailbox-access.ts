@@ -8,7 +8,7 @@ import { orUndefinedOnProblem } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { mailboxIdentity } from '../../schemas.ts';
 import { accessEntryColumns, accessEntryRow, inListingOrder } from '../access/access-rows.ts';
-import { openSessions, scopeOf, sessionEntry } from '../access/find-access.ts';
+import { openSessions, scopeOf, sessionEntry, withoutEndedSessions } from '../access/find-access.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { type OpenSession, openSessionsMethod } from '../access/session-methods.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
@@ -34,7 +34,7 @@ export const revokeMailboxAccess = declareCommand({
   examples: [{ line: 'Revoke-MailboxAccess anna@example.test', what: "Cleans up after Anna's password was stolen." }],
   handler: async (context, { Identity: identity }) => {
     const found = await findMailbox(context, identity);
-    const ended = await endUserAccess(context, found);
+    const ended = await withoutEndedSessions(context, await endUserAccess(context, found));
     if (ended.some(({ type }) => type === 'OpenIdLink'))
       context.reportProgress(
         'Warning: the user cannot log in through the OpenID provider until you run Reset-OpenIdLink',

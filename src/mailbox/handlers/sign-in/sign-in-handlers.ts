@@ -1,7 +1,7 @@
 /** Handles the requests about web sessions, second factors and the OpenID provider (copy-api/sign-in). */
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { handler, type RequestOf, type ResponseOf } from '../../../base/wire/method.ts';
-import { signInMethods as methods } from '../../../copy-api/sign-in/sign-in-methods.ts';
+import { signInMethods as methods, type OpenIdProvider } from '../../../copy-api/sign-in/sign-in-methods.ts';
 import { isSamePassword } from '../../../directory/login/imported-credential.ts';
 import { loadStepFinder } from '../../../directory/sign-in/totp.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
@@ -11,11 +11,11 @@ import type { SignInFact } from '../../../store/sign-in/sign-in-facts.ts';
 import { type CopyHandler, type CopyStore, committed, mailboxAt, type Served } from '../../committed.ts';
 import { mailboxCalled, openAccount } from '../mail-handlers.ts';
 import {
-  acceptsIssuer,
-  hasActiveLink,
   isProviderOnly,
+  linkedProvider,
   liveSessions,
   PROVIDER_SETTING,
+  providerFor,
   providerOf,
 } from './sign-in-state.ts';
 
@@ -33,7 +33,9 @@ export const signInHandlers: readonly CopyHandler[] = [
       const isSame = account?.generation === generation && isSamePassword(account.phc, phc);
       if (!isSame || !hasCredential(store, mailbox, login))
         throw new Problem('LoginRefused', 'Cannot log in: the account has just changed. Try again.');
-      return planSession(state, mailbox.id, login);
+      const plan = planSession(state, mailbox.id, login);
+      if (plan.result === 'enrol' && login.method === 'password') mustAllowEnrolment(store, mailbox);
+      return plan;
     }),
   ),
   committed(methods.end, (store, { guid, ended }) =>
@@ -58,10 +60,10 @@ export const signInHandlers: readonly CopyHandler[] = [
       'self-service',
     );
   }),
-  committed(methods.useCode, async (store, { purpose, code, ...request }) => {
+  committed(methods.useCode, async (store, { purpose, code, isRequired, ...request }) => {
     const findStep = await loadStepFinder();
     return await store.recipients.signIn.change(
-      (state, random) => planCode(state, { ...sessionOf(store, request), code, findStep, random }, purpose),
+      (state, random) => planCode(state, { ...sessionOf(store, request), code, isRequired, findStep, random }, purpose),
       'self-service',
     );
   }),
@@ -88,7 +90,7 @@ export const signInHandlers: readonly CopyHandler[] = [
     store.recipients.signIn.change<ResponseOf<typeof methods.link>>(({ queries, wallMs }) => {
       const mailbox = mailboxWith(store, guid);
       const link = queries.signIn.linkOf(mailbox.id);
-      if (!acceptsIssuer(store, mailbox, issuer)) return { facts: [], result: 'outside' };
+      if (!providerFor(store, mailbox, issuer)) return { facts: [], result: 'outside' };
       if (link?.isRevoked) return { facts: [], result: 'revoked' };
       if (link?.issuer === issuer) return { facts: [], result: link.subject === subject ? 'linked' : 'taken' };
       return { facts: [linkFact(mailbox, issuer, subject, wallMs)], result: 'linked' };
@@ -97,7 +99,7 @@ export const signInHandlers: readonly CopyHandler[] = [
   committed(methods.resetLink, (store, { address, subject }) =>
     store.recipients.signIn.change(({ wallMs }) => {
       const [mailbox, issuer] = [mailboxAt(store, address), providerOf(store)?.issuer ?? ''];
-      if (subject !== '' && !acceptsIssuer(store, mailbox, issuer)) {
+      if (subject !== '' && !providerFor(store, mailbox, issuer)) {
         const state = 'no OpenID provider is set for its domain. A Server Administrator can run Set-OpenIdProvider.';
         throw new Problem('ProviderNotFound', `Cannot link ${mailbox.address}: ${state}`);
       }
@@ -111,12 +113,15 @@ export const signInHandlers: readonly CopyHandler[] = [
   committed(methods.provider, (store) => {
     const provider = providerOf(store);
     if (provider === null) return null;
-    const { clientSecret: _clientSecret, ...shown } = provider;
+    const { clientSecret: _clientSecret, generation: _generation, ...shown } = provider;
     return shown;
   }),
   committed(methods.setProvider, (store, { provider }) => {
-    const clientSecret = provider?.clientSecret ?? providerOf(store)?.clientSecret ?? '';
-    const value = provider && Buffer.from(JSON.stringify({ ...provider, clientSecret }));
+    const before = providerOf(store);
+    const clientSecret = provider?.clientSecret ?? before?.clientSecret ?? '';
+    const keepsSessions = before !== null && provider !== null && keepsTrust(before, provider);
+    const generation = keepsSessions ? before.generation : String(store.outbox.settings.version().version);
+    const value = provider && Buffer.from(JSON.stringify({ ...provider, clientSecret, generation }));
     return store.outbox.settings.set(PROVIDER_SETTING, value);
   }),
 ];
@@ -163,7 +168,20 @@ export function sessionOf(store: CopyStore, { guid, hash }: { readonly guid: str
 
 function hasCredential(store: CopyStore, mailbox: Mailbox, { method, proof }: { method: string; proof: string }) {
   if (method === 'passkey') return store.recipients.access.passkeys(mailbox.id).some(({ id }) => id === proof);
-  return method !== 'provider' || hasActiveLink(store, mailbox);
+  return method !== 'provider' || linkedProvider(store, mailbox)?.generation === proof;
+}
+
+/** The user of a trusted provider never has to enrol here, so a stolen password could do it at any time. */
+function mustAllowEnrolment(store: CopyStore, mailbox: Mailbox): void {
+  const provider = linkedProvider(store, mailbox);
+  if (!provider?.trustsSecondFactor) return;
+  const state = `your account needs a second factor. Log in with ${provider.displayName}.`;
+  throw new Problem('ProviderNeeded', `Cannot log in with the password alone: ${state}`);
+}
+
+function keepsTrust(before: OpenIdProvider, after: Omit<OpenIdProvider, 'clientSecret' | 'generation'>): boolean {
+  if (before.issuer !== after.issuer || (before.trustsSecondFactor && !after.trustsSecondFactor)) return false;
+  return before.domains.every((domain) => after.domains.includes(domain));
 }
 
 function linkFact({ id: mailboxId }: Mailbox, issuer: string, subject: string, wallMs: number): SignInFact {

@@ -16,19 +16,20 @@ export function providerOf({ outbox }: CopyStore): OpenIdProvider | null {
   return stored === undefined ? null : (JSON.parse(stored.value.toString()) as OpenIdProvider);
 }
 
-export function acceptsIssuer(store: CopyStore, { address }: Mailbox, issuer: string): boolean {
+/** Undefined unless this issuer is set for the mailbox's domain. */
+export function providerFor(store: CopyStore, { address }: Mailbox, issuer: string): OpenIdProvider | undefined {
   const provider = providerOf(store);
-  return provider?.issuer === issuer && isInDomains(provider.domains, address);
+  return provider?.issuer === issuer && isInDomains(provider.domains, address) ? provider : undefined;
 }
 
-export function hasActiveLink(store: CopyStore, mailbox: Mailbox): boolean {
+export function linkedProvider(store: CopyStore, mailbox: Mailbox): OpenIdProvider | undefined {
   const link = store.recipients.signIn.link(mailbox.id);
-  return link?.isRevoked === false && acceptsIssuer(store, mailbox, link.issuer);
+  return link?.isRevoked === false ? providerFor(store, mailbox, link.issuer) : undefined;
 }
 
 /** With a directory, it alone decides whether a user without a local password is enabled. */
 export function isProviderOnly(store: CopyStore, mailbox: Mailbox): boolean {
-  if (mailbox.credential !== null || !hasActiveLink(store, mailbox)) return false;
+  if (mailbox.credential !== null || !linkedProvider(store, mailbox)) return false;
   const hasDirectory = store.outbox.settings.all().some(({ name }) => name === DIRECTORY_SETTING);
   return !hasDirectory && !store.recipients.signIn.isBoundToDirectory(mailbox.id);
 }
@@ -42,25 +43,26 @@ export function needsSecondFactor({ recipients, settings }: CopyStore, mailboxId
 export function liveSessions(store: CopyStore, mailbox: Mailbox): readonly WebSession[] {
   const sessions = store.recipients.signIn.sessions(mailbox.id);
   const needsTwo = sessions.length > 0 && needsSecondFactor(store, mailbox.id);
+  const provider = sessions.some(({ method }) => method === 'provider') ? linkedProvider(store, mailbox) : undefined;
   return sessions
     .filter(({ stage }) => stage !== 'single' || !needsTwo)
-    .filter(({ method, proof }) => method !== 'provider' || acceptsIssuer(store, mailbox, proof));
+    .filter(({ method, proof }) => method !== 'provider' || proof === provider?.generation);
 }
 
 /** For Get-MailboxAccess. */
 export function signInEntries(store: CopyStore, mailbox: Mailbox): readonly AccessEntry[] {
   const { signIn, access } = store.recipients;
   const entries: AccessEntry[] = [];
-  const add = (type: AccessEntry['type'], name: string, details: string, sinceMs: number) =>
-    entries.push({ type, mailbox: mailbox.address, name, details, sinceMs });
+  const add = (type: AccessEntry['type'], name: string, details: string, sinceMs: number, more = {}) =>
+    entries.push({ type, mailbox: mailbox.address, name, details, sinceMs, ...more });
   const [factor, link] = [signIn.factor(mailbox.id), signIn.link(mailbox.id)];
   if (factor) add('SecondFactor', 'TOTP', `recovery codes left: ${factor.recoveryCodes}`, factor.createdMs);
   if (link?.isRevoked === false) add('OpenIdLink', link.subject, link.issuer, link.createdMs);
-  for (const { stage, method, proof, remoteAddress, createdMs } of liveSessions(store, mailbox)) {
+  for (const { stage, method, proof, remoteAddress, createdMs, pageGeneration } of liveSessions(store, mailbox)) {
     const passkey = access.passkeys(mailbox.id).find(({ id }) => id === proof);
     const first = method === 'provider' ? 'OpenID Connect' : passkey ? `passkey ${passkey.name}` : method;
     const second = { pending: ', waiting for a code', verified: ', two factors' }[stage] ?? '';
-    add('Session', `Web from ${remoteAddress}`, first + second, createdMs);
+    add('Session', `Web from ${remoteAddress}`, first + second, createdMs, { pageGeneration });
   }
   return entries;
 }

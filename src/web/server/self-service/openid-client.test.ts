@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { call } from '../../../base/wire/method.ts';
 import { type OpenIdProvider, signInMethods } from '../../../copy-api/sign-in/sign-in-methods.ts';
-import { moveMailbox } from '../../../directory/testing/login-world.ts';
+import { moveMailbox, PASSWORD } from '../../../directory/testing/login-world.ts';
 import { startIdentityProvider, visitProvider } from './testing/identity-provider.ts';
 import { ANNA, BO, HOST, pageWorld } from './testing/page-world.ts';
 
@@ -52,14 +52,19 @@ test('OpenID Connect: a login across two front ends: works once, in its own brow
   assert.equal(await mailboxOf('bo'), bo.guid);
   await configure({ clientSecret: 'wrong' });
   await assert.rejects(signOn('anna'), /403.*invalid_client/);
+  assert.ok(await isOpen(session));
   await configure(null);
+  await configure({});
   assert.equal(await isOpen(session), false);
 
   accountPolicy.requiresSecondFactor = true;
-  await configure({});
   assert.equal((await signOn('anna')).pending?.next, 'enrol');
   await configure({ trustsSecondFactor: true });
-  assert.ok(await isOpen((await signOn('anna')).session));
+  const trusted = (await signOn('anna')).session;
+  assert.ok(await isOpen(trusted));
+  await assert.rejects(ask('', 'log-in', { name: ANNA, password: PASSWORD }), /4\d\d.*Log in with Staff/);
+  await configure({});
+  assert.equal(await isOpen(trusted), false, 'it no longer counts as two factors');
 });
 
 test('OpenID Connect: a reused address, an alias and a revocation: pass no mailbox on', async (t) => {

@@ -73,7 +73,7 @@ export class OpenIdClient {
       const isComplete = provider.claim in signed && (provider.claim !== 'email' || 'email_verified' in signed);
       const asks = !isComplete && configuration.serverMetadata().userinfo_endpoint !== undefined;
       const claims = asks ? await library.fetchUserInfo(configuration, tokens.access_token, subject) : signed;
-      return { user: userOf(provider, subject, claims), isVerified: provider.trustsSecondFactor };
+      return { user: userOf(provider, subject, claims), provider };
     });
   }
 

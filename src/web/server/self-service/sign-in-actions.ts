@@ -19,8 +19,8 @@ export const signInEntrances = {
   'finish-provider': entrance(
     { query: text(8_192), secret: v.pipe(v.string(), v.length(43)) },
     async ({ openId, logins, place }, given) => {
-      const { user, isVerified } = await openId.finish(given, place);
-      return await logins.byProvider(user, isVerified, place);
+      const { user, provider } = await openId.finish(given, place);
+      return await logins.byProvider(user, provider, place);
     },
   ),
 
@@ -69,7 +69,8 @@ export const signInActions = {
   /** If a second factor is required, this ends the session, and the next login adds a new one. */
   'remove-second-factor': action({ code }, async (visit, given) => {
     const session = storedOf(visit);
-    accepted(visit, session, await session.call(methods.useCode, { ...given, purpose: 'remove' }));
+    const isRequired = visit.accountPolicy().requiresSecondFactor;
+    accepted(visit, session, await session.call(methods.useCode, { ...given, purpose: 'remove', isRequired }));
     visit.log('the second factor was removed');
   }),
 

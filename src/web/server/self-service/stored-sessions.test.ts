@@ -61,7 +61,7 @@ test('web sessions: another front end, a failover and a move: the session stays,
 
 test('web sessions: each way to end one: every front end refuses it, and its event stream ends', async () => {
   const world = await pageWorld(8);
-  const { ask, enter, isOpen, first, anna, pageSettings } = world;
+  const { ask, enter, isOpen, first, anna, accountPolicy } = world;
   const { store } = first;
   const [other, bos] = [world.newFrontEnd(), await enter(BO)];
   const endings: Record<string, (session: string) => Promise<unknown>> = {
@@ -75,7 +75,9 @@ test('web sessions: each way to end one: every front end refuses it, and its eve
     lock: () => store.recipients.setLocked(anna.id, true).then(() => store.recipients.setLocked(anna.id, false)),
     revocation: () => store.data.revoke(anna.id),
     password: () => store.setCredential(anna.id, null).then(() => store.setCredential(anna.id, anna.credential)),
-    requirement: () => store.settings.set(anna.id, { requiresSecondFactor: true }),
+    requirement: async () => {
+      for (const requiresSecondFactor of [true, false]) await store.settings.set(anna.id, { requiresSecondFactor });
+    },
   };
   for (const [name, end] of Object.entries(endings)) {
     const session = await enter(ANNA);
@@ -85,7 +87,7 @@ test('web sessions: each way to end one: every front end refuses it, and its eve
     assert.deepEqual([(await world.post(session, 'mailbox')).statusCode, await hasEnded()], [401, true], name);
   }
   assert.ok(await isOpen(bos));
-  pageSettings.generation += 1;
+  accountPolicy.pageGeneration += 1;
   assert.equal(await isOpen(bos), false, 'the page was turned off');
   const last = await enter(BO);
   first.clock.nowMs += signInLimits.sessionMs - 60_000;
@@ -207,4 +209,14 @@ test('second factor: required for all: open sessions end, the next login enrols,
   const { session } = await ask('', 'answer-passkey', { ticket: asked.ticket, response: key.sign(asked.options) });
   await ask(session, 'remove-passkey', { name: 'Phone' });
   assert.deepEqual([await isOpen(session), await isOpen(ticket)], [false, true]);
+
+  await ask(ticket, 'remove-second-factor', { code: codeOf(world, secret, 1) });
+  accountPolicy.requiresSecondFactor = false;
+  assert.equal(await isOpen(ticket), false, 'it ended with the required factor');
+});
+
+test('second factor: required while a copy is still at level 7: the password opens no session', async () => {
+  const { enter, accountPolicy } = await pageWorld(7);
+  accountPolicy.requiresSecondFactor = true;
+  await assert.rejects(enter(ANNA), /503/);
 });

@@ -6,6 +6,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { type Owner, ownerMethods } from '../../../copy-api/owner-methods.ts';
+import type { OpenIdProvider } from '../../../copy-api/sign-in/sign-in-methods.ts';
 import type { KnownGroups } from '../../../directory/known-groups.ts';
 import type { Authenticator, LoginResult } from '../../../directory/login/authentication.ts';
 import { networkOf } from '../../../directory/login/failure-delays.ts';
@@ -87,8 +88,8 @@ export class UserLogins {
     return await this.#begin(login, 'the address or the password is wrong', origin);
   }
 
-  /** `user` comes from a verified ID token. `isVerified`: the provider is trusted to ask for a second factor. */
-  async byProvider(user: ProviderUser, isVerified: boolean, { remoteAddress }: BrowserPlace): Promise<Entered> {
+  /** `user` comes from a verified ID token. */
+  async byProvider(user: ProviderUser, provider: OpenIdProvider, { remoteAddress }: BrowserPlace): Promise<Entered> {
     const account = await linkedAccount(this.#options, this.#sessions.stored.accounts, user);
     if (typeof account === 'string') {
       const subject = account === 'former' ? ` ${JSON.stringify(user.subject)}` : '';
@@ -96,7 +97,8 @@ export class UserLogins {
     }
     const login = await this.#options.authenticator.admit(account, remoteAddress);
     this.#options.onLogin(login, { from: remoteAddress, protocol: 'OpenID' });
-    const origin = { method: 'provider', proof: user.issuer, isVerified, remoteAddress } as const;
+    const { generation: proof, trustsSecondFactor: isVerified } = provider;
+    const origin = { method: 'provider', proof, isVerified, remoteAddress } as const;
     return await this.#begin(login, linkRefusals.closed, origin);
   }
 
@@ -190,6 +192,8 @@ export class UserLogins {
       const { token, next } = await this.#sessions.stored.begin(account, origin);
       return next === 'done' ? { session: token } : { session: '', pending: { ticket: token, next } };
     }
+    // The copy has not learnt the format level yet, and a session in memory would skip the second factor.
+    if (this.#options.accountPolicy().requiresSecondFactor) throw unreachable();
     const [passkey, name] = typeof origin.proof === 'string' ? [origin.proof] : [undefined, origin.proof.user];
     const owner: Owner = { guid, phc, passkey };
     const mailbox = new OwnMailbox(owner, () => finders.find((each) => each.storageGroup === login.storageGroup));

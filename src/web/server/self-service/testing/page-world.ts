@@ -34,7 +34,6 @@ export async function pageWorld(formatLevel = 7, webRequest: SelfServiceOptions[
     isJmapEnabled: false,
     passwordUrl: 'https://id.example.test/password',
     confirmsPassword: false,
-    generation: 0,
   };
   const options: SelfServiceOptions = {
     authenticator,
