@@ -10,6 +10,7 @@ import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { mailboxNotFound, mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
+import { endSessions } from '../sign-in/plan-sign-in.ts';
 import { type SignIn, storedSignIn } from '../sign-in/stored-sign-in.ts';
 import type { Account } from './account-facts.ts';
 import { type AddressChange, listEntriesOf } from './address-changes.ts';
@@ -245,7 +246,9 @@ export class StoredRecipients implements Recipients {
     return this.#port.change((state) => {
       const removed = state.queries.removedMailboxes().find(({ id }) => id === mailboxId);
       if (removed === undefined) throw mailboxNotFound(mailboxId);
-      this.#port.record(planReturnOfMailbox(state, removed, address));
+      // The source of a move still has web sessions, which may have been ended at the target.
+      const ended = endSessions(mailboxId, state.queries.signIn.sessionsOf(mailboxId));
+      this.#port.record([...ended, ...planReturnOfMailbox(state, removed, address)]);
       return mailboxOrProblem(state, mailboxId);
     });
   }

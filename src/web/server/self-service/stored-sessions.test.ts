@@ -75,6 +75,10 @@ test('web sessions: each way to end one: every front end refuses it, and its eve
     lock: () => store.recipients.setLocked(anna.id, true).then(() => store.recipients.setLocked(anna.id, false)),
     revocation: () => store.data.revoke(anna.id),
     password: () => store.setCredential(anna.id, null).then(() => store.setCredential(anna.id, anna.credential)),
+    'an undone move': async () => {
+      await store.departing.leave(anna.guid, store.departing.describe(anna.guid).digest, 'Second');
+      await store.recipients.bringBack(anna.id, null);
+    },
     requirement: async () => {
       for (const requiresSecondFactor of [true, false]) await store.settings.set(anna.id, { requiresSecondFactor });
     },
