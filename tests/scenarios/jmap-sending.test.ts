@@ -79,7 +79,7 @@ async function start(t: TestContext, hub: Partial<HubOptions> = {}) {
     await world.deliverWaitingMail();
     await world.deliverWaitingMail();
   };
-  const left = () => world.frontEnd.left.get(FRIEND)?.map(subjectOf) ?? [];
+  const left = (): string[] => world.frontEnd.left.get(FRIEND)?.map(subjectOf) ?? [];
   return { ...started, call, groupOf, prepare, send, wait, left };
 }
 
@@ -315,7 +315,7 @@ test("JMAP sending: a delegate's held message and Bcc: are listed, and the Bcc i
   await call('Identity/set', { accountId: args.accountId, update });
   const rows = await run('Get-MailboxAccess', { Identity: ANNA });
   assert.deepEqual(
-    rows.flatMap((row) => (row['Type'] === 'DelegatedRule' ? row['Name'] : [])).sort(),
+    rows.flatMap((row) => (row['Type'] === 'DelegatedRule' ? String(row['Name']) : [])).sort(),
     [FRIEND, PARTNER].sort(),
   );
   await run('Remove-Mailbox', { Identity: ANNA, Permanent: true });

@@ -11,7 +11,7 @@ import { writeHeader } from './write-header.ts';
 
 const start = async (t: test.TestContext) => (await JmapWorld.start(t)).addUser('jo@example.org');
 
-const UNITS = [...'ab "\\<>(),:;@.=%\'äß東😀', '--', '=?utf-8?Q?x?=', 'long'.repeat(20)];
+const UNITS = [...Array.from('ab "\\<>(),:;@.=%\'äß東😀'), '--', '=?utf-8?Q?x?=', 'long'.repeat(20)];
 const textOf = (...more: string[]) => fc.string({ unit: fc.constantFrom(...UNITS, ...more), maxLength: 10 });
 const line = textOf();
 const name = line.map((text) => text.trim() || null);
@@ -34,7 +34,7 @@ test('Email/set: any draft: is read back as it was given, and postal-mime finds 
   const roundTrip = fc.asyncProperty(drafts, async ({ header, texts, file }) => {
     const { id, blobId, size, threadId } = await createEmail(jo, {
       ...header,
-      bodyValues: { ...texts.map((value) => ({ value })) },
+      bodyValues: Object.fromEntries(texts.map((value, index) => [index, { value }])),
       textBody: [{ partId: '0' }],
       htmlBody: texts.length === 2 ? [{ partId: '1' }] : null,
       attachments: file && [{ name: file.name, blobId: await jo.upload(Buffer.from(file.bytes)) }],
@@ -175,7 +175,9 @@ test('Email/import: bare line feeds are repaired, and duplicates and other files
   const text = 'Received: by a; 2 Jan 2020 04:00:00 +0100\nReceived: by b; 1 Jan 2020 00:00:00 +0000\n\nHello\n';
   const binary = 'Content-Type: image/png\nContent-Transfer-Encoding: binary\n\n\0\n\r';
   const uploads = await Array.fromAsync([text, text, binary, '%PDF-1.4\nKey: value'], (each) => jo.upload(each));
-  const emails = { ...[...uploads, 'none'].map((blobId) => ({ blobId, mailboxIds: mailboxIdsOf(jo, 'INBOX') })) };
+  const emails = Object.fromEntries(
+    [...uploads, 'none'].map((blobId, index) => [index, { blobId, mailboxIds: mailboxIdsOf(jo, 'INBOX') }]),
+  );
   const { created, notCreated } = await jo.call('Email/import', { emails });
   assert.equal(String(await jo.download(created[0].blobId)), text.replaceAll('\n', '\r\n'));
   assert.equal(String(await jo.download(`${created[2].blobId}_1`)), '\0\n\r');

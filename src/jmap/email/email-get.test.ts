@@ -74,7 +74,7 @@ test('Email/get: header fields: have every form that RFC 8621 allows', async (t)
 test('Email/get: MIME trees: are flattened as in RFC 8621 4.1.4', async (t) => {
   const jo = await start(t);
   const leaf = (id: string, type: string, more = '') => `Content-ID: <${id}>\nContent-Type: ${type}\n${more}\n${id}`;
-  const [a, b, d, k] = [...'ABDK'].map((id) => leaf(id, 'text/plain')) as [string, string, string, string];
+  const [a, b, d, k] = Array.from('ABDK', (id) => leaf(id, 'text/plain')) as [string, string, string, string];
   const related = multipart('related', leaf('E', 'text/html'), leaf('F', 'image/jpeg'));
   const alternative = multipart('alternative', multipart('mixed', b, leaf('C', 'image/jpeg'), d), related);
   const files = [leaf('G', 'image/jpeg', 'Content-Disposition: attachment\n'), leaf('J', 'message/rfc822')];
@@ -133,7 +133,7 @@ test('Email/get: a damaged message: fails no other email, and is complete after 
   const jo = await start(t);
   const [bad, good] = [await appendEmail(jo, 'Subject: Bad\n\nx\n'), await appendEmail(jo, 'Subject: Good\n\nx\n')];
   const { blobId } = await getEmail(jo, bad, { properties: ['blobId'] });
-  const { read } = MemoryPacks.prototype;
+  const read = Reflect.get(MemoryPacks.prototype, 'read');
   const { mock } = t.mock.method(
     MemoryPacks.prototype,
     'read',

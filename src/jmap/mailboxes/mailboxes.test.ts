@@ -45,7 +45,10 @@ test('Mailbox/set: invalid names, parents and roles: are refused, and change not
   await jo.store.createFolder(jo.mailbox.id, 'A/B');
   const names = ['a/b', '', '..', 'a\n', 'Other Users', 'ü'.repeat(128)];
   const others = [{ name: 'inbox' }, { name: 'x', role: 'trash' }, { name: 'x', totalEmails: 1 }];
-  const create = { ...[...names.map((name) => ({ name })), ...others], loop: { name: 'x', parentId: '#loop' } };
+  const create = {
+    ...Object.fromEntries([...names.map((name) => ({ name })), ...others].entries()),
+    loop: { name: 'x', parentId: '#loop' },
+  };
   const update = {
     [idOf(jo, 'A')]: { parentId: idOf(jo, 'A/B') },
     [idOf(jo, 'A/B')]: { name: 'C', role: 'flagged' },

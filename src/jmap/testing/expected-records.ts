@@ -57,7 +57,7 @@ export function expectedRecords(folders: readonly ListedFolder[]): Record<Follow
   }
   const all = [...emails.values()];
   const threads = [...byThread(all)].map(
-    ([id, members]) => [id, { emailIds: members.map((each) => each.id).sort() }] as const,
+    ([id, members]) => [id, { emailIds: members.map((each): string => each.id).sort() }] as const,
   );
   const mailboxes = folders.map(
     ({ id, path }) => [id, { path, ...countsOf(all.filter(({ mailboxIds }) => mailboxIds[id])) }] as const,

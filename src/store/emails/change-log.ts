@@ -36,7 +36,8 @@ export class ChangeLog {
 
   get #tag(): string {
     const { mailboxId, folderIds } = this.#scope;
-    this.#cachedTag ??= `-${this.#rows.lossEpoch(mailboxId)}-${folderIds ? shortHash([...folderIds].sort().join()) : 'all'}`;
+    const scope = () => (folderIds ? shortHash([...folderIds].sort((one, other) => one - other).join()) : 'all');
+    this.#cachedTag ??= `-${this.#rows.lossEpoch(mailboxId)}-${scope()}`;
     return this.#cachedTag;
   }
 

@@ -86,7 +86,10 @@ async function compare(world: World, client = newClient()): Promise<void> {
   const model = modelEmails(world.store, folderIds);
   assert.deepEqual(await view.ids('emailId', Infinity), model.map(({ id }) => id).reverse());
   for (const { id, keywords, folderIds: expected } of model)
-    assert.deepEqual([view.email(id)?.keywords.toSorted(), view.email(id)?.folderIds.toSorted()], [keywords, expected]);
+    assert.deepEqual(
+      [view.email(id)?.keywords.toSorted(), view.email(id)?.folderIds.toSorted((one, other) => one - other)],
+      [keywords, expected],
+    );
   const threads = new Map<string, string[]>();
   for (const { id, threadId } of model) threads.set(threadId, [...(threads.get(threadId) ?? []), id]);
   for (const [id, emailIds] of threads) assert.deepEqual(await view.thread(id), emailIds);

@@ -65,7 +65,7 @@ export function modelEmails(store: MailStore, folderIds: readonly number[]) {
       threadId: `T${idOf(bodyId, 'threadId')}`,
       receivedMs: internalDateMs,
       text: store.body(bodyId).toString(),
-      folderIds: [...new Set(messages.map(({ folderId }) => folderId))].sort(),
+      folderIds: [...new Set(messages.map(({ folderId }) => folderId))].sort((one, other) => one - other),
       keywords: [...new Set(names.map((name) => name.replace('\\', '$').toLowerCase()))].sort(),
     };
   });

@@ -118,7 +118,8 @@ export class OpenIdClient {
   }
 
   readonly #fetch: CustomFetch = async (url, { method, headers, body }) => {
-    const request = { url, method: method === 'POST' ? method : 'GET', headers, body: body?.toString() } as const;
+    const form = body instanceof URLSearchParams ? body.toString() : undefined;
+    const request = { url, method: method === 'POST' ? method : 'GET', headers, body: form } as const;
     const response = await this.#options.webRequest({ ...request, ...limits.providerRequest });
     const contentType = response.headers['content-type'] ?? '';
     return new Response(response.text, { status: response.status, headers: { 'content-type': contentType } });

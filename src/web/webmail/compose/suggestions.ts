@@ -42,7 +42,7 @@ export function useSuggestions(typed: string, chosen: readonly EmailAddress[]): 
     if (typed !== '' && !hasRecent) load('').catch(console.warn);
     hasRecent ||= typed !== '';
     if (typed.length < 3 || typed.length > composeLimits.addressCharacters || matches.length > 0) return undefined;
-    const timer = setTimeout(() => load(typed).catch(console.warn), composeLimits.searchDelayMs);
+    const timer = setTimeout(() => void load(typed).catch(console.warn), composeLimits.searchDelayMs);
     return () => clearTimeout(timer);
   }, [typed]);
   return matches.slice(0, composeLimits.suggestions);
