@@ -32,17 +32,17 @@ export interface PlantedFault {
 export const SEARCHED_SEEDS = 500;
 
 export const plantedFaults: readonly PlantedFault[] = [
-  { name: 'members are stored by address', breaks: ['receives'], seed: 54, plant: () => [targetsByAddress('group')] },
+  { name: 'members are stored by address', breaks: ['receives'], seed: 15, plant: () => [targetsByAddress('group')] },
   {
     name: 'forwarding targets are stored by address',
     breaks: ['receives'],
-    seed: 53,
+    seed: 3257,
     plant: () => [targetsByAddress('mailbox')],
   },
   {
     name: 'queued mail goes to an address',
     breaks: ['receives'],
-    seed: 11,
+    seed: 10782,
     plant: () => [
       replace(
         RecipientDirectory.prototype,
@@ -56,13 +56,13 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a bounce goes to an address',
     breaks: ['receives'],
-    seed: 6,
+    seed: 1097,
     plant: () => [replace(RecipientDirectory.prototype, 'guidFor', () => () => undefined)],
   },
   {
     name: 'a restore goes by address',
     breaks: ['command', 'receives'],
-    seed: 61,
+    seed: 23421,
     plant: () => [
       replace(
         Cluster.prototype,
@@ -77,7 +77,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'held mail leaves when its account is removed',
     breaks: ['held mail'],
-    seed: 73,
+    seed: 9783,
     plant: () => [
       replace(
         HostedGroup.prototype,
@@ -96,7 +96,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'the source of a move is listed as a deleted user',
     breaks: ['listing'],
-    seed: 1,
+    seed: 18016,
     plant: () => [
       intercept(recipientMethods.removedMailboxes, async (_, ask) => [
         ...(await ask(recipientMethods.removedMailboxes, undefined)),
@@ -107,7 +107,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'the source of a move comes back under the same GUID',
     breaks: ['unique'],
-    seed: 1,
+    seed: 18016,
     plant: () => [
       intercept(moveMethods.arriveMailbox, async (request, ask, cluster, storageGroup) => {
         const answer = await ask(moveMethods.arriveMailbox, request);
@@ -123,7 +123,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'an undeleted mailbox regains an alias that another storage group has given away',
     breaks: ['unique'],
-    seed: 434,
+    seed: 21539,
     plant: () => [
       intercept(claimMethods.claim, async (request, ask) =>
         (await ask(claimMethods.claim, request)).filter(({ address }) => address === request.addresses[0]),
@@ -133,7 +133,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a display name beats an alias',
     breaks: ['command', 'listing', 'reads', 'sends', 'receives'],
-    seed: 4,
+    seed: 11716,
     plant: () => [
       intercept(recipientMethods.namedMailboxes, async (request, ask) => {
         const { mailboxes } = await ask(recipientMethods.mailboxPage, { after: '', limit: 100, isBrief: false });
@@ -148,7 +148,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a move leaves a kind of data behind',
     breaks: ['listing', 'reads'],
-    seed: 1,
+    seed: 18016,
     plant: () => [
       intercept(moveMethods.describeMailbox, async (request, ask) => {
         const description = await ask(moveMethods.describeMailbox, request);
@@ -159,7 +159,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'Set-Mailbox is applied in part',
     breaks: ['listing', 'reads', 'receives'],
-    seed: 16,
+    seed: 11161,
     plant: () => [
       intercept(changeMailbox, async ({ parts }, ask) => {
         for (const { method, question } of requestsOf(parts)) await ask(method, question);
@@ -169,13 +169,13 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a hold does not keep deleted mail',
     breaks: ['hold'],
-    seed: 9,
+    seed: 2697,
     plant: () => [replace(SettingRows.prototype, 'isOnHold', () => () => false)],
   },
   {
     name: 'an erasure leaves the source of an earlier move',
     breaks: ['erasure'],
-    seed: 17,
+    seed: 28726,
     plant: () => [
       intercept(retentionMethods.erase, async (request, ask) => {
         if (request.isHome) await ask(retentionMethods.erase, request);
