@@ -149,7 +149,7 @@ export class OpenDraft extends Observable {
     const { isDirty, version } = this.sync.state;
     if (!isDirty && version === undefined) return this.close();
     await this.#finish('saving', async () => {
-      await this.sync.save();
+      await this.sync.flush();
       const unfinished = unfinishedInput(this.draft);
       if (unfinished) throw new DraftError(unfinished);
       showToast({ text: this.sync.state.hasConflict ? t.conflict : t.saved });

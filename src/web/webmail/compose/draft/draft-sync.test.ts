@@ -12,6 +12,8 @@ async function start(t: TestContext) {
   const hooks = { afterCall: (_method: string): void => undefined };
   const server: DraftServer = {
     call: async (method, args, options) => {
+      // This world has no hub.
+      if (method === 'EmailSubmission/set') return { created: { it: { id: 'submitted' } } };
       const [[name, result]] = (await user.request([[method, args, '0']], options)).methodResponses;
       hooks.afterCall(method);
       if (name === 'error') throw new JmapError(result);
@@ -66,13 +68,13 @@ test('drafts: each response of a save is lost in turn: after a reload there is o
   assert.deepEqual(await stored(), []);
 });
 
-test('drafts: an edit during a save: is saved next time', async (t) => {
+test('drafts: a change during the last save: is saved too', async (t) => {
   const { sync, hooks, stored } = await start(t);
   hooks.afterCall = (method) => {
-    if (method === 'Email/set' && sync.state.saving) sync.edit({ subject: 'meanwhile' });
+    if (method === 'Email/set' && sync.state.draft.subject === 'second') sync.edit({ subject: 'meanwhile' });
   };
-  await saveAs(sync, 'second');
-  await sync.save();
+  sync.edit({ subject: 'second' });
+  await sync.flush();
   assert.deepEqual(await stored(), ['meanwhile,picture,file']);
 });
 
@@ -91,6 +93,21 @@ test('drafts: two tabs edit one: both versions are kept, with the attachments', 
   await saveAs(other, 'right');
   assert.ok(other.state.hasConflict);
   assert.deepEqual(await stored(), ['left,picture,file', 'right,picture,file']);
+});
+
+test('drafts: two tabs send one at once: one submits, and the other stops to ask', async (t) => {
+  const { sync, reload } = await start(t);
+  const tabs = [sync, reload(sync)];
+  for (const [index, tab] of tabs.entries()) tab.edit({ subject: `tab ${index}` });
+  const results = await Promise.all(tabs.map((tab) => tab.send(0).catch(String)));
+  assert.match(results.sort().join(), /Check the Sent folder.*,submitted$/);
+});
+
+test('drafts: a running autosave finds a conflict: the send that waits for it stops to ask', async (t) => {
+  const { sync, reload } = await start(t);
+  await saveAs(reload(sync), 'left');
+  await Promise.all([saveAs(sync, 'right'), assert.rejects(sync.send(0), /Check the Sent folder/)]);
+  assert.equal(await sync.send(0), 'submitted');
 });
 
 test('drafts: another client has sent it: sending stops to ask, and discarding spares the sent copy', async (t) => {

@@ -75,10 +75,20 @@ export class DraftSync extends Observable {
     });
   }
 
+  /** Also saves what changes meanwhile, such as an upload that finishes. */
+  async flush(): Promise<void> {
+    do await this.save();
+    while (this.state.isDirty && !this.state.sending);
+  }
+
   /** Resolves with the submission's id, if the server still has it. After a failure it is safe to call again. */
   send(delaySeconds: number): Promise<string | undefined> {
+    // A save that is still running may find a conflict, which the user has not seen either.
+    const { uniqueId } = this.state;
     return this.#inTurn(async () => {
-      const earlier = this.state.sending ? await this.#findSubmission() : await this.#prepareSending(delaySeconds);
+      const earlier = await (this.state.sending
+        ? this.#findSubmission()
+        : this.#prepareSending(delaySeconds, uniqueId));
       const { id } = earlier ?? (await this.#submit());
       await this.#markOriginal(true);
       return id;
@@ -137,9 +147,9 @@ export class DraftSync extends Observable {
   }
 
   /** After a conflict this becomes a separate message. Its attachments are taken from the other client's version. */
-  async #detectConflict(): Promise<boolean> {
+  async #detectConflict(): Promise<void> {
     const { version, uniqueId, draft } = this.state;
-    if (version === undefined || (await this.#isDraft(version))) return false;
+    if (version === undefined || (await this.#isDraft(version))) return;
     const { accountId } = draft.from;
     const filter = {
       inMailbox: await this.#server.ensureMailbox(accountId, 'drafts'),
@@ -151,11 +161,15 @@ export class DraftSync extends Observable {
       const same = parts.filter((part) => part.name === name && part.size === size && part.cid === cid);
       if (same.length === 1) this.#setBlob(key, { accountId, id: same[0]!.blobId! });
     }
-    this.#update({ version: undefined, uniqueId: crypto.randomUUID(), hasConflict: true, isDirty: true });
-    return true;
+    this.#fork(undefined);
+  }
+
+  #fork(version: Reference | undefined): void {
+    this.#update({ version, uniqueId: crypto.randomUUID(), hasConflict: true, isDirty: true });
   }
 
   async #replaceVersion(): Promise<void> {
+    const replaced = this.state.version;
     await this.#resolveInterruptedSave();
     let refusal = await this.#createVersion();
     if (refusal?.type === 'blobNotFound') {
@@ -164,7 +178,9 @@ export class DraftSync extends Observable {
       refusal = await this.#createVersion();
     }
     if (refusal) throw new JmapError(refusal);
-    await this.#destroyObsolete();
+    // Of two clients that replace a version at once, only one can destroy it. The other has a conflict.
+    const missed = await this.#destroyObsolete();
+    if (replaced && missed.includes(replaced)) this.#fork(this.state.version);
   }
 
   async #uploadAgain(isUnusable: (blob: Reference) => boolean): Promise<void> {
@@ -218,14 +234,21 @@ export class DraftSync extends Observable {
     this.#setVersion(id === undefined ? this.state.version : { accountId: saving.args.accountId, id });
   }
 
-  async #destroyObsolete(): Promise<void> {
-    // If another client has sent it, it is now the copy in Sent.
-    for (const email of this.state.obsolete)
-      if (await this.#isDraft(email))
-        await this.#server
-          .call('Email/set', { accountId: email.accountId, destroy: [email.id] })
-          .catch(ignoreLostAccount);
+  /** Returns the versions that were already gone. */
+  async #destroyObsolete(): Promise<Reference[]> {
+    const missed: Reference[] = [];
+    for (const email of this.state.obsolete) if (!(await this.#destroyDraft(email))) missed.push(email);
     this.#update({ obsolete: [] });
+    return missed;
+  }
+
+  /** False if it was already gone. */
+  async #destroyDraft({ accountId, id }: Reference): Promise<boolean> {
+    // If another client has sent it, it is now the copy in Sent.
+    if (!(await this.#isDraft({ accountId, id }))) return false;
+    const args = { accountId, destroy: [id] };
+    const response = await this.#server.call<SetResponse>('Email/set', args).catch(ignoreLostAccount);
+    return response?.notDestroyed?.[id]?.type !== 'notFound';
   }
 
   async #moveTo(role: 'drafts' | 'sent'): Promise<object> {
@@ -234,11 +257,11 @@ export class DraftSync extends Observable {
   }
 
   /** Always saves, so that the message has the current date. */
-  async #prepareSending(delaySeconds: number): Promise<undefined> {
-    const isConflict = await this.#detectConflict();
+  async #prepareSending(delaySeconds: number, expectedUniqueId: string): Promise<undefined> {
+    await this.#detectConflict();
     await this.#replaceVersion();
-    const { draft, version } = this.state;
-    const obstacle = isConflict ? t.checkBeforeSending : unfinishedInput(draft);
+    const { draft, version, uniqueId } = this.state;
+    const obstacle = uniqueId === expectedUniqueId ? unfinishedInput(draft) : t.checkBeforeSending;
     if (obstacle) throw new DraftError(obstacle);
     const envelope = {
       mailFrom: { email: draft.from.email, parameters: delaySeconds > 0 ? { HOLDFOR: String(delaySeconds) } : null },
