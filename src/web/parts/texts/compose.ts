@@ -134,8 +134,8 @@ export const t = defineTexts({
     (reason: string) => `Die Nachricht wurde möglicherweise nicht angehalten. ${reason}`,
   ],
   textTooLong: [
-    'This text is too long to quote or edit here. Download the message and attach it to a new one.',
-    'Dieser Text ist zu lang zum Zitieren oder Bearbeiten. Laden Sie die Nachricht herunter, und hängen Sie sie an.',
+    'This text is too long to forward or edit here. Download the message and attach it to a new one.',
+    'Der Text ist zu lang zum Weiterleiten oder Bearbeiten. Laden Sie die Nachricht herunter, und hängen Sie sie an.',
   ],
   noIdentity: [
     'This mailbox has no address to send from. Ask your administrator.',

@@ -16,13 +16,15 @@ import {
   prefixSubject,
   referencesFor,
   replyRecipients,
+  withoutTruncatedText,
 } from './draft/replies.ts';
 import { cleanBody, replaceSignature } from './editor/editor-html.ts';
 import { identities, loadIdentities, preferredFormat } from './identities.ts';
 
 export async function firstState(request: ComposeRequest): Promise<DraftState> {
   const accountId = ('accountId' in request && request.accountId) || ownAccountId();
-  const loading = 'emailId' in request ? loadEmail(accountId, request.emailId) : Promise.resolve(undefined);
+  const isReply = request.mode === 'reply' || request.mode === 'replyAll';
+  const loading = 'emailId' in request ? loadEmail(accountId, request.emailId, isReply) : Promise.resolve(undefined);
   const [email] = await Promise.all([loading, loadIdentities(accountId)]);
   const from = chooseIdentity(identities.value, accountId, email);
   if (from === undefined) throw new DraftError(t.noIdentity);
@@ -32,11 +34,12 @@ export async function firstState(request: ComposeRequest): Promise<DraftState> {
   return { ...state, draft: { ...draft, ...replaceSignature(draft, undefined, from) } };
 }
 
-async function loadEmail(accountId: string, id: string): Promise<Email> {
+async function loadEmail(accountId: string, id: string, isReply: boolean): Promise<Email> {
   const { list } = await call<GetResponse<Email>>('Email/get', { accountId, ids: [id], fetchHTMLBodyValues: true });
   if (list[0] === undefined) throw new JmapError({ type: 'notFound' });
-  if (Object.values(list[0].bodyValues).some(({ isTruncated }) => isTruncated)) throw new DraftError(t.textTooLong);
-  return list[0];
+  const email = withoutTruncatedText(list[0], isReply);
+  if (email === undefined) throw new DraftError(t.textTooLong);
+  return email;
 }
 
 function contentFor(request: ComposeRequest, empty: Draft, email: Email): Partial<Draft> {
@@ -47,6 +50,7 @@ function contentFor(request: ComposeRequest, empty: Draft, email: Email): Partia
   }
   const { accountId, mode } = request;
   const isForward = mode === 'forward';
+  const keyword = isForward ? '$forwarded' : '$answered';
   const body = inPreferredFormat(quote(email, isForward));
   const attachments = attachmentsOf(accountId, email, body.html).filter(({ cid }) => isForward || cid !== null);
   return {
@@ -55,7 +59,8 @@ function contentFor(request: ComposeRequest, empty: Draft, email: Email): Partia
     attachments,
     subject: prefixSubject(isForward ? 'Fwd' : 'Re', email.subject),
     references: referencesFor(email),
-    original: { accountId, id: email.id, keyword: isForward ? '$forwarded' : '$answered' },
+    // An undo must not remove the keyword of an earlier reply.
+    original: email.keywords[keyword] ? undefined : { accountId, id: email.id, keyword },
   };
 }
 

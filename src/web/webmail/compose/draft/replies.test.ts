@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAddresses as list } from './addresses.ts';
 import type { Identity } from './draft.ts';
-import { chooseIdentity, parseMailto, prefixSubject, referencesFor, replyRecipients } from './replies.ts';
+import {
+  chooseIdentity,
+  parseMailto,
+  prefixSubject,
+  referencesFor,
+  replyRecipients,
+  withoutTruncatedText,
+} from './replies.ts';
 
 const own = ['me@a', 'alias@a'].map((email) => ({ accountId: 'A', email }) as Identity);
 const email = { from: list('al@b'), to: list('ALIAS+shop@a, bo@b'), cc: list('me@a, al@b, cy@b'), replyTo: null };
@@ -16,8 +23,23 @@ test('reply: to all: comes from the addressed alias, and omits own addresses', (
 test('reply: Reply-To, own mail and a contact form: go to the other party', () => {
   const to = (changes: object) => replyRecipients({ ...email, ...changes }, own, false).to;
   assert.deepEqual(to({ replyTo: list('list@b') }), list('list@b'));
-  assert.deepEqual(to({ from: list('me@a') }), list('bo@b'));
+  assert.deepEqual(to({ from: list('me@a'), to: list('bo@b') }), list('bo@b'));
   assert.deepEqual(to({ from: list('me@a'), to: list('me@a'), replyTo: list('customer@b') }), list('customer@b'));
+});
+
+test('reply: received mail with an own or no author: never goes to the other recipients', () => {
+  const to = (changes: object) => replyRecipients({ ...email, ...changes }, own, false).to;
+  assert.deepEqual(to({ replyTo: list('me@a') }), list('al@b'));
+  assert.deepEqual(to({ from: list('me@a'), replyTo: list('customer@b') }), list('customer@b'));
+  assert.deepEqual(to({ from: list('me@a') }), list('me@a'));
+  assert.deepEqual(to({ from: null }), []);
+});
+
+test('quoting: a truncated text: is omitted from a reply, and cannot be forwarded or edited', () => {
+  const text = (isTruncated: boolean) => ({ bodyValues: { 1: { value: 'Start', isTruncated } } });
+  assert.deepEqual(withoutTruncatedText(text(false), false), text(false));
+  assert.deepEqual(withoutTruncatedText(text(true), true), { bodyValues: {} });
+  assert.equal(withoutTruncatedText(text(true), false), undefined);
 });
 
 test('reply: a long conversation: keeps one prefix, and the root and end of its references', () => {

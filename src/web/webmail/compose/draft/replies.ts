@@ -21,14 +21,23 @@ export function chooseIdentity(all: readonly Identity[], accountId: string, emai
   return addresses.flatMap((address) => candidates.filter((each) => belongsTo(address, each)))[0] ?? candidates[0];
 }
 
-/** A reply to one's own message goes to its recipients again. */
+/**
+ * A reply to one's own message goes to its recipients again. A message to the user counts as received, because a
+ * colleague or a contact form may send from the same address.
+ */
 export function replyRecipients(email: Addressed, own: readonly Identity[], toAll: boolean) {
   const isOther = (address: EmailAddress) => !own.some((identity) => belongsTo(address, identity));
-  const author = (email.replyTo?.length ? email.replyTo : email.from) ?? [];
+  const author = (email.replyTo?.some(isOther) ? email.replyTo : email.from) ?? [];
   const addressed = (email.to ?? []).filter(isOther);
-  const isOwn = !(email.from ?? []).some(isOther) || !author.some(isOther);
+  const isOwn = email.from?.some((address) => !isOther(address)) && email.to?.every(isOther);
   const to = uniqueAddresses(isOwn && addressed.length > 0 ? addressed : author);
   return { to, cc: toAll ? uniqueAddresses([...addressed, ...(email.cc ?? []).filter(isOther)], to) : [] };
+}
+
+/** A truncated text must not pass for the whole. A reply can do without it; otherwise the result is undefined. */
+export function withoutTruncatedText<T extends Pick<Email, 'bodyValues'>>(email: T, isReply: boolean): T | undefined {
+  if (!Object.values(email.bodyValues).some(({ isTruncated }) => isTruncated)) return email;
+  return isReply ? { ...email, bodyValues: {} } : undefined;
 }
 
 export function prefixSubject(prefix: 'Re' | 'Fwd', subject: string | null): string {
