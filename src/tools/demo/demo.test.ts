@@ -263,7 +263,8 @@ test('demo cluster: front ends at every node, or at the hub alone', () => {
 test('demo summary: what listens, how to log in, three commands that can be pasted', () => {
   const [, , hub] = configurationsOf('/x y', demoSpecification(2_000, { mode: 'sync' }), '');
   assert.ok(hub?.clients);
-  const text = summaryText({
+  const summary = {
+    hasWebmail: true,
     clients: { ...hub.clients, selfService: 2444 },
     otherFrontEnds: ['127.0.0.2', '127.0.0.3'],
     movingAddresses: ['127.0.0.10'],
@@ -274,7 +275,12 @@ test('demo summary: what listens, how to log in, three commands that can be past
     passiveCopy: 'mbx01-node2',
     isStandby: false,
     token: 'secret',
-  });
+  };
+  const text = summaryText(summary);
+  assert.match(summaryText({ ...summary, movingAddresses: [] }), /Open a mailbox: https:..127.0.0.1:2444/);
+  const withoutJmap = summaryText({ ...summary, hasWebmail: false });
+  assert.match(withoutJmap, /-JmapEnabled:true --data '\/x y'/);
+  assert.doesNotMatch(withoutJmap, /Open a mailbox|Webmail, JMAP/);
   for (const part of [
     '127.0.0.1:2143',
     '127.0.0.2, 127.0.0.3',
@@ -283,6 +289,7 @@ test('demo summary: what listens, how to log in, three commands that can be past
     'password demo',
     'process group 77, active',
     'http://127.0.0.1:2080/#login/secret',
+    'https://127.0.0.1:2444/?user=user1@example.test',
     'https://127.0.0.10:2444/?user=user1@example.test',
   ]) {
     assert.ok(text.includes(part), part);

@@ -330,6 +330,7 @@ async function bringUp(
   process.stdout.write(
     summaryText({
       clients,
+      hasWebmail: await hasWebmail(client),
       otherFrontEnds,
       movingAddresses: await movingAddressesOf(client),
       users,
@@ -369,6 +370,11 @@ async function switchedOn(client: AdminClient): Promise<SwitchedProtocols> {
     manageSieve: await setting('Get-ManageSieveSettings'),
     selfService: await setting('Get-SelfServiceSettings'),
   };
+}
+
+async function hasWebmail(client: AdminClient): Promise<boolean> {
+  const { rows } = await client.run({ command: 'Get-SelfServiceSettings', parameters: {} });
+  return rows[0]?.['Enabled'] === true && rows[0]['JmapEnabled'] === true;
 }
 
 async function movingAddressesOf(client: AdminClient): Promise<readonly string[]> {

@@ -9,6 +9,7 @@ import { PASSWORD, SERVER_NAME, STORAGE_GROUP } from './specification.ts';
 
 export interface Summary {
   readonly clients: ClientPorts;
+  readonly hasWebmail: boolean;
   /** Addresses where the same ports are open too. */
   readonly otherFrontEnds: readonly string[];
   /** Those of them that lead to whichever node serves. */
@@ -30,7 +31,7 @@ export interface Summary {
 
 export function summaryText(summary: Summary): string {
   const rows = [
-    ...serviceRows(summary.clients),
+    ...serviceRows(summary),
     ...otherFrontEndRows(summary),
     ...hostRows(summary),
     ...registerRows(summary),
@@ -48,10 +49,17 @@ export function summaryText(summary: Summary): string {
 }
 
 /** The floating address follows a failover. Without one, the link leads to the hub, which outlives the nodes. */
-function mailboxLink({ clients, movingAddresses, users: [user] }: Summary): string {
+function mailboxLink({ clients, hasWebmail, folder, movingAddresses: [floating], users: [user] }: Summary): string {
+  const enable = `${PROGRAM_NAME} Set-SelfServiceSettings -Enabled:true -JmapEnabled:true${dataOption(folder)}`;
+  if (!hasWebmail) return `The webmail is off in this cluster. To enable it: ${enable}\n\n`;
   if (clients.selfService === undefined || user === undefined) return '';
-  return `Open a mailbox: https://${movingAddresses[0] ?? clients.address}:${clients.selfService}/?user=${user}
-The password is "${PASSWORD}". The browser warns once, because the demo signs its own certificate.\n\n`;
+  const link = (address: string) => `https://${address}:${clients.selfService}/?user=${user}`;
+  const lines = [
+    `Open a mailbox: ${link(floating ?? clients.address)}`,
+    `The password is "${PASSWORD}". The browser warns, because the demo signs its own certificate.`,
+    ...(floating === undefined ? [] : [`Through a forwarded port (SSH, a dev container): ${link(clients.address)}`]),
+  ];
+  return `${lines.join('\n')}\n\n`;
 }
 
 type TableRow = readonly [string, string, string];
@@ -66,17 +74,17 @@ const services = [
   ['pop3', 'POP3', ''],
   ['pop3s', 'POP3S', ''],
   ['sieve', 'ManageSieve', ''],
-  ['selfService', 'Webmail, JMAP', 'https://'],
+  ['selfService', 'Self-service', 'https://'],
   ['api', 'API', 'http://'],
   ['apiTls', 'API, TLS', 'https://'],
 ] as const;
 
-function serviceRows(ports: ClientPorts): readonly TableRow[] {
+function serviceRows({ clients: ports, hasWebmail }: Summary): readonly TableRow[] {
   return services
     .filter(([name]) => ports[name] !== undefined)
     .map(([name, label, scheme], index) => [
       index === 0 ? 'Listens' : '',
-      label,
+      name === 'selfService' && hasWebmail ? 'Webmail, JMAP' : label,
       `${scheme}${ports.address}:${ports[name]}`,
     ]);
 }
