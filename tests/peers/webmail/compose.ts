@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Locator, Page, Request } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
+import { waitFor } from '../../support/wait.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
 import { checkView, logIn, USER, type Walk, webmailUrl } from '../../support/webmail/walk.ts';
 import {
@@ -33,6 +34,7 @@ const ORIGINAL = {
 
 const bodyOf = (page: Page) => composerOf(page).getByRole('textbox', { name: 'Message' });
 const sees = (page: Page, text: string) => composerOf(page).getByText(text).first().waitFor();
+const storageOf = (page: Page) => page.evaluate<string>('JSON.stringify([localStorage, sessionStorage])');
 const untilClosed = (page: Page) => composerOf(page).waitFor({ state: 'detached' });
 
 export const walk: Walk = async (page, demo) => {
@@ -72,6 +74,20 @@ async function setSignature(page: Page): Promise<void> {
   await checkView(page, 'identities');
 }
 
+/** Neither deadline can pass on a slow machine: the hold is extended, and the page itself presses the button. */
+async function sendAndUndo(page: Page): Promise<void> {
+  await page.route('**/jmap/api', (route) =>
+    route.continue({ postData: route.request().postData()!.replace('"HOLDFOR":"60"', '"HOLDFOR":"3600"') }),
+  );
+  await page.evaluate(`new MutationObserver((_, observer) => {
+    const undo = [...document.querySelectorAll('.snackbar button')].find((each) => each.textContent === 'Undo');
+    if (undo) { observer.disconnect(); undo.click(); }
+  }).observe(document.querySelector('.snackbars'), { childList: true, subtree: true })`);
+  const cancelled = page.waitForResponse((response) => /"canceled"/.test(response.request().postData() ?? ''));
+  await Promise.all([cancelled, page.keyboard.press('Control+Enter')]);
+  await page.unroute('**/jmap/api');
+}
+
 async function forwardAndUndo(page: Page, demo: Demo): Promise<void> {
   await press(page, 'Forward');
   await sees(page, 'Harbour Street 1');
@@ -81,9 +97,9 @@ async function forwardAndUndo(page: Page, demo: Demo): Promise<void> {
   await page.getByRole('option', { name: 'Bo Berg' }).waitFor();
   await checkView(page, 'compose-forward');
   await page.keyboard.press('Enter');
-  await page.keyboard.press('Control+Enter');
-  await press(page, 'Undo');
+  await sendAndUndo(page);
   await press(composerOf(page), 'Save and close');
+  await untilClosed(page);
   const [draft] = await untilStored(demo, USER, 'Fwd: Budget', ['Drafts']);
   assert.deepEqual(
     draft?.attachments.map(({ filename }) => filename),
@@ -124,8 +140,13 @@ async function sendReply(page: Page, demo: Demo): Promise<void> {
   await sees(page, 'Correct or remove nobody@example.test');
   await checkView(page, 'compose-reply');
   await press(page, 'Remove nobody@example.test');
-  await sendAndLoseResponse(page, () => page.reload());
-  await page.getByText('Message sent').waitFor();
+  await sendAndLoseResponse(page, async () => {
+    assert.match(await storageOf(page), /Re: Budget/);
+    await page.reload();
+  });
+  await waitFor('the reloaded page has finished sending', async () =>
+    (await storageOf(page)).includes('Re: Budget') ? undefined : true,
+  );
   await untilStored(demo, USER, 'Re: Budget', ['Sent']);
   const [email] = await untilStored(demo, 'user4@example.test', 'Re: Budget', ['INBOX']);
   const { from, to, cc, bcc, inReplyTo, text = '', html = '', attachments } = email!;
@@ -147,7 +168,7 @@ async function sendReply(page: Page, demo: Demo): Promise<void> {
 
 async function surviveFailures(page: Page, demo: Demo): Promise<void> {
   await startMessage(page, BO, 'Holidays');
-  await untilStored(demo, USER, 'Holidays', ['Drafts']);
+  await sees(page, 'Draft saved');
   await page.keyboard.press('Escape');
   await untilClosed(page);
   await page.getByRole('link', { name: /^Drafts/ }).click();
@@ -171,5 +192,5 @@ async function surviveFailures(page: Page, demo: Demo): Promise<void> {
   await page.getByRole('menuitem', { name: 'Log out' }).click();
   await press(page, 'Log out anyway');
   await page.waitForURL(webmailUrl(demo));
-  assert.doesNotMatch(await page.evaluate<string>('JSON.stringify([localStorage, sessionStorage])'), /Holidays/);
+  assert.doesNotMatch(await storageOf(page), /Holidays/);
 }

@@ -29,23 +29,21 @@ export async function startMessage(page: Page, to: string, subject: string): Pro
   await page.keyboard.insertText(`About ${subject}`);
 }
 
-export async function chooseFile(page: Page, button = 'Attach files', file = FILE): Promise<void> {
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(composerOf(page), button)]);
-  await chooser.setFiles(file);
+export async function chooseFile(page: Page): Promise<void> {
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(composerOf(page), 'Attach files')]);
+  await chooser.setFiles(FILE);
 }
 
 /** Reads through IMAP until the user's messages with this subject are in exactly these folders. */
 export function untilStored(demo: Demo, user: string, subject: string, folders: readonly string[]): Promise<Email[]> {
   const server = { address: demo.description.address, port: demo.description.ports.imap };
   return waitFor(`"${subject}" of ${user} is in ${folders.join()}`, async () => {
-    const parsing: Promise<Email>[] = [];
-    const places = await readMailbox(server, { address: user, password: 'demo' }, (bytes) =>
-      parsing.push(PostalMime.parse(bytes)),
-    );
-    const emails = await Promise.all(parsing);
-    const found = places.filter((_, index) => emails[index]?.subject === subject).map(({ folder }) => folder);
+    const sources: Buffer[] = [];
+    const places = await readMailbox(server, { address: user, password: 'demo' }, (bytes) => sources.push(bytes));
+    const hasSubject = (_: unknown, index: number) => sources[index]!.includes(`Subject: ${subject}\r\n`);
+    const found = places.filter(hasSubject).map(({ folder }) => folder);
     assert.deepEqual(found, folders);
-    return emails.filter((email) => email.subject === subject);
+    return await Promise.all(sources.filter(hasSubject).map((bytes) => PostalMime.parse(bytes)));
   });
 }
 
