@@ -79,7 +79,7 @@ async function start(t: TestContext, hub: Partial<HubOptions> = {}) {
     await world.deliverWaitingMail();
     await world.deliverWaitingMail();
   };
-  const left = (): string[] => world.frontEnd.left.get(FRIEND)?.map(subjectOf) ?? [];
+  const left = (): string[] => world.frontEnd.left.get(FRIEND)?.map((bytes) => subjectOf(bytes) ?? '') ?? [];
   return { ...started, call, groupOf, prepare, send, wait, left };
 }
 

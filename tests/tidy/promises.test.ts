@@ -28,6 +28,7 @@ const ARCHIVE_FORK = 'tests/scenarios/archive-fork.test.ts';
 const ARCHIVE_CLOCKS = 'src/transfer/restore/archive-clocks.test.ts';
 const FROM_ARCHIVE = 'src/transfer/restore/assemble-from-archive.test.ts';
 const JMAP = 'tests/scenarios/jmap.test.ts';
+const SENDING = 'tests/scenarios/jmap-sending.test.ts';
 const ETCD = 'tests/scenarios/etcd.test.ts';
 const REAL_ETCD = 'tests/long/etcd.test.ts';
 const FORCED = 'tests/scenarios/forced-quorum.test.ts';
@@ -244,6 +245,12 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'src/service/host-config/host-list-watch.test.ts',
     'list of hosts: a host that missed two orders:',
   ],
+  ['A created [submission]', SENDING, 'the node, the hub or the front end fails after any record:'],
+  ['A created [submission]', SENDING, 'the mailbox moves before the hub has confirmed:'],
+  ['A canceled one', SENDING, 'held: outlasts its email, a purge, a failover and a move, unless it is canceled'],
+  ['An attempt that no hub has confirmed', SENDING, 'refused after an unconfirmed attempt:'],
+  ['If these now refuse it', SENDING, 'refused after an unconfirmed attempt:'],
+  ['After a restore, waiting', 'tests/scenarios/restored-submissions.test.ts', 'is restored with a held message:'],
   ['A message is filed once', RULES, 'rules: the log ends behind any record of a delivery'],
   ['A message is filed once', 'tests/scenarios/outgoing.test.ts', 'rules: the nodes in a storm:'],
   ['A script that fails', RULES, 'rules: a script fails:'],
