@@ -46,9 +46,9 @@ const ABSENCE_GRACES = 5;
 
 export const rollbackFaults = {
   /**
-   * In one of three cases the other copies lose power at the same moment, and cannot be asked. No machine is off
-   * while a vote is behind: decisions that only a reverted vote and a silent one had are lost, as in 'majority rolled
-   * back'.
+   * In one of three cases the other copies lose power at the same moment, and cannot be asked. No vote is off or
+   * lost while another is behind: decisions that only a reverted vote and a silent one had are lost, as in 'majority
+   * rolled back'.
    */
   'machine rolled back': (cluster, random) => {
     const document = cluster.register.chosen();
@@ -58,7 +58,8 @@ export const rollbackFaults = {
     return () => {
       const others = othersThan(cluster, host);
       const isHeld = cluster.register.isHeldWithout(host.disk);
-      if (!isSparable(cluster, host) || (!isHeld && others.some(({ isUp }) => !isUp))) return;
+      const hasSilentVote = others.some(({ isUp, losses }) => !isUp || losses.votes > 0);
+      if (!isSparable(cluster, host) || (!isHeld && hasSilentVote)) return;
       revert();
       host.start();
       if (random.below(3) === 0 && isHeld) keepOff(cluster, others, random);
