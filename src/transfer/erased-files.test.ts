@@ -15,14 +15,14 @@ test('erasure: a restart during the wipe of a busy database: it completes, and t
   const { mailbox, inbox } = await makeMailbox(copy.store, 'erased@example.test');
   const letters = (word: string) => Array.from({ length: 40 }, (_, index) => newMessage(word.repeat(index * 25)));
   for (let round = 0; round < 25; round++) {
-    await copy.store.append(inbox.id, letters('secret '));
+    await copy.store.append(inbox.id, letters('covert '));
     await copy.store.append(1, letters('intact '));
     await copy.store.settled();
   }
   await files.commitMounted(copy.store);
   // Reading the file in this process would drop SQLite's locks on it.
   const scan = () =>
-    spawnSync('grep', ['-rlE', '--include=database.*', 'secret|erased@', join(copy.root, 'copy')]).status;
+    spawnSync('grep', ['-rlE', '--include=database.*', 'covert|erased@', join(copy.root, 'copy')]).status;
   await copy.store.deletedItems.erasure.erase(mailbox.guid, true);
   await files.commitMounted(copy.store);
   await files.close();

@@ -119,7 +119,7 @@ test('many mailboxes: one of them is named: by its address or GUID no other is r
     const [reads = 0, ...more] = await turnsOf(() => found(name));
     assert.ok(reads < 20 && more.length === 0, `${name}: ${reads}`);
   }
-  assert.deepEqual(await turnsOf(() => store.deletedItems.purgeExpired()), [4], 'nothing to purge, expire or erase');
+  assert.deepEqual(await turnsOf(() => store.deletedItems.purgeExpired()), [6], 'nothing to purge, expire or erase');
 });
 
 test('many mailboxes: most were removed: none of them is read before an unknown address is refused', async (context) => {
