@@ -43,6 +43,7 @@ interface Peer {
 
 const peers: readonly Peer[] = [
   { command: 'chromium', debianPackages: ['chromium'] },
+  { command: 'chromium-headless-shell', debianPackages: ['chromium-headless-shell'] },
   { command: 'curl', debianPackages: ['curl'] },
   { command: 'mutt', debianPackages: ['mutt'] },
   { command: 'mbsync', debianPackages: ['isync'] },
