@@ -65,6 +65,24 @@ test("sign-in commands: a mailbox becomes shared and regular again: its former u
   assert.deepEqual(await run('Get-MailboxAccess', { Identity }), []);
 });
 
+test('sign-in commands: a removed mailbox is restored: it keeps its link unless another has taken it', async (t) => {
+  const { world, run } = await start(t);
+  await run('Set-OpenIdProvider', provider);
+  const issuer = String((await run('Get-OpenIdProvider'))[0]?.['Issuer']);
+  await run('New-Mailbox', { Identity: 'new@a.test', Password: '2' });
+  await run('Reset-OpenIdLink', { Identity, Subject: 'anna' });
+  for (const [Subject, expected] of [
+    ['other', Identity],
+    ['anna', 'new@a.test'],
+  ]) {
+    await run('Remove-Mailbox', { Identity });
+    await run('Reset-OpenIdLink', { Identity: 'new@a.test', Subject });
+    await run('Connect-Mailbox', { Identity });
+    const linked = world.groups.flatMap(({ store }) => store.recipients.signIn.linkedTo(issuer, 'anna'));
+    assert.deepEqual(linked, [(await run('Get-Mailbox', { Identity: expected }))[0]?.['Guid']]);
+  }
+});
+
 test('sign-in commands: bad providers and links: are refused', async (t) => {
   const { run } = await start(t);
   await assert.rejects(run('Set-OpenIdProvider', { ClientId: 'mail' }), /none is set yet/);

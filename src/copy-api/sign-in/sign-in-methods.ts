@@ -138,4 +138,9 @@ export const signInMethods = {
     ...commands,
     request: v.strictObject({ address, subject: identity.subject }),
   }),
+  /** Revokes the links of removed mailboxes to the provider's user, so that restoring one adds no second link. */
+  releaseLinks: defineMethod('release-provider-links', {
+    ...commands,
+    request: v.strictObject({ exceptGuid: guid, ...identity }),
+  }),
 };

@@ -35,8 +35,16 @@ export const resetOpenIdLink = declareCommand({
     const found = await findMailbox(context, identity);
     if (subject !== '') await mustBeFree(context, found, subject);
     await context.askActiveCopy(found.group.name, signInMethods.resetLink, { address: found.mailbox.address, subject });
+    if (subject !== '') await releaseFormerLinks(context, found.mailbox.guid, subject);
   },
 });
+
+/** The mailbox itself is excepted, because both ends of a move can count as removed. */
+async function releaseFormerLinks(context: AdminContext, exceptGuid: string, subject: string): Promise<void> {
+  const issuer = (await storedProvider(context))?.issuer ?? '';
+  for (const { name } of storageGroupsOf(await context.register()))
+    await context.askActiveCopy(name, signInMethods.releaseLinks, { exceptGuid, issuer, subject });
+}
 
 async function mustBeFree(context: AdminContext, { mailbox }: FoundMailbox, subject: string): Promise<void> {
   const issuer = (await storedProvider(context))?.issuer ?? '';

@@ -106,6 +106,17 @@ export const signInHandlers: readonly CopyHandler[] = [
       return { facts: [linkFact(mailbox, issuer, subject, wallMs)], result: undefined };
     }),
   ),
+  committed(methods.releaseLinks, (store, { exceptGuid, issuer, subject }) =>
+    store.recipients.signIn.change(({ queries }) => {
+      const facts = queries.removedMailboxes().flatMap(({ id: mailboxId, guid }) => {
+        const link = queries.signIn.linkOf(mailboxId);
+        if (guid === exceptGuid || link?.issuer !== issuer || link.subject !== subject) return [];
+        // Without an issuer no login finds the link, and it still prevents a new one by address.
+        return [{ type: 'ProviderLinkSet' as const, mailboxId, ...link, issuer: '', isRevoked: true }];
+      });
+      return { facts, result: undefined };
+    }),
+  ),
   committed(methods.providerWithSecret, (store) => ({
     provider: providerOf(store),
     version: store.outbox.settings.version().version,
