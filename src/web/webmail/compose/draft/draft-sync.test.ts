@@ -100,7 +100,7 @@ test('drafts: two tabs send one at once: one submits, and the other stops to ask
   const tabs = [sync, reload(sync)];
   for (const [index, tab] of tabs.entries()) tab.edit({ subject: `tab ${index}` });
   const results = await Promise.all(tabs.map((tab) => tab.send(0).catch(String)));
-  assert.match(results.sort().join(), /Check the Sent folder.*,submitted$/);
+  assert.match(results.map(String).sort().join(), /Check the Sent folder.*,submitted$/);
 });
 
 test('drafts: a running autosave finds a conflict: the send that waits for it stops to ask', async (t) => {
