@@ -54,7 +54,7 @@ const entrySchema = v.object({
   throughGroup: v.optional(v.string()),
   details: v.optional(v.string()),
   sinceMs: v.optional(count),
-  /** Of a web session. It has ended if the account policy has a higher one. */
+  /** The generation of a web session. The session has ended if the account policy has a higher one. */
   pageGeneration: v.optional(count),
   /** Whether mail can leave the caller's domains this way. Absent if the entry sends no mail on. */
   isExternal: v.optional(v.boolean()),

@@ -253,11 +253,11 @@ export const IMPORTED_IDS = {
 /** JMAP's uploads and call results (temporary/temporary-data.ts). */
 export const TEMPORARY = {
   lifetimeMs: DAY_MS,
-  /** Of one user in one mailbox. */
+  /** The uploads of one user in one mailbox. */
   uploads: 1_000,
   uploadBytes: 200_000_000,
   movedUploadBytes: 8 * MIB,
-  /** Of one mailbox. Each result counts `resultRowBytes` more than its JSON. */
+  /** The stored results of one mailbox. Each result counts `resultRowBytes` more than its JSON. */
   resultBytes: 2 * MIB,
   resultRowBytes: 128,
   purgedAtOnce: 100,

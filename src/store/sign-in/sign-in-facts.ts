@@ -4,7 +4,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { type FactsOf, id } from '../database/fact-fields.ts';
 
 const sessionFields = {
-  /** Of the bearer token, which only the browser has. */
+  /** The hash of the bearer token, which only the browser has. */
   hash: b.string,
   /** `pending`: it waits for a code, and opens nothing. `single`: one factor was proved. `verified`: two. */
   stage: b.string,
@@ -22,7 +22,7 @@ const sessionFields = {
 const usageFields = {
   /** The time step of the last accepted code. No code up to it is accepted again (RFC 6238 5.2). */
   lastStep: b.varint,
-  /** Of the unused recovery codes, separated by spaces. */
+  /** The hashes of the unused recovery codes, separated by spaces. */
   recoveryHashes: b.string,
   failures: b.varint,
   failedMs: b.varint,

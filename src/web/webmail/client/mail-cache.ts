@@ -42,7 +42,7 @@ export class MailCache extends Observable {
   readonly accountId: string;
   /** Undefined before the first sync. */
   mailboxes: readonly Mailbox[] | undefined;
-  /** Of the latest sync. */
+  /** Why the latest sync failed. */
   error: unknown;
   /** Increases when a sync finds changed emails. Views then load their part again. */
   revision = 0;
