@@ -6,15 +6,17 @@ import { type TestContext, test } from 'node:test';
 import { present } from '../base/assert.ts';
 import { encodeCheckedJson } from '../base/checked-json.ts';
 import { silentLogger } from '../base/logger.ts';
+import { formatLsn } from '../base/lsn.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { closedName, LOG_HEADER_BYTES } from '../log/log-file.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { MemoryPacks } from '../store/testing/memory-packs.ts';
 import { CopyFiles } from './copy-files.ts';
+import { CopyHosts } from './copy-hosts.ts';
 import { CopyParts } from './copy-parts.ts';
 import { listTails, readTail } from './divergent-tails.ts';
-import { epochStart } from './epoch-start.ts';
+import { enterEpoch, epochStart } from './epoch-start.ts';
 import { SEEDED_FILE } from './seeding/seeded-marker.ts';
 
 const clock = new ManualClock();
@@ -284,4 +286,20 @@ test('copy files: rot in an old file that the database has to replay: the start 
   const files = await openRotten(t, [TAIL_GENERATION]);
   assert.deepEqual([files.generation, files.lacksRecords], [TAIL_GENERATION - 1, true]);
   await files.close();
+});
+
+test('copy files: no log and no database yet: an epoch starts with every kind of grant', async () => {
+  const start = { lsn: 0, generation: 0 };
+  const loss = { epoch: 2, from: null, to: 'node1', missingGenerations: 0, lastKept: start, hint: start };
+  const causes = ['dial', 'forced-after', 'administrator'];
+  for (const marks of [{}, { unverified: { epoch: 2 } }, ...causes.map((cause) => ({ lossy: { ...loss, cause } }))]) {
+    const disk = new DiskOfCopy();
+    const files = filesOn(disk, ':memory:');
+    await files.open();
+    const grant = { epoch: 2, copies: ['node1'], formatLevel: 8, lossy: null, ...marks };
+    const copies = new CopyHosts('node1', grant);
+    await enterEpoch(files, grant, { host: 'node1', incarnation: 1, clock, copies, storage: { disk } });
+    assert.equal(formatLsn(files.appliedLsn), '2:1', JSON.stringify(marks));
+    await files.close();
+  }
 });

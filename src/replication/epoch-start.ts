@@ -3,7 +3,6 @@
  * logs diverge, and leaves a gap of UIDs if records may be missing. A gap does not protect the UIDs of local records
  * that a missed epoch continued without, so those records are quarantined first (C14).
  */
-
 import type { Clock } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { epochOf } from '../base/lsn.ts';
@@ -96,6 +95,8 @@ async function beginEpoch(files: CopyFiles, start: Beginning): Promise<void> {
 /** Nothing may be awaited between the epoch's first record and these: a later activation no longer sees the loss. */
 function endDoubtfulSubmissions(files: CopyFiles, { isRestored, loss, clock }: Beginning): void {
   if (!isRestored && loss === null) return;
+  // After a partial restore, a storage group can start empty, with no database yet.
+  if (files.appliedLsn === 0) return;
   // A restored cluster and a standby start with a loss that an administrator has accepted.
   const isSetBack = isRestored || loss?.cause === 'administrator';
   const facts = planAfterDataLoss(new Queries(files.openStore.database), isSetBack, clock.wallMs());

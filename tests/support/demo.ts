@@ -115,7 +115,7 @@ export class Demo {
       await demo.setTakeover(start.takeover ?? 'default');
       return demo;
     } catch (error) {
-      const output = demo.#output;
+      const output = `${demo.#output}\n${lastWords(home)}`;
       await demo.stop();
       throw new Error(`The demo did not start: ${String(error)}\n${output}`, { cause: error });
     }
