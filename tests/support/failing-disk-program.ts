@@ -14,6 +14,11 @@ import { StorageUnderTest } from './storage-under-test.ts';
 
 const [root = ''] = process.argv.slice(2);
 
+/** An error that is no Problem fails the test, and only its stack shows which call did not translate it. */
+function describe(failure: unknown): string {
+  return (!isProblem(failure) && failure instanceof Error && failure.stack) || messageOf(failure);
+}
+
 async function suffer(fault: Fault): Promise<FaultOutcome> {
   const folder = join(root, 'run');
   rmSync(folder, { recursive: true, force: true });
@@ -33,7 +38,7 @@ async function suffer(fault: Fault): Promise<FaultOutcome> {
     fault,
     promised: promises.messages.length,
     code: failure === undefined ? undefined : isProblem(failure) ? failure.code : 'none',
-    message: failure === undefined ? undefined : messageOf(failure),
+    message: failure === undefined ? undefined : describe(failure),
   };
   try {
     await assertKept(folder, promises);

@@ -129,7 +129,7 @@ export class StorageUnderTest {
     await this.#serving().runExclusive(() => {
       if (database.tally.pack === 1) endPack(database.tally);
       const mover = new BodyMover({ database, packs }, count, true);
-      mover.step(1, bodiesOfPack(database.connection, 1).ids, 0, () => false);
+      mover.step(1, bodiesOfPack(database, 1).ids, 0, () => false);
       mover.finish();
     });
   }

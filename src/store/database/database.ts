@@ -218,10 +218,11 @@ export class Database {
 
   /** To be called before a write. Problem('DiskFull' | 'DiskFailed' | 'DatabaseDamaged') */
   begin(): void {
-    if (!this.connection.isTransaction) this.#execute('BEGIN IMMEDIATE');
+    if (!this.connection.isTransaction) this.execute('BEGIN IMMEDIATE');
   }
 
-  #execute(sql: string): void {
+  /** For a statement without a result. Problem('DiskFull' | 'DiskFailed' | 'DatabaseDamaged') */
+  execute(sql: string): void {
     try {
       this.connection.exec(sql);
     } catch (error) {
@@ -249,7 +250,7 @@ export class Database {
   }
 
   rollback(): void {
-    if (this.connection.isTransaction) this.#execute('ROLLBACK');
+    if (this.connection.isTransaction) this.execute('ROLLBACK');
     this.#load();
   }
 
@@ -277,7 +278,7 @@ export class Database {
     if (step?.version !== version)
       throw unusable(`this version knows no step from schema ${this.#schemaVersion} to ${version}. Update this host.`);
     const before = this.#schemaVersion;
-    this.#execute(step.sql);
+    this.execute(step.sql);
     this.takeSchemaStep(version);
     try {
       fill?.(this);
@@ -295,7 +296,7 @@ export class Database {
   /** Call it after the pack's file has been deleted. */
   forgetPack(pack: number): void {
     this.begin();
-    this.connection.prepare('DELETE FROM pack WHERE id = ? AND live_bodies = 0').run(pack);
+    this.prepare('DELETE FROM pack WHERE id = ? AND live_bodies = 0').run(pack);
   }
 
   /** Discards uncommitted changes. The log has them. */

@@ -273,7 +273,7 @@ function vacuumSome(database: Database): number {
   const { connection } = database;
   const pages = pragma(connection, 'page_count');
   database.begin();
-  connection.exec(`PRAGMA incremental_vacuum(${VACUUMED_PAGES})`);
+  database.execute(`PRAGMA incremental_vacuum(${VACUUMED_PAGES})`);
   return pages - pragma(connection, 'page_count');
 }
 

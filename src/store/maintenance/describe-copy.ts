@@ -122,7 +122,7 @@ export function measureBodies(connection: DatabaseSync): BodySizes {
 }
 
 /** A walk over all bodies: not for a serving thread. */
-export function bodiesOfPack(connection: DatabaseSync, pack: number): BodiesOfPack {
+export function bodiesOfPack(connection: Pick<DatabaseSync, 'prepare'>, pack: number): BodiesOfPack {
   const statement = connection.prepare(`SELECT id, ${ENTRY_START} FROM body WHERE pack = ? ORDER BY id`);
   statement.setReturnArrays(true);
   const rows = statement.all(pack) as unknown as readonly (readonly [number, number])[];

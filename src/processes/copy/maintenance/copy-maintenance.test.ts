@@ -25,6 +25,7 @@ import { takeSnapshot } from '../../../store/snapshot.ts';
 import { type FixtureOptions, makeCopy } from '../../../tools/eseutil/testing/copy-fixture.ts';
 import { bodyPlace } from './body-repair.ts';
 import { CopyMaintenance } from './copy-maintenance.ts';
+import { MaintenanceJobs } from './maintenance-jobs.ts';
 
 const GROUP = 'First Storage Group';
 const copies = ['node1', 'node2'];
@@ -229,6 +230,15 @@ test('maintenance: the scrub: tells of a damaged page in the database, also wher
     one.partRepaired();
     assert.deepEqual(one.report().damage, []);
   }));
+
+test('maintenance: a job reads a damaged database: the error names the file and the next step', async (t) => {
+  const copy = await makeCopy({ messages: 3 });
+  t.after(() => copy.remove());
+  const path = join(copy.root, 'database.sqlite');
+  writeFileSync(path, readFileSync(path).fill(0xff, 4_096));
+  for (const job of ['digest', 'fills', 'measurement', 'bodies'])
+    await assert.rejects(new MaintenanceJobs(copy.root).run({ job, pack: 1 }), /database\.sqlite.*Check the disk/);
+});
 
 test('maintenance: comparison: equal copies are Equal; one changed flag is found and its folder named', () =>
   withPair(async ({ roots, one }) => {

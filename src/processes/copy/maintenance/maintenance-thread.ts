@@ -6,6 +6,7 @@ import { databaseIn } from '../../../platform/disk/database-location.ts';
 import { FileSystemDisk } from '../../../platform/disk/disk.ts';
 import { DATABASE_NAME } from '../../../platform/disk/seed-files.ts';
 import { openReader } from '../../../store/database/database.ts';
+import { databaseProblem } from '../../../store/database/database-problem.ts';
 import { type CopyDigest, digestCopy } from '../../../store/maintenance/copy-digest.ts';
 import type { BodiesOfPack, PackFill } from '../../../store/maintenance/defragment-online.ts';
 import {
@@ -59,6 +60,8 @@ async function run({ root, order }: MaintenanceOrder): Promise<JobResults[keyof 
           },
         });
     }
+  } catch (error) {
+    throw databaseProblem(error, 'read the database', DATABASE_NAME);
   } finally {
     connection.close();
   }
