@@ -14,6 +14,7 @@ import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { MemoryPacks } from '../store/testing/memory-packs.ts';
 import { CopyFiles } from './copy-files.ts';
 import { CopyHosts } from './copy-hosts.ts';
+import type { CopyOptions } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
 import { listTails, readTail } from './divergent-tails.ts';
 import { enterEpoch, epochStart } from './epoch-start.ts';
@@ -291,14 +292,17 @@ test('copy files: rot in an old file that the database has to replay: the start 
 test('copy files: no log and no database yet: an epoch starts with every kind of grant', async () => {
   const start = { lsn: 0, generation: 0 };
   const loss = { epoch: 2, from: null, to: 'node1', missingGenerations: 0, lastKept: start, hint: start };
-  const causes = ['dial', 'forced-after', 'administrator'];
-  for (const marks of [{}, { unverified: { epoch: 2 } }, ...causes.map((cause) => ({ lossy: { ...loss, cause } }))]) {
+  const causes = ['dial', 'forced-after', 'administrator'] as const;
+  const alone = { copies: ['node1'], inSync: ['node1'], mode: 'sync', previousActive: null } as const;
+  const unverified = { epoch: 2, fromLsn: 0, absent: [] };
+  for (const marks of [{}, { unverified }, ...causes.map((cause) => ({ lossy: { ...loss, cause } }))]) {
     const disk = new DiskOfCopy();
     const files = filesOn(disk, ':memory:');
     await files.open();
-    const grant = { epoch: 2, copies: ['node1'], formatLevel: 8, lossy: null, ...marks };
+    const grant = { ...alone, epoch: 2, formatLevel: 8, lossy: null, ...marks };
     const copies = new CopyHosts('node1', grant);
-    await enterEpoch(files, grant, { host: 'node1', incarnation: 1, clock, copies, storage: { disk } });
+    const options = { host: 'node1', incarnation: 1, clock, copies, storage: { disk } };
+    await enterEpoch(files, grant, options as unknown as CopyOptions);
     assert.equal(formatLsn(files.appliedLsn), '2:1', JSON.stringify(marks));
     await files.close();
   }

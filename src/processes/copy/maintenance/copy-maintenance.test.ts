@@ -236,7 +236,7 @@ test('maintenance: a job reads a damaged database: the error names the file and 
   t.after(() => copy.remove());
   const path = join(copy.root, 'database.sqlite');
   writeFileSync(path, readFileSync(path).fill(0xff, 4_096));
-  for (const job of ['digest', 'fills', 'measurement', 'bodies'])
+  for (const job of ['digest', 'fills', 'measurement', 'bodies'] as const)
     await assert.rejects(new MaintenanceJobs(copy.root).run({ job, pack: 1 }), /database\.sqlite.*Check the disk/);
 });
 
