@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { deflateRawSync } from 'node:zlib';
+import { present } from '../../base/assert.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -213,6 +215,36 @@ test('email index: a full disk: the earlier state stays readable, and catches up
   assert.equal((await open(world)).state('Email'), before);
   admit.mock.restore();
   await compare(world);
+});
+
+for (const code of ['DiskFull', 'NotRedundant'])
+  test(`email index: writes fail with ${code}: Mailbox states stay valid, also after a failover`, async (t) => {
+    const world = await start(1);
+    const client = new Follower();
+    const follow = async (active: World, ids: string): Promise<void> => {
+      const view = await open(active);
+      const outline = ids.split(' ').map((id) => ({ id, properties: ids }));
+      const expected = new Map(outline.map(({ id, properties }) => [id, properties]));
+      await client.check(expected, await view.mailboxState(outline), async (since) =>
+        present(await view.mailboxChanges(outline, since, 2), 'No state is refused'),
+      );
+    };
+    await follow(world, 'a b c');
+    t.mock.method(world.journal, 'admit', () => {
+      throw temporaryProblem(code, 'Cannot write.');
+    });
+    await follow(world, 'a c d e');
+    await follow(takeOver(world), 'a d f');
+  });
+
+test('email index: a Mailbox state with a malformed or oversized list: is refused', async () => {
+  const view = await open(await start());
+  const current = await view.mailboxState([]);
+  const changesSince = (json: string) =>
+    view.mailboxChanges([], current.replace(/^[^_]+/, `z${deflateRawSync(json).toString('hex')}`), 9);
+  assert.deepEqual((await changesSince('[["a",[0,""]]]'))?.destroyed, ['a']);
+  for (const json of ['', '{}', '[1]', '[["a",null]]', '[]'.padEnd(emailLimits.inlineOutlineBytes + 1)])
+    assert.equal(await changesSince(json), undefined);
 });
 
 test('email index: records replayed after a repair: the index is built again in full', async () => {

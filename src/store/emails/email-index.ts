@@ -69,10 +69,10 @@ export class EmailIndex {
     }
   }
 
-  /** While the storage group is read-only nothing is saved, and changes from that outline cannot be calculated. */
-  async saveOutline(mailboxId: number, hash: string, entries: string): Promise<void> {
+  /** Returns false if the outline is new and the storage group is read-only. */
+  async saveOutline(mailboxId: number, hash: string, entries: string): Promise<boolean> {
     const { port, queries } = this.#options;
-    if (queries.emails.outline(mailboxId, hash) !== undefined) return;
+    if (queries.emails.outline(mailboxId, hash) !== undefined) return true;
     const { min, max, bytes } = emailLimits.outlines;
     const keptCount = Math.max(min, Math.min(max, Math.floor(bytes / entries.length)));
     try {
@@ -80,8 +80,10 @@ export class EmailIndex {
         if (queries.mailboxById(mailboxId))
           port.record([{ type: 'OutlineSaved', mailboxId, hash, entries, keptCount }]);
       });
+      return true;
     } catch (error) {
       if (!isReadOnly(error)) throw error;
+      return false;
     }
   }
 

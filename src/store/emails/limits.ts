@@ -1,5 +1,5 @@
 /** The bounds of the email index. */
-import { MIB, MINUTE_MS } from '../../base/units.ts';
+import { KIB, MIB, MINUTE_MS } from '../../base/units.ts';
 
 export const emailLimits = {
   /** One step compares this many rows with the index, and records at most `messagesPerRecord` differences. */
@@ -19,6 +19,8 @@ export const emailLimits = {
   changes: 20_000,
   /** Earlier lists of Mailboxes that are stored for one mailbox: as many as fit into `bytes`, within these counts. */
   outlines: { min: 4, max: 200, bytes: MIB },
+  /** The longest list that a state carries itself, before compression: about 900 folders. */
+  inlineOutlineBytes: 64 * KIB,
   /** Pending UID ranges of one mailbox. More are merged into one range per folder. */
   pendingRanges: 256,
   /** Folders whose changes are tracked in memory. Each mailbox counts as `mailboxWeight` additional folders. */

@@ -2,14 +2,13 @@
  * The states and changes of JMAP Mailboxes. Their properties have many sources and differ by user, so they are not
  * logged: a state names a stored list of them by its hash, and two lists are compared. Counts follow the change log.
  *
- *   state         HASH_LOGSTATE
+ *   state         HASH_LOGSTATE, or LIST_LOGSTATE if the list could not be stored (outline-entries.ts)
  *   within pages  FROM.TO.OFFSET, where FROM and TO are states, and OFFSET counts the changes already reported
  */
 import { type ChangeLog, classify, type Existence, IMPACT_OF, shortHash } from './change-log.ts';
 import type { EmailIndex } from './email-index.ts';
 import type { MailboxChanges, OutlineEntry } from './emails.ts';
-
-type SavedEntry = readonly [id: string, value: readonly [folderId: number, propertiesHash: string]];
+import { decodeInline, encodeInline, type SavedEntry } from './outline-entries.ts';
 
 export class MailboxStates {
   readonly #index: EmailIndex;
@@ -28,8 +27,8 @@ export class MailboxStates {
     );
     const entries = JSON.stringify(saved);
     const [hash, logState] = [shortHash(entries), this.#log.state('Mailbox')];
-    await this.#index.saveOutline(this.#mailboxId, hash, entries);
-    return `${hash}_${logState}`;
+    const isStored = await this.#index.saveOutline(this.#mailboxId, hash, entries);
+    return `${isStored ? hash : (encodeInline(entries) ?? hash)}_${logState}`;
   }
 
   async changes(current: string, sinceState: string, maxChanges: number): Promise<MailboxChanges | undefined> {
@@ -70,8 +69,9 @@ export class MailboxStates {
   }
 
   #load(state: string) {
-    const [, hash = '', logState = ''] = /^([0-9a-f]+)_(.+)$/.exec(state) ?? [];
-    const text = this.#index.queries.emails.outline(this.#mailboxId, hash);
-    return text === undefined ? undefined : { logState, entries: new Map(JSON.parse(text) as SavedEntry[]) };
+    const [, list = '', logState = ''] = /^([^_]+)_(.+)$/.exec(state) ?? [];
+    const text = this.#index.queries.emails.outline(this.#mailboxId, list);
+    const entries = text === undefined ? decodeInline(list) : (JSON.parse(text) as SavedEntry[]);
+    return entries && { logState, entries: new Map(entries) };
   }
 }
