@@ -24,4 +24,4 @@ export const failedAsDrawn: readonly number[] = [
 ];
 
 /** Seeds that failed with JMAP clients. Those above run without any, whatever they would draw. */
-export const failedWithJmap: readonly number[] = [27_000_164, 27_000_303];
+export const failedWithJmap: readonly number[] = [27_000_164, 27_000_303, 27_000_867];
