@@ -223,7 +223,7 @@ for (const code of ['DiskFull', 'NotRedundant'])
     const client = new Follower();
     const follow = async (active: World, ids: string): Promise<void> => {
       const view = await open(active);
-      const outline = ids.split(' ').map((id) => ({ id, properties: ids }));
+      const outline = ids.split(' ').map((id) => ({ id, folderId: undefined, properties: ids }));
       const expected = new Map(outline.map(({ id, properties }) => [id, properties]));
       await client.check(expected, await view.mailboxState(outline), async (since) =>
         present(await view.mailboxChanges(outline, since, 2), 'No state is refused'),
