@@ -14,9 +14,13 @@ import { StorageUnderTest } from './storage-under-test.ts';
 
 const [root = ''] = process.argv.slice(2);
 
+function stackOf(error: unknown): string {
+  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+}
+
 /** An error that is no Problem fails the test, and only its stack shows which call did not translate it. */
 function describe(failure: unknown): string {
-  return (!isProblem(failure) && failure instanceof Error && failure.stack) || messageOf(failure);
+  return isProblem(failure) ? messageOf(failure) : stackOf(failure);
 }
 
 async function suffer(fault: Fault): Promise<FaultOutcome> {
@@ -44,7 +48,7 @@ async function suffer(fault: Fault): Promise<FaultOutcome> {
     await assertKept(folder, promises);
     return { ...outcome, loss: undefined };
   } catch (error) {
-    return { ...outcome, loss: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+    return { ...outcome, loss: stackOf(error) };
   }
 }
 
