@@ -148,6 +148,9 @@ const pureLayers = new Set([
   'replication',
   'assembly',
   'jmap',
+  'calendar',
+  'contacts',
+  'dav',
 ]);
 
 /** The parts of the front ends that touch sockets; the rest of them runs in both worlds. */

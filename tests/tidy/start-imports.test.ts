@@ -17,6 +17,11 @@ const HEAVY = [
   'openid-client',
   'otpauth',
   'uqr',
+  'ical.js',
+  'rrule-temporal',
+  'timezones-ical-library',
+  'windows-iana',
+  '@xmldom/xmldom',
   '@peculiar/x509',
   '@simplewebauthn/server',
 ];
