@@ -4,6 +4,7 @@
  * script of a package runs, and root is not needed. SeaweedFS, which Debian lacks, comes from conda-forge where there
  * is micromamba. It prints what is still missing and how to get it.
  *
+ * `peers.ts soak` adds the programs that only the soak uses.
  * `peers.ts etcd` is for the demo: it brings that program alone, and prints its path.
  */
 import { spawnSync } from 'node:child_process';
@@ -39,6 +40,8 @@ interface Peer {
   readonly debianPackages: readonly string[];
   /** A Perl module without which the program cannot do what the tests ask of it. */
   readonly perlModule?: string;
+  /** The same for the system's Python. */
+  readonly pythonModule?: string;
 }
 
 const peers: readonly Peer[] = [
@@ -56,6 +59,7 @@ const peers: readonly Peer[] = [
   { command: 'dovecot', debianPackages: ['dovecot-imapd', 'dovecot-pop3d', 'dovecot-lmtpd'] },
   { command: 'sieve-test', debianPackages: ['dovecot-sieve'] },
   { command: 'sieve-connect', debianPackages: ['sieve-connect'] },
+  { command: 'vdirsyncer', debianPackages: ['vdirsyncer', 'python3-caldav'], pythonModule: 'caldav' },
   { command: 'fetchmail', debianPackages: ['fetchmail'] },
   { command: 'php8.2', debianPackages: ['roundcube-core', 'roundcube-plugins', 'roundcube-sqlite3', 'php8.2-cgi'] },
   { command: 'promtool', debianPackages: ['prometheus'] },
@@ -76,6 +80,9 @@ const peers: readonly Peer[] = [
   { command: 'ndisc6', debianPackages: ['ndisc6'] },
 ];
 
+/** Only the soak uses these, and they are large. */
+const soakPeers: readonly Peer[] = [{ command: 'thunderbird', debianPackages: ['thunderbird'] }];
+
 /** Among those from conda-forge, on the PATH, or among the servers, which not everybody has on it. */
 export function programPath(command: string): string | undefined {
   const folders = [SEAWEED_FOLDER, ...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'];
@@ -95,8 +102,9 @@ export function hasProgram(command: string): boolean {
   return programPath(command) !== undefined;
 }
 
-function isUsable({ command, perlModule }: Peer): boolean {
+function isUsable({ command, perlModule, pythonModule }: Peer): boolean {
   if (!hasProgram(command)) return false;
+  if (pythonModule !== undefined) return spawnSync('/usr/bin/python3', ['-c', `import ${pythonModule}`]).status === 0;
   return perlModule === undefined || spawnSync('perl', [`-M${perlModule}`, '-e', '1']).status === 0;
 }
 
@@ -135,18 +143,24 @@ function unpack(files: readonly string[], root: string): void {
   for (const file of files) run('bash', ['-o', 'pipefail', '-c', script, 'unpack', file, root]);
 }
 
-/** Unpacks into `folder`/root. That stays valid until other packages are wanted, or the machine's own change. */
+/**
+ * Unpacks into `folder`/root. New packages are added without touching the files that running tests use. The folder is
+ * replaced only after the machine's own packages have changed, since it holds just the dependencies that they lacked.
+ */
 export function provide(packages: readonly string[], folder = FOLDER): void {
-  const wanted = createHash('sha256').update(packages.join()).update(readFileSync(INSTALLED_PACKAGES)).digest('hex');
-  const stamp = join(folder, 'stamp');
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return;
-  console.error(`Unpacking ${packages.join(', ')} below node_modules; this happens once.`);
-  rmSync(folder, { recursive: true, force: true });
+  const machine = createHash('sha256').update(readFileSync(INSTALLED_PACKAGES)).digest('hex');
+  const list = join(folder, 'unpacked');
+  const [unpackedFor, ...listed] = existsSync(list) ? readFileSync(list, 'utf8').split('\n') : [];
+  const unpacked = unpackedFor === machine ? listed : [];
+  const missing = packages.filter((name) => !unpacked.includes(name));
+  if (missing.length === 0) return;
+  console.error(`Unpacking ${missing.join(', ')} below node_modules; this happens once.`);
   const work = join(folder, 'work');
-  unpack(download(packages, work), join(work, 'root'));
-  renameSync(join(work, 'root'), join(folder, 'root'));
+  rmSync(unpacked.length === 0 ? folder : work, { recursive: true, force: true });
+  unpack(download(missing, work), join(work, 'root'));
+  run('cp', ['--archive', '--link', '--no-clobber', join(work, 'root'), folder]);
   rmSync(work, { recursive: true });
-  writeFileSync(stamp, wanted);
+  writeFileSync(list, [machine, ...unpacked, ...missing].join('\n'));
 }
 
 /** Why the packages are not there for the tests; undefined when they are. */
@@ -197,7 +211,8 @@ function provideSeaweed(): boolean {
 
 /** Whether all are there afterwards. */
 function provideDebianPeers(): boolean {
-  const missing = peers.filter((peer) => !isUsable(peer));
+  const wanted = process.argv[2] === 'soak' ? [...peers, ...soakPeers] : peers;
+  const missing = wanted.filter((peer) => !isUsable(peer));
   const packages = missing.flatMap(({ debianPackages }) => debianPackages);
   if (packages.length === 0 && process.env['HOLDFAST_WITH_PEERS'] === undefined)
     rmSync(FOLDER, { recursive: true, force: true });
