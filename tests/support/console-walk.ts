@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { csvRows } from '../../src/admin/recipients/csv/csv-rows.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
+import { csvRows } from '../../src/base/text/csv-rows.ts';
 import { barriers, type Hands, withPageText } from './console-page.ts';
 import type { Demo } from './demo.ts';
 

@@ -6,9 +6,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { runInTurns, type Steps } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
+import { type CsvRow, csvRows } from '../../base/text/csv-rows.ts';
 import { parseEntry } from '../../mail/policy/sender-lists.ts';
 import { adminLimits } from '../limits.ts';
-import { type CsvRow, csvRows } from '../recipients/csv/csv-rows.ts';
 import { plainAddress } from '../text-forms.ts';
 
 interface PastedEntries {

@@ -4,9 +4,9 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { messageOf, Problem } from '../../base/problem.ts';
+import { textOf } from '../../base/text/file-text.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { hostFiles } from '../config/cluster-files.ts';
-import { textOf } from '../config/file-text.ts';
 import { openSetting } from '../config/sealed-setting.ts';
 import { MAX_CREDENTIALS_FILE_BYTES } from './limits.ts';
 import type { StoreAddress } from './store-address.ts';

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { textOf } from '../../base/text/file-text.ts';
 import {
   MAX_ETCD_SETTING_LENGTH,
   MAX_HEARTBEAT_INTERVAL_MS,
@@ -25,7 +26,6 @@ import { type AcceptorPlace, placesOf, votesOfNodes } from '../../cluster/votes/
 import { CONFIG_FILE_NAME } from './config-file-name.ts';
 import { networkHosts } from './config-lookups.ts';
 import { fieldError, readFields } from './field-error.ts';
-import { textOf } from './file-text.ts';
 import {
   byName,
   fields,

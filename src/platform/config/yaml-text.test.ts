@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { textOf } from './file-text.ts';
+import { textOf } from '../../base/text/file-text.ts';
 import { parseYaml } from './yaml-text.ts';
 
 const text = 'network: Büro 内部\r\nport: 25\r\n';

@@ -5,7 +5,7 @@
  */
 import { parse } from 'yaml';
 import { messageOf } from '../../base/problem.ts';
-import { TextUnreadable } from './file-text.ts';
+import { TextUnreadable } from '../../base/text/file-text.ts';
 
 /** The value of a YAML text. TextUnreadable */
 export function parseYaml(text: string): unknown {

@@ -10,6 +10,7 @@ import { addressOfMachine, mailAddress } from '../../admin/schemas.ts';
 import { lagOf, lagText } from '../../admin/storage/standby-lag.ts';
 import { present } from '../../base/assert.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
+import { textOf } from '../../base/text/file-text.ts';
 import { parseFloatingAddress } from '../../cluster/addresses/floating-address.ts';
 import { MAX_NODES, MAX_STORAGE_GROUPS } from '../../cluster/limits.ts';
 import { settingsError } from '../../cluster/register/etcd-settings.ts';
@@ -21,7 +22,6 @@ import {
   rolesSchema,
 } from '../../platform/config/config.ts';
 import { fieldError, readFields } from '../../platform/config/field-error.ts';
-import { textOf } from '../../platform/config/file-text.ts';
 import {
   fields,
   prepared,

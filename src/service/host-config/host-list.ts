@@ -10,6 +10,7 @@ import type { StorageGroupList } from '../../admin/storage/storage-group-list.ts
 import { BoundedMutex } from '../../base/async/mutex.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { textOf } from '../../base/text/file-text.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import type { NetworkChange } from '../../cluster/networks/network-changes.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -26,7 +27,6 @@ import {
   textWithoutHost,
   textWithStorageGroups,
 } from '../../platform/config/config-edit.ts';
-import { textOf } from '../../platform/config/file-text.ts';
 import { replaceFile, replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 import { requireLocalAddress } from '../../platform/network/own-address.ts';
 import { type Agreed, changeAgreed, readAgreed } from './agreed-config.ts';

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { isMissing, messageOf, Problem } from '../../base/problem.ts';
-import { textOf } from '../../platform/config/file-text.ts';
+import { textOf } from '../../base/text/file-text.ts';
 
 /** The first bytes of .xlsx and .ods files, and of .xls files. */
 const WORKBOOKS = [Buffer.from('PK\x03\x04'), Buffer.from('d0cf11e0', 'hex')];

@@ -6,8 +6,8 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { textOf } from '../../base/text/file-text.ts';
 import { MIB } from '../../base/units.ts';
-import { textOf } from '../../platform/config/file-text.ts';
 import { folderNameOf, levelOfFile, serverLevel } from './folder-names.ts';
 import { importLimits } from './limits.ts';
 import { entriesIn } from './mail-home.ts';

@@ -3,7 +3,7 @@
  * columns in any order. All faulty rows are reported at once, by line number.
  */
 import { Problem } from '../../../base/problem.ts';
-import { type CsvRow, csvRows } from './csv-rows.ts';
+import { type CsvRow, csvRows } from '../../../base/text/csv-rows.ts';
 
 /**
  * What each column may be called, in small letters and without blanks; the first name that is there counts. The first

@@ -2,7 +2,7 @@
  * Parses CSV (RFC 4180, with any delimiter). Each row has its first line number, for error messages. A quote is special
  * only at the start of a cell, so that an inch sign in a name does no harm.
  */
-import { Problem } from '../../../base/problem.ts';
+import { Problem } from '../problem.ts';
 
 export interface CsvRow {
   /** From 1 on. */
@@ -15,15 +15,18 @@ const LINE_END = /\r\n|\r|\n/g;
 
 /** Rows of nothing but blanks are left out. Problem('ListInvalid') */
 export function csvRows(text: string, delimiter: string): readonly CsvRow[] {
-  const rows: CsvRow[] = [];
+  return [...eachCsvRow(text, delimiter)];
+}
+
+/** Like `csvRows`, for a caller that pauses between rows. */
+export function* eachCsvRow(text: string, delimiter: string): Generator<CsvRow> {
   let line = 1;
   for (let position = 0; position < text.length; ) {
     const { cells, end } = readRow(text, position, delimiter, line);
-    if (cells.some((cell) => cell.trim() !== '')) rows.push({ line, cells });
+    if (cells.some((cell) => cell.trim() !== '')) yield { line, cells };
     line += text.slice(position, end).match(LINE_END)?.length ?? 0;
     position = end;
   }
-  return rows;
 }
 
 /** `end`: behind the end of its line. */
