@@ -105,12 +105,8 @@ function editSingle(name: string, contact: Contact, from: Property | undefined, 
   // A URL is not text: its commas and semicolons have no escapes.
   return {
     from,
-    to: newProperty(from?.head ?? name, name === 'URL' ? value.replace(/\\([\\;,])/g, unescapeUri) : value),
+    to: newProperty(from?.head ?? name, name === 'URL' ? value.replace(/\\([;,])/g, '$1') : value),
   };
-}
-
-function unescapeUri(escaped: string, character: string): string {
-  return character === '\\' ? escaped : character;
 }
 
 function birthdayProperty(birthday: string, version: Version): Property {

@@ -1,5 +1,5 @@
 /** The limits of vCards, address book queries and contact files. */
-import { MIB } from '../base/units.ts';
+import { KIB, MIB } from '../base/units.ts';
 
 export const contactLimits = {
   cardBytes: MIB,
@@ -16,4 +16,5 @@ export const contactLimits = {
   csvColumns: 1_000,
   /** Titles and the like above the row that names the columns. */
   csvRowsAboveHeader: 20,
+  csvHeaderCharacters: 64 * KIB,
 } as const;

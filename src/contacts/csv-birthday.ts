@@ -1,0 +1,33 @@
+/** Reads the birthdays of a contact CSV. Outlook writes them in the order of its machine's region, and does not say so. */
+
+export type DateOrder = 'day-first' | 'month-first' | undefined;
+
+/** The order that the dates of the whole file prove, or else the language of its titles suggests. */
+export function dateOrderOf(text: string, titles: readonly string[]): DateOrder {
+  const isDayFirst = /[,;\t"](?:1[3-9]|[23]\d)[/-]\d\d?[/-]\d{4}\b/.test(text);
+  const isMonthFirst = /[,;\t"]\d\d?[/-](?:1[3-9]|[23]\d)[/-]\d{4}\b/.test(text);
+  if (isDayFirst !== isMonthFirst) return isDayFirst ? 'day-first' : 'month-first';
+  return titles.some((title) => /^(?:geburtstag|anniversaire|date de naissance)$/i.test(title))
+    ? 'day-first'
+    : undefined;
+}
+
+/** As `Contact` has it. Undefined if the text is not a date, or could be two different ones. */
+export function readBirthday(text: string, order: DateOrder): string | undefined {
+  const date = text.replace(/[T ]\d\d?:\d\d[\d:. APMZ+-]{0,20}$/, '');
+  const iso = /^(\d{4}|-)[-/.](\d\d?)[-/.](\d\d?)$/.exec(date) ?? /^(\d{4})(\d\d)(\d\d)$/.exec(date);
+  if (iso !== null) return birthday(iso[1] ?? '', Number(iso[2]), Number(iso[3]));
+  const [, one, separator, two, year] = /^(\d\d?)([-/.]) ?(\d\d?)\2 ?(\d{4})$/.exec(date) ?? [];
+  if (year === undefined) return undefined;
+  const dayFirst = birthday(year, Number(two), Number(one));
+  const monthFirst = birthday(year, Number(one), Number(two));
+  if (separator === '.' || dayFirst === monthFirst) return dayFirst;
+  if (dayFirst === undefined || monthFirst === undefined) return dayFirst ?? monthFirst;
+  return order && { 'day-first': dayFirst, 'month-first': monthFirst }[order];
+}
+
+function birthday(year: string, month: number, day: number): string | undefined {
+  const days = new Date(Date.UTC(year === '-' ? 2000 : Number(year), month, 0)).getUTCDate();
+  if (month < 1 || month > 12 || day < 1 || day > days) return undefined;
+  return `${year}-${String(month).padStart(2, '0')}-${String(day).padStart(2, '0')}`;
+}
