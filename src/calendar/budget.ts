@@ -1,0 +1,30 @@
+/** Counts work, so that a call on hostile input ends at the same point on every machine. */
+import { isProblem, Problem } from '../base/problem.ts';
+import { calendarLimits } from './limits.ts';
+
+export function tooManyInstances(state: string): Problem {
+  return new Problem('max-instances', `Cannot expand the series: ${state}. Shorten the series or the time range.`);
+}
+
+export class Budget {
+  #steps: number = calendarLimits.steps;
+
+  get isSpent(): boolean {
+    return this.#steps < 0;
+  }
+
+  spend(steps = 1): void {
+    this.#steps -= steps;
+    if (this.isSpent) throw tooManyInstances('it has too many occurrences');
+  }
+}
+
+/** For callers that have a safe answer when an expansion is over its bound. */
+export function unlessTooMany<Result>(compute: () => Result, fallback: (problem: Problem) => Result): Result {
+  try {
+    return compute();
+  } catch (error) {
+    if (isProblem(error, 'max-instances')) return fallback(error);
+    throw error;
+  }
+}

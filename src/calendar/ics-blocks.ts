@@ -1,0 +1,99 @@
+/** Cuts an .ics file into its components by their lines alone, and repairs the folding that exporters break. */
+import ICAL from 'ical.js';
+import { boundaryOf, CONTROL_CHARACTERS, type Line, unfoldedLines } from './content-lines.ts';
+import { calendarLimits } from './limits.ts';
+
+export interface Block {
+  /** In lower case. */
+  readonly name: string;
+  readonly line: number;
+  /** Counts the file's VCALENDARs. */
+  readonly calendar: number;
+  /** Unfolded, without its own BEGIN and END. */
+  readonly lines: string[];
+  /** The first line of each of its own properties that an import reads. */
+  readonly keys: Map<string, string>;
+  characters: number;
+  fault?: string;
+}
+
+export type BlockEvent = { kind: 'block'; block: Block } | { kind: 'header'; line: string } | { kind: 'progress' };
+
+/** These never nest, so each begins a new block even if the previous one lacks its END. */
+const TOP_LEVEL = new Set(['vevent', 'vtodo', 'vjournal', 'vtimezone', 'vfreebusy', 'vcalendar']);
+const KEY = /^(UID|SUMMARY|SEQUENCE|RECURRENCE-ID|DTSTART|TZID)[;:]/i;
+/** Exporters fold at or a little before 75 octets. */
+const FULL_LINE_CHARACTERS = 70;
+
+function startsProperty(text: string): boolean {
+  const name = /^([\w.-]{1,200})(?::|;[\w-]+=)/.exec(text)?.[1];
+  if (name === undefined) return false;
+  return /^(x-.*|begin|end)$/i.test(name) || /^[A-Z][A-Z-]+$/.test(name) || isKnown(name);
+}
+
+const isKnown = (name: string): boolean => Object.hasOwn(ICAL.design.icalendar.property as object, name.toLowerCase());
+
+/** Joins a line that is no property to the one before: it lost its leading space, or is a raw line break in a text. */
+function* repairedLines(text: string): Generator<Line | undefined> {
+  let pending: (Line & { start: string }) | undefined;
+  let [work, wasFull] = [0, false];
+  for (const { text: raw, number } of unfoldedLines(text)) {
+    work += 1 + (raw.length >> 7);
+    if (work >= calendarLimits.fileLinesPerStep) {
+      work = 0;
+      yield undefined;
+    }
+    // Files that were joined with `cat` have byte order marks inside.
+    const line = raw.replace(/^\ufeff|\r$/g, '').replace(CONTROL_CHARACTERS, ' ');
+    if (line.trim() === '') continue;
+    if (pending === undefined || startsProperty(line) || /^(BEGIN|END):/i.test(pending.start)) {
+      if (pending !== undefined) yield pending;
+      pending = { text: line, number, start: line };
+    } else if (pending.text.length <= calendarLimits.objectBytes) {
+      const isText = /^(DESCRIPTION|SUMMARY|LOCATION|COMMENT)[;:]/i.test(pending.start);
+      pending = { ...pending, text: pending.text + (isText && !wasFull ? '\\n' : '') + line };
+    }
+    wasFull = line.length >= FULL_LINE_CHARACTERS;
+  }
+  if (pending !== undefined) yield pending;
+}
+
+function append(block: Block, text: string, isOwn: boolean): void {
+  const key = isOwn ? KEY.exec(text)?.[1]?.toLowerCase() : undefined;
+  block.characters += text.length + 2;
+  if (block.characters > calendarLimits.objectBytes || block.lines.length >= calendarLimits.lines) {
+    block.fault = 'it is too large';
+    return;
+  }
+  block.lines.push(text);
+  if (key !== undefined && !block.keys.has(key)) block.keys.set(key, text);
+}
+
+export function* readBlocks(text: string): Generator<BlockEvent> {
+  let block: Block | undefined;
+  let [calendar, depth] = [0, 0];
+  for (const line of repairedLines(text)) {
+    if (line === undefined) {
+      yield { kind: 'progress' };
+      continue;
+    }
+    const boundary = boundaryOf(line.text);
+    if (block !== undefined) {
+      const isOwnEnd = boundary?.isBegin === false && boundary.name === block.name;
+      if (!isOwnEnd && !TOP_LEVEL.has(boundary?.name ?? '')) {
+        if (boundary !== undefined) depth += boundary.isBegin ? 1 : -1;
+        append(block, line.text, depth === 0);
+        continue;
+      }
+      if (!isOwnEnd) block.fault = `END:${block.name.toUpperCase()} is missing`;
+      yield { kind: 'block', block };
+      block = undefined;
+    }
+    if (boundary === undefined) yield { kind: 'header', line: line.text };
+    if (!boundary?.isBegin) continue;
+    if (boundary.name === 'vcalendar') calendar++;
+    else block = { name: boundary.name, line: line.number, calendar, lines: [], keys: new Map(), characters: 0 };
+    depth = 0;
+  }
+  if (block !== undefined) yield { kind: 'block', block: { ...block, fault: 'the file ends inside it' } };
+}

@@ -1,0 +1,204 @@
+/** Whole calendars as .ics files: import cuts one into objects, and export joins objects into one. */
+import { hash } from 'node:crypto';
+import { isProblem, Problem } from '../base/problem.ts';
+import { type ComponentType, parseCalendarObject, printCalendar } from './calendar-object.ts';
+import {
+  boundaryOf,
+  CALENDAR_HEADER,
+  foldLine,
+  parseProperty,
+  printProperties,
+  unfoldedLines,
+  wrap,
+} from './content-lines.ts';
+import { type Block, readBlocks } from './ics-blocks.ts';
+import { type JcalProperty, parameterOf } from './jcal.ts';
+import { calendarLimits } from './limits.ts';
+import { ianaNameOf, vtimezoneOf } from './zones.ts';
+
+export interface CalendarDetails {
+  readonly name?: string | undefined;
+  /** As #RRGGBB. */
+  readonly colour?: string | undefined;
+}
+
+export type ImportItem =
+  /** Comes once, before the first object. */
+  | ({ kind: 'calendar' } & CalendarDetails)
+  | { kind: 'object'; uid: string; componentType: ComponentType; text: string; line: number; summary: string }
+  | { kind: 'skipped'; line: number; summary: string; reason: string }
+  /** Ends a step, so that the caller can let other work run. */
+  | { kind: 'progress' };
+
+/** Only as much of a line as any key needs is parsed. */
+function readLine(line: string | undefined): JcalProperty | undefined {
+  return line === undefined ? undefined : parseProperty(line.slice(0, 4 * calendarLimits.uidCharacters));
+}
+
+const keyOf = (block: Block, name: string): string => String(readLine(block.keys.get(name))?.[3] ?? '');
+const summaryOf = (block: Block): string => keyOf(block, 'summary').slice(0, calendarLimits.nameCharacters);
+const printBlock = (block: Block): string => wrap(block.name, block.lines.map(foldLine).join(''));
+
+function skipped(block: Block, reason: string): ImportItem {
+  return { kind: 'skipped', line: block.line, summary: summaryOf(block), reason };
+}
+
+/** Exporters stamp each file with the time of the export, which must not change the UID. */
+function withDerivedUid(block: Block): Block {
+  const own = block.keys.get('uid');
+  const lines = block.lines.filter((line) => line !== own);
+  const content = [block.name, own, ...lines.filter((line) => !/^DTSTAMP[;:]/i.test(line))].join('\n');
+  const uid = `UID:import-${hash('sha256', content).slice(0, 40)}`;
+  return { ...block, lines: [uid, ...lines], keys: new Map(block.keys).set('uid', uid) };
+}
+
+/** The file's components by UID and RECURRENCE-ID, and its VTIMEZONEs. */
+class Contents {
+  readonly objects = new Map<string, Map<string, Block>>();
+  readonly #zones = new Map<string, string>();
+
+  addZone(block: Block): void {
+    if (block.fault !== undefined || block.characters > calendarLimits.fileZoneCharacters) return;
+    const [tzid, text] = [keyOf(block, 'tzid'), printBlock(block)];
+    // "Customized Time Zone" can mean another zone in each VCALENDAR.
+    this.#zones.set(`${block.calendar} ${tzid}`, text).set(`any ${tzid}`, text);
+  }
+
+  /** Returns the block that this one makes redundant, which may be itself. */
+  add(given: Block): Block | undefined {
+    const block = keyOf(given, 'uid').trim() === '' ? withDerivedUid(given) : given;
+    const [uid, id] = [keyOf(block, 'uid'), block.keys.get('recurrence-id') ?? ''];
+    const parts = this.objects.get(uid) ?? new Map<string, Block>();
+    this.objects.set(uid, parts);
+    const rival = parts.get(id);
+    const lead = rival ? Number(keyOf(block, 'sequence')) - Number(keyOf(rival, 'sequence')) : 1;
+    if (lead > 0) parts.set(id, block);
+    if (rival === undefined || lead > 0) return rival;
+    // Some exporters give all their events one UID.
+    const isSame = ['dtstart', 'summary'].every((name) => keyOf(block, name) === keyOf(rival, name));
+    return lead === 0 && id === '' && !isSame ? this.add(withDerivedUid(block)) : block;
+  }
+
+  print(blocks: readonly Block[], prefersOwnZones: boolean): string {
+    const zones = new Map<string, string>();
+    for (const block of blocks) {
+      for (const line of block.lines.filter((candidate) => /^[^:]*;TZID=/i.test(candidate))) {
+        const tzid = parameterOf(readLine(line), 'tzid');
+        if (tzid === undefined || zones.has(tzid) || zones.size > calendarLimits.zones) continue;
+        const given = this.#zones.get(`${block.calendar} ${tzid}`) ?? this.#zones.get(`any ${tzid}`);
+        const own = given === undefined || (prefersOwnZones && ianaNameOf(tzid)) ? vtimezoneOf(tzid) : undefined;
+        zones.set(tzid, own ? printCalendar(own) : (given ?? ''));
+      }
+    }
+    return wrap('vcalendar', [printProperties(CALENDAR_HEADER), ...zones.values(), ...blocks.map(printBlock)].join(''));
+  }
+}
+
+/** The line numbers in a refusal are those of the assembled object, and would mislead. */
+function reasonOf({ message }: Problem): string {
+  const state = /^Cannot [^:]*: (.*)\. [^.]*\.$/s.exec(message)?.[1] ?? message;
+  return state.replace(/line \d+/, 'a line');
+}
+
+function assemble(contents: Contents, blocks: readonly Block[], lead: Block, prefersOwnZones = false): ImportItem {
+  const text = contents.print(blocks, prefersOwnZones);
+  try {
+    const { uid, componentType } = parseCalendarObject(text);
+    return { kind: 'object', uid, componentType, text, line: lead.line, summary: summaryOf(lead) };
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    // A broken VTIMEZONE must not spoil the events in a zone that we know.
+    const mayBeZone = !prefersOwnZones && text.includes('BEGIN:VTIMEZONE');
+    return mayBeZone ? assemble(contents, blocks, lead, true) : skipped(lead, reasonOf(error));
+  }
+}
+
+/** If the whole is refused, the components that are valid on their own are tried again. */
+function* importObject(contents: Contents, parts: Map<string, Block>): Generator<ImportItem> {
+  const blocks = [...new Set([parts.get('') ?? [], ...parts.values()].flat())];
+  const [lead] = blocks;
+  if (lead === undefined) return;
+  const characters = blocks.reduce((sum, block) => sum + block.characters, 0);
+  if (characters > calendarLimits.objectBytes || blocks.length > calendarLimits.components)
+    return yield skipped(lead, 'the series and its changed occurrences are too large');
+  const whole = assemble(contents, blocks, lead);
+  if (whole.kind === 'object' || blocks.length === 1) return yield whole;
+  const valid: Block[] = [];
+  for (const block of blocks) {
+    const item = block.name === lead.name ? assemble(contents, [block], block) : skipped(block, 'its UID is taken');
+    if (item.kind === 'object') valid.push(block);
+    yield item.kind === 'object' ? { kind: 'progress' } : item;
+  }
+  if (valid[0] !== undefined) yield assemble(contents, valid, valid[0]);
+}
+
+function readDetails(line: string): CalendarDetails {
+  const isName = /^(X-WR-CALNAME|NAME)[;:]/i.test(line);
+  if (!isName && !/^(X-APPLE-CALENDAR-|X-OUTLOOK-)?COLOR[;:]/i.test(line)) return {};
+  const value = String(readLine(line)?.[3] ?? '').trim();
+  const name = value.replace(/\\(.)/g, (_, escaped: string) => (/n/i.test(escaped) ? ' ' : escaped));
+  if (isName) return name === '' ? {} : { name: name.slice(0, calendarLimits.nameCharacters).toWellFormed() };
+  return /^#[\da-f]{6}([\da-f]{2})?$/i.test(value) ? { colour: value.slice(0, 7).toUpperCase() } : {};
+}
+
+function* collect(contents: Contents, block: Block): Generator<ImportItem> {
+  if (block.name === 'vtimezone') return contents.addZone(block);
+  if (!/^v(event|todo|journal)$/.test(block.name))
+    return yield skipped(block, `a calendar cannot hold a ${block.name.toUpperCase()}`);
+  if (block.fault !== undefined) return yield skipped(block, block.fault);
+  const redundant = contents.add(block);
+  if (redundant !== undefined) yield skipped(redundant, 'the file has it twice, or has a newer version of it');
+}
+
+/** Each step is short. Throws a Problem before the first object if the file is too large or is not iCalendar. */
+export function* splitCalendarFile(text: string): Generator<ImportItem> {
+  const refuse = (code: string, state: string) => new Problem(code, `Cannot import the file: ${state}.`);
+  const tooLarge = () => refuse('max-resource-size', 'it is too large. Export the calendar in parts');
+  if (text.length > calendarLimits.fileCharacters) throw tooLarge();
+  const contents = new Contents();
+  let details: CalendarDetails = {};
+  let count = 0;
+  for (const event of readBlocks(text)) {
+    if (event.kind === 'progress') yield event;
+    else if (event.kind === 'block') {
+      if (++count > calendarLimits.fileComponents) throw tooLarge();
+      yield* collect(contents, event.block);
+    } else if (/^VERSION:1\.0/i.test(event.line))
+      throw refuse('valid-calendar-data', 'it is vCalendar 1.0. Export the calendar as iCalendar (.ics)');
+    else details = { ...readDetails(event.line), ...details };
+  }
+  if (count === 0 && !/BEGIN:VCALENDAR/i.test(text))
+    throw refuse('valid-calendar-data', 'it has no VCALENDAR. Export the calendar as iCalendar (.ics)');
+  yield { kind: 'calendar', ...details };
+  for (const parts of contents.objects.values()) yield* importObject(contents, parts);
+}
+
+/** The components of a stored object, without the VTIMEZONEs in `written`, to which it adds the others. */
+function exportedComponents(text: string, written: Set<string>): string {
+  let [result, component, tzid, depth] = ['', '', '', 0];
+  for (const { text: line } of unfoldedLines(text)) {
+    const boundary = boundaryOf(line);
+    if (boundary?.isBegin) depth++;
+    if (depth > 1 && line.trim() !== '') component += foldLine(line);
+    if (depth === 2 && /^TZID[;:]/i.test(line)) tzid = String(readLine(line)?.[3]);
+    if (boundary === undefined || boundary.isBegin || --depth !== 1) continue;
+    if (boundary.name !== 'vtimezone' || !written.has(tzid)) result += component;
+    if (boundary.name === 'vtimezone') written.add(tzid);
+    component = '';
+  }
+  return result;
+}
+
+/** Yields the file in pieces: a header, one piece for each stored object, and the end. */
+export async function* joinCalendar(
+  objects: AsyncIterable<string> | Iterable<string>,
+  { name, colour }: CalendarDetails = {},
+): AsyncGenerator<string> {
+  const header = [...CALENDAR_HEADER];
+  if (name) header.push(['x-wr-calname', {}, 'unknown', name.replace(/[\\;,]/g, '\\$&').replaceAll('\n', '\\n')]);
+  if (colour) header.push(['x-apple-calendar-color', {}, 'unknown', colour]);
+  yield `BEGIN:VCALENDAR\r\n${printProperties(header)}`;
+  const written = new Set<string>();
+  for await (const text of objects) yield exportedComponents(text, written);
+  yield 'END:VCALENDAR\r\n';
+}

@@ -1,0 +1,49 @@
+/** What other users see of a private object: when it takes place, and nothing else. */
+import type { CalendarObject } from './calendar-object.ts';
+import { CALENDAR_HEADER, printJcal } from './content-lines.ts';
+import { type Jcal, type JcalProperty, jcalOf, parameterOf, textOf } from './jcal.ts';
+
+const TIMES = ['dtstart', 'dtend', 'due', 'duration', 'rrule', 'rdate', 'exdate', 'recurrence-id'];
+/** Those with a pattern could otherwise carry any text. */
+const VISIBLE = new Map<string, RegExp | undefined>([
+  ...[...TIMES, 'uid', 'tzid'].map((name) => [name, undefined] as const),
+  ['dtstamp', /^[\d:TZ-]+$/],
+  ['sequence', /^\d+$/],
+  ['tzoffsetfrom', /^[\d:+-]+$/],
+  ['tzoffsetto', /^[\d:+-]+$/],
+  ['transp', /^(OPAQUE|TRANSPARENT)$/i],
+  ['status', /^(TENTATIVE|CONFIRMED|CANCELLED|NEEDS-ACTION|COMPLETED|IN-PROCESS|DRAFT|FINAL)$/i],
+]);
+const RULE_PARTS = /^(freq|until|count|interval|wkst|by(second|minute|hour|day|monthday|yearday|weekno|month|setpos))$/;
+
+function visibleProperties(component: Jcal): JcalProperty[] {
+  const visible = component[1].filter(([name, , , value]) => {
+    return VISIBLE.has(name) && (VISIBLE.get(name)?.test(String(value)) ?? true);
+  });
+  return visible.map((property) => {
+    const [name, , type, ...values] = property;
+    const tzid = TIMES.includes(name) ? parameterOf(property, 'tzid') : undefined;
+    const isRanged = parameterOf(property, 'range')?.toUpperCase() === 'THISANDFUTURE';
+    const parameters = { ...(tzid !== undefined && { tzid }), ...(isRanged && { range: 'THISANDFUTURE' }) };
+    if (name !== 'rrule') return [name, parameters, type, ...values];
+    const parts = Object.entries(values[0] as object).filter(([part]) => RULE_PARTS.test(part));
+    return [name, {}, type, Object.fromEntries(parts)];
+  });
+}
+
+/** Masks every component, because an override repeats the text of its series. */
+export function maskPrivate(object: CalendarObject): string {
+  const label: JcalProperty[] = [
+    ['summary', {}, 'text', 'Private'],
+    ['class', {}, 'text', 'PRIVATE'],
+  ];
+  const masked = object.components.map(jcalOf).map((one): Jcal => [one[0], [...visibleProperties(one), ...label], []]);
+  const used = new Set(masked.flatMap(([, properties]) => properties.map((one) => parameterOf(one, 'tzid'))));
+  const zones = jcalOf(object.root)[2]
+    .filter((one) => one[0] === 'vtimezone' && used.has(textOf(one, 'tzid') ?? ''))
+    .map((zone): Jcal => {
+      const observances = zone[2].filter(([name]) => name === 'standard' || name === 'daylight');
+      return [zone[0], visibleProperties(zone), observances.map((one) => [one[0], visibleProperties(one), []])];
+    });
+  return printJcal(['vcalendar', [...CALENDAR_HEADER], [...zones, ...masked]]);
+}

@@ -1,0 +1,164 @@
+/**
+ * Time zones by TZID, and dates and times as instants. A known name wins over the object's VTIMEZONE, because
+ * governments change rules after events are written.
+ */
+import ICAL from 'ical.js';
+import { tzlib_get_ical_block, tzlib_get_timezones } from 'timezones-ical-library';
+import { WINDOWS_TO_IANA_MAP } from 'windows-iana';
+import { BoundedMap } from '../base/bounded-map.ts';
+import { DAY_MS } from '../base/units.ts';
+import { customOffsets, parseOffset } from './custom-zone.ts';
+import { type Jcal, type JcalProperty, jcalOf, parameterOf, propertiesOf, refusal, textOf } from './jcal.ts';
+import { calendarLimits } from './limits.ts';
+import { parseWall, printWall } from './wall-time.ts';
+
+/** Gives the offset from UTC at an instant, in milliseconds. */
+export type Zone = (instantMs: number) => number;
+export const UTC: Zone = () => 0;
+
+export function toWall(zone: Zone, instantMs: number): number {
+  return instantMs + zone(instantMs);
+}
+
+/** A time that occurs twice means the first, and a missing time uses the offset before the gap (RFC 5545 3.3.5). */
+export function toInstant(zone: Zone, wallMs: number): number {
+  const [before, after] = [zone(wallMs - DAY_MS), zone(wallMs + DAY_MS)];
+  if (before === after || zone(wallMs - before) === before) return wallMs - before;
+  return wallMs - (zone(wallMs - after) === after ? after : before);
+}
+
+const ianaNames = new Map<string, string>();
+for (const { windowsName, territory, iana } of WINDOWS_TO_IANA_MAP)
+  if (territory === '001') ianaNames.set(windowsName.toLowerCase(), iana[0]);
+for (const name of tzlib_get_timezones() as string[]) ianaNames.set(name.toLowerCase(), name);
+
+/** For IANA and Windows names, and for paths such as /mozilla.org/20050126_1/Europe/Oslo. */
+export function ianaNameOf(tzid: string): string | undefined {
+  if (tzid.length > calendarLimits.nameCharacters) return undefined;
+  const name = tzid.trim().toLowerCase();
+  const whole = ianaNames.get(name);
+  if (whole !== undefined || !name.startsWith('/')) return whole;
+  const segments = name.split('/');
+  return [3, 2, 1].map((count) => ianaNames.get(segments.slice(-count).join('/'))).find(Boolean);
+}
+
+/** No zone changes its offset and changes it back within this time. */
+const PROBE_MS = 4 * DAY_MS;
+
+function intlZone(timeZone: string): Zone | undefined {
+  let format: Intl.DateTimeFormat;
+  try {
+    format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset', year: 'numeric' });
+  } catch {
+    // The library knows a zone that is newer than this Node.
+    return undefined;
+  }
+  const exact: Zone = (ms) => parseOffset(format.format(ms).split('GMT')[1] || '+00');
+  const probes = new Map<number, number>();
+  const probe = (index: number): number => {
+    if (probes.size > calendarLimits.cachedOffsetsPerZone) probes.clear();
+    if (!probes.has(index)) probes.set(index, exact(index * PROBE_MS));
+    return probes.get(index) ?? 0;
+  };
+  return (ms) => {
+    const index = Math.floor(ms / PROBE_MS);
+    const offsetMs = probe(index);
+    return offsetMs === probe(index + 1) ? offsetMs : exact(ms);
+  };
+}
+
+const namedZones = new BoundedMap<string, Zone | undefined>(ianaNames.size).set('UTC', UTC);
+
+/** Undefined if `ianaNameOf` does not know the name. */
+export function zoneNamed(tzid: string): Zone | undefined {
+  const name = namedZones.has(tzid) ? tzid : ianaNameOf(tzid);
+  if (name !== undefined && !namedZones.has(name)) namedZones.set(name, intlZone(name));
+  return name === undefined ? undefined : namedZones.get(name);
+}
+
+/** The zone in which floating times and dates are read: a TZID, or what `resolveZone` gave. */
+export type FloatingZone = string | Zone;
+
+export function floatingZoneOf(zone: FloatingZone): Zone {
+  return typeof zone === 'string' ? (zoneNamed(zone) ?? UTC) : zone;
+}
+
+/** The last resort for a name such as "(UTC+01:00) Amsterdam, Berlin" or "GMT+0100". */
+function offsetInName(tzid: string): Zone | undefined {
+  const match = /^\(?(?:UTC|GMT) ?([+-])(0?\d|1[0-4])(?:[:.]?([0-5]\d))?(?!\d)/.exec(tzid);
+  return match === null ? undefined : () => parseOffset(`${match[1]}${match[2]}:${match[3] ?? 0}`);
+}
+
+const definedZones = new WeakMap<Jcal, { zones: Map<string, Zone | undefined>; rules: number }>();
+
+/** Undefined if neither the name nor the VCALENDAR `root` describes the zone. Its times are then floating. */
+export function resolveZone(tzid: string, root: ICAL.Component): Zone | undefined {
+  const [named, calendar] = [zoneNamed(tzid), jcalOf(root)];
+  if (named !== undefined) return named;
+  const defined = definedZones.get(calendar) ?? { zones: new Map<string, Zone | undefined>(), rules: 0 };
+  definedZones.set(calendar, defined);
+  if (defined.zones.has(tzid)) return defined.zones.get(tzid);
+  const vtimezone = calendar[2].find((one) => one[0] === 'vtimezone' && textOf(one, 'tzid') === tzid);
+  defined.rules += vtimezone?.[2].flatMap((observance) => propertiesOf(observance, 'rrule')).length ?? 0;
+  if (defined.rules > calendarLimits.zoneRules) throw refusal('its VTIMEZONEs have too many rules');
+  defined.zones.set(tzid, (vtimezone && customOffsets(vtimezone)) ?? offsetInName(tzid));
+  return defined.zones.get(tzid);
+}
+
+/** A VTIMEZONE with today's rules as RRULEs, which Outlook needs, and with this very TZID. */
+export function vtimezoneOf(tzid: string): ICAL.Component | undefined {
+  const name = ianaNameOf(tzid);
+  const block = name === undefined ? undefined : tzlib_get_ical_block(name)[0];
+  if (block === undefined) return undefined;
+  const [, , observances] = ICAL.parse(block) as Jcal;
+  return new ICAL.Component(['vtimezone', [['tzid', {}, 'text', tzid]], observances]);
+}
+
+export interface CalendarTime {
+  readonly wallMs: number;
+  readonly isDate: boolean;
+  /** Undefined for a date or a floating time. */
+  readonly zone: Zone | undefined;
+}
+
+/** Reads the first value of a date or date-time property, or the given one. */
+export function readTime(property: JcalProperty, root: ICAL.Component, value = property[3]): CalendarTime {
+  const [text, tzid] = [String(value), parameterOf(property, 'tzid')];
+  const isDate = !text.includes('T');
+  const zone = text.endsWith('Z') ? UTC : isDate || tzid === undefined ? undefined : resolveZone(tzid, root);
+  return { wallMs: parseWall(text), isDate, zone };
+}
+
+export function instantOfTime(time: CalendarTime, floating: Zone): number {
+  return toInstant(time.zone ?? floating, time.wallMs);
+}
+
+/** Every value of a date or date-time property. The property must be inside its VCALENDAR, which has the VTIMEZONEs. */
+export function instantsOf(property: ICAL.Property, floatingZone: FloatingZone = 'UTC'): number[] {
+  let root = property.parent ?? new ICAL.Component('vcalendar');
+  while (root.parent) root = root.parent;
+  const jcal = property.jCal as JcalProperty;
+  const times = jcal.slice(3).map((value) => readTime(jcal, root, [value].flat()[0]));
+  const valid = times.filter((time) => !Number.isNaN(time.wallMs));
+  return valid.map((time) => instantOfTime(time, floatingZoneOf(floatingZone)));
+}
+
+/** Undefined if there is no such property, or it has no date. */
+export function instantOf(property: ICAL.Property | null, floatingZone: FloatingZone = 'UTC'): number | undefined {
+  return property === null ? undefined : instantsOf(property, floatingZone)[0];
+}
+
+export function utcProperty(name: string, instantMs: number): JcalProperty {
+  return [name, {}, 'date-time', `${printWall(instantMs)}Z`];
+}
+
+/** A property in the form and zone of `model`. For a date or floating time, `instantMs` is read in UTC. */
+export function propertyLike(model: JcalProperty, root: ICAL.Component, name: string, instantMs: number): JcalProperty {
+  const { isDate, zone = UTC } = readTime(model, root);
+  if (String(model[3]).endsWith('Z')) return utcProperty(name, instantMs);
+  const tzid = isDate ? undefined : parameterOf(model, 'tzid');
+  const wallMs = toWall(zone, instantMs);
+  // Only UTC can name the second pass through autumn's repeated hour.
+  if (toInstant(zone, wallMs) !== instantMs) return utcProperty(name, instantMs);
+  return [name, tzid === undefined ? {} : { tzid }, isDate ? 'date' : 'date-time', printWall(wallMs, isDate)];
+}
