@@ -36,10 +36,6 @@ export const jmapLimits = {
   /** The blobs that a copy keeps open between two chunks, and for how long. */
   openBlobBytes: 256 * MIB,
   openBlobMs: 30 * SECOND_MS,
-  /** How long a front end retries during a failover or a mailbox move. */
-  retryMs: 20 * SECOND_MS,
-  firstRetryPauseMs: 10,
-  maxRetryPauseMs: 500,
   callTimeoutMs: 2 * MINUTE_MS,
   /** For a storage group that may have further accounts, and must not delay the user's own. */
   listTimeoutMs: 3 * SECOND_MS,

@@ -1,10 +1,8 @@
 /** Sends a front end's JMAP requests to the active copy of an account, and retries across failovers and moves. */
 
-import { backoffMs, retry } from '../../base/async/retry.ts';
-import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import { messageOf } from '../../base/problem.ts';
 import { call, handler, handlersOf, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
@@ -12,8 +10,7 @@ import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { copyEndpoint, encodeHello, JMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { findMembership } from '../../directory/group-membership.ts';
-import { locateGuids } from '../../directory/guid-locator.ts';
-import { jmapLimits } from '../core/limits.ts';
+import { MailboxRouter } from '../../directory/mailbox-router.ts';
 import { type Access, accountNotFound, copyMethods, frontEndMethods, guidOfAccount } from '../core/protocol.ts';
 import { findSenders, sendersMethod } from '../submission/senders.ts';
 
@@ -29,12 +26,11 @@ export class CopyClient {
   readonly #options: CopyClientOptions;
   readonly #handlers: Record<string, RpcHandler>;
   readonly #connections = new Map<ActiveCopy, Promise<Rpc>>();
-  /** By account. A wrong entry costs one refused request. */
-  readonly #locations = new BoundedMap<string, CopyFinder>(jmapLimits.cachedAccounts);
-  #isClosed = false;
+  readonly #router: MailboxRouter;
 
   constructor(options: CopyClientOptions) {
     this.#options = options;
+    this.#router = new MailboxRouter(options, accountNotFound);
     const relays = [
       handler(frontEndMethods.run, (run) => this.call(run, copyMethods.run, run)),
       handler(frontEndMethods.download, (request) => this.call(request, copyMethods.download, request)),
@@ -56,35 +52,21 @@ export class CopyClient {
   }
 
   /** After a temporary Problem the outcome of `work` is unknown. Problem('AccountNotFound') */
-  withCopy<T>(access: Access, work: (rpc: Rpc, finder: CopyFinder) => Promise<T>): Promise<T> {
-    const { clock } = this.#options;
-    let deadlineMs: number | undefined;
-    const attempt = async (): Promise<T> => {
-      const finder = await this.#locate(access);
-      return await work(await this.connection(finder, jmapLimits.maxRetryPauseMs), finder);
-    };
-    return retry(clock, attempt, (error, retries) => {
-      if (!isProblem(error) || !error.temporary || ['Internal', 'TimedOut'].includes(error.code)) return undefined;
-      // A mailbox may have left a storage group before that went down.
-      if (['MailboxMoved', 'NoActiveCopy'].includes(error.code)) this.#locations.delete(access.accountId);
-      deadlineMs ??= clock.monotonicMs() + jmapLimits.retryMs;
-      if (this.#isClosed || clock.monotonicMs() >= deadlineMs) return undefined;
-      return backoffMs(retries, jmapLimits.firstRetryPauseMs, jmapLimits.maxRetryPauseMs);
-    });
+  async withCopy<T>({ user, accountId }: Access, work: (rpc: Rpc, finder: CopyFinder) => Promise<T>): Promise<T> {
+    const wanted = { guid: guidOfAccount(accountId), address: user.address };
+    return await this.#router.run(wanted, async (finder) => work(await this.connection(finder), finder));
   }
 
   /** Waits up to `waitMs` for an active copy. Problem('NoActiveCopy' | 'Unreachable') */
-  async connection(finder: CopyFinder, waitMs: number): Promise<Rpc> {
-    const copy = await finder.whenActive(waitMs);
-    if (copy === undefined || this.#isClosed)
-      throw temporaryProblem('NoActiveCopy', `Cannot reach ${finder.storageGroup}: no copy is active.`);
+  async connection(finder: CopyFinder, waitMs?: number): Promise<Rpc> {
+    const copy = await this.#router.activeCopy(finder, waitMs);
     const connection = this.#connections.get(copy) ?? this.#connect(finder, copy);
     this.#connections.set(copy, connection);
     return await connection;
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#router.close();
     for (const each of await Promise.allSettled(this.#connections.values()))
       if (each.status === 'fulfilled') each.value.channel.close('no longer needed');
   }
@@ -112,17 +94,5 @@ export class CopyClient {
     channel.send(encodeHello({ service: JMAP_SERVICE }));
     if (finder.active() !== copy) abandon();
     return rpc;
-  }
-
-  async #locate({ user, accountId }: Access): Promise<CopyFinder> {
-    const known = this.#locations.get(accountId);
-    if (known !== undefined) return known;
-    const guid = guidOfAccount(accountId);
-    const found = (await locateGuids(this.#options.finders, [{ guid, address: user.address }])).get(guid);
-    if (found === undefined || found === 'unknown') throw accountNotFound();
-    if (found === 'undecided')
-      throw temporaryProblem('Busy', 'Cannot find the mailbox: it is being moved, or its storage group is offline.');
-    this.#locations.set(accountId, found);
-    return found;
   }
 }
