@@ -242,6 +242,9 @@ export const neededLevel = {
   // Schemas 22 and 23: the uploads, call results, identities and submissions of [JMAP](docs/guide/jmap.md), and its
   // switches. Below: `-JmapEnabled` is refused, and JMAP is off.
   jmap: 8,
+  // Schema 25: calendars, address books and rooms. Below: CalDAV and CardDAV are off, invitations are ordinary mail,
+  // and `New-Mailbox -Room` is refused.
+  calendars: 8,
 };
 
 /** This version of the software writes at any level up to it. */

@@ -68,6 +68,8 @@ export const MAX_UID = 4_294_967_295;
 
 /** Octets of a whole mailbox name in UTF-8. */
 export const MAX_MAILBOX_NAME_BYTES = 1_000;
+/** The name of a calendar or address book in its URL. */
+export const MAX_COLLECTION_NAME_BYTES = 255;
 export const MAX_MAILBOX_LEVELS = 32;
 
 /** Characters of a Date field that are looked at. */

@@ -23,6 +23,7 @@ export type CopyStore = Pick<
   | 'outbox'
   | 'submissions'
   | 'spamQuarantine'
+  | 'collections'
   | 'deletedItems'
   | 'departing'
   | 'arriving'

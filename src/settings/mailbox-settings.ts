@@ -72,6 +72,8 @@ export interface InternalSettings {
   readonly requiresLogin: true;
   readonly acceptedSenders: readonly string[];
   readonly acceptedGroups: readonly string[];
+  /** A shared mailbox that stands for a room, and responds to invitations itself. */
+  readonly isRoom: true;
   /** How long the spam quarantine's mailbox keeps a message. */
   readonly quarantineAgeLimitMs: number;
   /** The user's block list and allow list (mail/policy/sender-lists.ts). */

@@ -97,6 +97,7 @@ export class Applier {
       AnnotationsSet: (fact) =>
         isRecipientAnnotation(fact) ? queries.recipients.note(fact) : settings.annotationsSet(fact),
       SendingRowsSet: (fact) => queries.sending.set(fact),
+      ObjectNamesKept: (fact) => queries.removedNames.kept(fact),
       SentCounted: (fact) => queries.sentCounts.counted(fact),
       ScriptsChanged: (fact) => queries.rules.scriptsChanged(fact),
       MarksSet: (fact) => queries.rules.marksSet(fact),

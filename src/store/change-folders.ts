@@ -1,7 +1,9 @@
 /** Creates, renames and deletes folders, once for each command (messages/command-history.ts). */
+
 import { present as mustBe } from '../base/assert.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import type { ChangePort } from './database/change-port.ts';
+import type { FactOf } from './facts.ts';
 import type { Folder, SpecialUse } from './mail-store.ts';
 import { type IdempotencyKey, knownResponse, planCommandRecord, refuseDone } from './messages/command-history.ts';
 import { copyOrMove } from './messages/copy-messages.ts';
@@ -38,12 +40,20 @@ export function createFolder(
   });
 }
 
+export function deleteFolder(port: ChangePort, { mailboxId, name, once }: FolderRequest): Promise<void> {
+  return removeFolder(port, (state) => planDelete(state, mailboxId, name), once);
+}
+
 /** Removes the messages first, in slices. The folder is deleted together with the last slice. */
-export async function deleteFolder(port: ChangePort, { mailboxId, name, once }: FolderRequest): Promise<void> {
+export async function removeFolder(
+  port: ChangePort,
+  plan: (state: PlanContext) => FactOf<'FoldersDeleted'>,
+  once?: IdempotencyKey,
+): Promise<void> {
   for (let isGone = false; !isGone; ) {
     isGone = await port.change((state) => {
       refuseDone(state, once);
-      const deletion = planDelete(state, mailboxId, name);
+      const deletion = plan(state);
       const removals = deletion.folderIds.map((id) => planFirstRemoval(state, id));
       const isLast = removals.every(({ isWhole }) => isWhole);
       const facts = removals.flatMap(({ fact }) => fact ?? []);

@@ -43,6 +43,7 @@ test('facts: numbers of kinds: never change', () => {
     ['FoldersCreated', 4],
     ['SpecialUseSet', 234],
     ['SendingRowsSet', 235],
+    ['ObjectNamesKept', 236],
     ['UidValidityRenewed', 131],
     ['FoldersRenamed', 5],
     ['FoldersDeleted', 6],

@@ -13,6 +13,7 @@ import { ByteWriter } from '../base/bytes.ts';
 import { FIRST_LEVEL, neededLevel } from '../base/format-levels.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import { framedPiece, pieceKinds } from './bodies/piece-facts.ts';
+import { collectionKinds } from './collections/collection-facts.ts';
 import { type FactsOf, guid, id, type Kind, optionalString, uidOrZero } from './database/fact-fields.ts';
 import { deliveredWithFlags, deliveredWithHeads, deliveredWithoutHeads } from './delivery/delivery-facts.ts';
 import { emailKinds } from './emails/email-facts.ts';
@@ -84,6 +85,7 @@ const kinds = {
   ...temporaryKinds,
   ...ruleKinds,
   ...importedKinds,
+  ...collectionKinds,
 };
 
 const epochWithValidityGap = {

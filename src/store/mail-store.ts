@@ -14,6 +14,8 @@ import type { MessageStructure } from '../mail/message/mime.ts';
 import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
 import type { UidSet } from '../mail/uid-set.ts';
+import type { Collections } from './collections/collections.ts';
+import type { PendingMessages } from './collections/pending-messages.ts';
 import type { MailboxData } from './data/mailbox-data.ts';
 import type { GroupLookup } from './delivery/group-senders.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
@@ -164,6 +166,9 @@ export interface MailStore {
   readonly outbox: Outbox;
   readonly submissions: Omit<Submissions, 'note'>;
   readonly spamQuarantine: SpamQuarantine;
+  /** Calendars and address books. */
+  readonly collections: Collections;
+  readonly pendingMessages: Omit<PendingMessages, 'note'>;
   readonly changes: FolderChanges;
   /** Cached reads, for commands that cover whole folders. */
   readonly stored: Pick<
@@ -183,6 +188,7 @@ export interface MailStore {
   createMailbox(request: { address: string; displayName: string; credential: string | null }): Promise<Mailbox>;
   setCredential(mailboxId: number, credential: string | null, source?: ChangeSource): Promise<void>;
 
+  /** Without those of `collections`, which no method finds by name either. */
   folders(mailboxId: number): readonly Folder[];
   folderById(folderId: number): Folder | undefined;
   /** Names are compared in Unicode NFC. */

@@ -11,6 +11,7 @@ import { isAscii } from '../mail/mailbox-name.ts';
 import { BodyBlock } from './bodies/body-block.ts';
 import { Contents, nextBodyId, type StoredBody } from './bodies/contents.ts';
 import { placeOf } from './bodies/pack-entry.ts';
+import { RemovedNames } from './collections/removed-names.ts';
 import type { Database, Prepared, Tally } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
@@ -65,6 +66,7 @@ const SQL = {
   folderById: `SELECT ${FOLDER} FROM folder f WHERE f.id = ?`,
   folderByName: `SELECT ${FOLDER} FROM folder f WHERE f.mailbox = ? AND f.name = ?`,
   folderNames: 'SELECT json_group_array(name) FROM folder WHERE mailbox = ?',
+  withMessagesIn: 'SELECT json_group_array(mailbox) FROM folder WHERE name = ? AND message_count > 0',
   subscriptions: `SELECT ${wholeRow('subscription')} FROM subscription WHERE mailbox = ? ORDER BY name`,
   uids: uidList('folder = ?'),
   uidsBetween: uidList('folder = ? AND uid BETWEEN ? AND ?'),
@@ -106,6 +108,7 @@ export class Queries {
   readonly ages: MessageAges;
   readonly former: FormerMailboxes;
   readonly imported: ImportedRows;
+  readonly removedNames: RemovedNames;
   readonly #database: Database;
   readonly #rowsBySchema: () => RowsBySchema;
   readonly identities: IdentityRows;
@@ -130,6 +133,7 @@ export class Queries {
     this.ages = new MessageAges(database);
     this.former = new FormerMailboxes(database);
     this.imported = new ImportedRows(database);
+    this.removedNames = new RemovedNames(database);
     this.#rows = database.rows;
     this.#rowsBySchema = rowsBySchema(database);
     this.identities = new IdentityRows(database);
@@ -238,6 +242,11 @@ export class Queries {
     return JSON.parse(names) as string[];
   }
 
+  /** The mailboxes whose folder of this name is not empty. It scans all folders. */
+  mailboxesWithMessagesIn(name: string): number[] {
+    return uidsOf(this.#sql.withMessagesIn.get(name));
+  }
+
   #folderSpelled(mailboxId: number, name: string): Folder | undefined {
     const row = this.#rows.get('folder', this.#sql.folderByName, mailboxId, name);
     if (row !== undefined && (row[1] !== mailboxId || row[2] !== name)) throw this.#wrongRow('folder', row);
@@ -260,6 +269,11 @@ export class Queries {
     const folder = this.#rows.get('folder', this.#sql.folderById, folderId);
     const [count, total] = folder === undefined ? [0, 0] : [folder[FOLDER_COUNT], folder[FOLDER_UID_TOTAL]];
     return uids.length === count && totalOf(uids) === total;
+  }
+
+  /** The sum of the folder's UIDs, modulo 2^32. */
+  uidTotal(folderId: number): number {
+    return Number(this.#rows.get('folder', this.#sql.folderById, folderId)?.[FOLDER_UID_TOTAL] ?? 0);
   }
 
   uidsBetween(folderId: number, first: number, last: number): number[] {

@@ -9,6 +9,7 @@ import { type Clock, sleep } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
+import { isMailFolder } from '../mail/collection-names.ts';
 import { normaliseMailboxName } from '../mail/mailbox-name.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
 import { envelopeIn } from '../mail/quarantine/envelope.ts';
@@ -17,6 +18,8 @@ import { LargeMessages, type PieceSizes } from './bodies/large-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import { createFolder, deleteFolder, renameFolder } from './change-folders.ts';
 import { ChangeRecorder } from './change-recorder.ts';
+import { Collections } from './collections/collections.ts';
+import { PendingMessages } from './collections/pending-messages.ts';
 import type { Checkpoint } from './commit.ts';
 import { MailboxData } from './data/mailbox-data.ts';
 import type { ChangePort } from './database/change-port.ts';
@@ -121,6 +124,8 @@ export class StorageGroup implements MailStore {
   readonly outbox: Outbox;
   readonly submissions: Submissions;
   readonly spamQuarantine: SpamQuarantine;
+  readonly collections: Collections;
+  readonly pendingMessages: PendingMessages;
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
@@ -189,6 +194,8 @@ export class StorageGroup implements MailStore {
     this.arriving = new ArrivingMailboxes(port, this.recipients.claims);
     this.spamQuarantine = new SpamQuarantine(port, this.stored);
     this.submissions = new Submissions(port, this.messageIdentities);
+    this.collections = new Collections(port, this.stored);
+    this.pendingMessages = new PendingMessages(port);
     this.outbox = new StoredOutbox(port, (bodyId) => {
       const contents = this.stored.contents(bodyId);
       const read = (start: number, end: number): Buffer => contents.read(packs, start, end);
@@ -267,7 +274,7 @@ export class StorageGroup implements MailStore {
   }
 
   folders(mailboxId: number): readonly Folder[] {
-    return this.#queries.folders(mailboxId);
+    return this.#queries.folders(mailboxId).filter(isMailFolder);
   }
 
   folderById(folderId: number): Folder | undefined {
@@ -429,6 +436,7 @@ export class StorageGroup implements MailStore {
     this.scripts.note(facts);
     this.#lastChanges.note(facts, lsn);
     this.submissions.note(facts);
+    this.pendingMessages.note(facts);
     this.#queries.accounts.note(facts, lsn);
     this.#listeners.notifyOutlines(facts, lsn - facts.length + 1);
   }

@@ -68,7 +68,7 @@ async function submit(context: MethodContext, record: JsonObject, submissionId: 
   const list = submissionsOf(context);
   const nowMs = Math.floor(context.ports.clock.wallMs());
   const submission = await newSubmission(context, record, submissionId, nowMs);
-  const outdated = makeRoom(list.all());
+  const outdated = makeRoom(list.all().filter(({ isScheduling }) => !isScheduling));
   const refusal = await sender?.check(submission);
   if (refusal?.type !== 'rateLimit' || submission.sendAtMs - nowMs <= limits.rateCheckedMs) throwRefusal(refusal);
   await list.change(() => [...outdated, submission]);

@@ -126,10 +126,12 @@ export class SubmissionSender implements SubmissionPort {
     this.wake();
   }
 
-  #released(mailboxId: number, open: Submission): Submission {
+  #released(mailboxId: number, open: Submission): Submission | undefined {
     const { store, clock, storageGroup } = this.#options;
     const { release = { acceptedMs: Math.floor(clock.wallMs()), outbox: storageGroup } } = open;
     const bodyId = store.submissions.findBody(mailboxId, open);
+    // The change that it announces was never recorded.
+    if (bodyId === null && open.isScheduling && open.release === undefined) return undefined;
     const isRetry = open.release !== undefined && open.replies === undefined;
     const released: Submission = {
       ...open,

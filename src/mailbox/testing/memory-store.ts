@@ -156,6 +156,10 @@ export class MemoryStore implements CopyStore {
     throw noFolders();
   }
 
+  get collections(): never {
+    return this.discovery;
+  }
+
   get spamQuarantine(): never {
     throw noFolders();
   }

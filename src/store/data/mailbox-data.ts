@@ -11,6 +11,7 @@ import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import * as accountData from './account-data.ts';
+import { removedObjectNames } from './collection-data.ts';
 import type { DataKind, DataSource, ExportedFile, FolderPlace, Part, Revocation } from './data-kind.ts';
 import * as jmapData from './jmap-data.ts';
 import * as mailData from './mail-data.ts';
@@ -41,6 +42,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   mailData.folderRights,
   mailData.grantedRights,
   mailData.annotations,
+  removedObjectNames,
   jmapData.uploads,
   jmapData.callResults,
   accountData.whereabouts,

@@ -70,6 +70,7 @@ export const MIGRATED_TABLES = {
   upload_chunk: table('mailbox id start', 'bytes'),
   call_result: table('mailbox position', 'key until_ms json'),
   sending_object: table('mailbox kind id', 'due_ms value'),
+  removed_object: table('folder position', 'uid name'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -324,6 +325,15 @@ ${created('web_session', 'mailbox INTEGER, hash TEXT, stage TEXT NOT NULL, metho
 ${created('second_factor', 'mailbox INTEGER, secret TEXT NOT NULL, created_ms INTEGER NOT NULL, last_step INTEGER NOT NULL, recovery_hashes TEXT NOT NULL, failures INTEGER NOT NULL, failed_ms INTEGER NOT NULL')}
 ${created('provider_link', 'mailbox INTEGER, issuer TEXT NOT NULL, subject TEXT NOT NULL, is_revoked INTEGER NOT NULL, created_ms INTEGER NOT NULL')}
 CREATE INDEX provider_link_subject ON provider_link (subject);
+`,
+  },
+  {
+    version: 25,
+    level: neededLevel.calendars,
+    tables: ['removed_object'],
+    sql: `
+${created('removed_object', 'folder INTEGER, position INTEGER, uid INTEGER NOT NULL, name TEXT NOT NULL')}
+CREATE TRIGGER collection_gone AFTER DELETE ON folder BEGIN DELETE FROM removed_object WHERE folder = old.id; END;
 `,
   },
 ];

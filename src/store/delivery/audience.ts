@@ -2,6 +2,7 @@
 
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
+import { isMailFolder } from '../../mail/collection-names.ts';
 import { type Delivery, deliveryLimits, maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import type { Fallback } from '../../mail/transit/fallbacks.ts';
@@ -160,7 +161,7 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
   const dropped = isDropped ? [rejection ? 'rejected' : 'discarded'] : [];
   return [
     ...notes.map((detail) => ({ address, via, kind: 'note', detail }) as const),
-    ...filed.map(({ name }) => ({ address, via, kind: 'filed', folder: name }) as const),
+    ...filed.filter(isMailFolder).map(({ name }) => ({ address, via, kind: 'filed', folder: name }) as const),
     ...dropped.map((how) => ({ address, via, kind: 'dropped', detail: `${how} by a rule` }) as const),
   ];
 }

@@ -13,6 +13,7 @@ import { type Answered, printFailureNotice } from '../../mail/sieve/replies.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { withSharedId } from '../../mail/transit/delivery-trace.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
+import { PendingFiler } from '../collections/pending-messages.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { MAX_DELIVERY_PLANS } from '../limits.ts';
 import type { DeliveryOptions, Mailbox, MailStore } from '../mail-store.ts';
@@ -47,6 +48,7 @@ export class Deliverer {
   readonly #site: MailSite;
   readonly #scripts: DeliveryScripts;
   readonly #senders: GroupSenders;
+  readonly #pending: PendingFiler;
   /** By mailbox and name. */
   readonly #wantedFolders = new Map<string, Filing & { readonly mailboxId: number }>();
   readonly #triedFolders = new Set<string>();
@@ -57,6 +59,7 @@ export class Deliverer {
     this.#delivery = withSharedId(delivery);
     this.#how = how;
     this.#senders = new GroupSenders(delivery, how.senderGroups);
+    this.#pending = new PendingFiler(delivery, parts.port.state().formatLevel);
     this.#site = how.site ?? NO_SITE;
     this.#scripts = new DeliveryScripts(parts.port, parts.scripts, this.#delivery, this.#site);
   }
@@ -71,6 +74,7 @@ export class Deliverer {
       await this.#senders.resolve();
       await this.#scripts.runPutOff();
       await this.#createFolders();
+      await this.#pending.createFolders(this.#parts.port);
     }
     throw temporaryProblem('Busy', 'Cannot deliver the message: its recipients keep changing. Try again.');
   }
@@ -78,7 +82,12 @@ export class Deliverer {
   #plan(state: PlanContext) {
     this.#failures.clear();
     const { facts, results, destinations } = planDelivery(state, this.#delivery, this.#fateOf(state), this.#senders);
-    if (this.#scripts.hasPutOff || this.#senders.isPending || this.#wantedFolders.size > 0)
+    if (
+      this.#scripts.hasPutOff ||
+      this.#senders.isPending ||
+      this.#wantedFolders.size > 0 ||
+      this.#pending.lacksFolders
+    )
       return { facts: [], result: undefined };
     this.#how.onPlanned?.(destinations);
     return { facts, result: results };
@@ -88,7 +97,7 @@ export class Deliverer {
     return (landing, { name, head, isKeeper }) => {
       const { mailbox, folder } = landing;
       const verdict = this.#scripts.verdictFor({ mailboxId: mailbox.id, name, head, isKeeper });
-      if (verdict === undefined) return unruledFate(folder);
+      if (verdict === undefined) return this.#pending.withPending(present, landing, unruledFate(folder));
       const known = { present, delivery: this.#delivery, scripts: this.#parts.scripts, site: this.#site };
       const fate = planActions(
         { ...known, willCreate: (id, filing) => this.#willCreate(id, filing) },
@@ -97,7 +106,7 @@ export class Deliverer {
       );
       if (fate.failure !== undefined)
         this.#failures.set(mailbox.id, { mailbox, about: verdict.about, reason: fate.failure });
-      return keptUnderHold(present, landing, fate);
+      return this.#pending.withPending(present, landing, keptUnderHold(present, landing, fate));
     };
   }
 

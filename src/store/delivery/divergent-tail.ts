@@ -342,6 +342,7 @@ const SILENT_TYPES = [
   'EmailsIndexed',
   'OutlineSaved',
   'MessagesAged',
+  'ObjectNamesKept',
   'SentCounted',
   'MarksSet',
   'UidValidityRenewed',
@@ -455,7 +456,7 @@ function describe(fact: OtherFact): string {
 function describeOutgoing(fact: OutgoingFact | FactOf<'SendingRowsSet'>): string {
   switch (fact.type) {
     case 'SendingRowsSet':
-      return 'a JMAP submission or identity was created or changed';
+      return 'a submission or JMAP identity was created or changed';
     case 'OutgoingAccepted':
       return `mail of ${fact.sender} for other domains was accepted`;
     case 'OutgoingChanged':

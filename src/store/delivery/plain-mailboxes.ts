@@ -33,6 +33,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'EmailsIndexed',
   'OutlineSaved',
   'MessagesAged',
+  'ObjectNamesKept',
   'MessagesImported',
   'SendingRowsSet',
   'OutgoingAccepted',

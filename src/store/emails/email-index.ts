@@ -3,11 +3,13 @@
  * reader compares the messages with the index and records the differences. Other changes merely note their UID range.
  * The reasons are in docs/internals/design.md.
  */
+
 import { assert } from '../../base/assert.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { isMailFolder } from '../../mail/collection-names.ts';
 import type { MessageIdentity } from '../../mail/message/identity.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
@@ -140,7 +142,7 @@ export class EmailIndex {
     const backlog = this.#byMailbox.get(mailboxId) ?? new Backlog();
     if (backlog.needsFolders) {
       this.#forget(mailboxId, backlog);
-      backlog.setFolders(queries.ownFolders(mailboxId), queries.emails.folders(mailboxId));
+      backlog.setFolders(queries.ownFolders(mailboxId).filter(isMailFolder), queries.emails.folders(mailboxId));
       for (const folderId of backlog.folderIds) this.#byFolder.set(folderId, backlog);
     }
     this.#byMailbox.set(mailboxId, backlog);

@@ -1,5 +1,6 @@
 /** What is set for the mailboxes of a mounted storage group. */
 
+import { isMailFolder } from '../../mail/collection-names.ts';
 import type { ListEdit } from '../../mail/policy/sender-lists.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Folder } from '../mail-store.ts';
@@ -109,7 +110,7 @@ export class StoredSettings implements MailboxSettings {
     const opened = queries.memberships.granteesOf(guid).flatMap((each) => queries.access.openTo(each));
     const whole = [...new Set(opened)].filter((id) => id !== mailboxId && isThere(id));
     const single = folders.filter(({ mailboxId: id }) => !whole.includes(id) && isThere(id));
-    return [...single, ...whole.flatMap((id) => queries.folders(id))];
+    return [...single, ...whole.flatMap((id) => queries.folders(id))].filter(isMailFolder);
   }
 
   annotations(place: AnnotationPlace): readonly Annotation[] {

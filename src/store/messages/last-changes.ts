@@ -63,6 +63,7 @@ export class LastChanges {
       case 'MessagesAppended':
       case 'MessagesSaved':
       case 'MessagesImported':
+      case 'ObjectNamesKept':
       case 'FlagsChanged':
       case 'MessagesExpunged':
       case 'MessagesRetained':

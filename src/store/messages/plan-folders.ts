@@ -4,10 +4,12 @@
  * Folders follow RFC 3501 section 6.3. A missing parent is created with its child. A deleted folder that has children
  * remains as a name (\Noselect). INBOX cannot be deleted, and renaming it moves its messages.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { canonicalAddress } from '../../mail/address.ts';
+import { isCollectionFolder, isMailFolder } from '../../mail/collection-names.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import {
   INBOX,
@@ -211,8 +213,17 @@ function planParents(state: PlanContext, mailboxId: number, name: string): FactO
   return planFolders(state, mailboxId, missing);
 }
 
-function planFolders(state: PlanContext, mailboxId: number, missing: readonly string[]): FactOf<'FoldersCreated'> {
-  if (missing.length > 0 && state.queries.folders(mailboxId).length + missing.length > MAX_FOLDERS_PER_MAILBOX) {
+export function planFolders(
+  state: PlanContext,
+  mailboxId: number,
+  missing: readonly string[],
+): FactOf<'FoldersCreated'> {
+  // Collections have their own limit.
+  const isLimited = missing.some((name) => !isCollectionFolder(name));
+  if (
+    isLimited &&
+    state.queries.folders(mailboxId).filter(isMailFolder).length + missing.length > MAX_FOLDERS_PER_MAILBOX
+  ) {
     throw tooMany('folders');
   }
   const folders = newFolders(

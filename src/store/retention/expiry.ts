@@ -4,6 +4,7 @@
  */
 
 import { neededLevel } from '../../base/format-levels.ts';
+import { isMailFolder } from '../../mail/collection-names.ts';
 import { QUARANTINE_FOLDER } from '../../mail/mailbox-name.ts';
 import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
@@ -92,7 +93,9 @@ function nextMailbox({ queries }: PlanContext, afterId: number): Pass | undefine
     ? queries.mailboxRows.byId(afterId, 1).next
     : queries.settings.nextWithAny(LIMIT_NAMES, afterId);
   if (mailboxId === undefined) return undefined;
-  const folderIds = queries.folders(mailboxId).flatMap(({ id, messageCount }) => (messageCount > 0 ? id : []));
+  // An event or a contact stays current however old it is.
+  const folders = queries.folders(mailboxId).filter(isMailFolder);
+  const folderIds = folders.flatMap(({ id, messageCount }) => (messageCount > 0 ? id : []));
   return { mailboxId, folderIds };
 }
 

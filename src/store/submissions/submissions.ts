@@ -36,6 +36,11 @@ export interface Submission extends StoredObject {
   readonly replies?: readonly string[];
   /** An attempt ended without stored replies, so a later refusal does not prove that the message is undelivered. */
   readonly mayHaveArrived?: boolean;
+  /**
+   * An invitation or a reply to one. It is recorded before its message (collections/plan-objects.ts), no JMAP client
+   * sees it, and it is deleted when it is finished.
+   */
+  readonly isScheduling?: true;
 }
 
 /** Why no recipient gets the message, or why some would not. `type` and `details` are those of a JMAP SetError. */
@@ -120,10 +125,12 @@ export class Submissions {
   }
 
   /** Null if the message is gone. */
-  findBody(mailboxId: number, { bodyId, sizeBytes, emailId }: Submission): number | null {
+  findBody(mailboxId: number, { bodyId, sizeBytes, emailId, isScheduling }: Submission): number | null {
     const { queries } = this.#port.state();
-    if (bodyId !== null && queries.contents(bodyId) !== undefined) return bodyId;
     const idOf = (each: number) => `M${Buffer.from(this.#messageIdentities.of(each).emailId).toString('hex')}`;
+    // If the log ended before a scheduling message, another message has its id.
+    if (bodyId !== null && queries.contents(bodyId) !== undefined && (!isScheduling || idOf(bodyId) === emailId))
+      return bodyId;
     return queries.sending.bodiesOfSize(mailboxId, sizeBytes).find((each) => idOf(each) === emailId) ?? null;
   }
 
@@ -138,7 +145,8 @@ export class Submissions {
       const hasMoved = isRemoved && queries.recipients.moveOf(mailboxId).storageGroup !== undefined;
       if (open === undefined || open.dueMs === null || hasMoved) return undefined;
       const changed = isRemoved ? { ...failed(open, '550 5.7.1 The mailbox was removed'), dueMs: null } : next(open);
-      const facts = planObjects(queries, mailboxId, SUBMISSION, [changed ?? id]);
+      const isDeleted = changed === undefined || (changed.isScheduling && changed.dueMs === null);
+      const facts = planObjects(queries, mailboxId, SUBMISSION, [isDeleted ? id : changed]);
       if (facts.length > 0) this.#port.record(facts);
       return changed?.dueMs === null ? undefined : changed;
     });

@@ -81,6 +81,13 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
     mailboxId: id,
     rows: fc.array(fc.record({ kind: text, id: text, dueMs: fc.option(id), value: fc.option(text) })),
   }),
+  ObjectNamesKept: fc.record({
+    type: type('ObjectNamesKept'),
+    folderId: id,
+    position: id,
+    keptFrom: id,
+    objects: fc.array(fc.record({ uid: id, name: text })),
+  }),
   UidValidityRenewed: fc.record({ type: type('UidValidityRenewed'), folderId: id, uidValidity: fc.nat() }),
   FoldersRenamed: fc.record({
     type: type('FoldersRenamed'),

@@ -1,0 +1,48 @@
+/**
+ * The names of the folders that hold calendars and address books. They start with the hierarchy separator, which no
+ * mail folder's name can (mailbox-name.ts), so neither IMAP, JMAP nor a Sieve script can name one.
+ */
+import { MAX_COLLECTION_NAME_BYTES } from './limits.ts';
+import { hasControl } from './mailbox-name.ts';
+
+const PREFIXES = { calendar: '/Calendars/', addressBook: '/Contacts/', scheduling: '/Scheduling/' } as const;
+
+export type CollectionKind = keyof typeof PREFIXES;
+export const COLLECTION_KINDS = Object.keys(PREFIXES) as readonly CollectionKind[];
+
+export interface CollectionName {
+  readonly kind: CollectionKind;
+  /** The last segment of its URL. It never changes; users see a display name. */
+  readonly name: string;
+}
+
+export const DEFAULT_CALENDAR = { kind: 'calendar', name: 'default' } as const;
+export const DEFAULT_ADDRESS_BOOK = { kind: 'addressBook', name: 'default' } as const;
+/** RFC 6638 2.2 */
+export const SCHEDULING_INBOX = { kind: 'scheduling', name: 'inbox' } as const;
+/** Delivered invitations and replies that have not been applied to a calendar yet. It holds mail, not objects. */
+export const PENDING_FOLDER = `${PREFIXES.scheduling}pending`;
+
+export function isCollectionFolder(folderName: string): boolean {
+  return folderName.startsWith('/');
+}
+
+export function isMailFolder({ name }: { readonly name: string }): boolean {
+  return !isCollectionFolder(name);
+}
+
+export function folderNameOf({ kind, name }: CollectionName): string {
+  return PREFIXES[kind] + name.normalize('NFC');
+}
+
+/** Undefined for a mail folder, and for a name that no collection may have. */
+export function collectionOf(folderName: string): CollectionName | undefined {
+  const kind = COLLECTION_KINDS.find((each) => folderName.startsWith(PREFIXES[each]));
+  const name = kind && folderName.slice(PREFIXES[kind].length);
+  return kind && name && isPathSegment(name, MAX_COLLECTION_NAME_BYTES) ? { kind, name } : undefined;
+}
+
+export function isPathSegment(name: string, maxBytes: number): boolean {
+  if (name === '' || name === '.' || name === '..' || Buffer.byteLength(name) > maxBytes) return false;
+  return name.isWellFormed() && !name.includes('/') && !hasControl(name);
+}

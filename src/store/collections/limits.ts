@@ -1,0 +1,27 @@
+/** The bounds of calendars and address books in the store. */
+import { KIB } from '../../base/units.ts';
+
+export const collectionLimits = {
+  /** Calendars and address books of one mailbox. */
+  collections: 200,
+  objects: 50_000,
+  /** The users and groups with which one collection is shared. */
+  shares: 500,
+  /** Clients derive an object's name from its UID, and Outlook's UIDs are long. */
+  objectNameBytes: 1_024,
+  /** All properties of a collection as JSON. The largest is a time zone. */
+  propertyBytes: 32 * KIB,
+  /** A client that is behind by more removed or replaced objects must list the collection again. */
+  keptNames: 2_000,
+  /** Of all collections in a copy's process. An entry takes about 600 bytes. */
+  cachedEntries: 100_000,
+  /** Headers that are read between two chances to yield. */
+  headersPerStep: 25,
+  /** Superseded messages that one change removes besides its own. */
+  sweptPerChange: 100,
+  /** Scheduling messages of one mailbox that no hub has accepted yet. */
+  openSubmissions: 500,
+  /** Further invitations reach the inbox only as mail. */
+  pendingMessages: 1_000,
+  subjectCharacters: 200,
+};

@@ -1,0 +1,109 @@
+/**
+ * The queue of delivered invitations, replies and cancellations. A delivery files such a message into a hidden folder
+ * too, in the same record, so it is applied to the calendar whichever copy or storage group has the mailbox by then.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { PENDING_FOLDER } from '../../mail/collection-names.ts';
+import { findCalendarPart } from '../../mail/message/calendar-part.ts';
+import { decodeStructure } from '../../mail/message/structure-codec.ts';
+import type { Delivery } from '../../mail/transit/delivery.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import type { Fact } from '../facts.ts';
+import type { MessageRow, MessageSource } from '../mail-store.ts';
+import { type PlanContext, planFolders } from '../messages/plan-folders.ts';
+import { isTrash } from '../messages/trash.ts';
+import type { Fate, Landing } from '../rules/plan-actions.ts';
+import { collectionLimits } from './limits.ts';
+
+/** Decides for each mailbox of one delivery whether it also gets a pending message. */
+export class PendingFiler {
+  readonly #isScheduling: boolean;
+  /** The mailboxes whose folder must be created before the delivery is planned again. */
+  readonly #lacking = new Set<number>();
+
+  constructor({ structure }: Delivery, formatLevel: number) {
+    // Decoding every structure would slow down all mail. The name of the parameter is stored as text.
+    this.#isScheduling =
+      formatLevel >= neededLevel.calendars &&
+      structure.includes('method') &&
+      findCalendarPart(decodeStructure(structure)) !== undefined;
+  }
+
+  get lacksFolders(): boolean {
+    return this.#lacking.size > 0;
+  }
+
+  /** Spam is left out, and so is a message that the owner's rules have discarded, or filed as junk or trash. */
+  withPending({ queries }: PlanContext, { mailbox, isJunk }: Landing, fate: Fate): Fate {
+    if (!this.#isScheduling || isJunk) return fate;
+    const isWanted = fate.filed.some(
+      ({ folder, isDeleted }) =>
+        folder.mailboxId === mailbox.id && !isDeleted && folder.specialUse !== '\\Junk' && !isTrash(folder),
+    );
+    if (!isWanted) return fate;
+    const folder = queries.folderByName(mailbox.id, PENDING_FOLDER);
+    if (folder === undefined) this.#lacking.add(mailbox.id);
+    if (folder === undefined || folder.messageCount >= collectionLimits.pendingMessages) return fate;
+    return { ...fate, filed: [...fate.filed, { folder, name: PENDING_FOLDER, flags: 0, keywords: [] }] };
+  }
+
+  async createFolders(port: ChangePort): Promise<void> {
+    for (const mailboxId of this.#lacking) {
+      await port.change((state) => {
+        const { queries } = state;
+        if (queries.mailboxById(mailboxId) && !queries.folderByName(mailboxId, PENDING_FOLDER))
+          port.record([planFolders(state, mailboxId, [PENDING_FOLDER])]);
+      });
+      await port.yieldTurn();
+    }
+    this.#lacking.clear();
+  }
+}
+
+export interface PendingMessage extends MessageRow, MessageSource {
+  readonly mailboxId: number;
+  readonly folderId: number;
+}
+
+export class PendingMessages {
+  /** Called inside a change, so it must not start one. Set by the copy's calendar service. */
+  onAdded: ((mailboxId: number) => void) | undefined;
+  readonly #port: ChangePort;
+
+  constructor(port: ChangePort) {
+    this.#port = port;
+  }
+
+  /** It scans the table of folders. */
+  mailboxesWithAny(): number[] {
+    return this.#port.state().queries.mailboxesWithMessagesIn(PENDING_FOLDER);
+  }
+
+  /** The oldest. A mailbox that is removed or has moved has none. */
+  next(mailboxId: number): PendingMessage | undefined {
+    const { queries } = this.#port.state();
+    const folder = queries.mailboxById(mailboxId) && queries.folderByName(mailboxId, PENDING_FOLDER);
+    const [row] = folder?.messageCount ? queries.messages(folder.id, 1, folder.uidNext, 1) : [];
+    const source = row && queries.contents(row.bodyId)?.source;
+    return folder && row && source && { ...row, ...source, mailboxId, folderId: folder.id };
+  }
+
+  /** No deleted item is left: the mailbox has the message as mail. */
+  finish({ mailboxId, folderId, uid }: PendingMessage): Promise<void> {
+    return this.#port.change(({ queries }) => {
+      if (queries.mailboxById(mailboxId) && queries.message(folderId, uid))
+        this.#port.record([{ type: 'MessagesExpunged', folderId, ranges: [{ first: uid, last: uid }] }]);
+    });
+  }
+
+  /** MailboxNamed ends a move, or undoes one or a removal. */
+  note(facts: readonly Fact[]): void {
+    for (const fact of facts) {
+      if (fact.type === 'MailboxNamed') this.onAdded?.(fact.mailboxId);
+      if (fact.type !== 'MessageDelivered') continue;
+      // A mailbox's pending message follows its other targets.
+      for (const [at, { mailboxId }] of fact.targets.entries())
+        if (fact.targets[at - 1]?.mailboxId === mailboxId) this.onAdded?.(mailboxId);
+    }
+  }
+}
