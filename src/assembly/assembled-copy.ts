@@ -30,6 +30,8 @@ export interface AssemblyOptions extends Omit<CopyOptions, 'copies' | 'returnMai
   readonly sessions: Sessions;
   /** Absent in tests that have no JMAP clients. */
   readonly jmap?: Sessions | undefined;
+  /** Calendars and address books. Absent in tests that have none. */
+  readonly dav?: (NonNullable<CopyServiceOptions['dav']> & Pick<Sessions, 'serve'>) | undefined;
   /** Takes the channel of another copy that requests a replacement for a damaged body. */
   readonly acceptRepair: (channel: Channel) => void;
   /** Hooks with which the simulation observes and plants bugs where two parts have no port between them. */
@@ -70,8 +72,9 @@ export class AssembledCopy {
   }
 
   #onServing(serving: Serving | undefined): void {
-    const { wrapOffer, sessions, jmap, onServing } = this.#options;
+    const { wrapOffer, sessions, jmap, dav, onServing } = this.#options;
     const offer = serving && (wrapOffer?.(serving) ?? serving);
+    dav?.serve(offer?.store);
     if (offer === undefined) this.#mail.deactivate(this.copy.view().epochSeen);
     else this.#mail.activate({ ...offer, lossy: offer.lossy || offer.isUnverified === true });
     sessions.serve(offer?.store);

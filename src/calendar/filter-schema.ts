@@ -3,6 +3,7 @@
  * It imports no calendar library, so every process can load it.
  */
 import * as v from 'valibot';
+import type { Checked } from '../base/wire/method.ts';
 import { calendarLimits } from './limits.ts';
 
 const instant = v.pipe(v.number(), v.finite());
@@ -25,20 +26,20 @@ const textMatch = v.object({
   collation: v.optional(v.picklist(['i;ascii-casemap', 'i;octet', 'i;unicode-casemap'])),
   negate: flag,
 });
-export type TextMatch = v.InferOutput<typeof textMatch>;
+export type TextMatch = Checked<typeof textMatch>;
 
 const paramFilter = v.object({ name, isNotDefined: flag, textMatch: v.optional(textMatch) });
-export type ParamFilter = v.InferOutput<typeof paramFilter>;
+export type ParamFilter = Checked<typeof paramFilter>;
 
 const propFilter = v.object({ ...paramFilter.entries, timeRange: v.optional(timeRange), params: list(paramFilter) });
-export type PropFilter = v.InferOutput<typeof propFilter>;
+export type PropFilter = Checked<typeof propFilter>;
 
 export interface CalendarFilter {
   name: string;
   isNotDefined?: boolean | undefined;
   timeRange?: TimeRange | undefined;
-  props?: PropFilter[] | undefined;
-  comps?: CalendarFilter[] | undefined;
+  props?: readonly PropFilter[] | undefined;
+  comps?: readonly CalendarFilter[] | undefined;
 }
 
 function compFilter(levels: number): v.GenericSchema<CalendarFilter> {
@@ -60,8 +61,8 @@ export const calendarFilter = v.pipe(
 /** An absent list selects all (allprop, allcomp), and an empty list selects none. */
 export interface CompSelection {
   name: string;
-  props?: { name: string; noValue?: boolean | undefined }[] | undefined;
-  comps?: CompSelection[] | undefined;
+  props?: readonly { name: string; noValue?: boolean | undefined }[] | undefined;
+  comps?: readonly CompSelection[] | undefined;
 }
 
 function compSelection(levels: number): v.GenericSchema<CompSelection> {
@@ -76,4 +77,4 @@ export const dataRequest = v.object({
   expand: v.optional(timeRange),
   limitRecurrenceSet: v.optional(timeRange),
 });
-export type DataRequest = v.InferOutput<typeof dataRequest>;
+export type DataRequest = Checked<typeof dataRequest>;

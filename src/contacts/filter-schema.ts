@@ -1,5 +1,6 @@
 /** The JSON form of an address book query (RFC 6352 10.4 and 10.5), as a front end sends it to the active copy. */
 import * as v from 'valibot';
+import type { Checked } from '../base/wire/method.ts';
 import { contactLimits } from './limits.ts';
 
 /** A property's name may have a group: `item1.TEL`. */
@@ -27,7 +28,7 @@ const propFilter = v.object({
   paramFilters: v.optional(v.array(paramFilter)),
 });
 
-function testCount({ textMatches = [], paramFilters = [] }: v.InferOutput<typeof propFilter>): number {
+function testCount({ textMatches = [], paramFilters = [] }: Checked<typeof propFilter>): number {
   return Math.max(1, textMatches.length + paramFilters.length);
 }
 
@@ -42,10 +43,10 @@ export const cardFilter = v.object({
     ),
   ),
 });
-export type CardFilter = v.InferOutput<typeof cardFilter>;
+export type CardFilter = Checked<typeof cardFilter>;
 
 /** Without properties it asks for the whole card. */
 export const cardRequest = v.object({
   properties: v.pipe(v.array(v.object({ name, noValue: flag })), v.maxLength(contactLimits.requestedProperties)),
 });
-export type CardRequest = v.InferOutput<typeof cardRequest>;
+export type CardRequest = Checked<typeof cardRequest>;

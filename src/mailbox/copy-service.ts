@@ -64,6 +64,8 @@ export interface CopyServiceOptions {
   readonly searchReader?: SearchReader | undefined;
   /** Read at each use. */
   readonly site?: MailSite | undefined;
+  /** The methods of a higher layer that share this service's channels. They apply the commit rule themselves. */
+  readonly dav?: { readonly handlers: readonly CopyHandler[] } | undefined;
 }
 
 export const copyHandlers: readonly CopyHandler[] = [
@@ -146,7 +148,7 @@ export class CopyService {
 
   /** Serves a channel whose hello named the mail service. The client gets the state at once. */
   serve(channel: Channel, hello?: CopyHello): void {
-    const { clock, gate } = this.#options;
+    const { clock, gate, dav } = this.#options;
     const announce = handler(mailMethods.announce, (body, served: Served) =>
       handleDelivery(
         served,
@@ -163,10 +165,11 @@ export class CopyService {
         if (!isProblem(error)) throw error;
         return { guids: [], isComplete: false };
       });
+    const own = [announce, follow, claim, this.#room(() => rpc)];
     const rpc: Rpc = new Rpc(channel, {
       clock,
       handlers: {
-        ...handlersOf([...copyHandlers, announce, follow, claim, this.#room(() => rpc)], gate, (caller) =>
+        ...handlersOf([...copyHandlers, ...(dav?.handlers ?? []), ...own], gate, (caller) =>
           this.#served(caller, senderGroups),
         ),
         // A passive copy responds to pings too.

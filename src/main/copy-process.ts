@@ -13,6 +13,7 @@ import { messageOf, Problem } from '../base/problem.ts';
 import { silenceReasons } from '../base/wire/network.ts';
 import { formatRange } from '../cluster/register/format-level.ts';
 import { defaultTiming } from '../cluster/timing.ts';
+import { DavService } from '../dav/dav-service.ts';
 import { JmapService } from '../jmap/jmap-service.ts';
 import { identityFolders, readIdentity } from '../platform/certificates/identity.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
@@ -162,7 +163,7 @@ function openSessions(
   link: ServiceLink,
   settings: () => TransportSettings,
   logger: Logger,
-): Pick<AssemblyOptions, 'sessions' | 'jmap' | 'searchReader'> {
+): Pick<AssemblyOptions, 'sessions' | 'jmap' | 'dav' | 'searchReader'> {
   const { dataFolder, storageGroup } = args;
   const openFile = tempFilesIn(hostFiles.uploads(dataFolder, storageGroup));
   const searchReader = new ThreadSearchReader(machineClock, logger).search;
@@ -171,8 +172,8 @@ function openSessions(
   const domainAdministrators = localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock);
   const parts = { clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, domainAdministrators };
   const sessions = allSessions(parts);
-  const jmap = new JmapService({ ...parts, turns: sessions.turns, random: machineRandom, site: siteOf(args) });
-  return { sessions, jmap, searchReader };
+  const ports = { ...parts, turns: sessions.turns, random: machineRandom, site: siteOf(args) };
+  return { sessions, jmap: new JmapService(ports), dav: new DavService(ports), searchReader };
 }
 
 function spamControllerOf(dataFolder: string, settings: () => TransportSettings): () => SpamController | undefined {

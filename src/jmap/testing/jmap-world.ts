@@ -1,4 +1,5 @@
 /** Two storage groups in memory with the real JMAP service, and a front end that reaches them over a memory network. */
+
 import type { TestContext } from 'node:test';
 import { setImmediate as yieldTurn } from 'node:timers/promises';
 import { present } from '../../base/assert.ts';
@@ -11,6 +12,7 @@ import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { stallProofClock } from '../../base/testing/stall-proof-clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
+import type { CopyServiceOptions } from '../../mailbox/copy-service.ts';
 import { Copies } from '../../mailbox/testing/copies.ts';
 import { searchHere } from '../../mailbox/testing/search-here.ts';
 import type { StoredRecord } from '../../store/apply.ts';
@@ -33,7 +35,11 @@ import { JmapService } from '../jmap-service.ts';
 /** Parsed JSON, which tests read without declaring its shape. */
 export type Json = ReturnType<typeof JSON.parse>;
 
-interface WorldOptions {
+type Extension = NonNullable<CopyServiceOptions['dav']> & { serve(store: StorageGroup): void };
+
+export interface WorldOptions {
+  /** Creates each storage group's calendar service. */
+  readonly dav?: (ports: ServicePorts) => Extension;
   readonly ports?: Partial<ServicePorts> & { readonly contentIndex?: Pick<ContentIndex, 'search'> };
 }
 
@@ -44,9 +50,11 @@ class Group {
   database!: Database;
   readonly #ports: ServicePorts;
   readonly #service: JmapService;
+  readonly #dav: Extension | undefined;
 
-  constructor(copies: Copies, ports: ServicePorts, epoch: number) {
+  constructor(copies: Copies, ports: ServicePorts, epoch: number, dav: Extension | undefined) {
     this.copies = copies;
+    this.#dav = dav;
     this.#ports = ports;
     this.#service = new JmapService(ports);
     copies.onOther = (_hello, channel) => this.#service.join(channel);
@@ -85,6 +93,7 @@ class Group {
     this.database = files.database;
     this.store = new StorageGroup({ ...this.#ports, ...files, journal });
     this.#service.serve(this.store);
+    this.#dav?.serve(this.store);
     this.copies.activate(host, this.store, false, epoch);
   }
 }
@@ -111,8 +120,10 @@ export class JmapWorld {
     const [network, random] = [new MemoryNetwork(), new SeededRandom(1)];
     const turns = new SessionScheduler({ clock, sliceMs: 5, yieldTurn });
     const ports = { clock, random, logger, turns, searchReader: searchHere, ...options.ports };
-    const open = (name: string, epoch: number) =>
-      new Group(new Copies(stallProofClock, network, name, ports.site), ports, epoch);
+    const open = (name: string, epoch: number) => {
+      const dav = options.dav?.(ports);
+      return new Group(new Copies(stallProofClock, network, name, { site: ports.site, dav }), ports, epoch, dav);
+    };
     // A mailbox can move only to a storage group with a higher epoch.
     this.groups = [open('First Storage Group', 1), open('Second Storage Group', 1_001)];
     this.finders = this.groups.map(({ copies }) => copies.finder('access'));

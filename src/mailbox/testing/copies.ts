@@ -7,15 +7,16 @@ import { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { acceptLanes } from '../../copy-api/copy-lanes.ts';
 import { type CopyHello, copyEndpoint, decodeHello, LANES_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { type ChannelPace, directoryLimits } from '../../copy-api/limits.ts';
-import type { MailSite } from '../../mail/transit/site.ts';
 import type { CopyStore } from '../committed.ts';
-import { CopyService } from '../copy-service.ts';
+import { CopyService, type CopyServiceOptions } from '../copy-service.ts';
 import { searchHere } from './search-here.ts';
 
 export const STORAGE_GROUP = 'First Storage Group';
 export const HOSTS = ['node1', 'node2'] as const;
 
 export type CopyHost = (typeof HOSTS)[number];
+
+type MoreOptions = Pick<CopyServiceOptions, 'site' | 'dav'>;
 
 export class Copies {
   readonly network: MemoryNetwork;
@@ -28,11 +29,11 @@ export class Copies {
   readonly #clock: Clock;
   #epoch = 0;
 
-  constructor(clock: Clock, network = new MemoryNetwork(), storageGroup = STORAGE_GROUP, site?: MailSite) {
+  constructor(clock: Clock, network = new MemoryNetwork(), storageGroup = STORAGE_GROUP, more: MoreOptions = {}) {
     this.#clock = clock;
     this.storageGroup = storageGroup;
     this.network = network;
-    this.services = new Map(HOSTS.map((host) => [host, this.#listen(host, site)]));
+    this.services = new Map(HOSTS.map((host) => [host, this.#listen(host, more)]));
   }
 
   get epoch(): number {
@@ -63,7 +64,7 @@ export class Copies {
     this.network.cut(host);
   }
 
-  #listen(host: CopyHost, site: MailSite | undefined): CopyService {
+  #listen(host: CopyHost, more: MoreOptions): CopyService {
     const service = new CopyService({
       storageGroup: this.storageGroup,
       host,
@@ -71,7 +72,7 @@ export class Copies {
       logger: silentLogger,
       gate: () => undefined,
       searchReader: searchHere,
-      site,
+      ...more,
     });
     const accept = (channel: Channel): void =>
       channel.onFrame((frame) => {

@@ -60,7 +60,7 @@ export class HostedGroup {
 
   constructor(name: string, parts: { readonly clock: Clock; readonly site: MailSite; readonly seed: number }) {
     this.name = name;
-    this.copies = new Copies(parts.clock, new MemoryNetwork(), name, parts.site);
+    this.copies = new Copies(parts.clock, new MemoryNetwork(), name, { site: parts.site });
     this.#clock = parts.clock;
     this.#random = new SeededRandom(parts.seed);
   }

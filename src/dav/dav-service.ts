@@ -1,0 +1,48 @@
+/** The calendar service of a copy's process. Its methods (protocol.ts) share the channels of the mail service. */
+import { KeyedSemaphore } from '../base/async/keyed-semaphore.ts';
+import { neededLevel } from '../base/format-levels.ts';
+import { isProblem, temporaryProblem } from '../base/problem.ts';
+import { handler, type Method, type MethodHandler } from '../base/wire/method.ts';
+import type { MailStore } from '../store/mail-store.ts';
+import { type DavMethods, davMethods } from './protocol.ts';
+import type { DavPorts, Served } from './service/context.ts';
+
+export class DavService {
+  readonly handlers: readonly MethodHandler<unknown>[] = Object.entries(davMethods).map(([name, method]) =>
+    handler(method as Method, (request) => this.#handle(name as keyof DavMethods, request)),
+  );
+  readonly #ports: DavPorts;
+  #served: Served | undefined;
+
+  constructor(ports: DavPorts) {
+    this.#ports = ports;
+  }
+
+  /** Undefined: the copy has stopped serving. */
+  serve(store: MailStore | undefined): void {
+    if (this.#served?.store !== store) this.#served = store && { ...this.#ports, store, writers: new KeyedSemaphore() };
+  }
+
+  /** Applies the commit rule, to refusals too. */
+  async #handle(name: keyof DavMethods, request: unknown): Promise<unknown> {
+    const { handlers } = await import('./service/handlers.ts');
+    const served = this.#served;
+    if (served === undefined || served.store.formatLevel < neededLevel.calendars)
+      throw temporaryProblem(
+        'NotActive',
+        `Cannot serve calendars: this copy is not active at format level ${neededLevel.calendars}`,
+      );
+    const { owner } = request as { readonly owner?: string };
+    const ownerId = (): number | undefined => (owner ? served.store.recipients.withGuid(owner)?.id : 0);
+    try {
+      const response = await handlers[name](served, request as never);
+      // What was read from a mailbox that has left meanwhile may be outdated.
+      if (ownerId() !== undefined) return response;
+    } catch (error) {
+      if (!isProblem(error) || ownerId() !== undefined) throw error;
+    } finally {
+      await served.store.settled(ownerId() || undefined);
+    }
+    throw temporaryProblem('MailboxMoved', 'Cannot open the mailbox: it is not in this storage group.');
+  }
+}

@@ -1,0 +1,161 @@
+/** What a front end does with calendars and address books for an authenticated user, without HTTP. */
+import { BoundedMap } from '../../base/bounded-map.ts';
+import type { Clock } from '../../base/clock.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import { call, type Method, type RequestOf, type ResponseOf } from '../../base/wire/method.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { referenceMethods } from '../../copy-api/reference-methods.ts';
+import { tryActive } from '../../copy-api/try-active.ts';
+import { membershipsOf } from '../../directory/group-membership.ts';
+import { askForMailbox } from '../../directory/locator.ts';
+import { MailboxRouter } from '../../directory/mailbox-router.ts';
+import { davLimits } from '../limits.ts';
+import {
+  type Access,
+  type DavMethods,
+  type DavUser,
+  davMethods,
+  type ListedCollection,
+  type ListedObject,
+  type Principal,
+  type Share,
+  type ShareLevel,
+  type Target,
+} from '../protocol.ts';
+
+export interface DavClientOptions {
+  /** Its owner adds and removes storage groups in place. */
+  readonly finders: readonly CopyFinder[];
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** The methods that address one mailbox. */
+type MailboxMethod = { [K in keyof DavMethods]: RequestOf<DavMethods[K]> extends Access ? K : never }[keyof DavMethods];
+/** Without `key`, the client chooses one. With it, a caller's own repetition takes effect once too. */
+type Request<K extends MailboxMethod> = Omit<RequestOf<DavMethods[K]>, 'key' | 'isRetry'> & { readonly key?: string };
+
+/** Its methods throw the Problems of protocol.ts, or a temporary one if no copy responds in time. */
+export class DavClient {
+  readonly #options: DavClientOptions;
+  readonly #router: MailboxRouter;
+  /** By user and storage group. */
+  readonly #lastShared = new BoundedMap<string, Map<string, readonly ListedCollection[]>>(davLimits.cachedUsers);
+
+  constructor(options: DavClientOptions) {
+    this.#options = options;
+    this.#router = new MailboxRouter(
+      options,
+      () => new Problem('MailboxNotFound', 'Cannot open the mailbox: it does not exist, or you have no access to it.'),
+    );
+  }
+
+  close(): void {
+    this.#router.close();
+  }
+
+  /** Sends a request to the mailbox's active copy. It takes effect once, however often it is retried. */
+  async call<K extends MailboxMethod>(name: K, request: Request<K>): Promise<ResponseOf<DavMethods[K]>> {
+    const { user, owner, key = this.#options.random.bytes(16).toString('hex') } = request as Request<'home'>;
+    let attempts = 0;
+    const response = await this.#router.run({ guid: owner, address: user.address }, async (finder) => {
+      const known = owner === user.guid ? user : await this.withGroups(user);
+      const { rpc } = await this.#router.activeCopy(finder);
+      return await call(rpc, davMethods[name] as Method, { ...request, user: known, key, isRetry: attempts++ > 0 });
+    });
+    return response as ResponseOf<DavMethods[K]>;
+  }
+
+  /** A caller with many requests to other mailboxes saves a look-up for each. Pass the result for one HTTP request. */
+  async withGroups(user: DavUser): Promise<DavUser> {
+    if (user.groups?.isComplete) return user;
+    const { paths, isComplete } = await membershipsOf(this.#options.finders, [user.guid]);
+    return { ...user, groups: { guids: [...paths.keys()], isComplete } };
+  }
+
+  /** The pages of a query. An object that is changed meanwhile may come twice. */
+  async *query(request: Request<'query'>): AsyncGenerator<readonly ListedObject[]> {
+    for (let after: number | null = 0; after !== null; ) {
+      const page: ResponseOf<DavMethods['query']> = await this.call('query', { ...request, after });
+      yield page.objects;
+      after = page.next;
+    }
+  }
+
+  /** Any number of objects by name, in pages and in their order. Null for one that does not exist. */
+  async *get(request: Request<'get'>): AsyncGenerator<readonly (ListedObject | null)[]> {
+    for (let from = 0; from < request.names.length; ) {
+      const page = await this.call('get', {
+        ...request,
+        names: request.names.slice(from, from + davLimits.pageObjects),
+      });
+      yield page;
+      from += page.length;
+    }
+  }
+
+  /**
+   * The collections of other mailboxes that the user may see. Clients discard a collection that is no longer listed,
+   * so the last list of an offline storage group stands. `isComplete` is false if this front end has none.
+   */
+  async shared(given: DavUser): Promise<{ readonly collections: ListedCollection[]; readonly isComplete: boolean }> {
+    const user = await this.withGroups(given);
+    const last = this.#lastShared.get(user.guid);
+    const lists = new Map<string, readonly ListedCollection[]>();
+    const ask = async (finder: CopyFinder): Promise<void> => {
+      const earlier = last?.get(finder.storageGroup);
+      const waitMs = earlier === undefined ? davLimits.otherGroupWaitMs : 0;
+      const found = await tryActive(finder, davMethods.shared, { user }, { waitMs });
+      // An offline storage group may hold a group through which the user has access here.
+      const kept = user.groups?.isComplete && found ? [] : earlier;
+      if (found ?? kept) lists.set(finder.storageGroup, distinct([...(kept ?? []), ...(found ?? [])]));
+    };
+    await Promise.all(this.#options.finders.map(ask));
+    this.#lastShared.set(user.guid, lists);
+    // A mailbox that has moved may still be in the last list of its old storage group.
+    const collections = distinct([...lists.values()].flat());
+    return { collections, isComplete: lists.size >= this.#options.finders.length };
+  }
+
+  /** A user, group or room of the user's customer, by any of its addresses. */
+  async findPrincipal(user: DavUser, address: string): Promise<Principal | undefined> {
+    const found = await askForMailbox(this.#options.finders, [address], davLimits.otherGroupWaitMs);
+    if (found === 'unknown') return undefined;
+    const principal =
+      found === 'undecided'
+        ? undefined
+        : await tryActive(found.finder, davMethods.principal, { user, address: found.address });
+    if (principal !== undefined) return principal ?? undefined;
+    throw temporaryProblem('Busy', `Cannot look up ${address}: a storage group does not respond. Try again.`);
+  }
+
+  /** With each grantee's present address, and without removed grantees. */
+  async shares(target: Target): Promise<Share[]> {
+    const shares = await this.call('shares', target);
+    if (shares.length === 0) return [];
+    const guids = shares.map(({ guid }) => guid);
+    const found = await Promise.all(
+      this.#options.finders.map((each) => tryActive(each, referenceMethods.find, { guids })),
+    );
+    return shares.flatMap((share, at) => {
+      const live = found.find((each) => each?.[at]?.state === 'live')?.[at];
+      const isUnknown = found.some((each) => each === undefined || each[at]?.state === 'moving');
+      return live || isUnknown ? { ...share, address: live?.address ?? share.address } : [];
+    });
+  }
+
+  /** Shares with the user or group that has this address now. Problem('ShareInvalid') */
+  async share(target: Target, address: string, level: ShareLevel): Promise<void> {
+    const found = await this.findPrincipal(target.user, address);
+    if (found?.type !== 'user' && found?.type !== 'group')
+      throw new Problem('ShareInvalid', `Cannot share with ${address}: there is no such user. Check the address.`);
+    await this.call('share', { ...target, grantee: { guid: found.guid, address: found.address, level } });
+  }
+}
+
+/** Sorted. Of two entries for one collection, the later one stays. */
+function distinct(collections: readonly ListedCollection[]): ListedCollection[] {
+  const byKey = new Map(collections.map((each) => [`${each.owner.guid} ${each.kind} ${each.name}`, each]));
+  return [...byKey].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, each]) => each);
+}

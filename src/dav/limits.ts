@@ -1,0 +1,17 @@
+/** The bounds of requests for calendars and address books. */
+import { MIB, MINUTE_MS, SECOND_MS } from '../base/units.ts';
+
+export const davLimits = {
+  /** A response to a front end ends after this many objects, or with the object that exceeds `pageBytes`. */
+  pageObjects: 2_000,
+  pageBytes: MIB,
+  /** The objects that one request may parse. The front end then asks for the next page. */
+  parsedPerPage: 1_000,
+  /** The collections of other mailboxes that one storage group lists for a user. */
+  sharedCollections: 500,
+  /** Users whose shared collections a front end remembers. */
+  cachedUsers: 5_000,
+  callTimeoutMs: MINUTE_MS,
+  /** How long a front end waits for a storage group that is not the user's own. */
+  otherGroupWaitMs: 5 * SECOND_MS,
+};

@@ -1,0 +1,204 @@
+/**
+ * The requests for calendars and address books that a front end sends to an active copy. All can be repeated. A refusal
+ * is a Problem whose code is a WebDAV precondition in lower case, such as 'valid-calendar-data', or one of
+ * 'MailboxNotFound', 'CollectionNotFound', 'ObjectNotFound', 'CollectionExists', 'NotPermitted', 'PreconditionFailed',
+ * 'ObjectNameInvalid', 'SyncTokenInvalid', and the store's (store/collections/collections.ts).
+ */
+import * as v from 'valibot';
+import { neededLevel } from '../base/format-levels.ts';
+import { commandHosts } from '../base/wire/callers.ts';
+import { type Checked, defineMethod } from '../base/wire/method.ts';
+import { count, list, mailAddress, text } from '../base/wire/schemas.ts';
+import { calendarFilter, dataRequest } from '../calendar/filter-schema.ts';
+import { cardFilter, cardRequest } from '../contacts/filter-schema.ts';
+import { mailboxGuid } from '../copy-api/copy-protocol.ts';
+import { COLLECTION_KINDS } from '../mail/collection-names.ts';
+import { davLimits } from './limits.ts';
+
+const user = v.object({
+  guid: mailboxGuid,
+  address: mailAddress,
+  /** The client's IP address, for the tracking log of scheduling messages. */
+  remoteAddress: v.optional(text(64)),
+  /** The GUIDs of the user's groups. They are looked up only for another mailbox. */
+  groups: v.optional(v.object({ guids: v.array(mailboxGuid), isComplete: v.boolean() })),
+});
+export type DavUser = Checked<typeof user>;
+
+/** `owner`: the GUID of the mailbox. */
+const access = { user, owner: mailboxGuid };
+const collectionName = v.object({ kind: v.picklist(COLLECTION_KINDS), name: v.string() });
+const target = { ...access, collection: collectionName };
+export type Access = Checked<v.ObjectSchema<typeof access, undefined>>;
+export type Target = Checked<v.ObjectSchema<typeof target, undefined>>;
+
+/** The same in every attempt. `isRetry`: an earlier attempt may have taken effect. */
+const attempt = { key: text(64), isRetry: v.boolean() };
+
+const principal = v.object({
+  guid: mailboxGuid,
+  address: v.string(),
+  aliases: v.array(v.string()),
+  name: v.string(),
+  type: v.picklist(['user', 'shared', 'room', 'group']),
+});
+export type Principal = Checked<typeof principal>;
+
+export const SHARE_LEVELS = ['freeBusy', 'read', 'write'] as const;
+const shareLevel = v.picklist(SHARE_LEVELS);
+/** `manage` also changes properties and shares, and deletes the collection. */
+const accessLevel = v.picklist([...SHARE_LEVELS, 'manage']);
+export type ShareLevel = Checked<typeof shareLevel>;
+export type AccessLevel = Checked<typeof accessLevel>;
+
+/**
+ * The server reads `displayName`, `colour`, `components` (such as "VEVENT,VTODO"), `zoneName` (the IANA zone of
+ * floating times) and `transparent` ("true": it counts for no free/busy). Front ends may store further ones.
+ */
+const properties = v.record(v.string(), v.string());
+
+const listedCollection = v.object({
+  ...collectionName.entries,
+  owner: principal,
+  properties,
+  access: accessLevel,
+  /** It changes whenever an object does. */
+  syncToken: v.string(),
+});
+export type ListedCollection = Checked<typeof listedCollection>;
+
+const share = v.object({ guid: mailboxGuid, address: v.string(), level: shareLevel });
+export type Share = Checked<typeof share>;
+
+/** As the user sees it: the text of a private event is masked, and has an ETag and a size of its own. */
+const listedObject = v.object({
+  name: v.string(),
+  /** Without quotes, as is `scheduleTag`. */
+  etag: v.string(),
+  scheduleTag: v.optional(v.string()),
+  /** VEVENT, VTODO or VJOURNAL. */
+  component: v.optional(v.string()),
+  modifiedMs: count,
+  /** Absent for a masked object whose text was not requested. */
+  sizeBytes: v.optional(count),
+  isMasked: v.optional(v.boolean()),
+  text: v.optional(v.string()),
+});
+export type ListedObject = Checked<typeof listedObject>;
+
+/** Which text each object comes with. Absent: none. `zoneName` overrides that of the collection. */
+const reading = {
+  data: v.optional(v.object({ calendar: v.optional(dataRequest), card: v.optional(cardRequest) })),
+  zoneName: v.optional(text(256)),
+};
+
+/** ETags without quotes, or '*'. */
+const etags = v.optional(v.array(v.string()));
+const conditions = { ifMatch: etags, ifNoneMatch: etags, ifScheduleTagMatch: v.optional(v.string()) };
+export type Conditions = Checked<v.ObjectSchema<typeof conditions, undefined>>;
+
+/** `conflictsWith`: nothing was written, because the object of that name has the same UID. */
+const writeResult = v.union([
+  v.object({ conflictsWith: v.string() }),
+  v.object({
+    isCreated: v.boolean(),
+    etag: v.string(),
+    scheduleTag: v.optional(v.string()),
+    /** The stored text differs from the client's, so an HTTP response must not carry the ETag (RFC 4791 5.3.4). */
+    isRewritten: v.boolean(),
+  }),
+]);
+export type WriteResult = Checked<typeof writeResult>;
+
+const common = { callers: commandHosts, timeoutMs: davLimits.callTimeoutMs, level: neededLevel.calendars } as const;
+
+export const davMethods = {
+  /** A mailbox or group of the user's customer, by address. Null if there is none in this storage group. */
+  principal: defineMethod('dav-principal', {
+    ...common,
+    request: v.object({ user, address: mailAddress }),
+    response: v.nullable(principal),
+  }),
+  /** A mailbox of the user's customer, and the collections in it that the user may see. `quota`: only its own. */
+  home: defineMethod('dav-home', {
+    ...common,
+    request: v.object(access),
+    response: v.object({
+      principal,
+      collections: v.array(listedCollection),
+      quota: v.optional(v.object({ usedBytes: count, availableBytes: v.nullable(count) })),
+    }),
+  }),
+  /** The calendars and address books of other mailboxes in this storage group that the user may see. */
+  shared: defineMethod('dav-shared', { ...common, request: v.object({ user }), response: v.array(listedCollection) }),
+  createCollection: defineMethod('dav-create-collection', {
+    ...common,
+    request: v.object({ ...target, ...attempt, properties }),
+  }),
+  /** Null removes a property. */
+  changeCollection: defineMethod('dav-change-collection', {
+    ...common,
+    request: v.object({ ...target, properties: v.record(v.string(), v.nullable(v.string())) }),
+  }),
+  deleteCollection: defineMethod('dav-delete-collection', { ...common, request: v.object({ ...target, ...attempt }) }),
+  /** Each address is the last that this storage group knows. */
+  shares: defineMethod('dav-shares', { ...common, request: v.object(target), response: v.array(share) }),
+  /** A null level ends the share. */
+  share: defineMethod('dav-share', {
+    ...common,
+    request: v.object({ ...target, grantee: v.object({ ...share.entries, level: v.nullable(shareLevel) }) }),
+  }),
+  /** One page of the objects that match the filter. `next` is the `after` of the following page. */
+  query: defineMethod('dav-query', {
+    ...common,
+    request: v.object({
+      ...target,
+      ...reading,
+      calendarFilter: v.optional(calendarFilter),
+      cardFilter: v.optional(cardFilter),
+      after: v.optional(count),
+    }),
+    response: v.object({ objects: v.array(listedObject), next: v.nullable(count) }),
+  }),
+  /** The objects of the first names, in their order; null for one that does not exist. */
+  get: defineMethod('dav-get', {
+    ...common,
+    request: v.object({ ...target, ...reading, names: list(v.string(), davLimits.pageObjects) }),
+    response: v.array(v.nullable(listedObject)),
+  }),
+  /** One page of changes, without texts. An absent token asks for all objects. */
+  changes: defineMethod('dav-changes', {
+    ...common,
+    request: v.object({ ...target, token: v.optional(text(256)), limit: v.optional(v.pipe(count, v.minValue(1))) }),
+    response: v.object({
+      changed: v.array(listedObject),
+      removed: v.array(v.string()),
+      token: v.string(),
+      hasMore: v.boolean(),
+    }),
+  }),
+  put: defineMethod('dav-put', {
+    ...common,
+    request: v.object({ ...target, ...attempt, ...conditions, name: v.string(), text: v.string() }),
+    response: writeResult,
+  }),
+  /** `isSilent`: an attendee sends no reply (RFC 6638 8.1). */
+  remove: defineMethod('dav-remove', {
+    ...common,
+    request: v.object({ ...target, ...attempt, ...conditions, name: v.string(), isSilent: v.optional(v.boolean()) }),
+  }),
+  /** To a collection of the same mailbox and kind. It causes no scheduling message. */
+  move: defineMethod('dav-move', {
+    ...common,
+    request: v.object({
+      ...target,
+      ...attempt,
+      ...conditions,
+      name: v.string(),
+      to: v.object({ collection: collectionName, name: v.string(), mayOverwrite: v.boolean() }),
+    }),
+    response: writeResult,
+  }),
+};
+
+export type DavMethods = typeof davMethods;

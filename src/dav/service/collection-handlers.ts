@@ -1,0 +1,125 @@
+/** Handles the requests that list, create, change, share and delete calendars and address books. */
+import { Problem } from '../../base/problem.ts';
+import { UNLIMITED } from '../../settings/setting.ts';
+import { EMPTY_TOKEN } from '../../store/collections/sync-state.ts';
+import { davLimits } from '../limits.ts';
+import type { ListedCollection } from '../protocol.ts';
+import type { Handlers } from './context.ts';
+import {
+  isDefault,
+  isSameCustomer,
+  levelOfRights,
+  MailboxContext,
+  notPermitted,
+  type OpenCollection,
+  openMailbox,
+  principalOf,
+  SHARE_RIGHTS,
+} from './context.ts';
+import { tokenFor } from './object-view.ts';
+
+const DEFAULT_NAMES = { calendar: 'Calendar', addressBook: 'Contacts', scheduling: 'Inbox' };
+
+export const collectionHandlers = {
+  principal(served, { user, address }) {
+    const mailbox = served.store.mailboxByAddress(address);
+    return mailbox && isSameCustomer(served, user.address, mailbox.address) ? principalOf(served.store, mailbox) : null;
+  },
+
+  home(served, request) {
+    const context = openMailbox(served, request);
+    if (context.role === 'stranger')
+      throw new Problem('MailboxNotFound', 'Cannot open the mailbox: it does not exist, or you have no access to it.');
+    const home = { principal: context.owner, collections: listed(context) };
+    if (context.role !== 'owner') return home;
+    const { usedBytes, storageBytes } = served.store.settings.quota(context.mailbox.id);
+    const availableBytes = storageBytes === UNLIMITED ? null : Math.max(0, storageBytes - usedBytes);
+    return { ...home, quota: { usedBytes, availableBytes } };
+  },
+
+  async shared(served, { user }) {
+    const { store } = served;
+    const ownerIds = [user.guid, ...(user.groups?.guids ?? [])].flatMap((guid) => [
+      ...store.collections.grantedTo(guid).map(({ folder }) => folder.mailboxId),
+      ...store.recipients.access.openTo(guid),
+    ]);
+    const found: ListedCollection[] = [];
+    for (const id of new Set(ownerIds)) {
+      const mailbox = store.mailboxById(id);
+      if (mailbox === undefined || mailbox.guid === user.guid || found.length >= davLimits.sharedCollections) continue;
+      const context = new MailboxContext(served, user, mailbox);
+      found.push(...listed(context));
+      await context.slice.step();
+    }
+    return found;
+  },
+
+  async createCollection(served, { collection, properties, isRetry, ...access }) {
+    const context = openMailbox(served, access);
+    if (!context.isManager || collection.kind === 'scheduling') throw notPermitted();
+    await served.writers.run(context.mailbox.id, async () => {
+      const existing = context.find(collection);
+      if (existing === undefined) await served.store.collections.create(context.mailbox.id, collection, properties);
+      else if (!isRetry || isDefault(collection))
+        throw new Problem('CollectionExists', 'Cannot create the collection: it exists. Choose another name.');
+      // The log may have ended between the folder and its properties.
+      else if (Object.keys(existing.properties).length === 0)
+        await served.store.collections.setProperties(await context.folderOf(existing), properties);
+    });
+  },
+
+  async changeCollection(served, request) {
+    const context = openMailbox(served, request);
+    const folder = await context.folderOf(context.open(request.collection, 'manage'));
+    await served.store.collections.setProperties(folder, request.properties);
+  },
+
+  async deleteCollection(served, request) {
+    const context = openMailbox(served, request);
+    await served.writers.run(context.mailbox.id, async () => {
+      if (request.isRetry && context.isManager && context.find(request.collection) === undefined) return;
+      const { folder } = context.open(request.collection, 'manage');
+      if (folder !== undefined && !isDefault(request.collection)) return await served.store.collections.delete(folder);
+      throw new Problem('default-calendar-needed', 'Cannot delete the collection: it is the default one. Empty it.');
+    });
+  },
+
+  shares(served, request) {
+    const { folder } = openMailbox(served, request).open(request.collection, 'manage');
+    const grants = folder === undefined ? [] : served.store.collections.grants(folder);
+    return grants.map(({ guid, address, rights }) => ({ guid, address, level: levelOfRights(rights) }));
+  },
+
+  async share(served, { grantee: { guid, address, level }, ...target }) {
+    const context = openMailbox(served, target);
+    const collection = context.open(target.collection, 'manage');
+    const refuse = (state: string): never => {
+      throw new Problem('ShareInvalid', `Cannot share with ${address}: ${state}.`);
+    };
+    if (level !== null) {
+      if (collection.kind === 'scheduling') throw notPermitted();
+      if (collection.kind === 'addressBook' && level === 'freeBusy') refuse('an address book has no free/busy time');
+      if (guid === context.mailbox.guid) refuse('that is the owner. Name another user');
+      if (!isSameCustomer(served, context.mailbox.address, address)) refuse('there is no such user. Check the address');
+    }
+    const grant = { guid, address: level === null ? '' : address, rights: level === null ? '' : SHARE_RIGHTS[level] };
+    await served.store.collections.grant(await context.folderOf(collection), grant);
+  },
+} satisfies Partial<Handlers>;
+
+function listed(context: MailboxContext): ListedCollection[] {
+  return context.collections().map((collection) => {
+    const { kind, name, folder, access } = collection;
+    const syncToken = tokenFor(collection, folder ? context.store.collections.syncToken(folder) : EMPTY_TOKEN);
+    return { kind, name, owner: context.owner, properties: visibleProperties(collection), access, syncToken };
+  });
+}
+
+function visibleProperties(collection: OpenCollection): ListedCollection['properties'] {
+  const { kind, name, properties, access } = collection;
+  const all = { displayName: isDefault(collection) ? DEFAULT_NAMES[kind] : name, ...properties };
+  if (access !== 'freeBusy') return all;
+  return Object.fromEntries(
+    Object.entries(all).filter(([key]) => ['displayName', 'colour', 'components'].includes(key)),
+  );
+}

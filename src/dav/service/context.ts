@@ -1,0 +1,190 @@
+/** Decides what a user may do with a mailbox's calendars and address books. Every request is checked. */
+
+import type { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
+import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
+import {
+  type CollectionName,
+  DEFAULT_ADDRESS_BOOK,
+  DEFAULT_CALENDAR,
+  folderNameOf,
+  SCHEDULING_INBOX,
+} from '../../mail/collection-names.ts';
+import { areSeparated } from '../../mail/customers.ts';
+import type { MailSite } from '../../mail/transit/site.ts';
+import type { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
+import { TimeSlice } from '../../mailbox/account/time-slice.ts';
+import type { CollectionIndex } from '../../store/collections/collection-index.ts';
+import type { CollectionProperties } from '../../store/collections/collections.ts';
+import type { Folder, Mailbox, MailStore } from '../../store/mail-store.ts';
+import {
+  type Access,
+  type AccessLevel,
+  type DavMethods,
+  type DavUser,
+  type Principal,
+  SHARE_LEVELS,
+  type ShareLevel,
+} from '../protocol.ts';
+
+export interface DavPorts {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly turns: SessionScheduler;
+  readonly site?: MailSite | undefined;
+}
+
+/** One activation of a copy. */
+export interface Served extends DavPorts {
+  readonly store: MailStore;
+  /** By mailbox id. Whatever changes a mailbox's objects holds it from the first read to the write. */
+  readonly writers: KeyedSemaphore<number>;
+}
+
+export type Handlers = {
+  readonly [K in keyof DavMethods]: (
+    served: Served,
+    request: RequestOf<DavMethods[K]>,
+  ) => ResponseOf<DavMethods[K]> | Promise<ResponseOf<DavMethods[K]>>;
+};
+
+export interface OpenCollection extends CollectionName {
+  /** Undefined for a default collection in which nothing was ever stored. */
+  readonly folder: Folder | undefined;
+  readonly properties: CollectionProperties;
+  readonly access: AccessLevel;
+  /** Which calendar objects the user sees only as times. */
+  readonly masked: 'none' | 'private' | 'all';
+}
+
+/** Shares are stored as folder rights (RFC 4314), so that moves, revocation and removal treat them alike. */
+export const SHARE_RIGHTS: Readonly<Record<ShareLevel, string>> = { freeBusy: 'l', read: 'lr', write: 'lrswite' };
+const LEVELS: readonly AccessLevel[] = [...SHARE_LEVELS, 'manage'];
+const DEFAULTS: readonly CollectionName[] = [DEFAULT_CALENDAR, DEFAULT_ADDRESS_BOOK, SCHEDULING_INBOX];
+
+export function levelOfRights(rights: string): ShareLevel {
+  return SHARE_LEVELS.findLast((level) => rights.includes(SHARE_RIGHTS[level])) ?? 'freeBusy';
+}
+
+export function isDefault(name: CollectionName): boolean {
+  return DEFAULTS.some((each) => folderNameOf(each) === folderNameOf(name));
+}
+
+export function isSameCustomer({ site }: DavPorts, address: string, otherAddress: string): boolean {
+  return !areSeparated(site?.domainAdministrators?.() ?? {}, address, otherAddress);
+}
+
+export function principalOf(
+  { recipients, settings }: MailStore,
+  { id, guid, address, displayName }: Mailbox,
+): Principal {
+  const mailboxType = !recipients.access.isShared(id) ? 'user' : settings.of(id).isRoom ? 'room' : 'shared';
+  const type = recipients.isGroup(id) ? 'group' : mailboxType;
+  return { guid, address, aliases: [...recipients.addressesOf(id)], name: displayName, type };
+}
+
+/** Problem('MailboxMoved'), after which the front end finds out where the mailbox is, or that it was removed. */
+export function openMailbox(served: Served, { user, owner }: Access): MailboxContext {
+  const mailbox = served.store.recipients.withGuid(owner);
+  if (mailbox !== undefined) return new MailboxContext(served, user, mailbox);
+  throw temporaryProblem('MailboxMoved', 'Cannot open the mailbox: it is not in this storage group.');
+}
+
+/** One user's view of one mailbox. */
+export class MailboxContext {
+  readonly served: Served;
+  readonly store: MailStore;
+  readonly user: DavUser;
+  readonly mailbox: Mailbox;
+  readonly owner: Principal;
+  readonly slice: TimeSlice;
+  /** A delegate has full access. A colleague sees what is shared, and free/busy. A stranger is of another customer. */
+  readonly role: 'owner' | 'delegate' | 'colleague' | 'stranger';
+  /** The GUIDs of the user and of the user's groups. */
+  readonly #holders: readonly string[];
+
+  constructor(served: Served, user: DavUser, mailbox: Mailbox) {
+    this.served = served;
+    this.store = served.store;
+    this.user = user;
+    this.mailbox = mailbox;
+    this.owner = principalOf(served.store, mailbox);
+    this.slice = new TimeSlice(served.clock, served.turns, mailbox.id);
+    this.slice.begin();
+    this.#holders = [user.guid, ...(user.groups?.guids ?? [])];
+    this.role = this.#findRole();
+  }
+
+  /** Whether the user may create collections, and manage all. Nobody logs in to a shared mailbox or a room. */
+  get isManager(): boolean {
+    return this.role === 'owner' || (this.role === 'delegate' && this.owner.type !== 'user');
+  }
+
+  /** The default ones first. */
+  collections(): OpenCollection[] {
+    const others = this.store.collections.of(this.mailbox.id).filter((each) => !isDefault(each));
+    return [...DEFAULTS, ...others].flatMap((name) => this.find(name) ?? []);
+  }
+
+  /** Undefined also if the user may not see it. */
+  find({ kind, name }: CollectionName): OpenCollection | undefined {
+    const folder = this.store.collections.find(this.mailbox.id, { kind, name })?.folder;
+    const exists = this.owner.type !== 'group' && (folder !== undefined || isDefault({ kind, name }));
+    const access = exists ? this.#accessTo(kind, folder) : undefined;
+    if (access === undefined) return undefined;
+    const properties = folder === undefined ? {} : this.store.collections.properties(folder);
+    // A room's calendar holds other users' meetings, so it is masked for its managers too.
+    const seesPrivate = this.role === 'owner' || (this.role === 'delegate' && this.owner.type === 'shared');
+    const masked = kind === 'addressBook' || seesPrivate ? 'none' : access === 'freeBusy' ? 'all' : 'private';
+    return { kind, name, folder, properties, access, masked };
+  }
+
+  /** Problem('CollectionNotFound' | 'NotPermitted') */
+  open(name: CollectionName, needed: AccessLevel = 'freeBusy'): OpenCollection {
+    const collection = this.find(name);
+    if (collection !== undefined && LEVELS.indexOf(collection.access) >= LEVELS.indexOf(needed)) return collection;
+    // After a 404, a client deletes its copy of the collection.
+    if (this.user.groups?.isComplete === false)
+      throw temporaryProblem('Busy', "Cannot check the user's groups: a storage group does not respond.");
+    if (collection !== undefined) throw notPermitted();
+    throw new Problem('CollectionNotFound', 'Cannot open the collection: it does not exist, or you have no access.');
+  }
+
+  /** Undefined for a collection without a folder. */
+  async index({ folder }: Pick<OpenCollection, 'folder'>): Promise<CollectionIndex | undefined> {
+    return folder && (await this.slice.through(this.store.collections.index(folder)));
+  }
+
+  /** Creates the folder of a default collection. */
+  async folderOf(collection: CollectionName & Pick<OpenCollection, 'folder'>): Promise<Folder> {
+    return collection.folder ?? (await this.store.collections.create(this.mailbox.id, collection)).folder;
+  }
+
+  async writableIndex(collection: CollectionName & Pick<OpenCollection, 'folder'>): Promise<CollectionIndex> {
+    return await this.slice.through(this.store.collections.index(await this.folderOf(collection)));
+  }
+
+  #findRole(): MailboxContext['role'] {
+    const { user, mailbox } = this;
+    if (mailbox.guid === user.guid) return 'owner';
+    const delegates = this.store.recipients.access.delegates(mailbox.id);
+    if (this.#holders.some((guid) => delegates.includes(guid))) return 'delegate';
+    return isSameCustomer(this.served, user.address, mailbox.address) ? 'colleague' : 'stranger';
+  }
+
+  #accessTo(kind: CollectionName['kind'], folder: Folder | undefined): AccessLevel | undefined {
+    if (kind === 'scheduling') return this.role === 'owner' ? 'manage' : undefined;
+    if (this.isManager) return 'manage';
+    if (this.role === 'delegate') return 'write';
+    // A share ends when a rename or a new owner of a domain separates the two users.
+    if (this.role === 'stranger' || folder === undefined) return undefined;
+    const grants = this.store.collections.grants(folder).filter(({ guid }) => this.#holders.includes(guid));
+    return SHARE_LEVELS.findLast((level) => grants.some(({ rights }) => levelOfRights(rights) === level));
+  }
+}
+
+export function notPermitted(): Problem {
+  return new Problem('NotPermitted', 'Cannot make this change: you lack the right. Ask the owner to share more.');
+}

@@ -1,0 +1,141 @@
+/** Handles the requests that read objects: queries, objects by name, and changes since a sync token. */
+import { Problem } from '../../base/problem.ts';
+import type { RequestOf } from '../../base/wire/method.ts';
+import { parseCalendarObject } from '../../calendar/calendar-object.ts';
+import { matchesFilter } from '../../calendar/filter.ts';
+import { selectData } from '../../calendar/partial-data.ts';
+import { preselect } from '../../calendar/summary.ts';
+import { parseCard } from '../../contacts/card.ts';
+import { matchesCard, selectCardData } from '../../contacts/filter.ts';
+import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
+import { EMPTY_TOKEN } from '../../store/collections/sync-state.ts';
+import { davLimits } from '../limits.ts';
+import type { DavMethods, ListedObject } from '../protocol.ts';
+import type { Handlers } from './context.ts';
+import { type OpenCollection, openMailbox } from './context.ts';
+import { isVisible, listedObject, storeTokenOf, tokenFor, visibleText } from './object-view.ts';
+
+type Query = Pick<RequestOf<DavMethods['query']>, 'data' | 'zoneName' | 'calendarFilter' | 'cardFilter'>;
+
+export const readHandlers = {
+  async query(served, request) {
+    const context = openMailbox(served, request);
+    const collection = context.open(request.collection);
+    const index = await context.index(collection);
+    const objects: ListedObject[] = [];
+    if (index === undefined) return { objects, next: null };
+    const page = new Page(collection, index, request);
+    for (const entry of index.entries(request.after)) {
+      const object = page.read(entry);
+      if (object !== undefined) objects.push(object);
+      if (page.isFull) return { objects, next: entry.messageUid };
+      if (!context.slice.isOver()) continue;
+      await context.slice.step();
+      // An object that was replaced meanwhile comes again at the end.
+      await context.index(collection);
+    }
+    return { objects, next: null };
+  },
+
+  async get(served, request) {
+    const context = openMailbox(served, request);
+    const collection = context.open(request.collection);
+    const index = await context.index(collection);
+    if (index === undefined) return request.names.map(() => null);
+    const page = new Page(collection, index, request);
+    const objects: (ListedObject | null)[] = [];
+    for (const name of request.names) {
+      objects.push(page.read(index.get(name)) ?? null);
+      if (page.isFull) break;
+      if (!context.slice.isOver()) continue;
+      await context.slice.step();
+      await context.index(collection);
+    }
+    return objects;
+  },
+
+  async changes(served, request) {
+    const context = openMailbox(served, request);
+    const collection = context.open(request.collection);
+    const token = request.token === undefined ? EMPTY_TOKEN : storeTokenOf(collection, request.token);
+    const { folder } = collection;
+    const current = folder === undefined ? EMPTY_TOKEN : served.store.collections.syncToken(folder);
+    // Most requests find no change, and need no index.
+    if (token === current) return { changed: [], removed: [], token: tokenFor(collection, token), hasMore: false };
+    const index = await context.index(collection);
+    const limit = Math.min(request.limit ?? davLimits.pageObjects, davLimits.pageObjects);
+    const changes = index && token !== undefined && served.store.collections.changes(index, { token, limit });
+    if (!changes)
+      throw new Problem('SyncTokenInvalid', 'Cannot list the changes: the token is no longer valid. Sync without it.');
+    const [changed, removed]: [ListedObject[], string[]] = [[], []];
+    for (const name of changes.names) {
+      const entry = index.get(name);
+      if (isVisible(collection, entry)) changed.push(listedObject(collection, entry));
+      else if (token !== EMPTY_TOKEN) removed.push(name);
+    }
+    return { changed, removed, token: tokenFor(collection, changes.token), hasMore: changes.hasMore };
+  },
+} satisfies Partial<Handlers>;
+
+/** Reads the objects of one response, and counts the work. */
+class Page {
+  readonly #collection: OpenCollection;
+  readonly #index: CollectionIndex;
+  readonly #query: Query;
+  readonly #preselection: ReturnType<typeof preselect> | undefined;
+  readonly #zoneName: string;
+  #objects = 0;
+  #parsed = 0;
+  #characters = 0;
+
+  constructor(collection: OpenCollection, index: CollectionIndex, query: Query) {
+    this.#collection = collection;
+    this.#index = index;
+    this.#query = query;
+    this.#preselection = query.calendarFilter && preselect(query.calendarFilter);
+    this.#zoneName = query.zoneName ?? collection.properties['zoneName'] ?? 'UTC';
+  }
+
+  get isFull(): boolean {
+    const { pageObjects, parsedPerPage, pageBytes } = davLimits;
+    return this.#objects >= pageObjects || this.#parsed >= parsedPerPage || this.#characters >= pageBytes;
+  }
+
+  /** Undefined if the user does not see the object, or if it does not match. */
+  read(entry: ObjectEntry | undefined): ListedObject | undefined {
+    if (!isVisible(this.#collection, entry)) return undefined;
+    const verdict = this.#verdictOfIndex(entry);
+    if (verdict === 'no') return undefined;
+    const { data } = this.#query;
+    const whole = data || verdict === 'unknown' ? visibleText(this.#collection, this.#index, entry) : undefined;
+    const isParsed = whole !== undefined && (verdict === 'unknown' || (data?.calendar ?? data?.card) !== undefined);
+    const text = isParsed ? this.#select(whole, verdict === 'yes') : whole;
+    if (isParsed && text === undefined) return undefined;
+    this.#objects += 1;
+    this.#characters += data ? (text?.length ?? 0) : 0;
+    return listedObject(this.#collection, entry, data && text);
+  }
+
+  #verdictOfIndex({ summary }: ObjectEntry): 'yes' | 'no' | 'unknown' {
+    if (this.#preselection === undefined) return this.#query.cardFilter === undefined ? 'yes' : 'unknown';
+    const { component, range, isComplete } = this.#preselection;
+    if (summary === undefined || (component !== undefined && component !== summary.component)) return 'no';
+    if (range === undefined) return isComplete ? 'yes' : 'unknown';
+    if (summary.endMs <= range.startMs || summary.startMs >= range.endMs) return 'no';
+    return isComplete && summary.isExact ? 'yes' : 'unknown';
+  }
+
+  /** The requested part of the text, or undefined if it does not match. */
+  #select(text: string, isMatch: boolean): string | undefined {
+    const { data, calendarFilter, cardFilter } = this.#query;
+    this.#parsed += 1;
+    if (this.#collection.kind === 'addressBook') {
+      const card = parseCard(text);
+      if (!isMatch && cardFilter && !matchesCard(card, cardFilter)) return undefined;
+      return data?.card ? selectCardData(card, data.card) : text;
+    }
+    const object = parseCalendarObject(text, { allowMethod: true });
+    if (!isMatch && calendarFilter && !matchesFilter(object, calendarFilter, this.#zoneName)) return undefined;
+    return data?.calendar ? selectData(object, data.calendar, this.#zoneName) : text;
+  }
+}

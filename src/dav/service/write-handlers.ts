@@ -1,0 +1,110 @@
+/**
+ * Handles the requests that write objects. Each runs alone in its mailbox, so its conditions hold when it is recorded.
+ * An object keeps the key of the request that wrote it, by which a retry after a failover recognises its own write.
+ */
+import { present } from '../../base/assert.ts';
+import { Problem } from '../../base/problem.ts';
+import { folderNameOf, isPathSegment } from '../../mail/collection-names.ts';
+import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
+import { collectionLimits } from '../../store/collections/limits.ts';
+import { etagOf } from '../../store/collections/object-message.ts';
+import type { Access, Conditions, WriteResult } from '../protocol.ts';
+import type { Handlers } from './context.ts';
+import { type MailboxContext, notPermitted, type OpenCollection, openMailbox, type Served } from './context.ts';
+import { newObject } from './new-objects.ts';
+import { isMasked, visibleEtag } from './object-view.ts';
+
+export const writeHandlers = {
+  put: (served, request) =>
+    asWriter(served, request, async (context) => {
+      const { name, text, key } = request;
+      const collection = context.open(request.collection, 'write');
+      const index = await context.writableIndex(collection);
+      const previous = index.get(name);
+      if (previous?.requestKey === key) return resultOf(previous, text, request.ifMatch === undefined);
+      checkWrite(collection, name, previous, request);
+      const next = { ...newObject(collection, text), requestKey: key };
+      const conflict = uidConflict(index, name, next.uid);
+      if (conflict !== undefined) return conflict;
+      await served.store.collections.change(index, { writes: [{ name, previous, next }] });
+      return resultOf(present(index.get(name), 'It was just written'), text, previous === undefined);
+    }),
+
+  remove: (served, request) =>
+    asWriter(served, request, async (context) => {
+      const { name } = request;
+      const collection = context.open(request.collection, 'write');
+      const index = await context.index(collection);
+      const previous = index?.get(name);
+      if (index === undefined || previous === undefined) return request.isRetry ? undefined : objectNotFound();
+      checkWrite(collection, name, previous, request);
+      await served.store.collections.change(index, { writes: [{ name, previous, next: undefined }] });
+    }),
+
+  move: (served, request) =>
+    asWriter(served, request, async (context) => {
+      const { name, to, key } = request;
+      const [from, target] = [context.open(request.collection, 'write'), context.open(to.collection, 'write')];
+      const isRename = folderNameOf(from) === folderNameOf(target);
+      if (from.kind !== target.kind || (isRename && name === to.name)) throw notPermitted();
+      const [source, index] = [await context.writableIndex(from), await context.writableIndex(target)];
+      const [moved, replaced] = [source.get(name), index.get(to.name)];
+      const { collections } = served.store;
+      // If the log ends between the two changes, the object is in both collections until the retry.
+      if (replaced?.requestKey !== key) {
+        if (moved === undefined) return objectNotFound();
+        checkWrite(from, name, moved, request);
+        checkWrite(target, to.name, replaced, to.mayOverwrite ? {} : { ifNoneMatch: ['*'] });
+        const next = { ...newObject(target, source.text(moved)), requestKey: key, scheduling: moved.scheduling };
+        const conflict = uidConflict(index, to.name, next.uid);
+        if (conflict !== undefined && !(isRename && replaced === undefined)) return conflict;
+        await collections.change(index, { writes: [{ name: to.name, previous: replaced, next }] });
+      }
+      if (moved !== undefined)
+        await collections.change(source, { writes: [{ name, previous: moved, next: undefined }] });
+      const entry = present(index.get(to.name), 'It was just written');
+      return resultOf(entry, index.text(entry), replaced === undefined || replaced.requestKey === key);
+    }),
+} satisfies Partial<Handlers>;
+
+/** Rights are checked after the wait. */
+export function asWriter<T>(served: Served, access: Access, work: (context: MailboxContext) => Promise<T>): Promise<T> {
+  return served.writers.run(openMailbox(served, access).mailbox.id, () => work(openMailbox(served, access)));
+}
+
+/** RFC 9110 13.2.2, RFC 6638 8.3 */
+function checkWrite(
+  collection: OpenCollection,
+  name: string,
+  previous: ObjectEntry | undefined,
+  { ifMatch, ifNoneMatch, ifScheduleTagMatch }: Conditions,
+): void {
+  if (!isPathSegment(name, collectionLimits.objectNameBytes))
+    throw new Problem(
+      'ObjectNameInvalid',
+      `Cannot use this name: it has a slash, a control character or over ${collectionLimits.objectNameBytes} bytes.`,
+    );
+  const matches = (etags: readonly string[]): boolean =>
+    previous !== undefined && (etags.includes('*') || etags.includes(visibleEtag(collection, previous)));
+  const isTagStale =
+    ifScheduleTagMatch !== undefined && ifScheduleTagMatch !== (previous?.scheduling?.['tag'] ?? previous?.etag);
+  if ((ifMatch && !matches(ifMatch)) || (ifNoneMatch && matches(ifNoneMatch)) || isTagStale)
+    throw new Problem('PreconditionFailed', 'Cannot change the object: another client has changed it. Load it again.');
+  if (previous !== undefined && isMasked(collection, previous))
+    throw new Problem('NotPermitted', "Cannot change the event: it is private. Ask the calendar's owner.");
+}
+
+/** No two objects have one UID, and an object keeps its UID (RFC 4791 5.3.2.1, RFC 6352 6.3.2.1). */
+function uidConflict(index: CollectionIndex, name: string, uid: string): WriteResult | undefined {
+  const previous = index.get(name);
+  const other = previous === undefined ? index.withUid(uid) : previous.uid === uid ? undefined : previous;
+  return other && { conflictsWith: other.name };
+}
+
+function resultOf({ etag, scheduling }: ObjectEntry, clientText: string, isCreated: boolean): WriteResult {
+  return { isCreated, etag, scheduleTag: scheduling?.['tag'], isRewritten: etag !== etagOf(clientText) };
+}
+
+function objectNotFound(): never {
+  throw new Problem('ObjectNotFound', 'Cannot find the object: it does not exist.');
+}
