@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import type { LastLogin, LoginAccount } from '../../../admin/recipients/login-methods.ts';
 import type { Random } from '../../../base/random.ts';
 import type { Checked } from '../../../base/wire/method.ts';
+import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { WebSessions } from '../../../directory/sign-in/web-sessions.ts';
 import type { AccountPolicy } from '../../../settings/account-policy.ts';
 import type { SelfServiceSettings } from '../../../settings/self-service-settings.ts';
@@ -17,6 +18,7 @@ export interface ActionParts {
   readonly logins: UserLogins;
   readonly webSessions: WebSessions;
   readonly openId: OpenIdClient;
+  readonly dav: DavClient;
   readonly accountPolicy: () => AccountPolicy;
   readonly random: Random;
   readonly keys: SecurityKeys;

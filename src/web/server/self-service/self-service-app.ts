@@ -12,6 +12,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
+import { DavClient } from '../../../dav/front/dav-client.ts';
 import { bearerTokenOf, openApp, type ServerOptions } from '../http.ts';
 import { connectionKey } from '../http-server.ts';
 import { addJmapRoutes, type JmapRouteOptions } from '../jmap/jmap-routes.ts';
@@ -30,7 +31,7 @@ import { type SessionUser, UserSessions } from './user-sessions.ts';
 export interface SelfServiceOptions
   extends UserLoginsOptions,
     OpenIdOptions,
-    Omit<ActionParts, 'logins' | 'webSessions' | 'openId'> {
+    Omit<ActionParts, 'logins' | 'webSessions' | 'openId' | 'dav'> {
   readonly files: PageFiles | undefined;
   readonly jmap: Pick<JmapRouteOptions, 'network' | 'traffic'>;
   readonly clock: Clock;
@@ -47,11 +48,13 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   const own = { ...place, scheme: 'https', publicName: () => site.settings().fqdn } as const;
   const sessions = new UserSessions(options);
   const logins = new UserLogins(options, sessions);
-  const parts = { ...options, logins, webSessions: sessions.stored, openId: new OpenIdClient(options) };
+  const dav = new DavClient(options);
+  const parts = { ...options, logins, webSessions: sessions.stored, openId: new OpenIdClient(options), dav };
   app.addHook('onRequest', (request, _reply, done) =>
     done(isPublic(request) ? undefined : foreignRequest(request.headers, own)),
   );
   app.addHook('onClose', async () => sessions.endAll());
+  app.addHook('onClose', async () => dav.close());
   app.setNotFoundHandler(() => {
     throw new Problem('NotFound', 'Cannot find this page.');
   });
