@@ -11,6 +11,9 @@ export const davLimits = {
   sharedCollections: 500,
   /** Users whose shared collections a front end remembers. */
   cachedUsers: 5_000,
+  /** The mailboxes that a front end asks at once for one free/busy request. */
+  parallelFreeBusy: 32,
+  addressCharacters: 320,
   callTimeoutMs: MINUTE_MS,
   /** How long a front end waits for a storage group that is not the user's own. */
   otherGroupWaitMs: 5 * SECOND_MS,

@@ -9,7 +9,7 @@ import { neededLevel } from '../base/format-levels.ts';
 import { commandHosts } from '../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, mailAddress, text } from '../base/wire/schemas.ts';
-import { calendarFilter, dataRequest } from '../calendar/filter-schema.ts';
+import { calendarFilter, dataRequest, timeRange } from '../calendar/filter-schema.ts';
 import { cardFilter, cardRequest } from '../contacts/filter-schema.ts';
 import { mailboxGuid } from '../copy-api/copy-protocol.ts';
 import { COLLECTION_KINDS } from '../mail/collection-names.ts';
@@ -110,6 +110,36 @@ const writeResult = v.union([
 ]);
 export type WriteResult = Checked<typeof writeResult>;
 
+const busyPeriod = v.object({ ...timeRange.entries, type: v.picklist(['BUSY-UNAVAILABLE', 'BUSY', 'BUSY-TENTATIVE']) });
+
+const answer = v.picklist(['ACCEPTED', 'TENTATIVE', 'DECLINED']);
+/** What the webmail shows for the calendar part of a message. */
+const invitation = v.object({
+  /** REQUEST, CANCEL, REPLY, or one that stays mail, such as COUNTER. */
+  method: v.string(),
+  uid: v.string(),
+  /** Set if the message is about one occurrence. Pass it to `respond`. */
+  recurrenceIdMs: v.optional(v.number()),
+  summary: v.string(),
+  location: v.string(),
+  /** The first occurrence. The days of an all-day event begin at midnight in UTC. */
+  time: v.optional(v.object({ ...timeRange.entries, isAllDay: v.boolean() })),
+  isRecurring: v.boolean(),
+  organiser: v.optional(v.object({ address: v.string(), name: v.string() })),
+  /** For a REPLY: who has answered, and her PARTSTAT. */
+  reply: v.optional(v.object({ address: v.string(), name: v.string(), answer: v.string() })),
+  /** The user's present answer. Absent: none yet. */
+  answer: v.optional(answer),
+  /** `outdated`: the calendar has a newer version. `foreign`: it has this UID from another organiser. */
+  state: v.picklist(['current', 'outdated', 'cancelled', 'foreign']),
+  /** Where the event is, if it is in a calendar. */
+  stored: v.optional(v.object({ collection: collectionName, name: v.string() })),
+  canRespond: v.boolean(),
+  /** The first few other events at that time. */
+  conflicts: v.array(v.object({ ...timeRange.entries, summary: v.string() })),
+});
+export type Invitation = Checked<typeof invitation>;
+
 const common = { callers: commandHosts, timeoutMs: davLimits.callTimeoutMs, level: neededLevel.calendars } as const;
 
 export const davMethods = {
@@ -198,6 +228,33 @@ export const davMethods = {
       to: v.object({ collection: collectionName, name: v.string(), mayOverwrite: v.boolean() }),
     }),
     response: writeResult,
+  }),
+  /** Of all calendars that are not `transparent`, for any user of the customer; or of one that the user may see. */
+  freeBusy: defineMethod('dav-free-busy', {
+    ...common,
+    request: v.object({ ...access, range: timeRange, collection: v.optional(collectionName) }),
+    response: v.array(busyPeriod),
+  }),
+  /**
+   * Answers an invitation, for the series or one occurrence (`Occurrence.recurrenceIdMs`). `text` is the calendar part
+   * of a message that is not in Junk: it is added if no calendar has the event. Problem('InvitationInvalid')
+   */
+  respond: defineMethod('dav-respond', {
+    ...common,
+    request: v.object({
+      ...access,
+      ...attempt,
+      uid: v.string(),
+      answer,
+      recurrenceIdMs: v.optional(v.number()),
+      text: v.optional(v.string()),
+    }),
+  }),
+  /** Describes the calendar part of a message. It changes nothing. */
+  invitation: defineMethod('dav-invitation', {
+    ...common,
+    request: v.object({ ...access, text: v.string() }),
+    response: invitation,
   }),
 };
 

@@ -1,9 +1,12 @@
 /** What a front end does with calendars and address books for an authenticated user, without HTTP. */
+import { Semaphore } from '../../base/async/semaphore.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
-import { Problem, temporaryProblem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { call, type Method, type RequestOf, type ResponseOf } from '../../base/wire/method.ts';
+import type { TimeRange } from '../../calendar/filter-schema.ts';
+import type { BusyPeriod } from '../../calendar/free-busy.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
@@ -35,6 +38,12 @@ export interface DavClientOptions {
 type MailboxMethod = { [K in keyof DavMethods]: RequestOf<DavMethods[K]> extends Access ? K : never }[keyof DavMethods];
 /** Without `key`, the client chooses one. With it, a caller's own repetition takes effect once too. */
 type Request<K extends MailboxMethod> = Omit<RequestOf<DavMethods[K]>, 'key' | 'isRetry'> & { readonly key?: string };
+
+/** 'unknown': no user or room of the user's customer. 'unavailable': its storage group does not respond. */
+export type Availability =
+  | { readonly principal: Principal; readonly periods: readonly BusyPeriod[] }
+  | 'unknown'
+  | 'unavailable';
 
 /** Its methods throw the Problems of protocol.ts, or a temporary one if no copy responds in time. */
 export class DavClient {
@@ -128,6 +137,25 @@ export class DavClient {
         : await tryActive(found.finder, davMethods.principal, { user, address: found.address });
     if (principal !== undefined) return principal ?? undefined;
     throw temporaryProblem('Busy', `Cannot look up ${address}: a storage group does not respond. Try again.`);
+  }
+
+  /** In the order of the addresses. Problem('number-of-matches-within-limits') */
+  async freeBusy(user: DavUser, addresses: readonly string[], range: TimeRange): Promise<Availability[]> {
+    const ask = async (address: string): Promise<Availability> => {
+      const principal =
+        address.length > davLimits.addressCharacters ? undefined : await this.findPrincipal(user, address);
+      if (principal === undefined || principal.type === 'group') return 'unknown';
+      return { principal, periods: await this.call('freeBusy', { user: known, owner: principal.guid, range }) };
+    };
+    // Groups give no further right to busy time, so they are not looked up.
+    const known = { ...user, groups: { guids: [], isComplete: true } };
+    const slots = new Semaphore(davLimits.parallelFreeBusy);
+    const failed = (error: unknown): Availability => {
+      if (isProblem(error, 'MailboxNotFound')) return 'unknown';
+      if (isProblem(error) && error.temporary) return 'unavailable';
+      throw error;
+    };
+    return await Promise.all(addresses.map((address) => slots.run(() => ask(address)).catch(failed)));
   }
 
   /** With each grantee's present address, and without removed grantees. */

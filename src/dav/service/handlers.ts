@@ -1,7 +1,13 @@
 /** All handlers of the calendar service. This file and the libraries behind it are loaded for the first request. */
+import { freeBusyHandlers } from '../scheduling/busy-time.ts';
 import { collectionHandlers } from './collection-handlers.ts';
 import type { Handlers } from './context.ts';
 import { readHandlers } from './read-handlers.ts';
 import { writeHandlers } from './write-handlers.ts';
 
-export const handlers: Handlers = { ...collectionHandlers, ...readHandlers, ...writeHandlers };
+export const handlers = {
+  ...collectionHandlers,
+  ...readHandlers,
+  ...writeHandlers,
+  ...freeBusyHandlers,
+} as unknown as Handlers;

@@ -1,0 +1,59 @@
+/** Finds a mailbox's busy time. Every user of its customer may ask, and learns nothing but times. */
+import { Problem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
+import { parseCalendarObject } from '../../calendar/calendar-object.ts';
+import type { TimeRange } from '../../calendar/filter-schema.ts';
+import { type BusyPeriod, busyPeriods, mergePeriods } from '../../calendar/free-busy.ts';
+import { type Handlers, MailboxContext, type OpenCollection, openMailbox } from '../service/context.ts';
+import { schedulingLimits as limits } from './limits.ts';
+
+export const freeBusyHandlers = {
+  async freeBusy(served, { range, collection, ...access }) {
+    const context = openMailbox(served, access);
+    if (collection === undefined && context.role === 'stranger')
+      throw new Problem('MailboxNotFound', 'Cannot open the mailbox: it does not exist, or you have no access to it.');
+    const calendars = collection ? [context.open(collection)] : opaqueCalendars(context);
+    if (range.endMs - range.startMs > limits.freeBusyRangeMs)
+      throw tooMuch(`the time range is longer than ${limits.freeBusyRangeMs / DAY_MS} days`);
+    return await busyTime(context, calendars, range);
+  },
+} satisfies Partial<Handlers>;
+
+/** All of the mailbox's calendars, whoever the user is. */
+export function calendarsOf({ served, mailbox }: MailboxContext): OpenCollection[] {
+  return new MailboxContext(served, mailbox, mailbox).collections().filter(({ kind }) => kind === 'calendar');
+}
+
+export function opaqueCalendars(context: MailboxContext): OpenCollection[] {
+  return calendarsOf(context).filter(({ properties }) => properties['transparent'] !== 'true');
+}
+
+/** Merged. Problem('number-of-matches-within-limits') */
+export async function busyTime(
+  context: MailboxContext,
+  calendars: readonly OpenCollection[],
+  range: TimeRange,
+): Promise<BusyPeriod[]> {
+  const ownAddresses = [context.owner.address, ...context.owner.aliases];
+  const periods: BusyPeriod[] = [];
+  let parsed = 0;
+  for (const calendar of calendars) {
+    const index = await context.index(calendar);
+    for (const entry of index?.entries() ?? []) {
+      const { summary } = entry;
+      if (summary?.isFree !== false || summary.endMs <= range.startMs || summary.startMs >= range.endMs) continue;
+      const object = parseCalendarObject(index?.text(entry) ?? '', { allowMethod: true });
+      periods.push(...busyPeriods(object, range, { floatingZone: calendar.properties['zoneName'], ownAddresses }));
+      if (++parsed > limits.parsedEvents || periods.length > limits.busyPeriods)
+        throw tooMuch('it has too many events');
+      if (!context.slice.isOver()) continue;
+      await context.slice.step();
+      await context.index(calendar);
+    }
+  }
+  return mergePeriods(periods);
+}
+
+function tooMuch(state: string): Problem {
+  return new Problem('number-of-matches-within-limits', `Cannot find the busy time: ${state}. Ask for fewer days.`);
+}
