@@ -88,7 +88,7 @@ test('.vcf file: damaged anywhere: something is reported, and importing the resu
       texts.map((text) => contactOf(parseCard(text))),
     );
   });
-  fc.assert(property, { numRuns: 200 });
+  fc.assert(property, { numRuns: 200, seed: 1, examples: [[50, 0, '\0']] });
 });
 
 const ZOE: Contact = {

@@ -92,7 +92,8 @@ function readProperties(lines: readonly string[], isOld: boolean): { properties:
   const warnings = new Set<string>();
   for (const line of lines) {
     const raw = parseProperty(line);
-    if (raw === undefined) warnings.add('a line that is not a property is left out');
+    if (raw === undefined || /[^\t -~\x80-\xff]/.test(raw.head))
+      warnings.add('a line that is not a property is left out');
     else if (raw.name === 'AGENT' && raw.value.trim() === '') warnings.add('the card of its assistant is left out');
     else if (raw.name !== 'VERSION') properties.push(converted(raw, isOld));
   }
@@ -106,7 +107,7 @@ function converted(raw: Property, isOld: boolean): Property {
   const bytes = Buffer.from(raw.value, 'latin1');
   const text = decode(isQuoted ? decodeQuotedPrintable(bytes) : bytes, charset);
   const isCurrent = !isOld && !isQuoted && charset === undefined && encoding !== 'BASE64';
-  const head = withoutControls(decode(Buffer.from(isCurrent ? raw.head : convertedHead(raw), 'latin1'), charset));
+  const head = decode(Buffer.from(isCurrent ? raw.head : convertedHead(raw), 'latin1'), charset);
   if (encoding.startsWith('B')) return newProperty(head, text.replace(/\s/g, ''));
   const value = withoutControls((isOld ? convertedValue(raw.name, text) : text).replace(/\r\n?|\n/g, '\\n'));
   const nickname = raw.name === 'X-ANDROID-CUSTOM' ? /^vnd\.android\.cursor\.item\/nickname;([^;]+)/.exec(value) : null;
