@@ -2,6 +2,7 @@
 import type ICAL from 'ical.js';
 import { unlessTooMany } from './budget.ts';
 import type { CalendarObject } from './calendar-object.ts';
+import { COLLATIONS } from './collations.ts';
 import { propertyLine } from './content-lines.ts';
 import type { CalendarFilter, ParamFilter, PropFilter, TextMatch, TimeRange } from './filter-schema.ts';
 import { type JcalProperty, parameterOf } from './jcal.ts';
@@ -9,13 +10,6 @@ import { overlaps } from './occurrences.ts';
 import { Series } from './series.ts';
 import { alarmOverlaps, componentOverlaps } from './time-range.ts';
 import { type FloatingZone, instantsOf } from './zones.ts';
-
-const COLLATIONS = {
-  'i;octet': (text: string) => text,
-  'i;ascii-casemap': (text: string) =>
-    /^[\0-\x7f]*$/.test(text) ? text.toLowerCase() : text.replace(/[A-Z]+/g, (run) => run.toLowerCase()),
-  'i;unicode-casemap': (text: string) => text.toUpperCase().normalize('NFKD'),
-};
 
 /** Text without its escapes, and other types as they are written. */
 function valueText([name, , type, ...values]: JcalProperty): string {

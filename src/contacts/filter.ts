@@ -1,4 +1,5 @@
 /** Evaluates an address book query on one card (RFC 6352 10.4 and 10.5). */
+import { COLLATIONS } from '../calendar/collations.ts';
 import { type Card, joinCard } from './card.ts';
 import type { CardFilter, CardRequest } from './filter-schema.ts';
 import { type Property, parameterValues, unescapeText } from './property.ts';
@@ -55,12 +56,6 @@ const COMPARISONS = {
   contains: (value: string, text: string) => value.includes(text),
   'starts-with': (value: string, text: string) => value.startsWith(text),
   'ends-with': (value: string, text: string) => value.endsWith(text),
-};
-
-const COLLATIONS = {
-  'i;octet': (text: string) => text,
-  'i;ascii-casemap': (text: string) => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase()),
-  'i;unicode-casemap': (text: string) => text.toUpperCase().normalize('NFKD'),
 };
 
 function matchesText(values: readonly string[], match: TextMatch): boolean {
