@@ -49,6 +49,7 @@ const mailbox = v.object({
 const senderList = list(address, limits.maxAcceptedSenders);
 const group = v.object({
   ...named,
+  isHidden: v.optional(v.boolean()),
   requiresLogin: v.optional(v.boolean()),
   acceptedSenders: v.optional(senderList),
   acceptedGroups: v.optional(senderList),

@@ -7,6 +7,8 @@ export const davLimits = {
   pageBytes: MIB,
   /** The objects that one request may parse. The front end then asks for the next page. */
   parsedPerPage: 1_000,
+  /** Objects in one request that imports them. */
+  importedObjects: 100,
   /** The collections of other mailboxes that one storage group lists for a user. */
   sharedCollections: 500,
   /** Users whose shared collections a front end remembers. */

@@ -140,6 +140,10 @@ const invitation = v.object({
 });
 export type Invitation = Checked<typeof invitation>;
 
+/** `refusal` is a Problem's message. */
+const importOutcome = v.union([v.picklist(['added', 'updated', 'unchanged']), v.object({ refusal: v.string() })]);
+export type ImportOutcome = Checked<typeof importOutcome>;
+
 const common = { callers: commandHosts, timeoutMs: davLimits.callTimeoutMs, level: neededLevel.calendars } as const;
 
 export const davMethods = {
@@ -205,6 +209,26 @@ export const davMethods = {
       removed: v.array(v.string()),
       token: v.string(),
       hasMore: v.boolean(),
+    }),
+  }),
+  /** Matches the objects by UID, and causes no scheduling message. The outcomes are in the order of `texts`. */
+  importObjects: defineMethod('dav-import', {
+    ...common,
+    request: v.object({
+      ...target,
+      key: attempt.key,
+      mayReplace: v.boolean(),
+      texts: list(v.string(), davLimits.importedObjects),
+    }),
+    response: v.array(importOutcome),
+  }),
+  /** The mailboxes and groups of all customers, for the global address list. `after`: 0, or the last `next`. */
+  addressPage: defineMethod('dav-address-page', {
+    ...common,
+    request: v.object({ after: count }),
+    response: v.object({
+      entries: v.array(v.object({ ...v.omit(principal, ['aliases']).entries, isHidden: v.boolean() })),
+      next: v.nullable(count),
     }),
   }),
   put: defineMethod('dav-put', {

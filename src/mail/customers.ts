@@ -19,3 +19,11 @@ export function isCustomers(administrators: DomainAdministrators, address: strin
   const domain = domainOf(address);
   return Object.values(administrators).some(({ domains }) => domains.includes(domain));
 }
+
+/** For many domains at once: two domains get different keys exactly if their addresses are separated. */
+export function customersByDomain(administrators: DomainAdministrators): (domain: string) => string {
+  const keys = new Map<string, string>();
+  for (const [index, { domains }] of Object.values(administrators).entries())
+    for (const domain of new Set(domains)) keys.set(domain, `${keys.get(domain) ?? ''}${index},`);
+  return (domain) => keys.get(domain) ?? '';
+}

@@ -23,6 +23,17 @@ export const ageLimitSettings = {
   },
 } as const satisfies Settings;
 
+/** A group has it too (Set-DistributionGroup). */
+export const addressListSettings = {
+  isHidden: {
+    name: 'HiddenFromAddressListsEnabled',
+    kind: 'truth',
+    level: neededLevel.calendars,
+    byDefault: false,
+    description: 'Whether it is left out of the global address list. It still receives mail and invitations.',
+  },
+} as const satisfies Settings;
+
 /** Each is a row of the table `mailbox_setting`, and is read with `queries.settings.of(mailboxId)`. */
 export const mailboxSettings = {
   recipientsPerHour: {
@@ -53,6 +64,7 @@ export const mailboxSettings = {
     byDefault: false,
     description: 'Whether this user needs a second factor on the web page, and app passwords in mail clients.',
   },
+  ...addressListSettings,
   externalRedirect: {
     name: 'ExternalRedirect',
     kind: 'word',

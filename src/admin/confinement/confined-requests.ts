@@ -271,7 +271,8 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ownAddressOnly(recipients.unbindMailbox),
   ownAddressOnly(recipients.setLimits),
   rule(recipients.setSettings, (request, ask, view) => {
-    const isAllowed = (name: string) => name === 'requiresSecondFactor' || Object.hasOwn(ageLimitSettings, name);
+    const isAllowed = (name: string) =>
+      ['requiresSecondFactor', 'isHidden'].includes(name) || Object.hasOwn(ageLimitSettings, name);
     mustBeOwn(view, Object.keys(request.settings).every(isAllowed) ? request.address : null);
     return ask(recipients.setSettings, request);
   }),

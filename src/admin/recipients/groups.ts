@@ -27,7 +27,7 @@ export interface FoundGroup {
   readonly mailbox: ListedMailbox &
     Pick<
       ResponseOf<typeof recipientMethods.groups>[number],
-      'members' | 'requiresLogin' | 'acceptedSenders' | 'acceptedGroups'
+      'members' | 'isHidden' | 'requiresLogin' | 'acceptedSenders' | 'acceptedGroups'
     >;
 }
 

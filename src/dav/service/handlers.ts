@@ -1,5 +1,7 @@
 /** All handlers of the calendar service. This file and the libraries behind it are loaded for the first request. */
+import { addressListHandlers } from '../directory/page-handler.ts';
 import { freeBusyHandlers } from '../scheduling/busy-time.ts';
+import { importHandlers } from '../transfer/import-handler.ts';
 import { collectionHandlers } from './collection-handlers.ts';
 import type { Handlers } from './context.ts';
 import { readHandlers } from './read-handlers.ts';
@@ -10,4 +12,6 @@ export const handlers = {
   ...readHandlers,
   ...writeHandlers,
   ...freeBusyHandlers,
+  ...importHandlers,
+  ...addressListHandlers,
 } as unknown as Handlers;

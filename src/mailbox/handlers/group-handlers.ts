@@ -20,11 +20,12 @@ export const groupHandlers: readonly CopyHandler[] = [
       for (const group of mailboxes) {
         const { here, elsewhere } = await membersOf(store, group.id);
         const members = here.length + elsewhere.length;
-        const { requiresLogin, acceptedSenders, acceptedGroups } = store.settings.of(group.id);
+        const { requiresLogin, acceptedSenders, acceptedGroups, isHidden } = store.settings.of(group.id);
         const senders = { requiresLogin, acceptedSenders, acceptedGroups };
         groups.push({
           ...shownNames(group),
           ...senders,
+          isHidden,
           otherAddresses: store.recipients.addressesOf(group.id),
           members,
         });

@@ -1,12 +1,14 @@
 /** Get-DistributionGroup: the groups of the storage groups, asked of their active copies. */
 
 import { z } from 'zod';
+import { addressListSettings } from '../../../settings/mailbox-settings.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { name, resultSize } from '../../schemas.ts';
+import { settingColumns } from '../../setting-parameters.ts';
 import { firstOf } from '../../truncated-list.ts';
 import { type FoundGroup, groupColumns, groupsIn, groupsWith, namesAsMember, noGroup } from '../groups.ts';
 import { addressesOf, selectNamed } from '../mailboxes.ts';
@@ -31,6 +33,7 @@ export const getDistributionGroup = declareCommand({
   columns: [
     ...groupColumns,
     ...senderColumns,
+    ...settingColumns(addressListSettings),
     { name: 'ResultCount', type: 'number', description: 'How many groups match in all.' },
   ],
   table: ['Name', 'PrimarySmtpAddress', 'MemberCount'],

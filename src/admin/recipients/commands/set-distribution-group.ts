@@ -1,9 +1,10 @@
 /** Set-DistributionGroup: a group's name, addresses and accepted senders. */
 
 import { z } from 'zod';
+import { addressListSettings } from '../../../settings/mailbox-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { groupIdentity } from '../../schemas.ts';
-import { nothingGiven } from '../../setting-parameters.ts';
+import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
 import { applyChange } from '../change-mailbox.ts';
 import { findGroup } from '../groups.ts';
 import { namesPart } from '../mailbox-requests.ts';
@@ -15,7 +16,13 @@ export const setDistributionGroup = declareCommand({
   synopsis: 'Sets the name, addresses and accepted senders of a group.',
   description:
     'Omitted settings are unchanged. Mail to any of its addresses reaches the members. If senders or groups are listed, a sender must be in one of the two lists, also when the mail comes through another group or a forwarding.',
-  parameters: () => z.strictObject({ Identity: groupIdentity, ...nameParameters, ...senderParameters() }),
+  parameters: () =>
+    z.strictObject({
+      Identity: groupIdentity,
+      ...nameParameters,
+      ...senderParameters(),
+      ...settingParameters(addressListSettings),
+    }),
   permission: 'Recipient Administrator',
   confinedTo: 'domains',
   change: { asks: false, describe: ({ Identity: identity }) => `Change group ${identity}` },
@@ -31,11 +38,15 @@ export const setDistributionGroup = declareCommand({
   ],
   handler: async (context, { Identity: identity, ...given }) => {
     const names = givenNames(given);
-    if (names === undefined && !Object.keys(senderParameters()).some((name) => name in given))
+    const wished = givenSettings(addressListSettings, given);
+    if ((names ?? wished.isHidden) === undefined && !Object.keys(senderParameters()).some((name) => name in given))
       throw nothingGiven('Cannot change the group', 'Give a name, an address or the accepted senders');
     const found = await findGroup(context, identity);
     const senders = await sendersPart(context, found, given);
+    const { address } = found.mailbox;
+    const settings = allowedSettings(await context.register(), addressListSettings, wished, `Cannot change ${address}`);
     await applyChange(context, found, {
+      ...(Object.keys(settings).length > 0 && { settings: { address, settings } }),
       ...(senders && { senders }),
       names: names && (await namesPart(context, found, names)),
     });

@@ -6,9 +6,11 @@ import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import type { ChangeParts } from '../../../copy-api/mailbox-change.ts';
 import { addressIn, guidIn, referenceTo } from '../../../mail/transit/recipient-reference.ts';
+import { addressListSettings } from '../../../settings/mailbox-settings.ts';
 import type { Column, Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { name } from '../../schemas.ts';
+import { shownSettings } from '../../setting-parameters.ts';
 import { plainAddress } from '../../text-forms.ts';
 import { type FoundGroup, groupRow } from '../groups.ts';
 import { isOutside, recipientsAt } from '../members-and-forwarding.ts';
@@ -94,6 +96,7 @@ export async function rowsWithSenders(context: AdminContext, groups: readonly Fo
   const show = await presenter(context, all);
   return groups.map((found) => ({
     ...groupRow(found),
+    ...shownSettings(addressListSettings, found.mailbox),
     RequireSenderAuthenticationEnabled: found.mailbox.requiresLogin === true,
     AcceptMessagesOnlyFrom: found.mailbox.acceptedSenders?.map(show) ?? [],
     AcceptMessagesOnlyFromDLMembers: found.mailbox.acceptedGroups?.map(show) ?? [],

@@ -1,0 +1,167 @@
+/**
+ * The global address list at a front end. It reads all storage groups once for all customers, and filters for each user.
+ * A client deletes the card of an entry that is missing, so an entry is dropped only when a copy confirms that it is gone.
+ */
+import { Coalescer } from '../../base/async/coalescer.ts';
+import { BoundedMap } from '../../base/bounded-map.ts';
+import type { Clock } from '../../base/clock.ts';
+import { temporaryProblem } from '../../base/problem.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { referenceMethods } from '../../copy-api/reference-methods.ts';
+import { tryActive } from '../../copy-api/try-active.ts';
+import { customersByDomain, type DomainAdministrators } from '../../mail/customers.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { davLimits } from '../limits.ts';
+import { type DavUser, davMethods } from '../protocol.ts';
+import { type AddressEntry, entryOf, tagOf } from './entries.ts';
+import { addressListLimits as limits } from './limits.ts';
+
+export interface AddressListOptions {
+  /** Its owner adds and removes storage groups in place. */
+  readonly finders: readonly CopyFinder[];
+  readonly clock: Clock;
+  readonly domainAdministrators: () => DomainAdministrators;
+}
+
+/** One customer's list. `cardOf` (entries.ts) gives an entry's vCard. */
+export interface AddressListView {
+  /** It changes whenever an entry does, and is the same on every front end. */
+  readonly tag: string;
+  /** By GUID, in the order of their names. */
+  readonly entries: ReadonlyMap<string, AddressEntry>;
+}
+
+interface Known {
+  readonly entry: AddressEntry;
+  readonly storageGroup: string;
+  readonly isHidden: boolean;
+  /** The name and the address, as a search compares them. */
+  readonly folded: string;
+}
+
+interface CustomerList extends AddressListView {
+  readonly sorted: readonly Known[];
+}
+
+type User = Pick<DavUser, 'address'>;
+
+export class AddressList {
+  readonly #options: AddressListOptions;
+  readonly #refresh = new Coalescer(() => (this.#isFresh() ? Promise.resolve() : this.#read()));
+  /** By the domains that they contain, so a change of a domain's owner applies at once. */
+  readonly #lists = new BoundedMap<string, CustomerList>(limits.cachedViewEntries, {
+    weightOf: ({ sorted }) => sorted.length + 1,
+  });
+  /** The storage groups that have been read at least once. */
+  readonly #everRead = new Set<string>();
+  #byDomain: ReadonlyMap<string, readonly Known[]> = new Map();
+  #freshUntilMs: number | undefined;
+
+  constructor(options: AddressListOptions) {
+    this.#options = options;
+  }
+
+  /** An offline storage group's last list stands. Throws a temporary Problem if this front end has none. */
+  async list(user: User): Promise<AddressListView> {
+    await this.#refresh.run();
+    const { finders } = this.#options;
+    if (finders.length > 0 && finders.every(({ storageGroup }) => this.#everRead.has(storageGroup)))
+      return this.#listOf(user);
+    throw temporaryProblem('Busy', 'Cannot read the address list: a storage group does not respond. Try again later.');
+  }
+
+  /** Entries with all words of `text`, those that start with it first. An offline storage group does not fail it. */
+  async search(user: User, text: string, limit: number, type?: AddressEntry['type']): Promise<AddressEntry[]> {
+    await this.#refresh.run();
+    const wanted = fold(text.slice(0, limits.searchCharacters)).trim();
+    const words = wanted.split(/\s+/);
+    const found = this.#listOf(user).sorted.filter(
+      ({ entry, folded }) => (type ?? entry.type) === entry.type && words.every((word) => folded.includes(word)),
+    );
+    const { first = [], later = [] } = Object.groupBy(found, ({ folded }) =>
+      folded.startsWith(wanted) || folded.includes(` ${wanted}`) ? 'first' : 'later',
+    );
+    return [...first, ...later].slice(0, Math.min(limit, limits.searchResults)).map(({ entry }) => entry);
+  }
+
+  #listOf({ address }: User): CustomerList {
+    const customerOf = customersByDomain(this.#options.domainAdministrators());
+    const customer = customerOf(domainOf(address));
+    const domains = [...this.#byDomain.keys()].filter((domain) => customerOf(domain) === customer);
+    const cached = this.#lists.get(domains.join());
+    if (cached !== undefined) return cached;
+    const shown = domains.flatMap((domain) => this.#byDomain.get(domain) ?? []).filter(({ isHidden }) => !isHidden);
+    const sorted = shown.sort(
+      (one, other) => compare(one.folded, other.folded) || compare(one.entry.guid, other.entry.guid),
+    );
+    const entries = new Map(sorted.map(({ entry }) => [entry.guid, entry]));
+    const list = { tag: tagOf(sorted.map(({ entry }) => entry.etag)), entries, sorted };
+    this.#lists.set(domains.join(), list);
+    return list;
+  }
+
+  #isFresh(): boolean {
+    return this.#options.clock.monotonicMs() < (this.#freshUntilMs ?? Number.NEGATIVE_INFINITY);
+  }
+
+  async #read(): Promise<void> {
+    const finders = [...this.#options.finders];
+    // Only the first read waits for a failover, so that searches stay quick while a storage group is offline.
+    const waitMs = this.#freshUntilMs === undefined ? davLimits.otherGroupWaitMs : 0;
+    const lists = await Promise.all(finders.map((finder) => readStorageGroup(finder, waitMs)));
+    const offline = new Set(finders.filter((_, at) => !lists[at]).map(({ storageGroup }) => storageGroup));
+    const current = new Map(lists.flatMap((list) => list ?? []).map((known) => [known.entry.guid, known]));
+    const missing = [...this.#byDomain.values()].flat().filter(({ entry }) => !current.has(entry.guid));
+    const { kept = [], absent = [] } = Object.groupBy(missing, ({ storageGroup }) =>
+      offline.has(storageGroup) ? 'kept' : 'absent',
+    );
+    const all = [...current.values(), ...kept, ...(await possiblyMoved(finders, absent))];
+    this.#byDomain = Map.groupBy(all, ({ entry }) => domainOf(entry.address));
+    this.#lists.clear();
+    for (const { storageGroup } of finders) if (!offline.has(storageGroup)) this.#everRead.add(storageGroup);
+    const freshMs = Math.min(limits.minFreshMs + all.length * limits.freshMsPerEntry, limits.maxFreshMs);
+    this.#freshUntilMs = this.#options.clock.monotonicMs() + freshMs;
+  }
+}
+
+/** Undefined if a page cannot be read. */
+async function readStorageGroup(finder: CopyFinder, waitMs: number): Promise<Known[] | undefined> {
+  const { storageGroup } = finder;
+  const all: Known[] = [];
+  for (let after = 0; ; ) {
+    const page = await tryActive(finder, davMethods.addressPage, { after }, { waitMs });
+    if (page === undefined) return undefined;
+    for (const { isHidden, ...listed } of page.entries) {
+      const entry = entryOf(listed);
+      all.push({ entry, storageGroup, isHidden, folded: fold(`${entry.name} ${entry.address}`) });
+    }
+    if (page.next === null) return all;
+    after = page.next;
+  }
+}
+
+/** A mailbox is in neither list if it moved between the two reads, or to a storage group that is now offline. */
+async function possiblyMoved(finders: readonly CopyFinder[], absent: readonly Known[]): Promise<Known[]> {
+  const mailboxes = absent.filter(({ entry }) => entry.type !== 'group');
+  const moved: Known[] = [];
+  while (mailboxes.length > 0) {
+    const batch = mailboxes.splice(-directoryLimits.guidsAtOnce);
+    const guids = batch.map(({ entry }) => entry.guid);
+    const responses = await Promise.all(finders.map((finder) => tryActive(finder, referenceMethods.find, { guids })));
+    for (const [at, known] of batch.entries()) {
+      const states = responses.map((response) => (response === undefined ? 'offline' : response[at]?.state));
+      if (!states.includes('removed') && states.some(Boolean)) moved.push(known);
+    }
+  }
+  return moved;
+}
+
+function compare(one: string, other: string): number {
+  return one < other ? -1 : Number(one > other);
+}
+
+/** Müller is found by muller. */
+function fold(text: string): string {
+  return text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+}

@@ -1,0 +1,18 @@
+/** Lists a storage group's mailboxes and groups for the global address list, in the active copy. */
+import { type Handlers, principalOf } from '../service/context.ts';
+import { addressListLimits as limits } from './limits.ts';
+
+export const addressListHandlers = {
+  async addressPage({ store }, { after }) {
+    const entries = [];
+    // By id, a mailbox that is renamed meanwhile is neither missed nor repeated.
+    for await (const { mailboxes, next } of store.recipients.all.byId(after, limits.entriesPerTurn)) {
+      for (const mailbox of mailboxes) {
+        const { aliases: _, ...entry } = principalOf(store, mailbox);
+        entries.push({ ...entry, isHidden: store.settings.of(mailbox.id).isHidden === true });
+      }
+      if (entries.length >= limits.entriesPerPage) return { entries, next: next ?? null };
+    }
+    return { entries, next: null };
+  },
+} satisfies Partial<Handlers>;

@@ -1,0 +1,80 @@
+/** Imports the objects of a file into a calendar or an address book, in batches. Repeating it adds nothing. */
+import type { YieldTurn } from '../../base/async/turns.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import { type FileObject, type FileRemark, reasonOf } from '../../contacts/imported-file.ts';
+import { davLimits } from '../limits.ts';
+import type { ImportOutcome } from '../protocol.ts';
+import { transferLimits as limits } from './limits.ts';
+import type { FileItem } from './read-file.ts';
+
+export interface ImportReport {
+  added: number;
+  updated: number;
+  unchanged: number;
+  /** `skipped` and `warnings` list only the first ones. */
+  skippedCount: number;
+  readonly skipped: FileRemark[];
+  /** Parts that were left out of imported objects. */
+  readonly warnings: FileRemark[];
+}
+
+/** Sends `davMethods.importObjects`. */
+type StoreBatch = (texts: readonly string[]) => Promise<readonly ImportOutcome[]>;
+
+/** Throws the Problems of `readFile` and of `store`. The earlier batches then stay. */
+export async function importItems(
+  items: Iterable<FileItem>,
+  store: StoreBatch,
+  yieldTurn: YieldTurn,
+): Promise<ImportReport> {
+  const report: ImportReport = { added: 0, updated: 0, unchanged: 0, skippedCount: 0, skipped: [], warnings: [] };
+  const lines = new Map<string, number>();
+  const batch: FileObject[] = [];
+  let characters = 0;
+  for (const item of items) {
+    if (item.kind === 'warning') list(report.warnings, item);
+    else if (item.kind === 'skipped') skip(report, item);
+    else if (item.kind === 'object') {
+      // Two versions would replace each other in every import.
+      const first = lines.get(item.uid);
+      if (first !== undefined) skip(report, { ...item, reason: `it is a duplicate of the entry in line ${first}` });
+      else {
+        lines.set(item.uid, item.line);
+        batch.push(item);
+        characters += item.text.length;
+      }
+    }
+    if (batch.length >= davLimits.importedObjects || characters >= limits.batchBytes) {
+      await send(batch.splice(0), store, report);
+      characters = 0;
+    }
+    await yieldTurn();
+  }
+  if (batch.length > 0) await send(batch, store, report);
+  report.skipped.sort((one, other) => one.line - other.line);
+  return report;
+}
+
+async function send(batch: readonly FileObject[], store: StoreBatch, report: ImportReport): Promise<void> {
+  const outcomes = await store(batch.map(({ text }) => text)).catch((error: unknown) => {
+    const stored = report.added + report.updated;
+    if (!isProblem(error) || stored === 0) throw error;
+    const progress = `${stored} entries were stored before that, and importing the file again adds the rest.`;
+    throw new Problem(error.code, `${error.message} ${progress}`, { temporary: error.temporary, cause: error });
+  });
+  for (const [at, { line, name }] of batch.entries()) {
+    const outcome = outcomes[at];
+    if (typeof outcome === 'string') report[outcome] += 1;
+    else skip(report, { line, name, reason: reasonOf({ message: outcome?.refusal ?? '' }) });
+  }
+}
+
+function skip(report: ImportReport, remark: FileRemark): void {
+  report.skippedCount += 1;
+  list(report.skipped, remark);
+}
+
+function list(remarks: FileRemark[], { line, name, reason }: FileRemark): void {
+  const short = (text: string): string => text.slice(0, limits.remarkCharacters).toWellFormed();
+  if (remarks.length < limits.listedRemarks) remarks.push({ line, name: short(name), reason: short(reason) });
+}

@@ -1,0 +1,55 @@
+/** Detects the format of an imported file by its content, and splits it into objects. */
+import { Problem } from '../../base/problem.ts';
+import { MIB } from '../../base/units.ts';
+import { type CalendarDetails, splitCalendarFile } from '../../calendar/ics-file.ts';
+import { findCsvHeader, splitCsvFile } from '../../contacts/csv-file.ts';
+import { decodeFile, type FileEntry, narrowBytes } from '../../contacts/imported-file.ts';
+import { splitCardFile } from '../../contacts/vcf-file.ts';
+import { decodeCharset } from '../../mail/message/charset.ts';
+import { transferLimits as limits } from './limits.ts';
+
+/** The kind of collection that each format is for. */
+export const FILE_FORMATS = { ics: 'calendar', vcf: 'addressBook', csv: 'addressBook' } as const;
+export type FileFormat = keyof typeof FILE_FORMATS;
+
+/** The details of a calendar come before its first object. */
+export type FileItem = FileEntry | ({ readonly kind: 'calendar' } & CalendarDetails) | { readonly kind: 'progress' };
+
+export function detectFormat(bytes: Buffer): FileFormat | undefined {
+  const start = decodeCharset(narrowBytes(bytes.subarray(0, limits.detectedBytes)), undefined);
+  const begin = /^[ \t]*BEGIN: ?V(CARD|CALENDAR)\b/im.exec(start);
+  const header = findCsvHeader(start);
+  // A note in a table may contain a card, and a card's line may look like a header: "CATEGORIES:Work,Phone".
+  if (begin === null || (header && header.line < start.slice(0, begin.index).split('\n').length))
+    return header && 'csv';
+  return begin[1]?.toUpperCase() === 'CARD' ? 'vcf' : 'ics';
+}
+
+/** Problem('FileInvalid' | 'TooLarge'), or one of `splitCalendarFile`, before the first object. */
+export function* readFile(bytes: Buffer, kind: string): Generator<FileItem> {
+  if (bytes.length > limits.fileBytes) throw fileTooLarge();
+  const format = detectFormat(bytes);
+  if (format === undefined || FILE_FORMATS[format] !== kind)
+    throw new Problem('FileInvalid', `Cannot import the file: ${whyUnfit(bytes, format, kind)}.`);
+  if (format === 'vcf') return yield* splitCardFile(bytes);
+  if (format === 'csv') return yield* splitCsvFile(decodeFile(bytes));
+  for (const item of splitCalendarFile(decodeFile(bytes)))
+    yield item.kind === 'object' || item.kind === 'skipped' ? { ...item, name: item.summary } : item;
+}
+
+export function fileTooLarge(): Problem {
+  return new Problem(
+    'TooLarge',
+    `Cannot import the file: it has over ${limits.fileBytes / MIB} MB. Export it in parts.`,
+  );
+}
+
+function whyUnfit(bytes: Buffer, format: FileFormat | undefined, kind: string): string {
+  if (format === 'ics') return 'it is a calendar. Import it into a calendar';
+  if (format !== undefined) return 'it has contacts. Import it into an address book';
+  if (bytes.length === 0) return 'it is empty';
+  if (bytes.toString('hex', 0, 4) === '504b0304')
+    return 'it is a ZIP archive or a workbook. Unpack it, or save it as CSV';
+  if (kind === 'calendar') return 'it is not iCalendar. Export the calendar as an .ics file';
+  return 'it is neither a vCard file nor a table with columns such as "First Name" or "E-mail Address"';
+}
