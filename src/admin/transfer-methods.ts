@@ -70,7 +70,13 @@ export const transferMethods = {
       path: text,
       format: v.optional(v.picklist(['Maildir', 'Mbox'])),
     }),
-    response: v.object({ folders: count, messages: count, keywordsLost: count }),
+    response: v.object({
+      folders: count,
+      messages: count,
+      keywordsLost: count,
+      calendarItems: v.optional(count),
+      contacts: v.optional(count),
+    }),
   }),
   /** Exports a queued message. `path` must not exist. */
   exportMessage: defineMethod('export-message', {

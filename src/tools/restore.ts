@@ -42,9 +42,11 @@ export async function runRestore(words: readonly string[], print: Print): Promis
   rmSync(copyFolder, { recursive: true, force: true });
   try {
     const signature = await restoreCopy({ ...given, to: copyFolder }, print);
-    const exported = exportMailbox(copyFolder, signature, mailbox, target.temporary);
+    const exported = await exportMailbox(copyFolder, signature, mailbox, target.temporary);
     target.finish();
     print(`restored ${mailbox} to ${to}: ${exported.messages} messages in ${exported.folders} folders, as Maildir`);
+    if (exported.calendarItems + exported.contacts > 0)
+      print(`${exported.calendarItems} calendar items and ${exported.contacts} contacts are in .ics and .vcf files`);
     if (exported.keywordsLost > 0) {
       print(`${exported.keywordsLost} messages have keywords that Maildir has no letter for; those are not restored`);
     }

@@ -11,6 +11,7 @@ import { removeFolder } from '../change-folders.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Folder } from '../mail-store.ts';
 import { SHARED } from '../mailbox-state.ts';
+import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { folderOrProblem, mailboxOrProblem, planFolders } from '../messages/plan-folders.ts';
 import type { StoredMessages } from '../messages/stored-messages.ts';
 import { grantsOn } from '../sharing/folder-rights.ts';
@@ -84,10 +85,8 @@ export class Collections {
     return removeFolder(this.#port, () => ({ type: 'FoldersDeleted', folderIds: [id] }));
   }
 
-  properties({ id: folderId, mailboxId }: Folder): CollectionProperties {
-    const annotations = this.#port.state().mailboxState.annotations({ mailboxId, folderId, owner: SHARED });
-    const found = annotations.find(({ name }) => name === PROPERTIES_ANNOTATION);
-    return found === undefined ? {} : (JSON.parse(found.value.toString()) as CollectionProperties);
+  properties(folder: Folder): CollectionProperties {
+    return propertiesOf(this.#port.state().mailboxState, folder);
   }
 
   /** Null removes a property. Problem('FolderNotFound' | 'PropertiesTooLarge') */
@@ -155,7 +154,16 @@ export class Collections {
   }
 }
 
-function asCollection(folder: Folder | undefined): Collection | undefined {
+export function propertiesOf(
+  mailboxState: MailboxStateQueries,
+  { id: folderId, mailboxId }: Folder,
+): CollectionProperties {
+  const annotations = mailboxState.annotations({ mailboxId, folderId, owner: SHARED });
+  const found = annotations.find(({ name }) => name === PROPERTIES_ANNOTATION);
+  return found === undefined ? {} : (JSON.parse(found.value.toString()) as CollectionProperties);
+}
+
+export function asCollection(folder: Folder | undefined): Collection | undefined {
   const name = folder && folder.name !== PENDING_FOLDER ? collectionOf(folder.name) : undefined;
   return folder && name && { ...name, folder };
 }

@@ -4,6 +4,16 @@
  */
 import { type DataKind, ONLY_MOVED } from './data-kind.ts';
 
+/** They move and are restored as messages. An export writes them as .ics and .vcf files, never as mail folders. */
+export const collections: DataKind = {
+  name: 'calendars and address books',
+  tables: {},
+  move: 'streamed',
+  export: 'streamed',
+  restore: 'streamed',
+  revoke: null,
+};
+
 /** After a move, a client that has missed a removal lists the collection again (collections/sync-state.ts). */
 export const removedObjectNames: DataKind = {
   name: 'names of removed events and contacts',

@@ -11,7 +11,7 @@ import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import * as accountData from './account-data.ts';
-import { removedObjectNames } from './collection-data.ts';
+import { collections, removedObjectNames } from './collection-data.ts';
 import type { DataKind, DataSource, ExportedFile, FolderPlace, Part, Revocation } from './data-kind.ts';
 import * as jmapData from './jmap-data.ts';
 import * as mailData from './mail-data.ts';
@@ -42,6 +42,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   mailData.folderRights,
   mailData.grantedRights,
   mailData.annotations,
+  collections,
   removedObjectNames,
   jmapData.uploads,
   jmapData.callResults,

@@ -7,10 +7,12 @@ import { freshFolder } from '../../platform/disk/folders.ts';
 import { progressLine } from '../import/progress-line.ts';
 import { nameInRequests } from '../merge/merge-mailbox.ts';
 import { runThread } from '../merge/merge-thread.ts';
+import { liveCollections, writeCollections } from './collection-files.ts';
 import { writeExportedFiles } from './exported-files.ts';
 import { filesOf, foldersOf, messagesOf } from './mailbox-reader.ts';
 import { type MailboxWriter, MaildirWriter } from './maildir-writer.ts';
 import { MboxWriter } from './mbox-writer.ts';
+import { ownerRequests } from './owner-requests.ts';
 
 export type ExportJob = RequestOf<typeof transferMethods.exportMailbox>;
 
@@ -35,8 +37,12 @@ await runThread(async (port, onProgress) => {
     }
     writer.subscribe(folders.map(({ name }) => name));
     if (format !== 'Mbox') writeExportedFiles(target.temporary, files);
+    // Below format level 8 a job has no GUID, and a mailbox no collections.
+    const { guid } = mailbox;
+    const collections = guid ? await liveCollections(ownerRequests(port, { guid, address: mailbox.address })) : [];
+    const objects = await writeCollections(target.temporary, collections);
     target.finish();
-    return writer.written;
+    return { ...writer.written, ...objects };
   } finally {
     rmSync(target.temporary, { recursive: true, force: true });
   }

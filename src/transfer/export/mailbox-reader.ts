@@ -3,6 +3,7 @@ import { decode } from '../../base/binary.ts';
 import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
+import { isCollectionFolder } from '../../mail/collection-names.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import { type ExportedMessage, exportedPage } from '../../mailbox/handlers/export-handlers.ts';
 import type { ExportedFile } from '../../store/data/data-kind.ts';
@@ -22,8 +23,9 @@ export interface ExportedFolder {
 export async function foldersOf(port: MergePort, address: string): Promise<readonly ExportedFolder[]> {
   const known = await folderIdsOf(port, address);
   const held = await withRetries(port.rest, () => heldMessages(port, address, known && true));
+  const mail = held.filter(({ folderName }) => !isCollectionFolder(folderName));
   const folders = new Map(known?.map((folder) => [folder.id, folder]));
-  return [...Map.groupBy(held, ({ folderId }) => folderId)].map(([id, messages]) => {
+  return [...Map.groupBy(mail, ({ folderId }) => folderId)].map(([id, messages]) => {
     const [name, folder] = [messages[0]?.folderName ?? '', folders.get(id)];
     const uidls = new Map(messages.flatMap(({ uid, imported }) => (imported?.uidl ? [[uid, imported.uidl]] : [])));
     const uidlOf = (uid: number): string => uidls.get(uid) ?? plainUidl(uid, folder?.ownValidity ?? 0);

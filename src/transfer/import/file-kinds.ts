@@ -39,6 +39,14 @@ export function beginsAsMbox(beginning: string): boolean {
   return /^[\r\n]*From [^\n]*\n(?:[!-9;-~]+[ \t]*:|>?From )/.test(beginning);
 }
 
+/** Calendars and contacts. */
+export const COLLECTION_FILES = /^[^.].*\.(ics|ical|vcf|vcard|csv)$/i;
+
+/** readpst names these files after their folder, without an ending. */
+export function beginsAsCollection(beginning: string): boolean {
+  return /^(?:\xef\xbb\xbf)?\s*BEGIN:V(?:CALENDAR|CARD)\b/i.test(beginning);
+}
+
 const MAIL_FIELDS = new Set(['from', 'to', 'date', 'subject', 'message-id', 'received', 'return-path']);
 
 /** Stricter than beginning with a header, which a log or a list of settings may do. */

@@ -6,7 +6,7 @@ import {
   normaliseMailboxName,
   privateFolderName,
 } from '../../mail/mailbox-name.ts';
-import { COMPANIONS, otherFormatOf } from './file-kinds.ts';
+import { COLLECTION_FILES, COMPANIONS, otherFormatOf } from './file-kinds.ts';
 import { specialFolder } from './special-folders.ts';
 
 /** By them a Maildir, or a folder of Apple Mail, is known. */
@@ -53,6 +53,6 @@ export function levelOfFile(name: string): string {
 
 /** Whether every program takes an mbox file of this name for the folder of the same name. */
 export function isPlainFileName(name: string): boolean {
-  const isOtherKind = COMPANIONS.test(name) || otherFormatOf(name, '') !== undefined;
+  const isOtherKind = COMPANIONS.test(name) || COLLECTION_FILES.test(name) || otherFormatOf(name, '') !== undefined;
   return !isOtherKind && !LAYOUT_NAMES.includes(name) && levelOfFile(name) === name;
 }

@@ -12,7 +12,14 @@ import { arrivalOf, beginsWithHeader, type Marks } from '../../mail/mbox/message
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import { isEmlx } from './apple-mail.ts';
 import { isCompressed } from './compressed.ts';
-import { ARCHIVE, beginsAsMbox, looksLikeMessage, otherFormatOf } from './file-kinds.ts';
+import {
+  ARCHIVE,
+  beginsAsCollection,
+  beginsAsMbox,
+  COLLECTION_FILES,
+  looksLikeMessage,
+  otherFormatOf,
+} from './file-kinds.ts';
 import { folderNameOf } from './folder-names.ts';
 import type { OldMessage } from './import-mail.ts';
 import { type MailFile, MailFiles } from './mail-files.ts';
@@ -40,6 +47,8 @@ export class MailSearch extends Tally {
   /** All of them, also the empty ones. */
   folders: SourceFolder[] = [];
   readonly scripts = new SieveFiles();
+  /** The paths of calendars and contacts. */
+  readonly collections: string[] = [];
   readonly #onFile: () => void;
   /** Takeout's file for each label has a message with all its labels: in which file it was first. */
   readonly #labelled = new Map<string, string>();
@@ -95,6 +104,7 @@ export class MailSearch extends Tally {
     if (beginsAsMbox(beginning)) return isOne || /\.eml$/i.test(name) ? this.#single(file) : this.#mbox(file);
     const isMessage = looksLikeMessage(bytes);
     if (isSieveName(name) && !isMessage) return this.scripts.addFile(file.path);
+    if (!isMessage && holdsCollection(file, beginning)) return void this.collections.push(file.path);
     const isPacked = isCompressed(bytes) && (file.part !== undefined || /\.eml\.\w+$/i.test(name));
     const other = isMessage || isPacked ? undefined : otherFormatOf(name, beginning);
     const mayBeMail = isMessage || isPacked || /\.(emlx?|mbox|mbx)$/i.test(name) || (other ?? ARCHIVE) !== ARCHIVE;
@@ -176,6 +186,12 @@ export class MailSearch extends Tally {
     this.#labelled.set(key, first);
     return first !== path;
   }
+}
+
+/** A home has other tables than those of contacts, and an empty file may be a mail folder. */
+function holdsCollection({ path, part, isInHome }: MailFile, beginning: string): boolean {
+  if (part !== undefined || beginning === '') return false;
+  return beginsAsCollection(beginning) || (isInHome !== true && COLLECTION_FILES.test(basename(path)));
 }
 
 function isFolderData(bytes: Buffer): boolean {

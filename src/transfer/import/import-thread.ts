@@ -35,14 +35,23 @@ await runThread(async (port, onProgress) => {
     reusesXUidl: wishes?.reusesXUidl === true,
   };
   const into = { ...target, mirrors: wishes?.mirrors };
-  const merge = async <M extends OldMessage>(source: OldMail<M>): Promise<ImportResult> => {
+  const merge = async <M extends OldMessage>(
+    source: OldMail<M>,
+    collections: readonly string[] = [],
+  ): Promise<ImportResult> => {
     const startMs = performance.now();
     const describe = (brought: number, missing: number): string =>
       progressLine(brought, missing, performance.now() - startMs);
     const before = new ImportedBefore(places.importedBefore);
-    return withShortReport(await importMail(source, into, { ...port, describe }, onProgress, before), places.report);
+    const mail = await importMail(source, into, { ...port, describe }, onProgress, before);
+    if (collections.length === 0) return withShortReport(mail, places.report);
+    const { importCollections } = await import('./collections/import-collections.ts');
+    return withShortReport(await importCollections(collections, target, port, mail), places.report);
   };
-  if ('path' in from) return merge(filesAsSource(findMail(from.path, onProgress), pop3));
+  if ('path' in from) {
+    const found = findMail(from.path, onProgress);
+    return merge(filesAsSource(found, pop3), found.collections);
+  }
   // An import from files does not need the IMAP client.
   const { ImapMail } = await import('./imap-mail.ts');
   const downloads = new Downloads(places.fetched);

@@ -40,10 +40,10 @@ async function assertRestores(
   return restored;
 }
 
-function messagesOf(copy: CopyWithArchive, folder: string, address: string): string[] {
+async function messagesOf(copy: CopyWithArchive, folder: string, address: string): Promise<string[]> {
   const maildir = `${folder}.maildir`;
   mkdirSync(maildir);
-  exportMailbox(folder, copy.files.signature, address, maildir);
+  await exportMailbox(folder, copy.files.signature, address, maildir);
   return readdirSync(join(maildir, 'cur')).map((name) => readFileSync(join(maildir, 'cur', name), 'latin1'));
 }
 
@@ -147,8 +147,8 @@ test('archive: one mailbox beside a large one: its mail is whole, and little els
   const wholeBytes = copy.bucket.fetchedBytes;
   const part = await copy.fromArchive({ bodies: { ofMailbox: 'jo@example.test' } });
   assert.ok(copy.bucket.fetchedBytes - wholeBytes < wholeBytes / 5);
-  const messages = messagesOf(copy, part.to, 'jo@example.test').sort();
-  assert.deepEqual([messages.length, messages], [3, messagesOf(copy, whole.to, 'jo@example.test').sort()]);
+  const messages = (await messagesOf(copy, part.to, 'jo@example.test')).sort();
+  assert.deepEqual([messages.length, messages], [3, (await messagesOf(copy, whole.to, 'jo@example.test')).sort()]);
 });
 
 test('archive: a base taken while a large message comes: the message is whole in every kind of restore', async (t) => {
@@ -176,7 +176,7 @@ test('archive: a base taken while a large message comes: the message is whole in
   await appended;
   await copy.archive();
   for (const bodies of ['all', { ofMailbox: 'jo@example.test' }] as const) {
-    const [restored = ''] = messagesOf(copy, (await copy.fromArchive({ bodies })).to, 'jo@example.test');
+    const [restored = ''] = await messagesOf(copy, (await copy.fromArchive({ bodies })).to, 'jo@example.test');
     assert.ok(restored.replaceAll('\r', '') === message.bytes.toString('latin1').replaceAll('\r', ''));
   }
   assert.equal((await copy.keeper.drillNow(() => undefined)).failure, null);

@@ -14,7 +14,7 @@ export const exportMailbox = declareCommand({
   name: 'Export-Mailbox',
   synopsis: 'Exports a mailbox as a Maildir or as mbox files.',
   description:
-    'Writes all messages of a mailbox to a new folder, with their folders, flags, keywords and dates: as a Maildir for other mail servers and Import-Mailbox, or as mbox files for mail clients. A Maildir also gets the Sieve scripts. The mailbox is unchanged and stays online. The folder gets its final name only when the export is complete.',
+    'Writes all messages of a mailbox to a new folder, with their folders, flags, keywords and dates: as a Maildir for other mail servers and Import-Mailbox, or as mbox files for mail clients. Each calendar becomes an .ics file and each address book a .vcf file. A Maildir also gets the Sieve scripts. The mailbox is unchanged and stays online. The folder gets its final name only when the export is complete.',
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,
@@ -37,6 +37,8 @@ export const exportMailbox = declareCommand({
     { name: 'Exported', type: 'number', description: 'Its messages.' },
     { name: 'Folders', type: 'number', description: 'Folders that have messages.' },
     { name: 'KeywordsLost', type: 'number', description: 'Messages with a keyword that Maildir cannot represent.' },
+    { name: 'CalendarItems', type: 'number', description: 'Its events and tasks; a series counts once.' },
+    { name: 'Contacts', type: 'number', description: 'Its contacts.' },
   ],
   table: ['Identity', 'Server', 'Exported', 'Folders'],
   examples: [
@@ -54,12 +56,14 @@ export const exportMailbox = declareCommand({
       path,
       ...(format === 'Mbox' && { format }),
     };
-    const { messages, folders, keywordsLost } = await context.askHost(
-      host,
-      transferMethods.exportMailbox,
-      order,
-      (line) => context.reportProgress(line),
-    );
-    return [{ Identity: address, Server: host, Exported: messages, Folders: folders, KeywordsLost: keywordsLost }];
+    const {
+      messages,
+      folders,
+      keywordsLost,
+      calendarItems = 0,
+      contacts = 0,
+    } = await context.askHost(host, transferMethods.exportMailbox, order, (line) => context.reportProgress(line));
+    const mail = { Exported: messages, Folders: folders, KeywordsLost: keywordsLost };
+    return [{ Identity: address, Server: host, ...mail, CalendarItems: calendarItems, Contacts: contacts }];
   },
 });

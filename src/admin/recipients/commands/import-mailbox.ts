@@ -22,7 +22,7 @@ export const importMailbox = declareCommand({
   name: 'Import-Mailbox',
   synopsis: 'Imports (migrates) mail from files or another server into a mailbox.',
   description:
-    'Imports mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Sieve scripts (.sieve files) among the files are imported too. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. UIDs and POP3 ids are kept, so clients do not download the mail again, and a rerun follows flag changes and moves on the old server. No mail is deleted without -Mirror, and the source is unchanged. Every source message is either stored or listed in Report with the reason.',
+    'Imports mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Sieve scripts (.sieve), calendars (.ics) and contacts (.vcf, .csv) among the files are imported too. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. UIDs and POP3 ids are kept, so clients do not download the mail again, and a rerun follows flag changes and moves on the old server. No mail is deleted without -Mirror, and the source is unchanged. Every source message is either stored or listed in Report with the reason.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox to import into: its mail address, alias, display name or GUID.').optional(),
@@ -74,9 +74,9 @@ export const importMailbox = declareCommand({
   columns: [
     { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
     { name: 'InSource', type: 'number', description: 'Items in the source: the sum of the next three.' },
-    { name: 'Imported', type: 'number', description: 'Messages that were imported.' },
-    { name: 'AlreadyThere', type: 'number', description: 'Messages that the mailbox already had.' },
-    { name: 'NotTaken', type: 'number', description: 'Files and messages that were skipped.' },
+    { name: 'Imported', type: 'number', description: 'Messages, events and contacts that were imported.' },
+    { name: 'AlreadyThere', type: 'number', description: 'Items that the mailbox already had.' },
+    { name: 'NotTaken', type: 'number', description: 'Files and items that were skipped.' },
     {
       name: 'Report',
       type: 'list',

@@ -1,0 +1,99 @@
+/**
+ * Imports the .ics, .vcf and .csv files that Import-Mailbox has found. As with mail, nothing in the mailbox is replaced.
+ * A calendar with a name of its own, and an address book of Export-Mailbox, go into the collection with that name.
+ */
+import { randomUUID } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { errorCode, isProblem, messageOf } from '../../../base/problem.ts';
+import type { CalendarDetails } from '../../../calendar/ics-file.ts';
+import { derivedUid, reasonOf } from '../../../contacts/imported-file.ts';
+import { davMethods, type Target } from '../../../dav/protocol.ts';
+import { type ImportReport, importItems } from '../../../dav/transfer/import-file.ts';
+import { transferLimits } from '../../../dav/transfer/limits.ts';
+import { detectFormat, FILE_FORMATS, type FileItem, fileTooLarge, readFile } from '../../../dav/transfer/read-file.ts';
+import { ADDRESS_BOOK_ENDING, DEFAULT_FILES } from '../../export/collection-files.ts';
+import { type AskAsOwner, ownerRequests } from '../../export/owner-requests.ts';
+import type { MergePort, MergeTarget } from '../../merge/merge-mailbox.ts';
+import type { ImportResult } from '../import-mail.ts';
+import type { LeftOut } from '../tally.ts';
+
+type Kind = keyof typeof DEFAULT_FILES;
+
+/** These end the import of one file only. */
+const FILE_PROBLEMS =
+  /^(?:FileInvalid|TooLarge|valid-calendar-data|max-resource-size|TooManyCollections|CollectionFull)$/;
+
+/** Adds the counts and remarks to those of the mail. Problem('MailboxFull' | 'MailboxNotFound' | …) */
+export async function importCollections(
+  paths: readonly string[],
+  { guid, address, targetFolder }: MergeTarget,
+  port: MergePort,
+  mail: ImportResult,
+): Promise<ImportResult> {
+  let { imported, alreadyThere, leftOut } = mail;
+  const report = [...mail.report];
+  const ask = guid === undefined ? undefined : ownerRequests(port, { guid, address });
+  const tooEarly = `calendars and contacts need format level ${neededLevel.calendars}: run Set-ClusterVersion`;
+  for (const path of paths) {
+    const result = ask === undefined ? tooEarly : await importOne(path, targetFolder, ask).catch(whyFileFailed);
+    const remarks = typeof result === 'string' ? [{ place: path, why: result, count: 1 }] : remarksOf(path, result);
+    report.push(...remarks);
+    leftOut += remarks.reduce((sum, { count }) => sum + count, 0);
+    if (typeof result === 'string') continue;
+    imported += result.added;
+    alreadyThere += result.unchanged;
+  }
+  return { inSource: imported + alreadyThere + leftOut, imported, alreadyThere, leftOut, report };
+}
+
+function whyFileFailed(error: unknown): string {
+  if (isProblem(error) && FILE_PROBLEMS.test(error.code)) return reasonOf(error);
+  if (!isProblem(error) && /^E[A-Z]+$/.test(errorCode(error) ?? '')) return messageOf(error);
+  throw error;
+}
+
+function remarksOf(path: string, { skipped, skippedCount, warnings }: ImportReport): LeftOut[] {
+  const remarks = [...skipped, ...warnings].map(({ line, name, reason }, at) => {
+    return { place: `${path}, line ${line}${name && ` (${name})`}`, why: reason, count: Number(at < skipped.length) };
+  });
+  const count = skippedCount - skipped.length;
+  return count === 0 ? remarks : [...remarks, { place: path, why: `${count} more entries were skipped`, count }];
+}
+
+async function importOne(path: string, folder: string | null, ask: AskAsOwner): Promise<ImportReport> {
+  if (statSync(path).size > transferLimits.fileBytes) throw fileTooLarge();
+  const [bytes, file] = [readFileSync(path), basename(path)];
+  const kind = FILE_FORMATS[detectFormat(bytes) ?? (/\.ic\w+$/i.test(file) ? 'ics' : 'vcf')];
+  const isNamedBook = file.endsWith(ADDRESS_BOOK_ENDING);
+  let details: CalendarDetails = isNamedBook ? { name: file.slice(0, -ADDRESS_BOOK_ENDING.length) } : {};
+  function* items(): Generator<FileItem> {
+    for (const item of readFile(bytes, kind)) {
+      if (item.kind === 'calendar' && file !== DEFAULT_FILES.calendar) details = item;
+      yield item;
+    }
+  }
+  let collection: Target['collection'] | undefined;
+  const store = async (texts: readonly string[]) => {
+    const name = [folder, details.name].filter(Boolean).join('/');
+    collection ??= await collectionNamed(kind, { ...details, name }, ask);
+    return await ask(davMethods.importObjects, { collection, texts, key: randomUUID(), mayReplace: false });
+  };
+  return await importItems(items(), store, () => Promise.resolve());
+}
+
+/** Creates it if the mailbox has none. An empty name means the default one. */
+async function collectionNamed(kind: Kind, { name: displayName, colour }: CalendarDetails, ask: AskAsOwner) {
+  if (!displayName) return { kind, name: 'default' };
+  // A repeated import finds the collection by this name after the user has renamed it.
+  const name = derivedUid(displayName);
+  const { collections } = await ask(davMethods.home, {});
+  const existing = collections.findLast(
+    (each) => each.kind === kind && (each.name === name || each.properties['displayName'] === displayName),
+  );
+  if (existing !== undefined) return { kind, name: existing.name };
+  const properties = { displayName, ...(colour && { colour }) };
+  await ask(davMethods.createCollection, { collection: { kind, name }, properties, key: name, isRetry: true });
+  return { kind, name };
+}
