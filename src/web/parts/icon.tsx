@@ -8,6 +8,7 @@ const paths = {
   block: 'M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0M6 6l12 12',
   bold: 'M7 12h7a4 4 0 0 1 0 8H7V4h6a4 4 0 0 1 0 8',
   bullets: 'M9 6h11M9 12h11M9 18h11M4 6h.5M4 12h.5M4 18h.5',
+  calendar: 'M4 5h16v15H4zM4 10h16M8 3v4M16 3v4',
   chart: 'M4 4v16h16M8 15l4-5 3 3 5-6',
   check: 'M5 13l4 4L19 7',
   chevron: 'M9 6l6 6-6 6',

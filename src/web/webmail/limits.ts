@@ -33,6 +33,8 @@ export const limits = {
   searchCharacters: 500,
   /** Leaving the page needs a confirmation once a change has been unsaved for this long. */
   unsavedWarningMs: 1_000,
+  /** How often a visible calendar or address book asks whether it has changed. */
+  collectionsPollMs: 30_000,
   toasts: 3,
   toastMs: 8_000,
 } as const;

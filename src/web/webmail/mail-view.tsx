@@ -1,6 +1,6 @@
 /** The mail view: folders, list and conversation, as the URL selects them. */
 
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { Icon } from '../parts/icon.tsx';
 import { t } from '../parts/texts/mail.ts';
 import { cacheOf } from './client/accounts.ts';
@@ -18,8 +18,9 @@ import { ListWindow } from './list/list-window.ts';
 import { folderScope, parseSearch, type Scope } from './list/search.ts';
 import { ReaderPane } from './reader-pane.tsx';
 import { showShortcuts } from './shortcut-help.tsx';
-import { TopBar } from './top-bar.tsx';
+import { SearchBox, TopBar } from './top-bar.tsx';
 import { pickFolder } from './ui/folder-picker.tsx';
+import { useDrawer, useTitle } from './ui/frame-hooks.ts';
 import { Pending, Placeholder } from './ui/placeholder.tsx';
 import { navigate, type Route } from './ui/routes.ts';
 import { useShortcuts } from './ui/shortcuts.ts';
@@ -43,7 +44,9 @@ export function MailView({ route }: { route: Route }) {
   useShortcuts({ c: compose, g: () => void goToFolder(), z: () => undo(), '?': showShortcuts });
   return (
     <div class="mail-view" data-reading={route.thread !== undefined} data-drawer={drawer.isOpen}>
-      <TopBar route={route} onFolders={() => drawer.setIsOpen(!drawer.isOpen)} />
+      <TopBar section="mail" menu={{ label: t.folders, onClick: () => drawer.setIsOpen(!drawer.isOpen) }}>
+        <SearchBox route={route} />
+      </TopBar>
       <nav class="sidebar" aria-label={t.folders} onKeyDown={drawer.onKeyDown}>
         <button type="button" class="primary new-message" onClick={compose}>
           <Icon name="edit" /> {t.compose}
@@ -66,35 +69,6 @@ export function MailView({ route }: { route: Route }) {
       </main>
     </div>
   );
-}
-
-/** On a narrow screen the folders slide over the list. */
-function useDrawer() {
-  const [isOpen, setIsOpen] = useState(false);
-  const element = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    if (!isOpen) return undefined;
-    const opener = document.activeElement as HTMLElement | null;
-    element.current?.querySelector('a')?.focus();
-    return () => opener?.focus();
-  }, [isOpen]);
-  const onKeyDown = (event: KeyboardEvent): void => {
-    if (!isOpen || event.key !== 'Escape') return;
-    event.stopPropagation();
-    setIsOpen(false);
-  };
-  return { isOpen, setIsOpen, element, onKeyDown, close: () => setIsOpen(false) };
-}
-
-function useTitle(title: string): void {
-  const unread = useObserved(cacheOf(ownAccountId())).withRole('inbox')?.unreadEmails;
-  useLayoutEffect(() => {
-    const before = document.title;
-    document.title = `${unread ? `(${unread}) ` : ''}${title} – ${session().username}`;
-    return () => {
-      document.title = before;
-    };
-  }, [title, unread]);
 }
 
 interface PanesProps {

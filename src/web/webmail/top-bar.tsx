@@ -1,28 +1,49 @@
-/** The mail view's header, with the search field and the account menu. */
+/** The webmail's header, with the navigation, the search field for mail and the account menu. */
+import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Icon, type IconName, Logo } from '../parts/icon.tsx';
+import { t as names } from '../parts/texts/collections.ts';
 import { t } from '../parts/texts/mail.ts';
 import { logOut } from '../self-service/server.ts';
 import { session } from './client/jmap.ts';
 import { limits } from './limits.ts';
 import { showShortcuts } from './shortcut-help.tsx';
 import { type Command, IconButton, MenuButton } from './ui/controls.tsx';
-import { navigate, type Route } from './ui/routes.ts';
+import { navigate, type Route, type Section } from './ui/routes.ts';
 import { useShortcuts } from './ui/shortcuts.ts';
 
-export function TopBar({ route, onFolders }: { route: Route; onFolders: () => void }) {
+const SECTIONS: readonly (readonly [Section, string, IconName])[] = [
+  ['mail', t.mail, 'mail'],
+  ['calendar', names.calendar, 'calendar'],
+  ['contacts', names.addressBook, 'group'],
+];
+
+interface TopBarProps {
+  readonly section: Section;
+  /** The button that opens the sidebar on a narrow screen. */
+  readonly menu: Omit<Command, 'icon'>;
+  readonly onShortcuts?: (() => void) | undefined;
+  readonly children: ComponentChildren;
+}
+
+export function TopBar({ section, menu, onShortcuts = showShortcuts, children }: TopBarProps) {
   const items: Command[] = [
     { icon: 'settings', label: t.settings, onClick: () => location.assign('#overview') },
-    { icon: 'keyboard', label: t.shortcuts, onClick: showShortcuts },
+    { icon: 'keyboard', label: t.shortcuts, onClick: onShortcuts },
     { icon: 'logOut', label: t.logOut, onClick: () => void logOut() },
   ];
   return (
     <header class="top-bar">
-      <IconButton icon="menu" label={t.folders} onClick={onFolders} />
-      <a class="brand" href="#mail">
-        <Logo /> {t.mail}
-      </a>
-      <SearchBox route={route} />
+      <IconButton icon="menu" {...menu} />
+      <nav class="sections" aria-label={t.sections}>
+        <Logo />
+        {SECTIONS.map(([name, label, icon]) => (
+          <a key={name} href={`#${name}`} aria-label={label} aria-current={name === section ? 'true' : undefined}>
+            <Icon name={icon} /> <span>{label}</span>
+          </a>
+        ))}
+      </nav>
+      <div class="top-tools">{children}</div>
       <p class="me">
         <span>{session().username}</span>
       </p>
@@ -40,7 +61,7 @@ function weekAgo(): string {
   return [date.getFullYear(), date.getMonth() + 1, date.getDate()].join('-');
 }
 
-function SearchBox({ route }: { route: Route }) {
+export function SearchBox({ route }: { route: Route }) {
   const input = useRef<HTMLInputElement>(null);
   const [text, setText] = useState('');
   useLayoutEffect(() => setText(route.search ?? ''), [route.search, route.folder]);

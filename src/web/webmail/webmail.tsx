@@ -16,7 +16,7 @@ import { IdentitiesView } from './compose/identities-view.tsx';
 import { MailView } from './mail-view.tsx';
 import { CurrentDialog } from './ui/dialogs.tsx';
 import { Pending } from './ui/placeholder.tsx';
-import { parseRoute } from './ui/routes.ts';
+import { parseRoute, sectionOf } from './ui/routes.ts';
 import { Toasts } from './ui/toasts.tsx';
 
 let firstUserGuid: string | undefined;
@@ -25,7 +25,7 @@ let firstUserGuid: string | undefined;
 function pageOf(mailbox: Mailbox, isCurrent: boolean) {
   firstUserGuid ??= mailbox.guid;
   if (mailbox.guid === firstUserGuid) return <Page mailbox={mailbox} isCurrent={isCurrent} />;
-  if (parseRoute(location.hash)) history.replaceState(null, '', '/');
+  if (sectionOf(location.hash)) history.replaceState(null, '', '/');
   location.reload();
   return null;
 }
@@ -33,7 +33,9 @@ function pageOf(mailbox: Mailbox, isCurrent: boolean) {
 function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) {
   const session = useObserved(currentSession).value;
   const hasMail = Boolean(session);
-  const route = parseRoute(useAddress().address);
+  const { address } = useAddress();
+  const section = sectionOf(address);
+  const route = parseRoute(address);
   const [error, setError] = useState<unknown>();
   const load = (): void => {
     setError(undefined);
@@ -44,10 +46,10 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
   useLayoutEffect(() => (hasMail ? followChanges() : undefined), [session?.state]);
   return (
     <>
-      {(route === undefined || session === null) && (
+      {(section === undefined || session === null) && (
         <Settings mailbox={mailbox} mailViews={hasMail ? { identities: IdentitiesView } : undefined} />
       )}
-      {route && session === undefined && (
+      {section && session === undefined && (
         <main class="starting">
           <Pending error={error} onRetry={load} />
         </main>

@@ -6,6 +6,7 @@ const nachrichten = (count: number) => plural(count, 'Nachricht', 'Nachrichten')
 
 export const t = defineTexts({
   mail: ['Mail', 'E-Mail'],
+  sections: ['Mail, calendar and contacts', 'E-Mail, Kalender und Kontakte'],
   compose: ['New message', 'Neue Nachricht'],
   settings: ['Settings', 'Einstellungen'],
   account: ['Account', 'Konto'],

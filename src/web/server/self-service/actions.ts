@@ -15,6 +15,7 @@ import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 import { listNames } from '../../../mail/policy/sender-lists.ts';
 import { absenceSchema, simpleRuleLimits, simpleRulesSchema } from '../../../mail/sieve/simple-rules.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
+import { collectionActions } from '../calendar/collection-actions.ts';
 import { action, entrance, type Visit } from './action.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { signInActions, signInEntrances } from './sign-in-actions.ts';
@@ -187,7 +188,7 @@ const accountActions = {
   }),
 };
 
-export const actions = { ...mailActions, ...accountActions, ...signInActions };
+export const actions = { ...mailActions, ...accountActions, ...signInActions, ...collectionActions };
 
 type All = typeof actions & typeof entrances;
 export type ActionName = keyof All;

@@ -6,11 +6,14 @@ import type { Invocation, SetError, SetResponse } from './types.ts';
 export class JmapError extends Error {
   readonly type: string;
   readonly status: number;
+  /** The message is a complete text for the user. */
+  readonly isForUser: boolean;
 
-  constructor({ type, description }: SetError, status = 200) {
+  constructor({ type, description }: SetError, status = 200, isForUser = false) {
     super(description ?? type);
     this.type = type;
     this.status = status;
+    this.isForUser = isForUser;
   }
 }
 
@@ -26,6 +29,7 @@ export function isTemporary(error: unknown): boolean {
 
 export function errorText(error: unknown): string {
   if (!(error instanceof JmapError) || isTemporary(error)) return t.unreachable;
+  if (error.isForUser) return error.message;
   return new Map(Object.entries(errorTexts)).get(error.type) ?? t.refused(error.message);
 }
 

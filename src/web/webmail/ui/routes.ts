@@ -1,4 +1,14 @@
-/** The mail view's URLs: `#mail?account=…&folder=…&search=…&thread=…`. Other fragments belong to the settings. */
+/**
+ * The webmail's URLs: `#mail?account=…&folder=…&search=…&thread=…`, `#calendar?…` and `#contacts?…`. Other fragments
+ * belong to the settings.
+ */
+
+export type Section = 'mail' | 'calendar' | 'contacts';
+
+/** Undefined for the settings. */
+export function sectionOf(hash: string): Section | undefined {
+  return /^#?$/.test(hash) ? 'mail' : (/^#(mail|calendar|contacts)(\?|$)/.exec(hash)?.[1] as Section | undefined);
+}
 
 const KEYS = ['account', 'folder', 'search', 'thread'] as const;
 
@@ -6,7 +16,7 @@ const KEYS = ['account', 'folder', 'search', 'thread'] as const;
 export type Route = { readonly [Key in (typeof KEYS)[number]]?: string | undefined };
 
 export function parseRoute(hash: string): Route | undefined {
-  if (!/^(#?$|#mail(\?|$))/.test(hash)) return undefined;
+  if (sectionOf(hash) !== 'mail') return undefined;
   const values = new URLSearchParams(hash.slice('#mail'.length));
   return Object.fromEntries(KEYS.flatMap((key) => (values.get(key) ? [[key, values.get(key)!]] : [])));
 }
@@ -17,8 +27,12 @@ export function routeUrl(route: Route): string {
 }
 
 export function navigate(route: Route, how: 'pushState' | 'replaceState' = 'pushState'): void {
-  if (routeUrl(route) === location.hash) return;
-  history[how](null, '', routeUrl(route));
+  navigateTo(routeUrl(route), how);
+}
+
+export function navigateTo(hash: string, how: 'pushState' | 'replaceState' = 'pushState'): void {
+  if (hash === location.hash) return;
+  history[how](null, '', hash);
   // The browser's own event comes later, and a quick second key would still act on the old conversation.
   dispatchEvent(new Event('hashchange'));
 }

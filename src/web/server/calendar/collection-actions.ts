@@ -1,0 +1,67 @@
+/** The webmail's actions that list, create, change and delete calendars and address books. All can be repeated. */
+import * as v from 'valibot';
+import { isProblem } from '../../../base/problem.ts';
+import { text } from '../../../base/wire/schemas.ts';
+import type { AccessLevel, ListedCollection } from '../../../dav/protocol.ts';
+import { action } from '../self-service/action.ts';
+import { type CollectionRef, collectionRef, davUser, targetOf } from './dav-user.ts';
+
+export interface Collection extends CollectionRef {
+  readonly displayName: string;
+  /** `#rrggbb`, or null if none is set. */
+  readonly colour: string | null;
+  readonly access: AccessLevel;
+  readonly isOwn: boolean;
+  readonly ownerName: string;
+  readonly ownerAddress: string;
+  /** It changes whenever an object does. */
+  readonly syncToken: string;
+}
+
+const appearance = {
+  displayName: v.optional(v.pipe(text(200), v.trim(), v.nonEmpty())),
+  colour: v.optional(v.pipe(v.string(), v.regex(/^#[\da-f]{6}$/i))),
+};
+
+export const collectionActions = {
+  /** The user's own come first. `isComplete` is false if a storage group that may hold shared ones is offline. */
+  collections: action({}, async (visit) => {
+    const user = davUser(visit);
+    const [home, shared] = await Promise.all([
+      visit.dav.call('home', { user, owner: user.guid }),
+      visit.dav.shared(user),
+    ]);
+    const collections = [...home.collections, ...shared.collections].flatMap((each) => shown(each, user.guid));
+    return { collections, isComplete: shared.isComplete };
+  }),
+  /** The page chooses a random name, so a collection that exists is the result of an earlier attempt. */
+  'create-collection': action({ collection: collectionRef, ...appearance }, async (visit, { collection, ...given }) => {
+    const request = { ...targetOf(visit, collection), properties: given as Record<string, string> };
+    await visit.dav.call('createCollection', request).catch(async (error: unknown) => {
+      if (!isProblem(error, 'CollectionExists')) throw error;
+      await visit.dav.call('changeCollection', request);
+    });
+  }),
+  'change-collection': action({ collection: collectionRef, ...appearance }, async (visit, { collection, ...given }) => {
+    const properties = given as Record<string, string>;
+    await visit.dav.call('changeCollection', { ...targetOf(visit, collection), properties });
+  }),
+  'delete-collection': action({ collection: collectionRef }, async (visit, { collection }) => {
+    await visit.dav.call('deleteCollection', targetOf(visit, collection)).catch((error: unknown) => {
+      if (!isProblem(error, 'CollectionNotFound')) throw error;
+    });
+    visit.log('a collection was deleted', { ...collection });
+  }),
+};
+
+/** The webmail shows no tasks, so it omits a calendar that holds only those. */
+function shown({ kind, name, owner, properties, access, syncToken }: ListedCollection, userGuid: string): Collection[] {
+  const { displayName = name, colour = '', components = 'VEVENT' } = properties;
+  if (kind === 'scheduling' || (kind === 'calendar' && !components.includes('VEVENT'))) return [];
+  const owned = { owner: owner.guid, isOwn: owner.guid === userGuid, ownerAddress: owner.address };
+  // Apple's clients append an alpha value.
+  const rgb = /^#[\da-f]{6}/i.exec(colour)?.[0].toLowerCase() ?? null;
+  return [
+    { ...owned, ownerName: owner.name || owner.address, kind, name, displayName, colour: rgb, access, syncToken },
+  ];
+}
