@@ -3,8 +3,7 @@ import * as v from 'valibot';
 import { isProblem } from '../../../base/problem.ts';
 import { text } from '../../../base/wire/schemas.ts';
 import type { AccessLevel, ListedCollection } from '../../../dav/protocol.ts';
-import { action } from '../self-service/action.ts';
-import { type CollectionRef, collectionRef, davUser, targetOf } from './dav-user.ts';
+import { action, type CollectionRef, collectionRef, davUser, targetOf } from './dav-user.ts';
 
 export interface Collection extends CollectionRef {
   readonly displayName: string;

@@ -5,7 +5,11 @@ import { text } from '../../../base/wire/schemas.ts';
 import { mailboxGuid } from '../../../copy-api/copy-protocol.ts';
 import type { DavUser, Target } from '../../../dav/protocol.ts';
 import { MAX_COLLECTION_NAME_BYTES } from '../../../mail/limits.ts';
+import { declaring } from '../declare-action.ts';
 import type { Visit } from '../self-service/action.ts';
+
+/** The table of actions imports this folder, so importing its `action` would form a circle. */
+export const action = declaring<Visit>();
 
 /** How the page names a calendar or an address book. `owner` is the GUID of its mailbox. */
 export const collectionRef = v.object({
@@ -18,10 +22,13 @@ export type CollectionRef = v.InferOutput<typeof collectionRef>;
 /** The page chooses it once for each change, and repeats it in every retry. */
 export const idempotencyKey = v.pipe(v.string(), v.regex(/^[\w-]{16,48}$/));
 
-/** Calendars and contacts are part of the webmail, so they are off wherever JMAP is. Problem('Forbidden') */
+/** Calendars and contacts are part of the webmail, so they are off wherever JMAP is. Problem('PermissionDenied') */
 export function davUser({ settings, stored, mailbox, address, place }: Visit): DavUser {
   if (!settings().isJmapEnabled || stored === undefined || stored.account.disabledProtocols?.includes('JMAP'))
-    throw new Problem('Forbidden', 'Cannot open calendars and contacts: the webmail is off. Ask your administrator.');
+    throw new Problem(
+      'PermissionDenied',
+      'Cannot open calendars and contacts: the webmail is off. Ask an administrator.',
+    );
   return { guid: mailbox.owner.guid, address, remoteAddress: place.remoteAddress };
 }
 

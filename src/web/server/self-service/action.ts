@@ -1,12 +1,11 @@
-/** How an action of the users' page is declared, and what it is given. An entrance is one that needs no session. */
-import * as v from 'valibot';
+/** What an action of the users' page is given. An entrance is one that needs no session. */
 import type { LastLogin, LoginAccount } from '../../../admin/recipients/login-methods.ts';
 import type { Random } from '../../../base/random.ts';
-import type { Checked } from '../../../base/wire/method.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { WebSessions } from '../../../directory/sign-in/web-sessions.ts';
 import type { AccountPolicy } from '../../../settings/account-policy.ts';
 import type { SelfServiceSettings } from '../../../settings/self-service-settings.ts';
+import { declaring } from '../declare-action.ts';
 import type { PublicSite } from '../public/public-routes.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace } from '../session-routes.ts';
@@ -35,16 +34,5 @@ export interface Visit extends ActionParts, SessionUser {
   readonly logOut: () => Promise<void>;
 }
 
-export interface Action<P, I, O> {
-  readonly input: v.GenericSchema;
-  run(this: void, parts: P, input: I): Promise<O>;
-}
-
-const declaring =
-  <P>() =>
-  <E extends v.ObjectEntries, O>(
-    entries: E,
-    run: (parts: P, input: Checked<v.StrictObjectSchema<E, undefined>>) => Promise<O>,
-  ): Action<P, Checked<v.StrictObjectSchema<E, undefined>>, O> => ({ input: v.strictObject(entries), run });
 export const action = declaring<Visit>();
 export const entrance = declaring<ActionParts & Pick<Visit, 'place' | 'log'>>();

@@ -45,6 +45,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
   await store.createFolder(anna.id, 'private');
   const item = await deleteOne(store, anna, 'Subject: private');
   const before = stateOf(store, anna);
+  const collection = { owner: anna.guid, kind: 'calendar', name: 'default' } as const;
   const inputs: { [N in keyof typeof actions]?: InputOf<N> } = {
     'set-absence': NO_ABSENCE,
     'set-forwarding': NO_RULES.forwarding,
@@ -61,6 +62,9 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'renew-recovery-codes': { code: '' },
     'remove-second-factor': { code: '' },
     'end-session': { id: '' },
+    'create-collection': { collection },
+    'change-collection': { collection },
+    'delete-collection': { collection },
   };
   const names = Object.keys(actions) as (keyof typeof actions)[];
   for (const name of [...names.filter((each) => each !== 'change-password'), 'change-password' as const]) {

@@ -1,7 +1,6 @@
 /** Calls the server's JSON actions with the retries and the errors of the webmail's other requests. */
 import { serverErrorText } from '../../parts/texts/server-errors.ts';
-import type { InputOf, OutputOf } from '../../self-service/server.ts';
-import type { ActionName } from '../../server/self-service/actions.ts';
+import type { ActionName, InputOf, OutputOf } from '../../self-service/server.ts';
 import { JmapError } from './responses.ts';
 import { type RetryOptions, withIdleTimeout, withRetries } from './transport.ts';
 

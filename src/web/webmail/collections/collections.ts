@@ -1,13 +1,13 @@
 /** The calendars and address books that the user may see. A changed sync token tells a view to reload. */
 import { useLayoutEffect } from 'preact/hooks';
 import { t } from '../../parts/texts/collections.ts';
-import type { Collection } from '../../server/calendar/collection-actions.ts';
-import type { CollectionRef } from '../../server/calendar/dav-user.ts';
+import type { InputOf, OutputOf } from '../../self-service/server.ts';
 import { callAction } from '../client/actions.ts';
 import { Observable, useObserved } from '../client/observable.ts';
 import { limits } from '../limits.ts';
 
-export type { Collection, CollectionRef };
+export type Collection = OutputOf<'collections'>['collections'][number];
+export type CollectionRef = InputOf<'delete-collection'>['collection'];
 
 export const COLOURS = ['#2374d0', '#1e8e5a', '#d9480f', '#8e44ad', '#c2255c', '#0c8599', '#b58100', '#64748b'];
 
