@@ -15,6 +15,7 @@ export const importHandlers = {
     asWriter(served, request, async (context) => {
       const { key, mayReplace } = request;
       const collection = context.open(request.collection, 'write');
+      if (request.texts.length === 0) return [];
       const index = await context.writableIndex(collection);
       const writes = new Map<string, ObjectWrite>();
       const plan = (text: string): ImportOutcome => {
@@ -61,14 +62,14 @@ function isChange({ collection, index, mayReplace }: Destination, previous: Obje
   return true;
 }
 
-/** Leaves out what an export and an import change: folding, order, time stamps and the definitions of time zones. */
+/** Leaves out what an export and an import change: folding, order, time stamps, an empty N and time zone definitions. */
 function contentOf(text: string): string {
   const components: string[][] = [];
   let lines: string[] | undefined;
   for (const { text: line } of unfoldedLines(text)) {
     const boundary = boundaryOf(line);
     if (boundary === undefined || !/^v(?:event|todo|journal|card)$/.test(boundary.name)) {
-      if (!/^(?:DTSTAMP|REV|PRODID)[;:]|^\s*$/i.test(line)) lines?.push(line);
+      if (!/^(?:DTSTAMP|REV|PRODID)[;:]|^N:;*$|^\s*$/i.test(line)) lines?.push(line);
     } else if (boundary.isBegin) {
       lines = [];
       components.push(lines);

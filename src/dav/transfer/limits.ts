@@ -1,8 +1,11 @@
-/** The bounds of imports of calendars and contacts. */
-import { KIB, MIB } from '../../base/units.ts';
+/** The bounds of imports and exports of calendars and contacts. */
+import { Problem } from '../../base/problem.ts';
+import { KIB, MIB, MINUTE_MS } from '../../base/units.ts';
 
 export const transferLimits = {
   fileBytes: 50 * MIB,
+  /** How long the response to an upload may take. */
+  importMs: 30 * MINUTE_MS,
   /** A request to the copy ends with the object that exceeds this, or after `davLimits.importedObjects`. */
   batchBytes: MIB / 2,
   /** The format is detected in the start of a file. */
@@ -10,4 +13,12 @@ export const transferLimits = {
   /** Skips, and warnings, that a report lists. It counts all of them. */
   listedRemarks: 1_000,
   remarkCharacters: 300,
+  fileNameCharacters: 100,
 };
+
+export function fileTooLarge(): Problem {
+  return new Problem(
+    'TooLarge',
+    `Cannot import the file: it has over ${transferLimits.fileBytes / MIB} MB. Export it in parts.`,
+  );
+}

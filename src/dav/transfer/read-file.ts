@@ -1,12 +1,11 @@
 /** Detects the format of an imported file by its content, and splits it into objects. */
 import { Problem } from '../../base/problem.ts';
-import { MIB } from '../../base/units.ts';
 import { type CalendarDetails, splitCalendarFile } from '../../calendar/ics-file.ts';
 import { findCsvHeader, splitCsvFile } from '../../contacts/csv-file.ts';
 import { decodeFile, type FileEntry, narrowBytes } from '../../contacts/imported-file.ts';
 import { splitCardFile } from '../../contacts/vcf-file.ts';
 import { decodeCharset } from '../../mail/message/charset.ts';
-import { transferLimits as limits } from './limits.ts';
+import { fileTooLarge, transferLimits as limits } from './limits.ts';
 
 /** The kind of collection that each format is for. */
 export const FILE_FORMATS = { ics: 'calendar', vcf: 'addressBook', csv: 'addressBook' } as const;
@@ -35,13 +34,6 @@ export function* readFile(bytes: Buffer, kind: string): Generator<FileItem> {
   if (format === 'csv') return yield* splitCsvFile(decodeFile(bytes));
   for (const item of splitCalendarFile(decodeFile(bytes)))
     yield item.kind === 'object' || item.kind === 'skipped' ? { ...item, name: item.summary } : item;
-}
-
-export function fileTooLarge(): Problem {
-  return new Problem(
-    'TooLarge',
-    `Cannot import the file: it has over ${limits.fileBytes / MIB} MB. Export it in parts.`,
-  );
 }
 
 function whyUnfit(bytes: Buffer, format: FileFormat | undefined, kind: string): string {

@@ -19,17 +19,21 @@ export async function download({ request, reply, user, front }: Exchange): Promi
   const { sizeBytes, chunks } = await front.download({ user, accountId }, blobId);
   // A script or style element ignores Content-Disposition, and the page's policy trusts its own origin.
   const isEmbedded = (request.headers['sec-fetch-dest'] ?? 'empty') !== 'empty';
-  reply.hijack().raw.writeHead(200, {
-    'content-type': MEDIA_TYPE.test(type) && !isEmbedded ? type : BINARY,
-    'content-length': sizeBytes,
+  const headers = downloadHeaders(MEDIA_TYPE.test(type) && !isEmbedded ? type : BINARY, name);
+  reply.hijack().raw.writeHead(200, { ...headers, 'content-length': sizeBytes });
+  await pipeline(chunks, reply.raw);
+}
+
+export function downloadHeaders(type: string, name: string): Record<string, string> {
+  return {
+    'content-type': type,
     'content-disposition': attachmentNamed(name.slice(0, 255).toWellFormed()),
     'content-security-policy': "sandbox; default-src 'none'; frame-ancestors 'none'",
     'cross-origin-resource-policy': 'same-origin',
     'x-content-type-options': 'nosniff',
     // A shared computer's cache would keep the file after the logout.
     'cache-control': 'no-store',
-  });
-  await pipeline(chunks, reply.raw);
+  };
 }
 
 /** RFC 6266 4.1 and RFC 8187. */

@@ -21,6 +21,9 @@ export const requestKinds = {
   api: { perUser: coreLimits.maxConcurrentRequests, total: 1_000, silenceMs: jmapLimits.callTimeoutMs + MINUTE_MS },
   upload: { perUser: coreLimits.maxConcurrentUpload, total: 128, silenceMs: MINUTE_MS },
   download: { perUser: 16, total: 256, silenceMs: MINUTE_MS },
+  /** Calendar and contact files (dav/transfer-routes.ts). An import holds its file in memory. */
+  import: { perUser: 1, total: 8, silenceMs: MINUTE_MS },
+  export: { perUser: 4, total: 64, silenceMs: 2 * MINUTE_MS },
   events: { perUser: 32, total: 5_000, silenceMs: MINUTE_MS },
 };
 

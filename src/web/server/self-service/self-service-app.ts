@@ -13,6 +13,7 @@ import type { Logger } from '../../../base/logger.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
 import { DavClient } from '../../../dav/front/dav-client.ts';
+import { addTransferRoutes } from '../dav/transfer-routes.ts';
 import type { Action } from '../declare-action.ts';
 import { bearerTokenOf, openApp, type ServerOptions } from '../http.ts';
 import { connectionKey } from '../http-server.ts';
@@ -68,7 +69,21 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
         logger.info({ remoteAddress: request.ip, ...fields }, `self-service: ${what}`);
       return answer(entrance, { ...parts, place: placeOf(request), log }, request, logger);
     });
-  addActions(app, parts, sessions, (request) => bounds.trusted(connectionKey(request.raw.socket)));
+  const userOf = async (request: FastifyRequest): Promise<SessionUser> => {
+    const person = await orTryAgain(sessions.use(bearerTokenOf(request), request.ip), request, logger);
+    if (person === undefined)
+      throw new Problem('Unauthorized', 'Cannot continue: the session has ended. Log in again.');
+    bounds.trusted(connectionKey(request.raw.socket));
+    return person;
+  };
+  addActions(app, parts, sessions, userOf);
+  addTransferRoutes(app, {
+    ...parts,
+    authenticate: async (request) => {
+      const { mailbox, address } = await userOf(request);
+      return { guid: mailbox.owner.guid, address };
+    },
+  });
   const authenticate = httpLogins(options, sessions);
   addJmapRoutes(app, {
     ...options,
@@ -87,17 +102,13 @@ function addActions(
   app: FastifyInstance,
   { logger, ...parts }: ActionParts & { readonly logger: Logger },
   sessions: UserSessions,
-  onKnown: (request: FastifyRequest) => void,
+  userOf: (request: FastifyRequest) => Promise<SessionUser>,
 ): void {
   const people = new WeakMap<FastifyRequest, SessionUser>();
   const underWay = new Map<string, number>();
   // Before the body is read.
   const onRequest = async (request: FastifyRequest): Promise<void> => {
-    const person = await orTryAgain(sessions.use(bearerTokenOf(request), request.ip), request, logger);
-    if (person === undefined)
-      throw new Problem('Unauthorized', 'Cannot continue: the session has ended. Log in again.');
-    people.set(request, person);
-    onKnown(request);
+    people.set(request, await userOf(request));
   };
   const visitOf = (request: FastifyRequest): Visit => {
     const person = present(people.get(request), 'The session was looked up');
