@@ -7,7 +7,11 @@ export function tooManyInstances(state: string): Problem {
 }
 
 export class Budget {
-  #steps: number = calendarLimits.steps;
+  #steps: number;
+
+  constructor(steps: number = calendarLimits.steps) {
+    this.#steps = steps;
+  }
 
   get isSpent(): boolean {
     return this.#steps < 0;

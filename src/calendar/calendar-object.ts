@@ -47,13 +47,13 @@ function checkTimes(object: CalendarObject): void {
     for (const property of properties) {
       const tzid = parameterOf(property, 'tzid');
       if (tzid !== undefined) tzids.add(tzid);
-      if (property[0] === 'rdate' || property[0] === 'exdate') dates += property.length - 3;
+      if (tzid !== undefined || property[0] === 'rdate' || property[0] === 'exdate') dates += property.length - 3;
     }
-    for (const child of children) if (child[0] !== 'vtimezone') visit(child);
+    for (const child of children) visit(child);
   };
   visit(jcalOf(object.root));
   if (dates > calendarLimits.dates)
-    throw refusal(`it has more than ${calendarLimits.dates} RDATEs and EXDATEs`, 'max-instances');
+    throw refusal(`it has more than ${calendarLimits.dates} dates and times`, 'max-instances');
   if (tzids.size > calendarLimits.zones) throw refusal(`it uses more than ${calendarLimits.zones} time zones`);
   for (const tzid of tzids) resolveZone(tzid, object.root);
   const ids = new Set(new Series(object).overrideIds.values());

@@ -8,13 +8,15 @@ import { calendarLimits } from './limits.ts';
 import { parseDuration, parseWall } from './wall-time.ts';
 
 /** What neither RFC 5545 nor XML allows inside a line. */
-export const CONTROL_CHARACTERS = /[^\t\x20-\ufffd]/g;
+export const CONTROL_CHARACTERS = /[^\t\x20-\ufffd]+/g;
 const FOLD_OCTETS = 75;
 
 export interface Line {
   readonly text: string;
   /** Of its first physical line, from 1. */
   readonly number: number;
+  /** That line is empty, so any text is a continuation that lost its line. */
+  readonly startsBlank?: boolean;
 }
 
 /** Accepts LF and a byte order mark. A line that is longer than any object is cut, which keeps each step short. */
@@ -30,7 +32,7 @@ export function* unfoldedLines(text: string): Generator<Line> {
       position = end + 1;
       next++;
     } while ((text[position] === ' ' || text[position] === '\t') && position - first <= 2 * calendarLimits.objectBytes);
-    yield { text: line, number };
+    yield { text: line, number, startsBlank: text[first] === '\r' || text[first] === '\n' };
   }
 }
 
@@ -73,19 +75,59 @@ function isValidValue(type: string, value: unknown): boolean {
   return isValidValue('date-time', start) && (isValidValue('date-time', end) || isValidValue('duration', end));
 }
 
-/** Undefined where ical.js cannot read the line. */
+const NAME = /^(?!(?:begin|end)[;:])[\w.-]+/i;
+const PARAMETER = /;[\w.-]+=(?:"[^"]*"(?:,"[^";]*")*(?!,")|(?!"))[^;:]*/y;
+
+/** Of the colon before the value, or -1. ical.js searches the rest of the line for each parameter, hence the bound. */
+function colonIndex(line: string): number {
+  let position = NAME.exec(line)?.[0].length ?? -1;
+  for (let count = 0; line[position] === ';' && count < calendarLimits.parametersPerLine; count++) {
+    PARAMETER.lastIndex = position;
+    position = PARAMETER.test(line) ? PARAMETER.lastIndex : -1;
+  }
+  return line[position] === ':' ? position : -1;
+}
+
+/** ical.js finds no type for a name such as "constructor", and cannot print a rule or period in every property. */
+function hasUsableType([name, , type]: JcalProperty): boolean {
+  if (type === 'recur') return name === 'rrule' || name === 'exrule';
+  return type === 'period' ? name === 'rdate' || name === 'freebusy' : typeof type === 'string';
+}
+
+/**
+ * ical.js reads backslashes in parameters as escapes, looks for the value too early if the last parameter is a list,
+ * and nests the lists of a repeated parameter. Stand-ins for the backslashes and a final parameter avoid that.
+ */
+function parseWithParameters(head: string, rest: string): JcalProperty {
+  const guarded = `${head.replaceAll('\\', '\0')};-=-${rest}`;
+  const property = ICAL.parse.property(guarded, ICAL.design.icalendar) as JcalProperty;
+  const { '-': _, ...parameters } = property[1];
+  for (const [name, value] of Object.entries(parameters)) {
+    // Some programs do escape commas in these two.
+    const restore = (text: string) =>
+      (name === 'cn' || name === 'tzid' ? text.replace(/\0(?=,)/g, '') : text).replaceAll('\0', '\\');
+    parameters[name] = Array.isArray(value) ? value.flat().map(restore) : restore(value);
+  }
+  property[1] = parameters;
+  return property;
+}
+
+/** Undefined if the line is not a property. */
 export function parseProperty(line: string): JcalProperty | undefined {
+  const colon = colonIndex(line);
+  if (colon < 0) return undefined;
+  const head = line.slice(0, colon);
   // Some programs write rules in lower case, with spaces, or with a final semicolon.
-  const tidy = /^RRULE:/i.test(line) ? line.toUpperCase().replace(/\s|;(?=;|\s*$)/g, '') : line;
-  let property: JcalProperty | undefined;
+  const tidy = /^RRULE$/i.test(head) ? line.toUpperCase().replace(/\s|;(?=;|\s*$)/g, '') : line;
+  let property: JcalProperty;
   try {
-    property = ICAL.parse.property(tidy, ICAL.design.icalendar) as JcalProperty | undefined;
+    property = /\\|",|;(MEMBER|DELEGATED-)/i.test(head)
+      ? parseWithParameters(head, line.slice(colon))
+      : (ICAL.parse.property(tidy, ICAL.design.icalendar) as JcalProperty);
   } catch {
     return undefined;
   }
-  // ical.js finds no type for a name such as "constructor", and nests the lists of a repeated parameter.
-  if (typeof property?.[2] !== 'string' || !/^(?!(begin|end)$)[\w.-]+$/.test(property[0])) return undefined;
-  for (const [name, value] of Object.entries(property[1])) if (Array.isArray(value)) property[1][name] = value.flat();
+  if (!hasUsableType(property)) return undefined;
   if (property[2] !== 'date-time' || !String(property[3]).endsWith('T::')) return property;
   // A date without VALUE=DATE.
   return [property[0], property[1], 'date', ...property.slice(3).map((value) => String(value).slice(0, 10))];
@@ -104,19 +146,11 @@ function addProperty(component: Jcal, { text, number }: Line): void {
   if (isValid) component[1].push(property);
 }
 
-/** ical.js searches the rest of the line for each parameter. */
-function countSeparators({ text, number }: Line): number {
-  let [separators, parameters, isQuoted, isValue] = [0, 0, false, false];
-  for (let index = 0; index < text.length; index++) {
-    const character = text[index];
-    if (character === '\\' && isValue) index++;
-    else if (character === ',' || character === ';') separators++;
-    else if (character === '"') isQuoted = !isQuoted;
-    else if (character === ':' && !isQuoted) isValue = true;
-    else if (character === '=' && !isValue && !isQuoted) parameters++;
-  }
-  if (parameters <= calendarLimits.parametersPerLine) return separators;
-  throw refusal(`line ${number} has more than ${calendarLimits.parametersPerLine} parameters`);
+function countSeparators(line: string): number {
+  let count = 0;
+  for (let index = 1; index < line.length; index++)
+    if ((line[index] === ',' || line[index] === ';') && line[index - 1] !== '\\') count++;
+  return count;
 }
 
 function crossBoundary(open: Jcal[], { isBegin, name }: { isBegin: boolean; name: string }, number: number): void {
@@ -141,7 +175,7 @@ export function parseJcal(text: string, replacesControls = false): Jcal {
     if (++lines > calendarLimits.lines) throw tooLarge(`${calendarLimits.lines} lines`);
     const line = { text: raw.replace(CONTROL_CHARACTERS, ' '), number };
     if (line.text !== raw && !replacesControls) throw refusal(`line ${number} has a control character`);
-    separators += countSeparators(line);
+    separators += countSeparators(line.text);
     if (separators > calendarLimits.separators) throw tooLarge(`${calendarLimits.separators} parameters and values`);
     const boundary = boundaryOf(line.text);
     if (boundary !== undefined) crossBoundary(open, boundary, number);

@@ -22,22 +22,22 @@ interface Transition {
 /** Reads +01:00 or -00:44:30. */
 export function parseOffset(text: string): number {
   const [hours = 0, minutes = 0, seconds = 0] = text.slice(1).split(':').map(Number);
-  return (text.startsWith('+') ? 1 : -1) * (hours * 3600 + minutes * 60 + seconds) * SECOND_MS + 0;
+  return (text.startsWith('+') ? 1 : -1) * (hours * 3600 + minutes * 60 + seconds) * SECOND_MS;
 }
 
-function transitionsOf(observance: Jcal, budget: Budget): Transition[] {
+function transitionsOf(observance: Jcal): Transition[] {
   const [from, to] = [propertyOf(observance, 'tzoffsetfrom'), propertyOf(observance, 'tzoffsetto')];
   const wallMs = parseWall(textOf(observance, 'dtstart'));
   if (from?.[2] !== 'utc-offset' || to?.[2] !== 'utc-offset' || Number.isNaN(wallMs))
     throw refusal('a VTIMEZONE lacks DTSTART, TZOFFSETFROM or TZOFFSETTO');
   const [fromMs, toMs] = [parseOffset(String(from[3])), parseOffset(String(to[3]))];
   const dates = propertiesOf(observance, 'rdate').flatMap((property) => property.slice(3));
-  budget.spend(5 * dates.length);
   const onsets = [wallMs, ...dates.map((date) => parseWall([date].flat()[0]))];
   for (const property of propertiesOf(observance, 'rrule')) {
     const rule = readRule(property, { wallMs, isDate: false }, (ms) => ms + fromMs);
-    if (rule.months !== 12 || /BYWEEKNO|BYDAY=\w*\d\w*,/.test(rule.dayParts))
+    if (rule.months !== 12 || !rule.days.flat().every((parts) => /;BYMONTH=\d+$/.test(parts)))
       throw refusal('a VTIMEZONE has a rule that is not a yearly change');
+    const budget = new Budget(calendarLimits.zoneRuleSteps);
     const isCounted = Number.isFinite(rule.count);
     const times = ruleTimes(rule, isCounted ? wallMs : TABLE_START_MS, TABLE_END_MS, budget);
     for (const time of times.take(rule.count - 1)) onsets.push(time);
@@ -51,8 +51,7 @@ const tables = new BoundedMap<string, Transition[]>(calendarLimits.cachedZoneTra
 
 function tableOf(observances: readonly Jcal[]): Transition[] {
   const key = hash('sha256', JSON.stringify(observances));
-  const budget = new Budget();
-  const build = () => observances.flatMap((one) => transitionsOf(one, budget)).sort((a, b) => a.atMs - b.atMs);
+  const build = () => observances.flatMap(transitionsOf).sort((a, b) => a.atMs - b.atMs);
   const refuse = (): never => {
     throw refusal('a VTIMEZONE has too many changes');
   };

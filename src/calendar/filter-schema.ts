@@ -47,8 +47,13 @@ function compFilter(levels: number): v.GenericSchema<CalendarFilter> {
   return v.object({ name, isNotDefined: flag, timeRange: v.optional(timeRange), props: list(propFilter), comps });
 }
 
+/** Searching a large object for a long text takes several times as long as any other condition. */
+function weightOf({ textMatch }: ParamFilter): number {
+  return (textMatch?.text.length ?? 0) > calendarLimits.shortTextCharacters ? 6 : 1;
+}
+
 function countNodes({ props = [], comps = [] }: CalendarFilter): number {
-  const own = props.reduce((sum, prop) => sum + 1 + (prop.params?.length ?? 0), 1);
+  const own = props.flatMap((prop) => [prop, ...(prop.params ?? [])]).reduce((sum, one) => sum + weightOf(one), 1);
   return comps.reduce((sum, comp) => sum + countNodes(comp), own);
 }
 

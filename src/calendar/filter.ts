@@ -8,6 +8,7 @@ import type { CalendarFilter, ParamFilter, PropFilter, TextMatch, TimeRange } fr
 import { type JcalProperty, parameterOf } from './jcal.ts';
 import { overlaps } from './occurrences.ts';
 import { Series } from './series.ts';
+import { COLLATIONS, containsText } from './text-match.ts';
 import { alarmOverlaps, componentOverlaps } from './time-range.ts';
 import { type FloatingZone, instantsOf } from './zones.ts';
 
@@ -90,8 +91,10 @@ class Matcher {
   #textTest(match: TextMatch): (property: JcalProperty, part: string, read: () => string) => boolean {
     const { collation = 'i;ascii-casemap', negate = false } = match;
     const wanted = this.#once(match, collation, () => COLLATIONS[collation](match.text));
-    return (property, part, read) =>
-      this.#once(property, collation + part, () => COLLATIONS[collation](read())).includes(wanted) !== negate;
+    return (property, part, read) => {
+      const folded = this.#once(property, collation + part, () => COLLATIONS[collation](read()));
+      return containsText(folded, wanted) !== negate;
+    };
   }
 }
 

@@ -37,21 +37,22 @@ const isKnown = (name: string): boolean => Object.hasOwn(ICAL.design.icalendar.p
 function* repairedLines(text: string): Generator<Line | undefined> {
   let pending: (Line & { start: string }) | undefined;
   let [work, wasFull] = [0, false];
-  for (const { text: raw, number } of unfoldedLines(text)) {
+  for (const { text: raw, number, startsBlank } of unfoldedLines(text)) {
     work += 1 + (raw.length >> 7);
     if (work >= calendarLimits.fileLinesPerStep) {
       work = 0;
       yield undefined;
     }
     // Files that were joined with `cat` have byte order marks inside.
-    const line = raw.replace(/^\ufeff|\r$/g, '').replace(CONTROL_CHARACTERS, ' ');
+    const cut = raw.slice(0, calendarLimits.objectBytes + 1);
+    const line = cut.replace(/^\ufeff|\r$/g, '').replace(CONTROL_CHARACTERS, ' ');
     if (line.trim() === '') continue;
-    if (pending === undefined || startsProperty(line) || /^(BEGIN|END):/i.test(pending.start)) {
+    if (pending === undefined || (!startsBlank && startsProperty(line)) || /^(BEGIN|END):/i.test(pending.start)) {
       if (pending !== undefined) yield pending;
       pending = { text: line, number, start: line };
     } else if (pending.text.length <= calendarLimits.objectBytes) {
       const isText = /^(DESCRIPTION|SUMMARY|LOCATION|COMMENT)[;:]/i.test(pending.start);
-      pending = { ...pending, text: pending.text + (isText && !wasFull ? '\\n' : '') + line };
+      pending = { ...pending, text: pending.text + (isText && !wasFull && !startsBlank ? '\\n' : '') + line };
     }
     wasFull = line.length >= FULL_LINE_CHARACTERS;
   }

@@ -8,6 +8,7 @@ import {
   foldLine,
   parseProperty,
   printProperties,
+  propertyLine,
   unfoldedLines,
   wrap,
 } from './content-lines.ts';
@@ -173,20 +174,51 @@ export function* splitCalendarFile(text: string): Generator<ImportItem> {
   for (const parts of contents.objects.values()) yield* importObject(contents, parts);
 }
 
-/** The components of a stored object, without the VTIMEZONEs in `written`, to which it adds the others. */
-function exportedComponents(text: string, written: Set<string>): string {
-  let [result, component, tzid, depth] = ['', '', '', 0];
+/** The unfolded lines of each component in a stored object. */
+function componentLines(text: string): string[][] {
+  const components: string[][] = [];
+  let depth = 0;
   for (const { text: line } of unfoldedLines(text)) {
     const boundary = boundaryOf(line);
-    if (boundary?.isBegin) depth++;
-    if (depth > 1 && line.trim() !== '') component += foldLine(line);
-    if (depth === 2 && /^TZID[;:]/i.test(line)) tzid = String(readLine(line)?.[3]);
-    if (boundary === undefined || boundary.isBegin || --depth !== 1) continue;
-    if (boundary.name !== 'vtimezone' || !written.has(tzid)) result += component;
-    if (boundary.name === 'vtimezone') written.add(tzid);
-    component = '';
+    if (boundary?.isBegin && ++depth === 2) components.push([]);
+    if (depth > 1 && line.trim() !== '') components.at(-1)?.push(line);
+    if (boundary?.isBegin === false) depth--;
   }
-  return result;
+  return components;
+}
+
+const isZone = (lines: readonly string[]): boolean => boundaryOf(lines[0] ?? '')?.name === 'vtimezone';
+
+function withRenamedZone(line: string, names: ReadonlyMap<string, string>): string {
+  const property = names.size > 0 && /^(TZID[;:]|[^:]*;TZID=)/i.test(line) ? parseProperty(line) : undefined;
+  if (property === undefined) return line;
+  const [name, parameters, type, ...values] = property;
+  const tzid = names.get(name === 'tzid' ? String(values[0]) : (parameterOf(property, 'tzid') ?? ''));
+  if (tzid === undefined) return line;
+  return propertyLine(name === 'tzid' ? [name, {}, 'text', tzid] : [name, { ...parameters, tzid }, type, ...values]);
+}
+
+/** Writes each VTIMEZONE once. Different zones with one name, such as "Customized Time Zone", are told apart. */
+class Exporter {
+  readonly #firstDigests = new Map<string, string>();
+  readonly #written = new Set<string>();
+
+  print(text: string): string {
+    const names = new Map<string, string>();
+    const kept = componentLines(text).filter((lines) => !isZone(lines) || this.#isNew(lines, names));
+    return kept.flatMap((lines) => lines.map((line) => foldLine(withRenamedZone(line, names)))).join('');
+  }
+
+  #isNew(zone: readonly string[], names: Map<string, string>): boolean {
+    const tzid = String(readLine(zone.find((line) => /^TZID[;:]/i.test(line)))?.[3]);
+    const digest = ianaNameOf(tzid) ?? hash('sha256', zone.join('\n')).slice(0, 8);
+    if (!this.#firstDigests.has(tzid)) this.#firstDigests.set(tzid, digest);
+    if (this.#firstDigests.get(tzid) !== digest) names.set(tzid, `${tzid} ${digest}`);
+    const name = names.get(tzid) ?? tzid;
+    const isNew = !this.#written.has(name);
+    this.#written.add(name);
+    return isNew;
+  }
 }
 
 /** Yields the file in pieces: a header, one piece for each stored object, and the end. */
@@ -198,7 +230,7 @@ export async function* joinCalendar(
   if (name) header.push(['x-wr-calname', {}, 'unknown', name.replace(/[\\;,]/g, '\\$&').replaceAll('\n', '\\n')]);
   if (colour) header.push(['x-apple-calendar-color', {}, 'unknown', colour]);
   yield `BEGIN:VCALENDAR\r\n${printProperties(header)}`;
-  const written = new Set<string>();
-  for await (const text of objects) yield exportedComponents(text, written);
+  const exporter = new Exporter();
+  for await (const text of objects) yield exporter.print(text);
   yield 'END:VCALENDAR\r\n';
 }

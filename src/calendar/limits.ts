@@ -6,7 +6,7 @@ export const calendarLimits = {
   /** Unfolded lines of one object. */
   lines: 20_000,
   /** Parameters and list values of one object, counted by their separators. */
-  separators: 100_000,
+  separators: 60_000,
   parametersPerLine: 100,
   /** VCALENDAR, VEVENT, VALARM and VLOCATION are four levels. */
   nesting: 5,
@@ -15,16 +15,18 @@ export const calendarLimits = {
   /** Of one component. */
   attendees: 1_000,
   uidCharacters: 1_024,
-  /** RDATE and EXDATE values of one object. */
-  dates: 5_000,
+  /** RDATEs, EXDATEs and other values with a TZID in one object. */
+  dates: 6_000,
   /** RRULEs of one series. */
   rules: 2,
   /** Entries in BYDAY, BYMONTHDAY, BYYEARDAY and BYWEEKNO of one rule. */
-  ruleDayValues: 64,
+  ruleDayValues: 40,
   /** Different TZIDs that one object uses. */
   zones: 20,
   /** RRULEs in those VTIMEZONEs of one object whose names are unknown. */
-  zoneRules: 24,
+  zoneRules: 16,
+  /** For each of those rules: enough for one change a year. */
+  zoneRuleSteps: 10_000,
   /** Occurrences in one expansion. */
   instances: 10_000,
   /** A denser rule must end within `instances`. */
@@ -35,6 +37,8 @@ export const calendarLimits = {
   expandedCharacters: 8 * MIB,
   /** All comp-filters, prop-filters and param-filters of a query. */
   filterNodes: 32,
+  /** Up to this length, a text-match uses `indexOf`, which can need the product of both lengths. */
+  shortTextCharacters: 16,
   /** The properties or components that calendar-data may name at one level. */
   selectedNames: 100,
   nameCharacters: 200,

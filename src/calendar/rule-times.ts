@@ -56,7 +56,7 @@ function chosenIndexes(positions: readonly number[], size: number): number[] {
 /** In order, after DTSTART, with both ends of the window included. It ignores COUNT: see `lastTimeOf`. */
 export function* ruleTimes(rule: Rule, fromMs: number, toMs: number, budget: Budget): Generator<number> {
   const [firstMs, lastMs] = [Math.max(fromMs, rule.startMs + 1), Math.min(toMs, rule.untilMs)];
-  const nextDay = daySelector(rule.dayParts, budget);
+  const nextDay = daySelector(rule.days, budget);
   const [origin, times] = [periodAt(rule, rule.startMs), timesPerBase(rule)];
   for (let cursorMs = firstMs; cursorMs <= lastMs; ) {
     cursorMs = Math.max(cursorMs, nextDay(startOfDay(cursorMs), lastMs));

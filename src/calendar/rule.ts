@@ -2,6 +2,7 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../base/units.ts';
 import { type JcalProperty, refusal } from './jcal.ts';
 import { calendarLimits } from './limits.ts';
+import type { DayPattern } from './rule-days.ts';
 import { LAST_WALL_MS, parseWall } from './wall-time.ts';
 
 /** A period is either a fixed length of wall time or a number of months. */
@@ -34,8 +35,7 @@ export interface Rule {
   readonly interval: number;
   /** Sunday is 0. */
   readonly weekStart: number;
-  /** For `daySelector`. */
-  readonly dayParts: string;
+  readonly days: DayPattern;
   /** The parts that are finer than the period and multiply its occurrences, coarsest first. */
   readonly expanding: readonly TimePart[];
   /** The parts that rule out whole periods. */
@@ -52,12 +52,11 @@ function numbersOf(parts: Parts, name: string, allowsZero = false): number[] {
   return values.sort((a, b) => a - b);
 }
 
-/** The parts of a yearly rule that selects the same days. */
-function dayPartsOf(parts: Parts, start: Date, weekStart: number): string {
+function dayPatternOf(parts: Parts, start: Date, weekStart: number): DayPattern {
   const frequency = parts['freq'];
   let months = numbersOf(parts, 'bymonth');
   let monthDays = numbersOf(parts, 'bymonthday');
-  let weekdays = [parts['byday'] ?? []].flat().map(String);
+  let weekdays = [parts['byday'] ?? []].flat().map((day) => String(day).replace(/^\+|^-(?!\d)/, ''));
   const [yearDays, weeks] = [numbersOf(parts, 'byyearday'), numbersOf(parts, 'byweekno')];
   if (weekdays.length + monthDays.length + yearDays.length + weeks.length > calendarLimits.ruleDayValues)
     throw refusal(`its RRULE lists more than ${calendarLimits.ruleDayValues} days and weeks`);
@@ -65,16 +64,21 @@ function dayPartsOf(parts: Parts, start: Date, weekStart: number): string {
   if (weekdays.length + monthDays.length + yearDays.length === 0) {
     if (frequency === 'WEEKLY' || weeks.length > 0) weekdays = [WEEKDAYS[start.getUTCDay()] ?? ''];
     else if (frequency === 'MONTHLY' || frequency === 'YEARLY') monthDays = [start.getUTCDate()];
-    else if (months.length > 0) weekdays = WEEKDAYS;
-    else return '';
     if (frequency === 'YEARLY' && months.length + weeks.length === 0) months = [start.getUTCMonth() + 1];
   }
+  if (months.length > 0 && weekdays.length + monthDays.length === 0) weekdays = WEEKDAYS;
+  const inMonths = `;BYMONTH=${(months.length > 0 ? months : ALL_MONTHS).join()}`;
+  const part = (name: string, values: readonly unknown[], rest = ''): string[] =>
+    values.length > 0 ? [`${name}=${values.join()}${rest}`] : [];
+  const [numbered, plain] = [weekdays.filter((day) => day.length > 2), weekdays.filter((day) => day.length === 2)];
   // With BYMONTH, 2TU counts within the month.
-  if (months.length === 0 && (frequency !== 'YEARLY' || !/\d/.test(weekdays.join()))) months = ALL_MONTHS;
-  const wkst = weeks.length > 0 ? [WEEKDAYS[weekStart]] : [];
-  const lists = { BYMONTH: months, BYWEEKNO: weeks, BYYEARDAY: yearDays, BYMONTHDAY: monthDays, BYDAY: weekdays, wkst };
-  const used = Object.entries(lists).filter(([, values]) => values.length > 0);
-  return used.map(([name, values]) => `${name.toUpperCase()}=${values.join()}`).join(';');
+  const scope = frequency === 'YEARLY' && months.length === 0 ? '' : inMonths;
+  return [
+    part('BYWEEKNO', weeks, `;BYDAY=${WEEKDAYS[weekStart]};WKST=${WEEKDAYS[weekStart]}`),
+    part('BYYEARDAY', yearDays),
+    part('BYMONTHDAY', monthDays, inMonths),
+    [...part('BYDAY', plain, inMonths), ...part('BYDAY', numbered, scope)],
+  ].filter((alternatives) => alternatives.length > 0);
 }
 
 function timePartsOf(parts: Parts, startMs: number, periodMs: number): Pick<Rule, 'expanding' | 'limiting'> {
@@ -119,7 +123,7 @@ export function readRule(
     count: count > 0 ? count : Number.POSITIVE_INFINITY,
     interval: Math.min(numbersOf(parts, 'interval')[0] ?? 1, LAST_WALL_MS / SECOND_MS),
     weekStart,
-    dayParts: dayPartsOf(parts, new Date(start.wallMs), weekStart),
+    days: dayPatternOf(parts, new Date(start.wallMs), weekStart),
     positions: numbersOf(parts, 'bysetpos'),
   };
 }

@@ -49,7 +49,7 @@ export function summarise(object: CalendarObject): Summary {
       return { ...identity, startMs: only.startMs, endMs: Math.max(only.endMs, only.startMs + 1), isExact: true };
   }
   const spans = roughSpans(object, series);
-  // An RDATE in a far zone can be more than a day from the master's wall time.
+  // A wall time is less than a day from its instant. THISANDFUTURE can move an RDATE through two more zones.
   const marginMs = series.stretches.size > 1 ? 3 * DAY_MS : DAY_MS;
   const startMs = Math.max(ALL_TIME.startMs, Math.min(...spans.map((span) => span.startMs)) - marginMs);
   const endMs = Math.min(ALL_TIME.endMs, Math.max(...spans.map((span) => span.endMs)) + marginMs);

@@ -30,6 +30,8 @@ export function toInstant(zone: Zone, wallMs: number): number {
 const ianaNames = new Map<string, string>();
 for (const { windowsName, territory, iana } of WINDOWS_TO_IANA_MAP)
   if (territory === '001') ianaNames.set(windowsName.toLowerCase(), iana[0]);
+// The table is from 2021. Its cities for these two have since left the Windows zone.
+ianaNames.set('mountain standard time (mexico)', 'America/Mazatlan').set('central asia standard time', 'Asia/Bishkek');
 for (const name of tzlib_get_timezones() as string[]) ianaNames.set(name.toLowerCase(), name);
 
 /** For IANA and Windows names, and for paths such as /mozilla.org/20050126_1/Europe/Oslo. */
@@ -94,14 +96,15 @@ const definedZones = new WeakMap<Jcal, { zones: Map<string, Zone | undefined>; r
 /** Undefined if neither the name nor the VCALENDAR `root` describes the zone. Its times are then floating. */
 export function resolveZone(tzid: string, root: ICAL.Component): Zone | undefined {
   const [named, calendar] = [zoneNamed(tzid), jcalOf(root)];
-  if (named !== undefined) return named;
+  // IANA's EST and GMT have no summer time, but clients that use such names mean their own VTIMEZONE.
+  if (named !== undefined && tzid.length > 3) return named;
   const defined = definedZones.get(calendar) ?? { zones: new Map<string, Zone | undefined>(), rules: 0 };
   definedZones.set(calendar, defined);
   if (defined.zones.has(tzid)) return defined.zones.get(tzid);
   const vtimezone = calendar[2].find((one) => one[0] === 'vtimezone' && textOf(one, 'tzid') === tzid);
   defined.rules += vtimezone?.[2].flatMap((observance) => propertiesOf(observance, 'rrule')).length ?? 0;
   if (defined.rules > calendarLimits.zoneRules) throw refusal('its VTIMEZONEs have too many rules');
-  defined.zones.set(tzid, (vtimezone && customOffsets(vtimezone)) ?? offsetInName(tzid));
+  defined.zones.set(tzid, (vtimezone && customOffsets(vtimezone)) ?? named ?? offsetInName(tzid));
   return defined.zones.get(tzid);
 }
 
@@ -138,6 +141,7 @@ export function instantsOf(property: ICAL.Property, floatingZone: FloatingZone =
   let root = property.parent ?? new ICAL.Component('vcalendar');
   while (root.parent) root = root.parent;
   const jcal = property.jCal as JcalProperty;
+  if (!['date', 'date-time', 'period'].includes(jcal[2])) return [];
   const times = jcal.slice(3).map((value) => readTime(jcal, root, [value].flat()[0]));
   const valid = times.filter((time) => !Number.isNaN(time.wallMs));
   return valid.map((time) => instantOfTime(time, floatingZoneOf(floatingZone)));
