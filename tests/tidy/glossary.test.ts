@@ -16,6 +16,9 @@ function unsaidWords(architecture: string): Map<string, string> {
 /** They are stored, or sent to hosts of other versions, or typed by people. */
 const storedNames = new Set(['door', 'doors', 'takerIds', 'TakersSet']);
 
+/** There, the master is the component that defines a series (RFC 4791 3.2), not a copy. */
+const calendarCode = /^src\/(calendar|dav)\//;
+
 /** `leaderOfShard` is made of leader, of and shard. */
 function wordsOf(name: string): string[] {
   return name.split(/[^A-Za-z]+|(?<=[a-z])(?=[A-Z])/).map((word) => word.toLowerCase().replace(/s$/, ''));
@@ -26,6 +29,7 @@ function strangers(file: SourceFile, unsaid: ReadonlyMap<string, string>): strin
   walk(parse(file).program, (node) => {
     if (node.type !== 'Identifier' || storedNames.has(node.name)) return;
     for (const word of wordsOf(node.name)) {
+      if (word === 'master' && calendarCode.test(file.path)) continue;
       const ours = unsaid.get(word);
       if (ours !== undefined) found.add(`${file.path}: ${node.name}: we say ${ours}`);
     }
