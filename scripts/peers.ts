@@ -59,7 +59,11 @@ const peers: readonly Peer[] = [
   { command: 'dovecot', debianPackages: ['dovecot-imapd', 'dovecot-pop3d', 'dovecot-lmtpd'] },
   { command: 'sieve-test', debianPackages: ['dovecot-sieve'] },
   { command: 'sieve-connect', debianPackages: ['sieve-connect'] },
-  { command: 'vdirsyncer', debianPackages: ['vdirsyncer', 'python3-caldav'], pythonModule: 'caldav' },
+  {
+    command: 'vdirsyncer',
+    debianPackages: ['vdirsyncer', 'python3-caldav', 'python3-dateutil'],
+    pythonModule: 'caldav',
+  },
   { command: 'fetchmail', debianPackages: ['fetchmail'] },
   { command: 'php8.2', debianPackages: ['roundcube-core', 'roundcube-plugins', 'roundcube-sqlite3', 'php8.2-cgi'] },
   { command: 'promtool', debianPackages: ['prometheus'] },

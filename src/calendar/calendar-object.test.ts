@@ -89,7 +89,7 @@ test('calendar object: a reply without DTSTART and with a control character: acc
 });
 
 test('calendar object: any text in a value and a parameter: printed within 75 octets and read back', () => {
-  const text = fc.string({ unit: fc.constantFrom(...'a é€😀\\;:,"^\n'), size: 'large', maxLength: 200 });
+  const text = fc.string({ unit: fc.constantFrom('😀', ...'a é€\\;:,"^\n'.split('')), size: 'large', maxLength: 200 });
   const property = fc.property(text, (value) => {
     const { root, master } = objectOf(event(START));
     master?.addPropertyWithValue('summary', value).setParameter('x-note', value);

@@ -50,7 +50,7 @@ test('filter: alarms of a series that began years ago: match when they ring', ()
     ['TRIGGER:-PT30M|REPEAT:1|DURATION:PT2H', 'x-x'],
     [`TRIGGER;VALUE=DATE-TIME:${NINE}`, '-x-'],
   ];
-  for (const [alarm, expected] of table) {
+  for (const [alarm = '', expected] of table) {
     const object = objectOf(
       event(`DTSTART:20150101T090000Z|DURATION:PT1H|RRULE:FREQ=DAILY|BEGIN:VALARM|${alarm}|END:VALARM`),
     );

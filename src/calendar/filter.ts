@@ -2,7 +2,6 @@
 import type ICAL from 'ical.js';
 import { unlessTooMany } from './budget.ts';
 import type { CalendarObject } from './calendar-object.ts';
-import { COLLATIONS } from './collations.ts';
 import { propertyLine } from './content-lines.ts';
 import type { CalendarFilter, ParamFilter, PropFilter, TextMatch, TimeRange } from './filter-schema.ts';
 import { type JcalProperty, parameterOf } from './jcal.ts';

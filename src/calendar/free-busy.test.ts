@@ -22,7 +22,7 @@ test("free/busy: TRANSP, STATUS and the owner's answer: decide the type", () => 
     [`ATTENDEE:${ME}`, 'BUSY-TENTATIVE'],
     [`ORGANIZER:${ME}|ATTENDEE:${ME}`, 'BUSY'],
   ];
-  for (const [lines, type] of table) {
+  for (const [lines = '', type] of table) {
     const object = objectOf(event(`DTSTART:20270103|DTEND:20270109|${lines}`));
     assert.deepEqual(busyPeriods(object, DAY, { ownAddresses: ['me@a.test'] }), type ? [{ ...DAY, type }] : [], lines);
   }

@@ -59,7 +59,7 @@ function mutated(random: SeededRandom): string {
       `${line}\r\n${pick(NAMES)}${rest}`,
       `${line}\r\n${pick(NAMES.slice(0, 9))}${rest}`,
       line.replace(/[;:].*/, rest),
-      line.slice(0, cut) + pick([...'019;:,="\\Z-', '']) + line.slice(cut + 1),
+      line.slice(0, cut) + pick([...'019;:,="\\Z-'.split(''), '']) + line.slice(cut + 1),
       '',
     ];
     lines[index] = pick(/^(BEGIN|END)/.test(line) && random.below(10) > 0 ? [line] : changes);

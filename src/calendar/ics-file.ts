@@ -36,7 +36,12 @@ function readLine(line: string | undefined): JcalProperty | undefined {
   return line === undefined ? undefined : parseProperty(line.slice(0, 4 * calendarLimits.uidCharacters));
 }
 
-const keyOf = (block: Block, name: string): string => String(readLine(block.keys.get(name))?.[3] ?? '');
+function valueIn(line: string | undefined): string {
+  const property = readLine(line);
+  return property === undefined ? '' : String(property[3]);
+}
+
+const keyOf = (block: Block, name: string): string => valueIn(block.keys.get(name));
 const summaryOf = (block: Block): string => keyOf(block, 'summary').slice(0, calendarLimits.nameCharacters);
 const printBlock = (block: Block): string => wrap(block.name, block.lines.map(foldLine).join(''));
 
@@ -136,7 +141,7 @@ function* importObject(contents: Contents, parts: Map<string, Block>): Generator
 function readDetails(line: string): CalendarDetails {
   const isName = /^(X-WR-CALNAME|NAME)[;:]/i.test(line);
   if (!isName && !/^(X-APPLE-CALENDAR-|X-OUTLOOK-)?COLOR[;:]/i.test(line)) return {};
-  const value = String(readLine(line)?.[3] ?? '').trim();
+  const value = valueIn(line).trim();
   const name = value.replace(/\\(.)/g, (_, escaped: string) => (/n/i.test(escaped) ? ' ' : escaped));
   if (isName) return name === '' ? {} : { name: name.slice(0, calendarLimits.nameCharacters).toWellFormed() };
   return /^#[\da-f]{6}([\da-f]{2})?$/i.test(value) ? { colour: value.slice(0, 7).toUpperCase() } : {};
@@ -210,7 +215,7 @@ class Exporter {
   }
 
   #isNew(zone: readonly string[], names: Map<string, string>): boolean {
-    const tzid = String(readLine(zone.find((line) => /^TZID[;:]/i.test(line)))?.[3]);
+    const tzid = valueIn(zone.find((line) => /^TZID[;:]/i.test(line)));
     const digest = ianaNameOf(tzid) ?? hash('sha256', zone.join('\n')).slice(0, 8);
     if (!this.#firstDigests.has(tzid)) this.#firstDigests.set(tzid, digest);
     if (this.#firstDigests.get(tzid) !== digest) names.set(tzid, `${tzid} ${digest}`);

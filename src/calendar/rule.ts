@@ -56,7 +56,7 @@ function dayPatternOf(parts: Parts, start: Date, weekStart: number): DayPattern 
   const frequency = parts['freq'];
   let months = numbersOf(parts, 'bymonth');
   let monthDays = numbersOf(parts, 'bymonthday');
-  let weekdays = [parts['byday'] ?? []].flat().map((day) => String(day).replace(/^\+|^-(?!\d)/, ''));
+  let weekdays = [(parts['byday'] ?? []) as string | string[]].flat().map((day) => day.replace(/^\+|^-(?!\d)/, ''));
   const [yearDays, weeks] = [numbersOf(parts, 'byyearday'), numbersOf(parts, 'byweekno')];
   if (weekdays.length + monthDays.length + yearDays.length + weeks.length > calendarLimits.ruleDayValues)
     throw refusal(`its RRULE lists more than ${calendarLimits.ruleDayValues} days and weeks`);

@@ -68,7 +68,7 @@ export function preselect(filter: CalendarFilter): Preselection {
   if (filter.name.toUpperCase() !== 'VCALENDAR' || filter.isNotDefined) return { isComplete: false };
   const { props = [], comps = [] } = filter;
   const isPlain = props.length === 0 && filter.timeRange === undefined;
-  const main = comps.find((comp) => !comp.isNotDefined && /^V(EVENT|TODO|JOURNAL)$/i.test(comp.name));
+  const main = comps.find((comp) => !comp.isNotDefined && /^v(event|todo|journal)$/i.test(comp.name));
   if (main === undefined) return { isComplete: isPlain && comps.length === 0 };
   const isComplete = isPlain && comps.length === 1 && !main.props?.length && !main.comps?.length;
   return { component: main.name.toUpperCase(), ...(main.timeRange && { range: main.timeRange }), isComplete };

@@ -1,4 +1,4 @@
-/** The collations and the substring search of text-match (RFC 4791 7.5), in time linear in the text. */
+/** The collations and the substring search of CalDAV's and CardDAV's text-match (RFC 4790), in linear time. */
 import { calendarLimits } from './limits.ts';
 
 /** Normalisation sorts each run of combining marks in quadratic time, so a long text is normalised in pieces. */

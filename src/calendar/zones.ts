@@ -40,8 +40,8 @@ export function ianaNameOf(tzid: string): string | undefined {
   const name = tzid.trim().toLowerCase();
   const whole = ianaNames.get(name);
   if (whole !== undefined || !name.startsWith('/')) return whole;
-  const segments = name.split('/');
-  return [3, 2, 1].map((count) => ianaNames.get(segments.slice(-count).join('/'))).find(Boolean);
+  const parts = name.split('/');
+  return [3, 2, 1].map((count) => ianaNames.get(parts.slice(-count).join('/'))).find(Boolean);
 }
 
 /** No zone changes its offset and changes it back within this time. */

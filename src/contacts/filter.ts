@@ -1,5 +1,5 @@
 /** Evaluates an address book query on one card (RFC 6352 10.4 and 10.5). */
-import { COLLATIONS } from '../calendar/collations.ts';
+import { COLLATIONS, containsText } from '../calendar/text-match.ts';
 import { type Card, joinCard } from './card.ts';
 import type { CardFilter, CardRequest } from './filter-schema.ts';
 import { type Property, parameterValues, unescapeText } from './property.ts';
@@ -53,7 +53,7 @@ function matchesParameter(property: Property, { name, isNotDefined, textMatch }:
 
 const COMPARISONS = {
   equals: (value: string, text: string) => value === text,
-  contains: (value: string, text: string) => value.includes(text),
+  contains: containsText,
   'starts-with': (value: string, text: string) => value.startsWith(text),
   'ends-with': (value: string, text: string) => value.endsWith(text),
 };
