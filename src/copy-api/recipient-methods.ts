@@ -196,7 +196,7 @@ export const recipientMethods = {
   setSenders: defineMethod('set-senders', { ...since6, request: v.strictObject({ address, senders: guids }) }),
 
   groups: defineMethod('groups', { ...since6, response: v.array(group) }),
-  /** A group's sender restrictions. An omitted setting is unchanged, and null removes one. */
+  /** A group's settings. An omitted one is unchanged, and null removes one. */
   limitSenders: defineMethod('limit-senders', {
     ...since8,
     request: v.strictObject({
@@ -205,6 +205,7 @@ export const recipientMethods = {
         requiresLogin: v.nullish(v.literal(true)),
         acceptedSenders: v.nullish(senderList),
         acceptedGroups: v.nullish(senderList),
+        isHidden: v.nullish(v.boolean()),
       }),
     }),
   }),

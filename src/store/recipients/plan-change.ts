@@ -35,7 +35,7 @@ export interface MailboxChange {
 export function planChange(state: PlanContext, mailboxId: number, change: MailboxChange): readonly Fact[] {
   const { isLocked, isShared, credential, limits, forwarding, names } = change;
   const owner = isLocked === undefined ? undefined : lockOwnerAfter(state, mailboxId, isLocked, change.isByCustomer);
-  const settings = (owner ?? change.settings ?? change.senders) && { ...change.settings, ...change.senders, ...owner };
+  const settings = owner === undefined ? (change.settings ?? change.senders) : { ...change.settings, ...owner };
   const { queries, wallMs } = state;
   const facts: Fact[] = [];
   const unbinds = change.unbinds === true && queries.identities.identityOf(mailboxId) !== undefined;

@@ -44,10 +44,10 @@ export const setDistributionGroup = declareCommand({
     const found = await findGroup(context, identity);
     const senders = await sendersPart(context, found, given);
     const { address } = found.mailbox;
-    const settings = allowedSettings(await context.register(), addressListSettings, wished, `Cannot change ${address}`);
+    const hiding = allowedSettings(await context.register(), addressListSettings, wished, `Cannot change ${address}`);
+    const settings = { ...senders?.settings, ...hiding };
     await applyChange(context, found, {
-      ...(Object.keys(settings).length > 0 && { settings: { address, settings } }),
-      ...(senders && { senders }),
+      ...(Object.keys(settings).length > 0 && { senders: { address, settings } }),
       names: names && (await namesPart(context, found, names)),
     });
   },
