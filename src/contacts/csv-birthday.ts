@@ -2,6 +2,8 @@
 
 export type DateOrder = 'day-first' | 'month-first' | undefined;
 
+const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
+
 /** The order that the dates of the whole file prove, or else the language of its titles suggests. */
 export function dateOrderOf(text: string, titles: readonly string[]): DateOrder {
   const isDayFirst = /[,;\t"](?:1[3-9]|[23]\d)[/-]\d\d?[/-]\d{4}\b/.test(text);
@@ -17,6 +19,9 @@ export function readBirthday(text: string, order: DateOrder): string | undefined
   const date = text.replace(/[T ]\d\d?:\d\d[\d:. APMZ+-]{0,20}$/, '');
   const iso = /^(\d{4}|-)[-/.](\d\d?)[-/.](\d\d?)$/.exec(date) ?? /^(\d{4})(\d\d)(\d\d)$/.exec(date);
   if (iso !== null) return birthday(iso[1] ?? '', Number(iso[2]), Number(iso[3]));
+  const named = /^(?:(\d\d?)\W+)?([a-z]{3})[a-z]*\W+(?:(\d\d?)\W+)?(\d{4})$/.exec(date.toLowerCase());
+  if (named !== null)
+    return birthday(named[4] ?? '', MONTHS.indexOf(named[2] ?? '') + 1, Number(named[1] ?? named[3] ?? 0));
   const [, one, separator, two, year] = /^(\d\d?)([-/.]) ?(\d\d?)\2 ?(\d{4})$/.exec(date) ?? [];
   if (year === undefined) return undefined;
   const dayFirst = birthday(year, Number(two), Number(one));

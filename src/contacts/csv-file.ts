@@ -1,6 +1,6 @@
 /** Converts the rows of a contact CSV to cards, and reports the columns whose data it leaves out. */
 import { isProblem, Problem } from '../base/problem.ts';
-import { type CsvRow, eachCsvRow } from '../base/text/csv-rows.ts';
+import { type CsvRow, eachCsvRow, hasText } from '../base/text/csv-rows.ts';
 import { displayName, printCard } from './contact.ts';
 import { type Contact, type ContactType, emptyContact } from './contact-schema.ts';
 import { type DateOrder, dateOrderOf, readBirthday } from './csv-birthday.ts';
@@ -45,8 +45,10 @@ export function* splitCsvFile(text: string): Generator<FileEntry> {
   let order: DateOrder;
   let line = header.line;
   try {
-    for (const row of eachCsvRow(text, header.delimiter)) {
+    for (const row of eachCsvRow(text, header.delimiter, contactLimits.csvRowCharacters)) {
       line = row.line;
+      yield { kind: 'progress' };
+      if (!hasText(row)) continue;
       if (columns.length > 0) yield* rowEntries(row, columns, order, unused);
       else if (line >= header.line) {
         if (row.cells.length > contactLimits.csvColumns)
@@ -91,7 +93,7 @@ function* rowEntries(
   const name = displayName(contact);
   if (texts.slice(columns.length).some((text) => text.trim() !== ''))
     return yield { kind: 'skipped', line, name, reason: 'it has more cells than there are columns' };
-  if (name === '')
+  if (/^[\s\p{P}`]*$/u.test(name))
     return yield { kind: 'skipped', line, name, reason: 'it has no name, email address or phone number' };
   const extras = { version: '3.0', properties: extraProperties(cells) } as const;
   const entry = cardEntry(line, name, printCard(contact, derivedUid(printCard(contact, '', extras)), extras));

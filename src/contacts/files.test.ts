@@ -31,7 +31,7 @@ const OLD = [
   'ORG;CHARSET=windows-1251:\xc4\xee\xec, Ltd',
   'TITLE:G\xe9rante',
   'TEL;CELL;PREF:+1 555 0100',
-  'NOTE;QUOTED-PRINTABLE:one; two=0D=0A=',
+  'NOTE;QUOTED-PRINTABLE:one; two=0D=0A= ',
   'C:\\new',
   'X-ANDROID-CUSTOM:vnd.android.cursor.item/nickname;Zo;1;;',
   'PHOTO;JPEG;ENCODING=BASE64:',
@@ -119,6 +119,11 @@ test('contact CSV: the columns of Outlook in three languages, Google and Thunder
 test('contact CSV: a birthday that could be two dates: decided by the other rows, or else reported', () => {
   assert.equal(csv('Name,Birthday', 'A,4/2/1980', 'B,4/13/1980').contacts[0]?.birthday, '1980-04-02');
   assert.equal(csv('Name,Birthday', 'A,4/2/1980', 'B,13/4/1980').contacts[0]?.birthday, '1980-02-04');
+  const named = csv('Name,Birthday', 'A,2 Apr 1980', 'B,"April 2, 1980"', 'C,02-Apr-1980').contacts;
+  assert.deepEqual(
+    named.map(({ birthday }) => birthday),
+    Array(3).fill('1980-04-02'),
+  );
   const { contacts, remarks } = csv('Name,Birthday', 'A,4/2/1980');
   assert.deepEqual([contacts[0]?.birthday, contacts[0]?.note], ['', 'Birthday: 4/2/1980']);
   assert.match(remarks.join(), /^warning 2 A: its birthday "4\/2\/1980" is ambiguous/);
@@ -162,4 +167,14 @@ test('CSV export: formulas in any position: no spreadsheet runs one, and the imp
 test('CSV export: more numbers than columns: the others are in the note', () => {
   const contact = { ...ZOE, phones: [...ZOE.phones, { type: 'mobile', value: '+47 2' } as const] };
   assert.match(csvRowOf(parseCard(printCard(contact, 'id'))), /,Phone \(mobile\): \+47 2\r\n$/);
+});
+
+test('contact files: an enormous card or row, or endless blank lines: reported, and read in short steps', () => {
+  const card = `BEGIN:VCARD\nFN:Big\nNOTE:${'a'.repeat(contactLimits.fileCardBytes)}\nEND:VCARD\n`;
+  const { contacts, remarks } = vcf(card + OLD);
+  assert.deepEqual([contacts.length, remarks], [1, ['skipped 1 Big: it is too large']]);
+  assert.match(csv('Name', 'a'.repeat(contactLimits.csvRowCharacters + 1)).remarks.join(), /line 2 is too long/);
+  const blank = '\n'.repeat(3 * contactLimits.fileLinesPerStep);
+  for (const entries of [splitCardFile(Buffer.from(blank)), splitCsvFile(`Name${blank}`)])
+    assert.ok([...entries].length >= 3);
 });

@@ -5,6 +5,7 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { textOf } from '../base/text/file-text.ts';
 import { decodeCharset } from '../mail/message/charset.ts';
 import { parseCard } from './card.ts';
+import { contactLimits } from './limits.ts';
 
 export interface FileRemark {
   /** Starts at 1. */
@@ -25,7 +26,9 @@ export interface FileObject {
 /** A warning describes a part that is left out of an object that is imported. */
 export type FileEntry =
   | (FileObject & { readonly kind: 'object' })
-  | (FileRemark & { readonly kind: 'skipped' | 'warning' });
+  | (FileRemark & { readonly kind: 'skipped' | 'warning' })
+  /** Ends a step, so that the caller can let other work run. */
+  | { readonly kind: 'progress' };
 
 /** Converts UTF-16 to UTF-8, and removes the byte order mark. Other encodings stay as they are. */
 export function narrowBytes(bytes: Buffer): Buffer {
@@ -43,7 +46,9 @@ export function decodeFile(file: Buffer): string {
   if (isUtf8(refolded)) return refolded.toString();
   // A UTF-8 file with a few damaged bytes must not be read as Windows-1252 throughout.
   const damaged = refolded.toString();
-  if ((damaged.match(/[^\p{ASCII}\ufffd]+/gu)?.length ?? 0) > (damaged.match(/\ufffd+/g)?.length ?? 0)) return damaged;
+  const count = (pattern: RegExp): number =>
+    damaged.slice(0, contactLimits.sampledCharacters).match(pattern)?.length ?? 0;
+  if (count(/[^\p{ASCII}\ufffd]+/gu) > count(/\ufffd+/g)) return damaged;
   const text = decodeCharset(bytes, 'windows-1252');
   // Cyrillic, Greek or Japanese read as Windows-1252 is a row of accented letters.
   if (!/[\u0080-\u024f]{5}/.test(text)) return text;

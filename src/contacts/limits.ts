@@ -12,9 +12,16 @@ export const contactLimits = {
   filterTextCharacters: 1_000,
   nameCharacters: 200,
   requestedProperties: 200,
+  /** A card in a file may be larger than a stored one, because its photo can be left out. */
+  fileCardBytes: 8 * MIB,
+  fileCardLines: 120_000,
+  fileLinesPerStep: 2_000,
+  /** The start of a file that decides between damaged UTF-8 and Windows-1252. */
+  sampledCharacters: MIB,
   /** Google writes a few columns for each phone number of the contact that has most of them. */
   csvColumns: 1_000,
   /** Titles and the like above the row that names the columns. */
+  csvRowCharacters: 256 * KIB,
   csvRowsAboveHeader: 20,
   csvHeaderCharacters: 64 * KIB,
 } as const;

@@ -12,46 +12,56 @@ import { escapeText, newProperty, type Property, parameterValues, parseProperty,
 interface RawCard {
   readonly line: number;
   readonly lines: string[];
-  isComplete: boolean;
+  readonly isComplete: boolean;
+  /** Lines beyond the limits are dropped. */
+  isTooLarge?: boolean;
+  readonly start: number;
 }
 
 /** Files that were concatenated have byte order marks in the middle, and may lack the line end between two cards. */
 const BEGIN = /^(?:\xef\xbb\xbf)?[ \t]*BEGIN: ?VCARD[ \t]*$/i;
 const END = /^END: ?VCARD\W*$/i;
+const SOFT_BREAK = /=[ \t]*$/;
 const LINE = /(END:VCARD(?=(?:\xef\xbb\xbf)?BEGIN:)|[^\r\n]*)(?:\r\r\n|\r\n|\r|\n)?/gi;
 
 export function* splitCardFile(bytes: Buffer): Generator<FileEntry> {
-  for (const raw of rawCards(narrowBytes(bytes).toString('latin1'))) yield* entriesOf(raw);
+  for (const raw of rawCards(narrowBytes(bytes).toString('latin1')))
+    yield* raw === undefined ? [{ kind: 'progress' } as const] : entriesOf(raw);
 }
 
-/** Lines outside a card are returned as an incomplete card, so that they are reported. */
-function* rawCards(text: string): Generator<RawCard> {
+/** Lines outside a card are returned as an incomplete card, so that they are reported. Undefined ends a step. */
+function* rawCards(text: string): Generator<RawCard | undefined> {
   let card: RawCard | undefined;
   let line = 1;
   let isInAgent = false;
-  for (const [whole, content = ''] of text.matchAll(LINE)) {
+  for (const { 0: whole, 1: content = '', index: start } of text.matchAll(LINE)) {
     if (isInAgent) isInAgent = !END.test(content);
     else if (BEGIN.test(content) && /^AGENT[^:]*: *$/i.test(card?.lines.at(-1) ?? '')) isInAgent = true;
     else if (BEGIN.test(content)) {
       if (card !== undefined) yield card;
-      card = { line, lines: ['BEGIN:VCARD'], isComplete: false };
+      card = { line, start, lines: ['BEGIN:VCARD'], isComplete: false };
     } else if (END.test(content) && card !== undefined) {
       yield { ...card, isComplete: true };
       card = undefined;
-    } else if (card !== undefined) card.lines.push(content);
-    else if (/\w/.test(content)) card = { line, lines: [content], isComplete: false };
+    } else if (card !== undefined) {
+      const sizeBytes = start + content.length - card.start;
+      card.isTooLarge = sizeBytes > contactLimits.fileCardBytes || card.lines.length >= contactLimits.fileCardLines;
+      if (!card.isTooLarge) card.lines.push(content);
+    } else if (/\w/.test(content)) card = { line, start, lines: [content], isComplete: false };
     if (whole !== content) line += 1;
+    if (line % contactLimits.fileLinesPerStep === 0) yield undefined;
   }
   if (card !== undefined) yield card;
 }
 
-function* entriesOf({ line, lines, isComplete }: RawCard): Generator<FileEntry> {
+function* entriesOf({ line, lines, isComplete, isTooLarge }: RawCard): Generator<FileEntry> {
   const version = lines.map((text) => /^VERSION: *(\S+)/i.exec(text)?.[1]).find(Boolean) ?? '2.1';
   const { properties, warnings } = readProperties(unfold(lines.slice(1), version === '2.1'), version === '2.1');
   const name = displayName(contactOf({ properties }));
   const skipped = (reason: string): FileEntry => ({ kind: 'skipped', line, name, reason });
   if (lines[0] !== 'BEGIN:VCARD') return yield skipped('it does not start with BEGIN:VCARD');
   if (!isComplete) return yield skipped('it does not end with END:VCARD');
+  if (isTooLarge) return yield skipped('it is too large');
   if (properties.length === 0) return yield skipped('it is empty');
   const complete = completed(properties, version === '2.1' ? '3.0' : version, name);
   let text = joinCard(complete);
@@ -71,7 +81,8 @@ function unfold(lines: readonly string[], isOld: boolean): string[] {
   for (const line of lines) {
     const parts = joined.at(-1) ?? [];
     const last = parts.at(-1) ?? '';
-    if (encoding === 'QUOTED-PRINTABLE' && last.endsWith('=')) parts.splice(-1, 1, last.slice(0, -1), line);
+    if (encoding === 'QUOTED-PRINTABLE' && SOFT_BREAK.test(last))
+      parts.splice(-1, 1, last.replace(SOFT_BREAK, ''), line);
     // In vCard 2.1 the blank after a fold is part of the value.
     else if (/^[ \t]/.test(line) && parts.length > 0) parts.push(isOld ? line : line.slice(1));
     else if (encoding.startsWith('B') && /^[\w+/=]+$/.test(line)) parts.push(line);

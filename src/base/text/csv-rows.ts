@@ -15,24 +15,29 @@ const LINE_END = /\r\n|\r|\n/g;
 
 /** Rows of nothing but blanks are left out. Problem('ListInvalid') */
 export function csvRows(text: string, delimiter: string): readonly CsvRow[] {
-  return [...eachCsvRow(text, delimiter)];
+  return eachCsvRow(text, delimiter).filter(hasText).toArray();
 }
 
-/** Like `csvRows`, for a caller that pauses between rows. */
-export function* eachCsvRow(text: string, delimiter: string): Generator<CsvRow> {
+export function hasText({ cells }: CsvRow): boolean {
+  return cells.some((cell) => cell.trim() !== '');
+}
+
+/** Includes blank rows, so that a caller can pause between any two. Problem('ListInvalid') */
+export function* eachCsvRow(text: string, delimiter: string, maxRowCharacters = text.length): Generator<CsvRow> {
   let line = 1;
   for (let position = 0; position < text.length; ) {
-    const { cells, end } = readRow(text, position, delimiter, line);
-    if (cells.some((cell) => cell.trim() !== '')) yield { line, cells };
-    line += text.slice(position, end).match(LINE_END)?.length ?? 0;
-    position = end;
+    const { cells, end } = readRow(text.slice(position, position + maxRowCharacters + 1), delimiter, line);
+    if (end > maxRowCharacters + 1) throw new Problem('ListInvalid', `Cannot read the list: line ${line} is too long.`);
+    yield { line, cells };
+    line += text.slice(position, position + end).match(LINE_END)?.length ?? 0;
+    position += end;
   }
 }
 
 /** `end`: behind the end of its line. */
-function readRow(text: string, start: number, delimiter: string, line: number): { cells: string[]; end: number } {
+function readRow(text: string, delimiter: string, line: number): { cells: string[]; end: number } {
   const cells: string[] = [];
-  for (let position = start; ; ) {
+  for (let position = 0; ; ) {
     const { value, end } = readCell(text, position, delimiter, line);
     cells.push(value);
     if (text[end] !== delimiter) return { cells, end: end + (text.startsWith('\r\n', end) ? 2 : 1) };

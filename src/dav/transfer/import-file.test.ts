@@ -50,7 +50,7 @@ test('import: a meeting, then a newer and an older version: the newer stays, and
   const { world, anna, bring, calendar } = await start(t);
   const people = ['ORGANIZER:mailto:anna@a.test', 'ATTENDEE;RSVP=TRUE:mailto:guest@b.test'];
   const version = (sequence: number) => eventText('meeting', `SEQUENCE:${sequence}`, ...people);
-  assert.deepEqual(await bring(calendar, version(1)), [1, 0, 0]);
+  assert.deepEqual(await bring(calendar, version(1).replaceAll('\n', '')), [1, 0, 0]);
   assert.deepEqual(await bring(calendar, version(2)), [0, 1, 0]);
   assert.deepEqual(await bring(calendar, version(0)), [0, 0, 0, '4: the calendar has a newer version of it']);
   assert.match((await readAll(world, calendar)).map(({ text }) => text).join(), /SEQUENCE:2/);

@@ -12,7 +12,7 @@ export const FILE_FORMATS = { ics: 'calendar', vcf: 'addressBook', csv: 'address
 export type FileFormat = keyof typeof FILE_FORMATS;
 
 /** The details of a calendar come before its first object. */
-export type FileItem = FileEntry | ({ readonly kind: 'calendar' } & CalendarDetails) | { readonly kind: 'progress' };
+export type FileItem = FileEntry | ({ readonly kind: 'calendar' } & CalendarDetails);
 
 export function detectFormat(bytes: Buffer): FileFormat | undefined {
   const start = decodeCharset(narrowBytes(bytes.subarray(0, limits.detectedBytes)), undefined);
@@ -32,8 +32,13 @@ export function* readFile(bytes: Buffer, kind: string): Generator<FileItem> {
     throw new Problem('FileInvalid', `Cannot import the file: ${whyUnfit(bytes, format, kind)}.`);
   if (format === 'vcf') return yield* splitCardFile(bytes);
   if (format === 'csv') return yield* splitCsvFile(decodeFile(bytes));
-  for (const item of splitCalendarFile(decodeFile(bytes)))
+  for (const item of splitCalendarFile(withLineFeeds(decodeFile(bytes))))
     yield item.kind === 'object' || item.kind === 'skipped' ? { ...item, name: item.summary } : item;
+}
+
+/** Old Mac programs end lines with CR alone. In any other file, a lone CR is part of a value. */
+function withLineFeeds(text: string): string {
+  return text.trimEnd().includes('\n') ? text : text.replaceAll('\r', '\n');
 }
 
 function whyUnfit(bytes: Buffer, format: FileFormat | undefined, kind: string): string {
