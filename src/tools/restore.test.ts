@@ -2,12 +2,15 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runToEnd } from '../base/async/turns.ts';
 import { decodeCheckedJson } from '../base/checked-json.ts';
 import { sleep } from '../base/clock.ts';
+import { neededLevel } from '../base/format-levels.ts';
 import { silentLogger } from '../base/logger.ts';
 import { formatLsn } from '../base/lsn.ts';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
+import { cardText } from '../dav/testing/dav-world.ts';
 import { openBackupFolder } from '../platform/disk/backup-folder.ts';
 import { CopyFolder } from '../platform/disk/copy-folder.ts';
 import { machineClock, yieldTurn } from '../platform/process/machine.ts';
@@ -284,6 +287,29 @@ test('restore: one mailbox: a Maildir with its folders, flags, keywords and byte
   await assert.rejects(
     runRestore(other, () => undefined),
     { code: 'MailboxNotFound' },
+  );
+});
+
+test('restore: a mailbox with contacts: their current versions are in a .vcf file, and in no mail folder', async (context) => {
+  const world = new LoneCopy(context);
+  world.formatLevel = neededLevel.calendars;
+  await world.start();
+  await world.store.migrate();
+  const { collections } = world.store;
+  const { folder } = await collections.create(1, { kind: 'addressBook', name: 'a1' }, { displayName: 'Club' });
+  const index = runToEnd(collections.index(folder));
+  for (const text of [cardText('c', 'Old'), cardText('c', 'Zoë')])
+    await collections.change(index, {
+      writes: [{ name: 'c', previous: index.get('c'), next: { uid: 'c', subject: '', text } }],
+    });
+  await world.store.settled();
+  await world.backUp('Full');
+  const to = join(world.root, 'maildir');
+  await runRestore(['--from', world.backups, '--to', to, '--mailbox', 'jo@example.test'], () => undefined);
+  assert.equal(readFileSync(join(to, 'Club.addressbook.vcf'), 'utf8'), cardText('c', 'Zoë'));
+  assert.deepEqual(
+    readdirSync(to).filter((name) => name.includes('Contacts')),
+    [],
   );
 });
 

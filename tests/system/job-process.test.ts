@@ -3,10 +3,11 @@
  * copy: the job's next change is then logged but not acknowledged, so the job cannot know whether it took effect.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { eventText } from '../../src/dav/testing/dav-world.ts';
 import { hostFiles } from '../../src/platform/config/cluster-files.ts';
 import { type Demo, NODES } from '../support/demo.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
@@ -60,6 +61,24 @@ test('job process: killed during an import: no failover, and a second run import
   assert.deepEqual(await numbersIn(client, 'INBOX', BODY_BYTES), NUMBERS);
   assert.deepEqual(await demo.cmdlet('Get-FailoverHistory'), failovers);
   assert.match(demo.hostLog(ACTIVE), /"role":"jobs","msg":"the job process has started"/);
+});
+
+test('job process: a calendar and a table of contacts are imported and exported: the export adds nothing', async (t) => {
+  const demo = await sharedDemo(t);
+  const Identity = 'files@example.test';
+  await demo.cmdlet('New-Mailbox', { Identity, Password: 'a long enough password' });
+  const [source, exported] = [join(demo.folder, 'old-contacts'), join(demo.folder, 'exported-contacts')];
+  mkdirSync(source);
+  writeFileSync(join(source, 'old.ics'), eventText('one'));
+  writeFileSync(join(source, 'old.csv'), 'Name,E-mail\nZoë,zoe@other.test\nBo,bo@other.test\n');
+  const counts = async (From: string) => {
+    const [row] = await demo.cmdlet('Import-Mailbox', { Identity, From });
+    return [row?.['Imported'], row?.['AlreadyThere'], row?.['Report']];
+  };
+  assert.deepEqual(await counts(source), [3, 0, []]);
+  const [row] = await demo.cmdlet('Export-Mailbox', { Identity, To: exported });
+  assert.deepEqual([row?.['Exported'], row?.['CalendarItems'], row?.['Contacts']], [0, 1, 2]);
+  assert.deepEqual(await counts(exported), [0, 3, []]);
 });
 
 test('job process: killed when a mailbox has left its source: the mailbox arrives, without a failover', async (t) => {

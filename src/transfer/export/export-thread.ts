@@ -35,7 +35,7 @@ await runThread(async (port, onProgress) => {
       }
       folder.close();
     }
-    writer.subscribe(folders.map(({ name }) => name));
+    if (folders.length > 0) writer.subscribe(folders.map(({ name }) => name));
     if (format !== 'Mbox') writeExportedFiles(target.temporary, files);
     // Below format level 8 a job has no GUID, and a mailbox no collections.
     const { guid } = mailbox;

@@ -44,7 +44,7 @@ test('Export-Mailbox and Import-Mailbox: several calendars and address books: ea
     await world.client.call('put', { ...target, name: 'object', text });
   }
   const folder = folderWith({});
-  mkdirSync(folder);
+  mkdirSync(folder, { recursive: true });
   const written = await writeCollections(folder, await liveCollections(ownerRequests(port, anna.user)));
   assert.deepEqual([written, readdirSync(folder).length], [{ calendarItems: 3, contacts: 2 }, 5]);
   const [ben, cleo] = [await world.addUser('ben@a.test'), await world.addUser('cleo@a.test')];
