@@ -158,8 +158,9 @@ export interface FrontEndTraffic {
   /** Transfers that another server accepted, and permanent refusals at any SMTP command. Earlier versions omit both. */
   readonly sent?: number;
   readonly rejected?: number;
-  /** Earlier versions omit it. */
+  /** Earlier versions omit both. */
   readonly jmapRequests?: Readonly<Record<'answered' | 'refused' | 'failed', number>>;
+  readonly davRequests?: FrontEndTraffic['jmapRequests'];
   /** A cumulative histogram of the time from a message's last byte to its reply. */
   readonly replyTimes: {
     readonly upTo: readonly (readonly [seconds: number, count: number])[];

@@ -128,12 +128,14 @@ function startHttp(
   { history, picture, live }: ReturnType<typeof openOverviews>,
 ): Promise<AdminApi> {
   const { config, clients, certificate, internet, proxied, logger } = parts;
+  const selfService = selfServiceParts(parts, dataFolder, links);
   const site = {
     settings: internet,
     acceptedDomains: () => config.acceptedDomains,
     get ports() {
       return openPorts();
     },
+    hasDav: () => selfService.settings().isDavEnabled,
     isServing,
   };
   const ofDomain = domainCertificates(dataFolder, logger);
@@ -153,7 +155,7 @@ function startHttp(
     }),
     tokenSha256: readFileSync(hostFiles.apiTokenSha256(dataFolder), 'utf8').trim(),
     site,
-    selfService: { ...selfServiceParts(parts, dataFolder, links), site },
+    selfService: { ...selfService, site },
     onChange,
     certificateFor: async (name) => {
       const domain = name === internet().fqdn ? undefined : acceptedDomainOf(site, name);

@@ -22,6 +22,12 @@ export const protocolSettings = {
     name: 'JmapEnabled',
     description: 'Whether JMAP and webmail are allowed. The settings on the self-service page work either way.',
   },
+  isDavEnabled: {
+    ...common,
+    level: neededLevel.calendars,
+    name: 'DavEnabled',
+    description: "Whether CalDAV and CardDAV are allowed. The webmail's calendar and contacts work either way.",
+  },
   isSmtpDisabled: {
     ...common,
     name: 'SmtpClientAuthenticationDisabled',
@@ -31,7 +37,7 @@ export const protocolSettings = {
 } as const satisfies Settings;
 
 export type ProtocolSettings = ValuesOf<typeof protocolSettings>;
-export type LoginProtocol = 'IMAP' | 'POP3' | 'ManageSieve' | 'JMAP' | 'SMTP';
+export type LoginProtocol = 'IMAP' | 'POP3' | 'ManageSieve' | 'JMAP' | 'DAV' | 'SMTP';
 
 export function disabledProtocolsOf(settings: Partial<ProtocolSettings>): readonly LoginProtocol[] {
   const disabled: LoginProtocol[] = [];
@@ -39,6 +45,7 @@ export function disabledProtocolsOf(settings: Partial<ProtocolSettings>): readon
   if (settings.isPopEnabled === false) disabled.push('POP3');
   if (settings.isManageSieveEnabled === false) disabled.push('ManageSieve');
   if (settings.isJmapEnabled === false) disabled.push('JMAP');
+  if (settings.isDavEnabled === false) disabled.push('DAV');
   if (settings.isSmtpDisabled === true) disabled.push('SMTP');
   return disabled;
 }

@@ -19,6 +19,13 @@ export const selfServiceSettings = {
     byDefault: false,
     description: "true: the page's port also serves JMAP, and the page has webmail. It needs -Enabled:true.",
   },
+  isDavEnabled: {
+    name: 'DavEnabled',
+    kind: 'truth',
+    level: neededLevel.calendars,
+    byDefault: false,
+    description: "true: the page's port also serves CalDAV and CardDAV. It needs -Enabled:true.",
+  },
   passwordUrl: {
     name: 'ChangePasswordUrl',
     kind: 'link',

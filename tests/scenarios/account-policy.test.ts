@@ -55,6 +55,7 @@ test("account policy: a domain administrator: reads it, and sets only her own us
     ImapEnabled: true,
     ManageSieveEnabled: true,
     JmapEnabled: true,
+    DavEnabled: true,
     SmtpClientAuthenticationDisabled: false,
   };
   assert.deepEqual(await run('Get-CASMailbox', {}, 'a.test'), [{ Identity, PopEnabled: false, ...rest }]);

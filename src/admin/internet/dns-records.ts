@@ -73,12 +73,14 @@ function transportRecords({ settings, relayDomains }: InternetFacts, domain: str
   ];
 }
 
-/** RFC 6186, RFC 5804 1.8, RFC 8620 2.2 and RFC 8314 5.1: TLS from the first byte is preferred, and IMAP to POP3. */
-function clientRecords({ settings: { fqdn }, ports, hasJmap }: InternetFacts, domain: string): readonly DnsRecord[] {
+/** RFC 6186, 5804 1.8, 6764, 8620 2.2 and 8314 5.1: TLS from the first byte is preferred, and IMAP to POP3. */
+function clientRecords({ settings: { fqdn }, ports, hasJmap, hasDav }: InternetFacts, domain: string): DnsRecord[] {
+  const davServices = hasDav && ports.selfService !== undefined ? ['_caldavs', '_carddavs'] : [];
   const services = [
     ['_imaps', 0, ports.imaps],
     ['_pop3s', 10, ports.pop3s],
     ['_jmap', 0, hasJmap ? ports.selfService : undefined],
+    ...davServices.map((service) => [service, 0, ports.selfService] as const),
     ['_sieve', 0, ports.sieve],
     ['_submissions', 0, ports.submissions],
     ['_submission', 10, ports.submission],
@@ -93,6 +95,7 @@ function clientRecords({ settings: { fqdn }, ports, hasJmap }: InternetFacts, do
         ? []
         : record('Clients', `${service}._tcp.${domain}`, 'SRV', `${priority} 1 ${port} ${fqdn}.`, false),
     ),
+    ...davServices.map((service) => record('Clients', `${service}._tcp.${domain}`, 'TXT', 'path=/dav/', false)),
   ];
 }
 

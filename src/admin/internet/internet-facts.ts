@@ -34,6 +34,8 @@ export interface InternetFacts {
   readonly ports: PublicPorts;
   /** The self-service port serves JMAP. */
   readonly hasJmap?: boolean;
+  /** It serves CalDAV and CardDAV. */
+  readonly hasDav?: boolean;
   /** Empty when all mail leaves by smarthosts. */
   readonly senders: readonly Sender[];
   readonly hasSmartHosts: boolean;
@@ -87,6 +89,7 @@ export async function gatherInternetFacts(context: AdminContext, cannot: string)
     ownAddresses: [...inside, ...hosts.map(({ address }) => address)],
     ports: publicPorts(settings, withOpenPorts(context.internet.ports, document)),
     hasJmap: document.selfService?.isJmapEnabled === true,
+    hasDav: document.selfService?.isDavEnabled === true,
     senders: senders.filter(isUsed),
     hasSmartHosts,
     keys: await listKeys(context),

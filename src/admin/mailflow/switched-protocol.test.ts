@@ -54,6 +54,7 @@ test('self-service settings: the link for passwords is one of the web, or none',
   assert.deepEqual(await shown(), {
     Enabled: false,
     JmapEnabled: false,
+    DavEnabled: false,
     ChangePasswordUrl: 'https://id.example.test/password?next=1',
     RequirePasswordConfirmation: false,
   });

@@ -30,16 +30,20 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
   if ('confirmsPassword' in settings)
     mustWriteLevel(await context.register(), neededLevel.passwordConfirmation, cannot);
   if ('isJmapEnabled' in settings) mustWriteLevel(await context.register(), neededLevel.jmap, cannot);
+  if ('isDavEnabled' in settings) mustWriteLevel(await context.register(), neededLevel.calendars, cannot);
   await context.changeRegister((document) => {
     const closesPage = protocol === 'selfService' && settings.isEnabled === false;
     const endsSessions = closesPage && formatLevelOf(document) >= neededLevel.signIn;
     return setSwitched(endsSessions ? withoutWebSessions(document) : document, protocol, settings);
   });
   await untilSettingsApplied(context);
-  if ('isJmapEnabled' in settings && settings.isJmapEnabled && !(await context.register()).selfService?.isEnabled)
-    context.reportProgress(
-      'Warning: JMAP is not served while its port is closed. Run Set-SelfServiceSettings -Enabled:true.',
-    );
+  const turnedOn = [
+    'isJmapEnabled' in settings && settings.isJmapEnabled && 'JMAP is not served while its',
+    'isDavEnabled' in settings && settings.isDavEnabled && 'CalDAV and CardDAV are not served while their',
+  ].filter((state) => typeof state === 'string');
+  if (turnedOn.length > 0 && !(await context.register()).selfService?.isEnabled)
+    for (const state of turnedOn)
+      context.reportProgress(`Warning: ${state} port is closed. Run Set-SelfServiceSettings -Enabled:true.`);
   for (const { host, doors: frontEnds } of await context.hostConditions()) {
     const faults = frontEnds.flatMap(({ portFaults = [] }) => portFaults).filter((fault) => fault.startsWith(label));
     for (const fault of faults) context.reportProgress(`Warning: ${host} cannot open ${fault}`);

@@ -277,6 +277,12 @@ const metrics: readonly Metric[] = [
     samples: ofFrontEnds(({ role, traffic }) => (role === 'access' ? ofOutcomes('result', traffic?.jmapRequests) : [])),
   },
   {
+    name: 'holdfast_dav_requests_total',
+    type: 'counter',
+    help: 'CalDAV and CardDAV requests: answered, refused (status 4xx) or failed (5xx).',
+    samples: ofFrontEnds(({ role, traffic }) => (role === 'access' ? ofOutcomes('result', traffic?.davRequests) : [])),
+  },
+  {
     name: 'holdfast_messages_total',
     type: 'counter',
     help: 'Incoming messages, by the reply that the sender received.',

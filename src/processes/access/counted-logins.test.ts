@@ -58,6 +58,7 @@ test('protocols per user: a cached password, an app password, SCRAM and LDAP: re
     ['POP3', { isPopEnabled: false }],
     ['ManageSieve', { isManageSieveEnabled: false }],
     ['JMAP', { isJmapEnabled: false }],
+    ['DAV', { isDavEnabled: false }],
     ['SMTP', { isSmtpDisabled: true }],
   ] as const) {
     assert.deepEqual(await all(protocol), Array(4).fill('ok'), protocol);

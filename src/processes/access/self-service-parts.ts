@@ -44,6 +44,7 @@ export function selfServiceParts(
     keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
     credentialOf: (password) => loginCredential(password, imap().offersScram, machineRandom),
     accountPolicy: localSettings(hostFiles.accountPolicy(dataFolder), defaultAccountPolicy, machineClock),
+    domainAdministrators: localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock),
     onLogin: (result, way) => countLogin(parts, result, { protocol: 'Web', ...way }),
     watch: (login, end) => parts.sessions.watch(login, end),
     recentLogins: (account) => {
@@ -52,6 +53,7 @@ export function selfServiceParts(
     },
     settings: localSettings(hostFiles.selfService(dataFolder), defaultSelfServiceSettings, machineClock),
     jmap: { network: parts.copies, traffic: parts.traffic.jmap },
+    davRequests: parts.traffic.davRequests,
     files: readPage(selfServicePage.name),
     ...machine,
     logger,

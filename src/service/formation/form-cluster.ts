@@ -326,7 +326,9 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
   const settings = {
     transport: { sendingLimits: advisedSendingLimits },
     ...(specification.manageSieve !== false && { manageSieve: { isEnabled: true } }),
-    ...(specification.selfService !== false && { selfService: { isEnabled: true, isJmapEnabled: true } }),
+    ...(specification.selfService !== false && {
+      selfService: { isEnabled: true, isJmapEnabled: true, isDavEnabled: true },
+    }),
     ...(specification.pop3 === true && { pop: { isEnabled: true } }),
   };
   // All of it is one change, the first one.

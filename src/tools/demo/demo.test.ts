@@ -265,6 +265,7 @@ test('demo summary: what listens, how to log in, three commands that can be past
   assert.ok(hub?.clients);
   const summary = {
     hasWebmail: true,
+    hasDav: true,
     clients: { ...hub.clients, selfService: 2444 },
     otherFrontEnds: ['127.0.0.2', '127.0.0.3'],
     movingAddresses: ['127.0.0.10'],
@@ -278,9 +279,10 @@ test('demo summary: what listens, how to log in, three commands that can be past
   };
   const text = summaryText(summary);
   assert.match(summaryText({ ...summary, movingAddresses: [] }), /Open a mailbox: https:..127.0.0.1:2444/);
-  const withoutJmap = summaryText({ ...summary, hasWebmail: false });
+  const withoutJmap = summaryText({ ...summary, hasWebmail: false, hasDav: false });
   assert.match(withoutJmap, /-JmapEnabled:true --data '\/x y'/);
-  assert.doesNotMatch(withoutJmap, /Open a mailbox|Webmail, JMAP/);
+  assert.doesNotMatch(withoutJmap, /Open a mailbox|Webmail, JMAP|CalDAV/);
+  assert.match(text, /CalDAV, CardDAV +https:..127.0.0.1:2444.dav/);
   for (const part of [
     '127.0.0.1:2143',
     '127.0.0.2, 127.0.0.3',

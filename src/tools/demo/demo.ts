@@ -330,7 +330,7 @@ async function bringUp(
   process.stdout.write(
     summaryText({
       clients,
-      hasWebmail: await hasWebmail(client),
+      ...(await servedOnUsersPort(client)),
       otherFrontEnds,
       movingAddresses: await movingAddressesOf(client),
       users,
@@ -372,9 +372,10 @@ async function switchedOn(client: AdminClient): Promise<SwitchedProtocols> {
   };
 }
 
-async function hasWebmail(client: AdminClient): Promise<boolean> {
+async function servedOnUsersPort(client: AdminClient): Promise<{ hasWebmail: boolean; hasDav: boolean }> {
   const { rows } = await client.run({ command: 'Get-SelfServiceSettings', parameters: {} });
-  return rows[0]?.['Enabled'] === true && rows[0]['JmapEnabled'] === true;
+  const isOn = (name: string): boolean => rows[0]?.['Enabled'] === true && rows[0][name] === true;
+  return { hasWebmail: isOn('JmapEnabled'), hasDav: isOn('DavEnabled') };
 }
 
 async function movingAddressesOf(client: AdminClient): Promise<readonly string[]> {

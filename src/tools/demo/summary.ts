@@ -10,6 +10,7 @@ import { PASSWORD, SERVER_NAME, STORAGE_GROUP } from './specification.ts';
 export interface Summary {
   readonly clients: ClientPorts;
   readonly hasWebmail: boolean;
+  readonly hasDav: boolean;
   /** Addresses where the same ports are open too. */
   readonly otherFrontEnds: readonly string[];
   /** Those of them that lead to whichever node serves. */
@@ -79,14 +80,18 @@ const services = [
   ['apiTls', 'API, TLS', 'https://'],
 ] as const;
 
-function serviceRows({ clients: ports, hasWebmail }: Summary): readonly TableRow[] {
-  return services
+function serviceRows({ clients: ports, hasWebmail, hasDav }: Summary): readonly TableRow[] {
+  const rows = services
     .filter(([name]) => ports[name] !== undefined)
-    .map(([name, label, scheme], index) => [
-      index === 0 ? 'Listens' : '',
-      name === 'selfService' && hasWebmail ? 'Webmail, JMAP' : label,
-      `${scheme}${ports.address}:${ports[name]}`,
-    ]);
+    .map(
+      ([name, label, scheme], index): TableRow => [
+        index === 0 ? 'Listens' : '',
+        name === 'selfService' && hasWebmail ? 'Webmail, JMAP' : label,
+        `${scheme}${ports.address}:${ports[name]}`,
+      ],
+    );
+  const dav: TableRow = ['', 'CalDAV, CardDAV', `https://${ports.address}:${ports.selfService}/dav/`];
+  return hasDav && ports.selfService !== undefined ? [...rows, dav] : rows;
 }
 
 function otherFrontEndRows({ otherFrontEnds, movingAddresses }: Summary): readonly TableRow[] {

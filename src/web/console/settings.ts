@@ -33,7 +33,14 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-CASMailbox': {
     command: 'Get-CASMailbox',
     chosenBy,
-    columns: ['ImapEnabled', 'PopEnabled', 'ManageSieveEnabled', 'JmapEnabled', 'SmtpClientAuthenticationDisabled'],
+    columns: [
+      'ImapEnabled',
+      'PopEnabled',
+      'ManageSieveEnabled',
+      'JmapEnabled',
+      'DavEnabled',
+      'SmtpClientAuthenticationDisabled',
+    ],
   },
   'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
   'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },
@@ -133,7 +140,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   },
   'Set-SelfServiceSettings': {
     command: 'Get-SelfServiceSettings',
-    columns: ['Enabled', 'JmapEnabled', 'ChangePasswordUrl', 'RequirePasswordConfirmation'],
+    columns: ['Enabled', 'JmapEnabled', 'DavEnabled', 'ChangePasswordUrl', 'RequirePasswordConfirmation'],
   },
   'Set-SendConnector': {
     command: 'Get-SendConnector',

@@ -129,7 +129,10 @@ export function createPublicApi(
   return app;
 }
 
-export type ServerOptions = Pick<AdminApiOptions, 'certificate' | 'certificateFor' | 'shared' | 'site' | 'logger'>;
+export type ServerOptions = Pick<AdminApiOptions, 'certificate' | 'certificateFor' | 'shared' | 'site' | 'logger'> & {
+  /** Set on the users' port: whether the request's host name reaches /dav/ there. */
+  readonly servesDav?: (request: FastifyRequest) => boolean;
+};
 
 /** Creates a Fastify app with the connection limits, the error handler and the public routes. */
 export function openApp(options: ServerOptions): { app: FastifyInstance; bounds: ConnectionBounds } {
@@ -148,7 +151,7 @@ export function openApp(options: ServerOptions): { app: FastifyInstance; bounds:
     if (!reply.hasHeader('cache-control')) reply.header('cache-control', 'no-store');
   });
   app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options.logger));
-  if (options.site !== undefined) addPublicRoutes(app, options.site);
+  if (options.site !== undefined) addPublicRoutes(app, options.site, options.servesDav);
   return { app, bounds };
 }
 

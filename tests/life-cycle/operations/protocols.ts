@@ -10,6 +10,7 @@ export const setProtocol = onMailbox(2, anyMailbox, (dice) => {
     POP3: { PopEnabled: isEnabled },
     ManageSieve: { ManageSieveEnabled: isEnabled },
     JMAP: { JmapEnabled: isEnabled },
+    DAV: { DavEnabled: isEnabled },
     SMTP: { SmtpClientAuthenticationDisabled: !isEnabled },
   }[protocol];
   return async (scene, { caller, Identity }, mailbox) => {

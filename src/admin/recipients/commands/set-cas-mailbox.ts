@@ -11,7 +11,7 @@ import { findMailbox } from '../mailboxes.ts';
 
 export const setCasMailbox = declareCommand({
   name: 'Set-CASMailbox',
-  synopsis: 'Turns IMAP, POP3, ManageSieve, JMAP or SMTP submission on or off for a user.',
+  synopsis: 'Turns IMAP, POP3, ManageSieve, JMAP, CalDAV and CardDAV, or SMTP submission on or off for a user.',
   description:
     "A disabled protocol refuses the user's logins with any kind of password, and its open sessions end within seconds. Delegates cannot log in to the mailbox with a disabled IMAP, POP3, ManageSieve or JMAP either. The mailbox still receives mail. Initially all protocols are allowed. Omitted settings are unchanged.",
   parameters: () => z.strictObject({ Identity: mailboxIdentity, ...settingParameters(protocolSettings) }),

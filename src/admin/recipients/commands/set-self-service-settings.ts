@@ -7,15 +7,16 @@ import { settingParameters } from '../../setting-parameters.ts';
 
 export const setSelfServiceSettings = declareCommand({
   name: 'Set-SelfServiceSettings',
-  synopsis: 'Turns the self-service page, JMAP and webmail on or off.',
+  synopsis: 'Turns the self-service page, webmail, JMAP, CalDAV and CardDAV on or off.',
   description:
-    'Opens or closes port 444 on every access host. There users manage their own passwords, automatic replies and rules. JMAP and webmail use the same port. All are on in a new cluster, and off in an upgraded one. The change is in effect when the command returns.',
+    'Opens or closes port 444 on every access host. There users manage their own passwords, automatic replies and rules. Webmail, JMAP, CalDAV and CardDAV use the same port. All are on in a new cluster, and off in an upgraded one. The change is in effect when the command returns.',
   parameters: () => z.strictObject(settingParameters(selfServiceSettings)),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change the self-service settings of all hosts with the role access' },
   examples: [
     { line: 'Set-SelfServiceSettings -Enabled:true', what: 'Opens the page.' },
     { line: 'Set-SelfServiceSettings -Enabled:true -JmapEnabled:true', what: 'Also serves JMAP and webmail.' },
+    { line: 'Set-SelfServiceSettings -Enabled:true -DavEnabled:true', what: 'Also serves CalDAV and CardDAV.' },
     {
       line: 'Set-SelfServiceSettings -ChangePasswordUrl https://id.example.test/password',
       what: 'Sends LDAP users there to change their password.',

@@ -129,6 +129,7 @@ export const editProtocols = (current: Row): Task => ({
     { name: 'PopEnabled', label: 'Allow POP3' },
     { name: 'ManageSieveEnabled', label: 'Allow ManageSieve' },
     { name: 'JmapEnabled', label: 'Allow JMAP and webmail' },
+    { name: 'DavEnabled', label: 'Allow CalDAV and CardDAV' },
     { name: 'SmtpClientAuthenticationDisabled', label: 'Refuse SMTP submission' },
   ],
   done: 'Protocols saved.',

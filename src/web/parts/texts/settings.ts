@@ -188,6 +188,7 @@ export const t = defineTexts({
   smtp: ['Outgoing (SMTP)', 'Postausgang (SMTP)'],
   pop: ['Incoming (POP3)', 'Posteingang (POP3)'],
   sieve: ['Filters (ManageSieve)', 'Filter (ManageSieve)'],
+  dav: ['Calendars and contacts (CalDAV, CardDAV)', 'Kalender und Kontakte (CalDAV, CardDAV)'],
   portWith: [
     (port: number, security: string) => `${port} with ${security}`,
     (port: number, security: string) => `${port} mit ${security}`,

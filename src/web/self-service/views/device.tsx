@@ -4,7 +4,7 @@ import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/settings.ts';
 import type { Mailbox } from '../server.ts';
 
-export function DeviceView({ mailbox: { address, server, ports } }: { mailbox: Mailbox }) {
+export function DeviceView({ mailbox: { address, server, ports, isDavEnabled } }: { mailbox: Mailbox }) {
   const port = (tls: number | undefined, startTls?: number): string[] =>
     [tls ? t.portWith(tls, 'TLS') : '', startTls ? t.portWith(startTls, 'STARTTLS') : ''].filter(Boolean);
   const ways = {
@@ -25,6 +25,7 @@ export function DeviceView({ mailbox: { address, server, ports } }: { mailbox: M
             [t.password]: <a href="#app-passwords">{t.whichPassword}</a>,
             [t.server]: <Copyable text={server || location.hostname} what={t.server} />,
             ...Object.fromEntries(open.map(([label, choices]) => [label, t.ports(choices)])),
+            ...(isDavEnabled && { [t.dav]: <Copyable text={`${location.origin}/dav/`} what={t.dav} /> }),
           }}
         />
       </Panel>

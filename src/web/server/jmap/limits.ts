@@ -24,6 +24,8 @@ export const requestKinds = {
   /** Calendar and contact files (dav/transfer-routes.ts). An import holds its file in memory. */
   import: { perUser: 1, total: 8, silenceMs: MINUTE_MS },
   export: { perUser: 4, total: 64, silenceMs: 2 * MINUTE_MS },
+  /** CalDAV and CardDAV. */
+  dav: { perUser: 32, total: 512, silenceMs: 2 * MINUTE_MS },
   events: { perUser: 32, total: 5_000, silenceMs: MINUTE_MS },
 };
 

@@ -1,4 +1,4 @@
-/** Limits the concurrent JMAP requests of each user, and of all users together. */
+/** Limits the concurrent HTTP requests of each user, and of all users together. */
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { limitExceeded } from '../../../jmap/front/request.ts';
 import { type RequestKind, requestKinds } from './limits.ts';

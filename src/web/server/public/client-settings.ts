@@ -8,6 +8,8 @@ import type { PublicPorts } from '../../../admin/internet/public-services.ts';
 export interface ClientSettings {
   readonly fqdn: string;
   readonly ports: PublicPorts;
+  /** Undefined while CalDAV and CardDAV are off. */
+  readonly davPort: number | undefined;
   readonly domain: string;
   /** Undefined: the client has not said it. */
   readonly address: string | undefined;
@@ -39,7 +41,7 @@ function documentOf({ xml }: Markup, type = ''): string {
 }
 
 /** Clients prefer the first of several servers. */
-export function autoconfig({ fqdn, ports, domain }: ClientSettings): string {
+export function autoconfig({ fqdn, ports, davPort, domain }: ClientSettings): string {
   const server = (name: string, type: string, port: number | undefined, socketType: string): Markup[] => {
     const login = { username: '%EMAILADDRESS%', authentication: 'password-cleartext' };
     return port === undefined
@@ -55,7 +57,11 @@ export function autoconfig({ fqdn, ports, domain }: ClientSettings): string {
     ...server('outgoingServer', 'smtp', ports.submissions, 'SSL'),
     ...server('outgoingServer', 'smtp', ports.submission, 'STARTTLS'),
   ];
-  return documentOf(element('clientConfig', [element('emailProvider', provider, { id: domain })], { version: '1.1' }));
+  const serverURL = `https://${fqdn}:${davPort}/dav/`;
+  const dav = elements({ username: '%EMAILADDRESS%', authentication: 'http-basic', serverURL });
+  const others = [element('addressBook', dav, { type: 'carddav' }), element('calendar', dav, { type: 'caldav' })];
+  const all = [element('emailProvider', provider, { id: domain }), ...(davPort === undefined ? [] : others)];
+  return documentOf(element('clientConfig', all, { version: '1.1' }));
 }
 
 const SCHEMAS = 'http://schemas.microsoft.com/exchange/autodiscover';
@@ -93,7 +99,7 @@ const PLIST_TYPE =
   '<!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">\n';
 
 /** A device asks for what is left out. Its identifiers follow from the account, so a second install replaces it. */
-export function appleProfile({ fqdn, ports, domain, address }: ClientSettings): string {
+export function appleProfile({ fqdn, ports, davPort, domain, address }: ClientSettings): string {
   const account = address ?? domain;
   const payload = (type: string) => {
     const hash = createHash('sha256').update(`${type} ${account}`).digest('hex');
@@ -117,7 +123,17 @@ export function appleProfile({ fqdn, ports, domain, address }: ClientSettings): 
     ...server('Outgoing', ports.submissions ?? ports.submission),
     OutgoingPasswordSameAsIncomingPassword: true,
   });
-  const profile = dictionary({ ...payload('Configuration'), PayloadContent: [mail] });
+  const dav = (davPort === undefined ? [] : ['CalDAV', 'CardDAV']).map((name) =>
+    dictionary({
+      ...payload(`com.apple.${name.toLowerCase()}.account`),
+      [`${name}AccountDescription`]: account,
+      [`${name}HostName`]: fqdn,
+      [`${name}Port`]: davPort,
+      [`${name}UseSSL`]: true,
+      [`${name}Username`]: address,
+    }),
+  );
+  const profile = dictionary({ ...payload('Configuration'), PayloadContent: [mail, ...dav] });
   return documentOf(element('plist', [profile], { version: '1.0' }), PLIST_TYPE);
 }
 

@@ -20,6 +20,8 @@ export interface PublicSite {
   readonly settings: () => InternetSettings;
   readonly acceptedDomains: () => readonly string[];
   readonly ports: PublicPorts;
+  /** Whether the self-service port serves CalDAV and CardDAV. */
+  readonly hasDav?: () => boolean;
   /** Whether mail and logins that come to this host are served. Never rejects. */
   readonly isServing: () => Promise<boolean>;
 }
@@ -34,8 +36,12 @@ export function isPublic(request: FastifyRequest): boolean {
   return 'isPublic' in request.routeOptions.config;
 }
 
-export function addPublicRoutes(parent: FastifyInstance, site: PublicSite): void {
-  const options = { config: { isPublic: true }, bodyLimit: REQUEST_BYTES };
+type HostTest = (request: FastifyRequest) => boolean;
+
+const options = { config: { isPublic: true }, bodyLimit: REQUEST_BYTES };
+
+export function addPublicRoutes(parent: FastifyInstance, site: PublicSite, servesDav?: HostTest): void {
+  if (!parent.supportedMethods.includes('PROPFIND')) parent.addHttpMethod('PROPFIND');
   // In a scope of its own: the other routes must read nothing but JSON.
   void parent.register(async (app) => {
     app.removeAllContentTypeParsers();
@@ -62,7 +68,28 @@ export function addPublicRoutes(parent: FastifyInstance, site: PublicSite): void
     // Outlook spells the path in several ways. It takes a 401 for its other questions as a wish for a password.
     for (const folder of ['autodiscover', 'Autodiscover', 'AutoDiscover'])
       app.all(`/${folder}/*`, options, (request, reply) => send(reply, XML, discovered(site, request)));
+    addDavRedirects(app, site, servesDav);
   });
+}
+
+/** RFC 6764 5. A client that was given only the server's name also tries PROPFIND on /. */
+function addDavRedirects(app: FastifyInstance, site: PublicSite, servesDav: HostTest | undefined): void {
+  const handler = (request: FastifyRequest, reply: FastifyReply): void => {
+    const port = davPortOf(site);
+    const host = servesDav?.(request) ? request.host : `${site.settings().fqdn || request.hostname}:${port}`;
+    if (port === undefined) send(reply, TEXT, undefined);
+    // After a 301, some HTTP libraries drop the body.
+    else void reply.redirect(`https://${host}/dav/`, request.method === 'PROPFIND' ? 307 : 301);
+  };
+  const method = ['GET', 'HEAD', 'OPTIONS', 'PROPFIND'];
+  for (const name of ['caldav', 'caldav/', 'carddav', 'carddav/'])
+    app.route({ ...options, method, url: `/.well-known/${name}`, handler });
+  if (servesDav === undefined) app.route({ ...options, method: 'PROPFIND', url: '/', handler });
+}
+
+/** Undefined while CalDAV and CardDAV are off. */
+function davPortOf(site: PublicSite): number | undefined {
+  return site.hasDav?.() ? publicPorts(site.settings(), site.ports).selfService : undefined;
 }
 
 function send(reply: FastifyReply, type: string, text: string | undefined): void {
@@ -90,7 +117,7 @@ function clientSettingsFor(site: PublicSite, given: unknown, hostname: string): 
   const asked = acceptedDomainOf(site, hostname) ?? accepted(site, hostname) ?? site.acceptedDomains()[0] ?? '';
   const domain = accepted(site, address?.split('@')[1] ?? asked);
   if (domain === undefined) return undefined;
-  return { fqdn: settings.fqdn, ports: publicPorts(settings, site.ports), domain, address };
+  return { fqdn: settings.fqdn, ports: publicPorts(settings, site.ports), davPort: davPortOf(site), domain, address };
 }
 
 const entities: Readonly<Record<string, string>> = { amp: '&', apos: "'" };

@@ -1,6 +1,7 @@
 /** What an action of the users' page is given. An entrance is one that needs no session. */
 import type { LastLogin, LoginAccount } from '../../../admin/recipients/login-methods.ts';
 import type { Random } from '../../../base/random.ts';
+import type { AddressList } from '../../../dav/directory/address-list.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { WebSessions } from '../../../directory/sign-in/web-sessions.ts';
 import type { AccountPolicy } from '../../../settings/account-policy.ts';
@@ -18,6 +19,7 @@ export interface ActionParts {
   readonly webSessions: WebSessions;
   readonly openId: OpenIdClient;
   readonly dav: DavClient;
+  readonly addressList: AddressList;
   readonly accountPolicy: () => AccountPolicy;
   readonly random: Random;
   readonly keys: SecurityKeys;

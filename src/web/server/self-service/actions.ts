@@ -60,6 +60,7 @@ const mailActions = {
       hasOwnPassword: mailbox.owner.phc !== null,
       leastPasswordCharacters: logins.minPasswordLength,
       isJmapEnabled: settings().isJmapEnabled,
+      isDavEnabled: settings().isDavEnabled && !stored?.account.disabledProtocols?.includes('DAV'),
       passwordUrl: settings().passwordUrl,
       isProviderOnly: stored?.account.isProviderOnly === true,
       confirmsPassword: settings().confirmsPassword && !stored?.account.isProviderOnly,

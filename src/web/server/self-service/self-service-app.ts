@@ -12,7 +12,10 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
+import { AddressList, type AddressListOptions } from '../../../dav/directory/address-list.ts';
 import { DavClient } from '../../../dav/front/dav-client.ts';
+import type { LoginProtocol } from '../../../settings/protocol-settings.ts';
+import { addDavRoutes } from '../dav/dav-routes.ts';
 import { addTransferRoutes } from '../dav/transfer-routes.ts';
 import type { Action } from '../declare-action.ts';
 import { bearerTokenOf, openApp, type ServerOptions } from '../http.ts';
@@ -28,14 +31,17 @@ import { httpLogins } from './http-logins.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { OpenIdClient, type OpenIdOptions } from './openid-client.ts';
 import { UserLogins, type UserLoginsOptions } from './user-logins.ts';
+import type { RequestCounts } from './user-requests.ts';
 import { type SessionUser, UserSessions } from './user-sessions.ts';
 
 export interface SelfServiceOptions
   extends UserLoginsOptions,
     OpenIdOptions,
-    Omit<ActionParts, 'logins' | 'webSessions' | 'openId' | 'dav'> {
+    AddressListOptions,
+    Omit<ActionParts, 'logins' | 'webSessions' | 'openId' | 'dav' | 'addressList'> {
   readonly files: PageFiles | undefined;
   readonly jmap: Pick<JmapRouteOptions, 'network' | 'traffic'>;
+  readonly davRequests: RequestCounts;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -46,12 +52,14 @@ type Place = Pick<ServerOptions, 'certificate' | 'certificateFor' | 'shared'> & 
 /** The app, not yet listening. */
 export function createSelfService(options: SelfServiceOptions, place: Place): FastifyInstance {
   const { site, files, logger } = options;
-  const { app, bounds } = openApp({ ...place, site, logger });
   const own = { ...place, scheme: 'https', publicName: () => site.settings().fqdn } as const;
+  const servesDav = ({ host }: FastifyRequest): boolean => foreignRequest({ host }, own) === undefined;
+  const { app, bounds } = openApp({ ...place, site, logger, servesDav });
   const sessions = new UserSessions(options);
   const logins = new UserLogins(options, sessions);
   const dav = new DavClient(options);
-  const parts = { ...options, logins, webSessions: sessions.stored, openId: new OpenIdClient(options), dav };
+  const clients = { openId: new OpenIdClient(options), dav, addressList: new AddressList(options) };
+  const parts = { ...options, ...clients, logins, webSessions: sessions.stored };
   app.addHook('onRequest', (request, _reply, done) =>
     done(isPublic(request) ? undefined : foreignRequest(request.headers, own)),
   );
@@ -84,16 +92,25 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
       return { guid: mailbox.owner.guid, address };
     },
   });
-  const authenticate = httpLogins(options, sessions);
+  const byHeader = httpLogins(options, sessions);
+  const loginsBy =
+    (protocol: LoginProtocol) =>
+    async ({ headers, ip, raw }: FastifyRequest) => {
+      const login = await byHeader(headers.authorization, ip, protocol);
+      if (login.outcome === 'ok') bounds.trusted(connectionKey(raw.socket));
+      return login;
+    };
   addJmapRoutes(app, {
     ...options,
     ...options.jmap,
     isEnabled: () => options.settings().isJmapEnabled,
-    authenticate: async ({ headers, ip, raw }) => {
-      const login = await authenticate(headers.authorization, ip, 'JMAP');
-      if (login.outcome === 'ok') bounds.trusted(connectionKey(raw.socket));
-      return login;
-    },
+    authenticate: loginsBy('JMAP'),
+  });
+  addDavRoutes(app, {
+    ...parts,
+    counts: options.davRequests,
+    isEnabled: () => options.settings().isDavEnabled,
+    authenticate: loginsBy('DAV'),
   });
   return app;
 }

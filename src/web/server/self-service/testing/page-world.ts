@@ -32,6 +32,7 @@ export async function pageWorld(formatLevel = 7, webRequest: SelfServiceOptions[
   const pageSettings = {
     isEnabled: true,
     isJmapEnabled: false,
+    isDavEnabled: false,
     passwordUrl: 'https://id.example.test/password',
     confirmsPassword: false,
   };
@@ -42,6 +43,7 @@ export async function pageWorld(formatLevel = 7, webRequest: SelfServiceOptions[
     keys: new SecurityKeys({ acceptedDomains, clock, random }),
     credentialOf: (password) => loginCredential(password, false, random),
     accountPolicy: () => accountPolicy,
+    domainAdministrators: () => ({}),
     onLogin: () => undefined,
     watch: (login, end) => authenticator.watch(login, end),
     recentLogins: async () => hostLogins,
@@ -50,6 +52,7 @@ export async function pageWorld(formatLevel = 7, webRequest: SelfServiceOptions[
       network: new MemoryNetwork().host('access'),
       traffic: { requests: { answered: 0, refused: 0, failed: 0 }, streams: () => 0 },
     },
+    davRequests: { answered: 0, refused: 0, failed: 0 },
     settings: () => pageSettings,
     files: { script: '', style: '' },
     clock,

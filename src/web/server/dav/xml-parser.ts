@@ -1,0 +1,107 @@
+/** Parses an XML request. A linear scan refuses a DTD and checks the limits before the library builds a tree. */
+import { DOMParser, type Element } from '@xmldom/xmldom';
+import { messageOf, Problem } from '../../../base/problem.ts';
+import { davHttpLimits as limits } from './limits.ts';
+import { nameIn, type XmlElement } from './xml.ts';
+
+const SECTIONS = [
+  ['<!--', '-->'],
+  ['<![CDATA[', ']]>'],
+  ['<?', '?>'],
+] as const;
+const NAME = String.raw`[^\s<>"'=/]+`;
+const TAG_START = new RegExp(`</?${NAME}`, 'y');
+const ATTRIBUTE = new RegExp(String.raw`\s+${NAME}\s*=\s*(?:"[^<"]*"|'[^<']*')`, 'y');
+const TAG_END = /\s*\/?>/y;
+/** Letters below U+00C0 are allowed only from ASCII (XML 1.0 2.3). */
+const LOCAL_NAME = /^(?!.*[\xaa\xb5\xba])[\p{L}_][\p{L}\d._-]*$/u;
+
+/** Problem('XmlInvalid' | 'RequestTooLarge') */
+export function parseXml(text: string): XmlElement {
+  checkShape(text);
+  const parser = new DOMParser({
+    locator: false,
+    // The default follows XML 1.1, and would change U+0085 and U+2028.
+    normalizeLineEndings: (source) => source.replace(/\r\n?/g, '\n'),
+    onError: (_level, message) => {
+      if (!message.startsWith('Unicode replacement character')) throw new Error(message);
+    },
+  });
+  let root: Element | null;
+  try {
+    root = parser.parseFromString(text, 'application/xml').documentElement;
+  } catch (error) {
+    throw invalid(`it is not well-formed (${messageOf(error).slice(0, 200)})`);
+  }
+  if (root === null) throw invalid('it has no element');
+  return converted(root);
+}
+
+function checkShape(text: string): void {
+  if (/[^\t\n\r -\ufffd]/.test(text)) throw invalid('it has a control character');
+  let [nodes, depth] = [0, 0];
+  for (let at = text.indexOf('<'); at !== -1; at = text.indexOf('<', at)) {
+    const section = SECTIONS.find(([start]) => text.startsWith(start, at));
+    if (section !== undefined) {
+      at = text.indexOf(section[1], at + section[0].length);
+      if (at === -1) throw invalid(`${section[1]} is missing`);
+      nodes += 1;
+    } else {
+      const { end, attributes } = scanTag(text, at);
+      const isEndTag = text[at + 1] === '/';
+      depth += isEndTag ? -1 : Number(text[end - 2] !== '/');
+      nodes += isEndTag ? 0 : 1 + attributes;
+      at = end;
+    }
+    if (depth < 0) throw invalid('an end tag has no start tag');
+    if (depth > limits.xmlDepth) throw invalid(`it is nested more than ${limits.xmlDepth} levels deep`);
+    if (nodes > limits.xmlNodes)
+      throw new Problem('RequestTooLarge', `Cannot read the XML: it has over ${limits.xmlNodes} nodes. Ask for less.`);
+  }
+}
+
+function scanTag(text: string, start: number): { readonly end: number; readonly attributes: number } {
+  if (text[start + 1] === '!') throw invalid('it has a DTD or an entity declaration');
+  let end = start;
+  const skip = (pattern: RegExp): boolean => {
+    pattern.lastIndex = end;
+    const isFound = pattern.test(text);
+    if (isFound) end = pattern.lastIndex;
+    return isFound;
+  };
+  let attributes = 0;
+  const hasName = skip(TAG_START);
+  while (skip(ATTRIBUTE))
+    if (++attributes > limits.attributesPerElement)
+      throw invalid(`an element has more than ${limits.attributesPerElement} attributes`);
+  if (!hasName || !skip(TAG_END)) throw invalid(`the tag at character ${start} is not well-formed`);
+  return { end, attributes };
+}
+
+/** `checkShape` has bounded the recursion. */
+function converted(node: Element): XmlElement {
+  const attributes = new Map<string, string>();
+  for (const { namespaceURI, localName, name, value } of node.attributes)
+    if (name !== 'xmlns' && !name.startsWith('xmlns:'))
+      attributes.set(namespaceURI ? checkedName(namespaceURI, localName) : name, value);
+  const content: (XmlElement | string)[] = [];
+  for (let child = node.firstChild; child !== null; child = child.nextSibling) {
+    if (child.nodeType === child.ELEMENT_NODE) content.push(converted(child as Element));
+    else if (child.nodeType === child.TEXT_NODE || child.nodeType === child.CDATA_SECTION_NODE)
+      content.push(child.nodeValue ?? '');
+  }
+  return { name: checkedName(node.namespaceURI ?? '', node.localName), attributes, content };
+}
+
+/** Responses repeat names. Problem('XmlInvalid') */
+export function checkedName(namespace: string, localName: string | null): string {
+  if (namespace.length + (localName?.length ?? 0) > limits.nameCharacters)
+    throw invalid(`a name has more than ${limits.nameCharacters} characters`);
+  if (!LOCAL_NAME.test(localName ?? '')) throw invalid('a name has a character that names cannot have');
+  if (localName === 'xmlns' || namespace === 'http://www.w3.org/2000/xmlns/') throw invalid('a name is reserved');
+  return nameIn(namespace, localName ?? '');
+}
+
+function invalid(state: string): Problem {
+  return new Problem('XmlInvalid', `Cannot read the XML: ${state}.`);
+}

@@ -1,0 +1,119 @@
+/** What JMAP, CalDAV and CardDAV do with every request: it is authenticated and counted before its body is read. */
+import { once } from 'node:events';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { Cancel } from '../../../base/clock.ts';
+import type { Logger } from '../../../base/logger.ts';
+import { errorCode, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
+import { type RequestKind, requestKinds } from '../jmap/limits.ts';
+import type { RequestSlots } from '../jmap/request-slots.ts';
+
+/** For monitoring. `refused` counts the statuses 4xx, and `failed` 5xx. */
+export type RequestCounts = Record<'answered' | 'refused' | 'failed', number>;
+
+export interface UserRequest {
+  readonly request: FastifyRequest;
+  readonly reply: FastifyReply;
+  readonly user: { readonly guid: string; readonly address: string };
+  /** Calls `end` when the user's credentials may have been revoked. */
+  readonly watch: (end: () => void) => Cancel;
+  /** Resolves when the response has been sent, or the client has left. */
+  readonly closed: Promise<unknown>;
+}
+
+type Login =
+  | (UserRequest['user'] & Pick<UserRequest, 'watch'> & { readonly outcome: 'ok' })
+  | { readonly outcome: 'wrong' | 'disabled' | 'unavailable' };
+
+export interface ProtocolOptions {
+  readonly isEnabled: () => boolean;
+  readonly authenticate: (request: FastifyRequest) => Promise<Login>;
+  readonly logger: Logger;
+}
+
+export interface HttpProtocol extends ProtocolOptions {
+  readonly name: string;
+  readonly counts: RequestCounts;
+  readonly slots: RequestSlots;
+  /** The refusal for a user who may not use the protocol. */
+  readonly disabled: () => Problem;
+  readonly challenges: (request: FastifyRequest) => readonly string[];
+  readonly describe: (error: unknown, request: FastifyRequest) => Failure;
+}
+
+export interface Failure {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string | object;
+}
+
+export const BASIC_CHALLENGE = 'Basic realm="Holdfast", charset="UTF-8"';
+
+type Handle = (request: UserRequest) => Promise<void>;
+
+/** A route's handler. `handle` sends the response, or throws. */
+export function userRoute(protocol: HttpProtocol, kind: RequestKind, handle: Handle) {
+  const respond = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
+    // A pipelined response has no socket before its turn, and no `close` event if the client leaves until then.
+    if (reply.raw.socket === null) await once(reply.raw, 'socket');
+    const { guid, address, watch } = await logIn(protocol, request);
+    // A handler would wait forever for the `close` event of a client that has left.
+    if (request.raw.socket.destroyed) return void reply.hijack();
+    reply.raw.setTimeout(requestKinds[kind].silenceMs);
+    const closed = new Promise((resolve) => reply.raw.once('close', resolve));
+    await protocol.slots.run(kind, guid, async () => {
+      await handle({ request, reply, user: { guid, address }, watch, closed });
+      protocol.counts.answered += 1;
+      // An unread response takes memory, so it keeps its slot.
+      await closed;
+    });
+  };
+  return (request: FastifyRequest, reply: FastifyReply) =>
+    respond(request, reply).catch((error: unknown) => refuse(error, request, reply, protocol));
+}
+
+async function logIn({ name, isEnabled, authenticate, disabled }: HttpProtocol, request: FastifyRequest) {
+  if (!isEnabled()) throw new Problem('NotFound', `Cannot use ${name}: it is turned off. Ask an administrator.`);
+  const login = await authenticate(request);
+  if (login.outcome === 'ok') return login;
+  if (login.outcome === 'disabled') throw disabled();
+  // After a 401, clients discard the saved password.
+  if (login.outcome === 'unavailable')
+    throw temporaryProblem('Busy', 'Cannot check a login: no copy or directory responds.');
+  throw new Problem('Unauthorized', 'Cannot log in: the credentials are missing or wrong, or the session has ended.');
+}
+
+function refuse(error: unknown, request: FastifyRequest, reply: FastifyReply, protocol: HttpProtocol) {
+  const hasLeft = ['ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE', 'ERR_STREAM_UNABLE_TO_PIPE'].includes(
+    errorCode(error) ?? '',
+  );
+  if (hasLeft) return void reply.hijack().raw.destroy();
+  const { status, headers, body } = protocol.describe(error, request);
+  protocol.counts[status < 500 ? 'refused' : 'failed'] += 1;
+  if (status === 500 || status === 503)
+    protocol.logger[status === 500 ? 'error' : 'warn'](
+      { url: request.routeOptions.url, reason: messageOf(error) },
+      `a ${protocol.name} request failed`,
+    );
+  if (reply.raw.headersSent) return void reply.raw.destroy();
+  // Many clients read the response only after they have sent the whole body.
+  request.raw.resume();
+  if (status === 401) reply.header('www-authenticate', protocol.challenges(request));
+  if (status === 429 || status === 503) reply.header('retry-after', '1');
+  reply.status(status).headers(headers);
+  return body;
+}
+
+/** The connection stays open when the limit is exceeded, so that the client gets the response. */
+export async function* boundedBody(
+  { raw, headers }: FastifyRequest,
+  maxBytes: number,
+  tooLarge: () => Error,
+): AsyncGenerator<Buffer> {
+  if (Number(headers['content-length']) > maxBytes) throw tooLarge();
+  let sizeBytes = 0;
+  for await (const piece of raw.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+    sizeBytes += piece.length;
+    if (sizeBytes > maxBytes) throw tooLarge();
+    yield piece;
+  }
+}
