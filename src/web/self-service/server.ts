@@ -7,6 +7,7 @@ import { serverErrorText } from '../parts/texts/server-errors.ts';
 import { t } from '../parts/texts/settings.ts';
 import type { ActionName, InputOf, OutputOf } from '../server/self-service/actions.ts';
 
+export type { ImportReport } from '../../dav/transfer/import-file.ts';
 export type { ActionName, InputOf, OutputOf };
 export type Mailbox = OutputOf<'mailbox'>;
 /** Those that take no input. */

@@ -35,6 +35,16 @@ export const limits = {
   unsavedWarningMs: 1_000,
   /** How often a visible calendar or address book asks whether it has changed. */
   collectionsPollMs: 30_000,
+  /** The pause in typing after which the global address list is searched, and the longest text for that. */
+  peopleSearchDelayMs: 150,
+  peopleSearchCharacters: 200,
+  /** Per address book, the contacts among which suggestions are chosen. */
+  matchedContacts: 50,
+  suggestedGrantees: 5,
+  /** The server sends nothing while it imports a file. */
+  importMs: 30 * 60_000,
+  /** How long the browser has to start saving a file. */
+  saveMs: 60_000,
   toasts: 3,
   toastMs: 8_000,
 } as const;

@@ -6,7 +6,7 @@ import { CheckField } from '../self-service/forms.tsx';
 import { openDialog } from './ui/dialogs.tsx';
 import { enableShortcuts, hasShortcuts } from './ui/shortcuts.ts';
 
-const shortcuts = {
+const mailShortcuts = {
   c: t.compose,
   'r a f': t.respond,
   '/': t.search,
@@ -26,10 +26,15 @@ const shortcuts = {
 };
 
 export function showShortcuts(): void {
-  void openDialog(t.shortcuts, () => <ShortcutHelp />);
+  listShortcuts(mailShortcuts);
 }
 
-function ShortcutHelp() {
+/** Labels by their keys, which spaces separate. */
+export function listShortcuts(shortcuts: Readonly<Record<string, string>>): void {
+  void openDialog(t.shortcuts, () => <ShortcutHelp shortcuts={shortcuts} />);
+}
+
+function ShortcutHelp({ shortcuts }: { shortcuts: Readonly<Record<string, string>> }) {
   const [isOn, setIsOn] = useState(hasShortcuts);
   const change = (value: boolean): void => {
     enableShortcuts(value);

@@ -13,6 +13,7 @@ import { useObserved } from './client/observable.ts';
 import { delayedRequests, isSignedIn } from './client/transport.ts';
 import { Composers } from './compose/composer.tsx';
 import { IdentitiesView } from './compose/identities-view.tsx';
+import { ContactsView } from './contacts/contacts-view.tsx';
 import { MailView } from './mail-view.tsx';
 import { CurrentDialog } from './ui/dialogs.tsx';
 import { Pending } from './ui/placeholder.tsx';
@@ -55,6 +56,7 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
         </main>
       )}
       {route && hasMail && <MailView route={route} />}
+      {section === 'contacts' && hasMail && <ContactsView address={address} />}
       {hasMail && <Composers />}
       <Activity />
       <Toasts />

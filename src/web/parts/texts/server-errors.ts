@@ -17,6 +17,7 @@ const complete: Readonly<Record<string, string>> = {
   RecentLoginNeeded: 'Für diese Änderung müssen Sie sich ab- und wieder anmelden.',
   TooManyEntries: 'Die Absenderlisten sind voll. Entfernen Sie Einträge oder tragen Sie ganze Domains ein.',
   ScriptTooLarge: 'Ihre Regeln sind zu umfangreich. Kürzen oder löschen Sie einige.',
+  ContactEmpty: 'Der Kontakt ist leer. Geben Sie einen Namen, eine Adresse oder eine Nummer an.',
   FormatLevelTooLow: 'Das Upgrade des Servers ist noch nicht abgeschlossen. Wenden Sie sich an Ihren Administrator.',
 };
 
@@ -28,6 +29,8 @@ const general: Readonly<Record<string, string>> = {
   PasskeyRefused: 'Der Passkey lässt sich nicht hinzufügen.',
   RuleInvalid: 'Die Einstellung lässt sich nicht speichern. Prüfen Sie Ihre Angaben.',
   ListInvalid: 'Ein Eintrag ist ungültig. Geben Sie pro Zeile eine Adresse oder Domain an.',
+  ShareInvalid: 'Die Freigabe ist nicht möglich. Prüfen Sie die Adresse.',
+  FileInvalid: 'Die Datei lässt sich nicht importieren.',
   RequestInvalid: 'Eine Angabe fehlt oder ist ungültig.',
 };
 

@@ -16,6 +16,8 @@ import { listNames } from '../../../mail/policy/sender-lists.ts';
 import { absenceSchema, simpleRuleLimits, simpleRulesSchema } from '../../../mail/sieve/simple-rules.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { collectionActions } from '../calendar/collection-actions.ts';
+import { contactActions } from '../contacts/contact-actions.ts';
+import { shareActions } from '../contacts/share-actions.ts';
 import { action, entrance, type Visit } from './action.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { signInActions, signInEntrances } from './sign-in-actions.ts';
@@ -189,7 +191,14 @@ const accountActions = {
   }),
 };
 
-export const actions = { ...mailActions, ...accountActions, ...signInActions, ...collectionActions };
+export const actions = {
+  ...mailActions,
+  ...accountActions,
+  ...signInActions,
+  ...collectionActions,
+  ...contactActions,
+  ...shareActions,
+};
 
 type All = typeof actions & typeof entrances;
 export type ActionName = keyof All;

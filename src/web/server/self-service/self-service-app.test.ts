@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { silentLogger } from '../../../base/logger.ts';
 import { call } from '../../../base/wire/method.ts';
+import { emptyContact } from '../../../contacts/contact-schema.ts';
 import { asOwner, ownerMethods } from '../../../copy-api/owner-methods.ts';
 import { PASSWORD } from '../../../directory/testing/login-world.ts';
 import { FLAG_DELETED } from '../../../mail/flags.ts';
@@ -46,6 +47,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
   const item = await deleteOne(store, anna, 'Subject: private');
   const before = stateOf(store, anna);
   const collection = { owner: anna.guid, kind: 'calendar', name: 'default' } as const;
+  const card = { collection: { ...collection, kind: 'addressBook' }, name: 'a.vcf' } as const;
   const inputs: { [N in keyof typeof actions]?: InputOf<N> } = {
     'set-absence': NO_ABSENCE,
     'set-forwarding': NO_RULES.forwarding,
@@ -65,6 +67,14 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'create-collection': { collection },
     'change-collection': { collection },
     'delete-collection': { collection },
+    contacts: { collection: card.collection },
+    contact: card,
+    'save-contact': { ...card, etag: null, key: 'k'.repeat(16), contact: emptyContact() },
+    'delete-contact': { ...card, etag: '' },
+    'search-address-list': { text: '' },
+    shares: { collection },
+    share: { collection, grantee: BO, level: 'read' },
+    'end-share': { collection, granteeGuid: anna.guid },
   };
   const names = Object.keys(actions) as (keyof typeof actions)[];
   for (const name of [...names.filter((each) => each !== 'change-password'), 'change-password' as const]) {

@@ -1,4 +1,5 @@
-/** Uploads and downloads (RFC 8620, section 6). */
+/** Uploads and downloads (RFC 8620, section 6), also of imported and exported files. */
+import { limits } from '../limits.ts';
 import { session } from './jmap.ts';
 import {
   chunksOf,
@@ -20,17 +21,23 @@ interface UploadOptions {
   readonly signal?: AbortSignal | undefined;
   /** From 0 to 1. It starts again with a retry. */
   readonly onProgress?: (fraction: number) => void;
+  readonly idleMs?: number;
 }
 
 const BINARY = 'application/octet-stream';
 
 export function upload(accountId: string, content: Blob, options: UploadOptions = {}): Promise<Uploaded> {
+  return postBlob(localUrl(session().uploadUrl, { accountId }), content, options);
+}
+
+/** Resolves with the JSON response. The request must be repeatable. */
+export function postBlob<T>(url: string, content: Blob, options: UploadOptions): Promise<T> {
   const attempt = (headers: RequestHeaders) =>
     withIdleTimeout(options, (signal, onProgress) => {
-      const { promise, resolve, reject } = Promise.withResolvers<Uploaded>();
+      const { promise, resolve, reject } = Promise.withResolvers<T>();
       // `fetch` does not report the progress of an upload.
       const http = new XMLHttpRequest();
-      http.open('POST', localUrl(session().uploadUrl, { accountId }));
+      http.open('POST', url);
       http.responseType = 'json';
       for (const [name, value] of Object.entries(headers)) http.setRequestHeader(name, value);
       http.setRequestHeader('content-type', content.type || BINARY);
@@ -40,7 +47,7 @@ export function upload(accountId: string, content: Blob, options: UploadOptions 
       };
       http.onloadend = () => {
         if (http.status === 0) reject(signal.reason ?? new Error('The upload was interrupted.'));
-        else if (http.status < 300) resolve(http.response as Uploaded);
+        else if (http.status < 300) resolve(http.response as T);
         else reject(httpError(http.status, http.response));
       };
       signal.addEventListener('abort', () => http.abort());
@@ -50,9 +57,12 @@ export function upload(accountId: string, content: Blob, options: UploadOptions 
   return withRetries(attempt, { ...options, mayBeSlow: true });
 }
 
-/** The result is always application/octet-stream, so that an object URL of it cannot run in the page's origin. */
 export function download(accountId: string, blobId: string, options: { signal?: AbortSignal } = {}): Promise<Blob> {
-  const url = localUrl(session().downloadUrl, { accountId, blobId, name: 'download', type: BINARY });
+  return getBlob(localUrl(session().downloadUrl, { accountId, blobId, name: 'download', type: BINARY }), options);
+}
+
+/** The result is always application/octet-stream, so that an object URL of it cannot run in the page's origin. */
+export function getBlob(url: string, options: { signal?: AbortSignal }): Promise<Blob> {
   const attempt = (headers: RequestHeaders) =>
     withIdleTimeout(options, async (signal, onProgress) => {
       const chunks: BlobPart[] = [];
@@ -63,4 +73,11 @@ export function download(accountId: string, blobId: string, options: { signal?: 
       return new Blob(chunks, { type: BINARY });
     });
   return withRetries(attempt, { ...options, mayBeSlow: true });
+}
+
+/** Hands a result of `getBlob` to the browser's downloads. */
+export function saveBlob(blob: Blob, fileName: string): void {
+  const href = URL.createObjectURL(blob);
+  Object.assign(document.createElement('a'), { href, download: fileName }).click();
+  setTimeout(() => URL.revokeObjectURL(href), limits.saveMs);
 }

@@ -1,4 +1,5 @@
 /** Sends authenticated HTTP requests, and retries them through a failover or a new login. */
+import { serverErrorText } from '../../parts/texts/server-errors.ts';
 import { keepSession, keptSession } from '../../self-service/server.ts';
 import { limits } from '../limits.ts';
 import { Value } from './observable.ts';
@@ -64,8 +65,10 @@ export function localUrl(template: string, values: Readonly<Record<string, strin
   return path.replace(/\{(\w+)\}/g, (_match, name: string) => encodeURIComponent(values[name] ?? ''));
 }
 
-/** `body` is a problem details object (RFC 7807), unless a proxy has responded. */
+/** `body` is a problem details object (RFC 7807) or the error of an action, unless a proxy has responded. */
 export function httpError(status: number, body: unknown): JmapError {
+  const { error } = (body ?? {}) as { error?: { code: string; message: string } };
+  if (error?.code) return new JmapError({ type: error.code, description: serverErrorText(error) }, status, true);
   const { type = '', detail = `HTTP ${status}`, limit } = (body ?? {}) as Record<string, string | undefined>;
   // Other tabs count against these limits, so a later attempt can succeed.
   const name = limit?.startsWith('maxConcurrent') ? 'serverUnavailable' : type.slice(type.lastIndexOf(':') + 1);

@@ -1,17 +1,17 @@
 /** Creates, renames, colours and deletes calendars and address books. */
 import { useState } from 'preact/hooks';
-import { BusyButton } from '../../parts/focus.tsx';
-import { Fault } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/collections.ts';
-import { t as common } from '../../parts/texts/common.ts';
 import { actionLabels, t as mail } from '../../parts/texts/mail.ts';
+import { t as sharing } from '../../parts/texts/sharing.ts';
 import { TextField } from '../../self-service/forms.tsx';
 import { callAction } from '../client/actions.ts';
-import { errorText } from '../client/responses.ts';
 import type { Command } from '../ui/controls.tsx';
+import { DialogForm } from '../ui/dialog-form.tsx';
 import { confirmAction, openDialog } from '../ui/dialogs.tsx';
 import { showError } from '../ui/toasts.tsx';
-import { COLOURS, type Collection, collections, colourOf, labelOf, refOf } from './collections.ts';
+import { COLOURS, type Collection, collections, colourOf, labelOf, mayWrite, refOf } from './collections.ts';
+import { openShares } from './share-dialog.tsx';
+import { openExport, openImport } from './transfer-dialogs.tsx';
 
 interface Appearance {
   readonly displayName: string;
@@ -38,6 +38,9 @@ export function collectionCommands(collection: Collection): (Command | false)[] 
   const remove = (): void => void deleteCollection(collection).catch(showError);
   return [
     access === 'manage' && { icon: 'edit', label: title, onClick: () => askAppearance(title, initial, save) },
+    access === 'manage' && { icon: 'group', label: sharing.share, onClick: () => openShares(collection) },
+    mayWrite(collection) && { icon: 'tray', label: sharing.import, onClick: () => openImport(collection) },
+    access !== 'freeBusy' && { icon: 'download', label: sharing.export, onClick: () => openExport(collection) },
     access === 'manage' && name !== 'default' && { icon: 'trash', label: actionLabels.delete, onClick: remove },
   ];
 }
@@ -57,17 +60,13 @@ function askAppearance(title: string, initial: Appearance, save: Save): void {
 
 function AppearanceForm({ initial, save, close }: { initial: Appearance; save: Save; close: () => void }) {
   const [values, setValues] = useState(initial);
-  const [{ isBusy, fault }, setStatus] = useState({ isBusy: false, fault: '' });
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    setStatus({ isBusy: true, fault: '' });
+  const submit = () =>
     save(values)
       .then(() => collections.refresh())
-      .then(close, (error: unknown) => setStatus({ isBusy: false, fault: errorText(error) }));
-  };
+      .then(close);
   const setName = (displayName: string): void => setValues({ ...values, displayName });
   return (
-    <form onSubmit={submit}>
+    <DialogForm verb={mail.save} onSubmit={submit} onCancel={close}>
       <TextField label={mail.name} required maxLength={200} value={values.displayName} onChange={setName} />
       {values.colour !== undefined && (
         <div class="swatches" role="radiogroup" aria-label={t.colour}>
@@ -84,15 +83,6 @@ function AppearanceForm({ initial, save, close }: { initial: Appearance; save: S
           ))}
         </div>
       )}
-      <Fault text={fault} />
-      <div class="actions">
-        <button type="button" onClick={close}>
-          {common.cancel}
-        </button>
-        <BusyButton type="submit" isBusy={isBusy}>
-          {mail.save}
-        </BusyButton>
-      </div>
-    </form>
+    </DialogForm>
   );
 }

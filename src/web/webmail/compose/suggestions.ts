@@ -1,9 +1,10 @@
-/** Completes addresses from the user's mail: first people they have written to, then senders in the inbox. */
-import { useEffect } from 'preact/hooks';
+/** Completes addresses from the user's mail (recipients, then senders), contacts and the global address list. */
+import { useEffect, useRef } from 'preact/hooks';
 import { cacheOf } from '../client/accounts.ts';
 import { ownAccountId, request } from '../client/jmap.ts';
 import { useObserved, Value } from '../client/observable.ts';
 import type { Email, EmailAddress, GetResponse } from '../client/types.ts';
+import { useAddressListMatches, useContactMatches } from '../collections/people.ts';
 import { isValidAddress, matchAddresses, uniqueAddresses } from './draft/addresses.ts';
 import { composeLimits } from './draft/limits.ts';
 
@@ -29,14 +30,26 @@ async function addressesIn(role: keyof typeof FIELDS, text: string): Promise<Ema
   return list.flatMap((email) => properties.flatMap((name) => email[name] ?? []));
 }
 
-/** Results are appended, so the highlighted suggestion never changes just before a key press. */
 async function load(text: string): Promise<void> {
   const found = (await Promise.all([addressesIn('sent', text), addressesIn('inbox', text)])).flat();
   const usable = found.filter((address) => isValidAddress(address) && !/^(do-?not|no)-?reply/i.test(address.email));
   known.set(uniqueAddresses([...known.value, ...usable]));
 }
 
+/** Results are appended, so the highlighted suggestion never changes just before a key press. */
 export function useSuggestions(typed: string, chosen: readonly EmailAddress[]): EmailAddress[] {
+  const shown = useRef<EmailAddress[]>([]);
+  const colleagues = useAddressListMatches(typed).map(({ name, address: email }) => ({
+    name: name === email ? null : name,
+    email,
+  }));
+  const people = [...useContactMatches(typed).filter(isValidAddress), ...colleagues];
+  const matches = matchAddresses([...shown.current, ...useMailMatches(typed, chosen), ...people], typed);
+  shown.current = uniqueAddresses(matches, chosen).slice(0, composeLimits.suggestions);
+  return shown.current;
+}
+
+function useMailMatches(typed: string, chosen: readonly EmailAddress[]): EmailAddress[] {
   const matches = uniqueAddresses(matchAddresses(useObserved(known).value, typed), chosen);
   useEffect(() => {
     if (typed !== '' && !hasRecent) load('').catch(console.warn);

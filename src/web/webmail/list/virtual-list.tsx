@@ -1,36 +1,25 @@
 /** The scrolling list. It renders only the visible rows, and keeps them in place when rows above them change. */
-import { elementScroll, observeElementOffset, observeElementRect, Virtualizer } from '@tanstack/virtual-core';
-import type { RefObject } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { t } from '../../parts/texts/mail.ts';
 import type { Route } from '../ui/routes.ts';
+import { keySteps, remToPx, type Scroller, useVirtualizer } from '../ui/use-virtualizer.ts';
 import type { ListController } from './list-controller.ts';
 import { ListRow } from './list-row.tsx';
 import { type Page, rowShift } from './list-window.ts';
 import { isSelected } from './selection.ts';
 
-const ROW_PX = Math.round(5 * Number.parseFloat(getComputedStyle(document.documentElement).fontSize));
-const steps: Readonly<Record<string, number>> = {
-  ArrowDown: 1,
-  ArrowUp: -1,
-  PageDown: 10,
-  PageUp: -10,
-  End: Infinity,
-  Home: -Infinity,
-};
-
-type Scroller = RefObject<HTMLDivElement | null>;
+const ROW_PX = remToPx(5);
 
 export function VirtualList({ controller, route }: { controller: ListController; route: Route }) {
   const { list, selection, cursorIndex } = controller;
   const { page } = list;
   const scroller = useRef<HTMLDivElement>(null);
-  const virtualizer = useVirtualizer(scroller, page.total);
+  const virtualizer = useVirtualizer(scroller, page.total, ROW_PX);
   useViewport(scroller, controller, page);
   const items = virtualizer.getVirtualItems();
   const tabStop = items.some(({ index }) => index === cursorIndex) ? cursorIndex : virtualizer.range?.startIndex;
   const onKeyDown = (event: KeyboardEvent): void => {
-    const distance = steps[event.key];
+    const distance = keySteps[event.key];
     if (distance === undefined || event.altKey || event.metaKey) return;
     event.preventDefault();
     controller.step(distance, event.shiftKey && Math.abs(distance) === 1);
@@ -73,27 +62,6 @@ export function VirtualList({ controller, route }: { controller: ListController;
       </ul>
     </div>
   );
-}
-
-function useVirtualizer(scroller: Scroller, count: number) {
-  const [, render] = useState({});
-  const [virtualizer] = useState(
-    () =>
-      new Virtualizer<HTMLDivElement, HTMLLIElement>({
-        count,
-        overscan: 5,
-        estimateSize: () => ROW_PX,
-        getScrollElement: () => scroller.current,
-        scrollToFn: elementScroll,
-        observeElementOffset,
-        observeElementRect,
-        onChange: () => render({}),
-      }),
-  );
-  virtualizer.setOptions({ ...virtualizer.options, count });
-  useLayoutEffect(() => virtualizer._didMount(), []);
-  useLayoutEffect(() => virtualizer._willUpdate());
-  return virtualizer;
 }
 
 /** After each render: corrects the scroll position, reveals the cursor, and loads what is visible. */

@@ -6,12 +6,12 @@ import { openComposer } from '../compose/composer.tsx';
 import { createFrame, fillFrame } from '../html/frame.ts';
 import { foldQuotes, highlight } from '../html/markup.ts';
 import type { RenderedHtml } from '../html/render-html.ts';
+import { useLoaded } from '../ui/use-loaded.tsx';
 import { Attachments } from './attachments.tsx';
 import { type Content, filesOf, isTruncated } from './content.ts';
 import { loadPictures, messageFile, type Pictures, type StoredFile, saveFile } from './files.ts';
 import { SenderWarnings } from './headers.tsx';
 import { remoteAllowed, renderBody } from './render-body.ts';
-import { useLoaded } from './use-loaded.tsx';
 
 interface BodyProps {
   readonly content: Content;

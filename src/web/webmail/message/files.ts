@@ -3,9 +3,8 @@
  * application/octet-stream and the raster formats.
  */
 import { t } from '../../parts/texts/message.ts';
-import { download } from '../client/blobs.ts';
+import { download, saveBlob } from '../client/blobs.ts';
 import type { BodyPart } from '../client/types.ts';
-import { element } from '../html/markup.ts';
 import { showError, showToast } from '../ui/toasts.tsx';
 import { type Content, filesOf } from './content.ts';
 import { fileName, mayBeInlinePicture, mayBeRaster, rasterType, SIGNATURE_BYTES } from './file-types.ts';
@@ -22,9 +21,7 @@ export function messageFile({ blobId, subject }: Content): StoredFile {
 export async function saveFile(accountId: string, file: StoredFile): Promise<void> {
   const closeToast = showToast({ text: t.downloading(fileName(file)), durationMs: Infinity });
   try {
-    const href = URL.createObjectURL(await download(accountId, file.blobId ?? ''));
-    element('a', { href, download: fileName(file) }).click();
-    setTimeout(() => URL.revokeObjectURL(href), messageLimits.saveMs);
+    saveBlob(await download(accountId, file.blobId ?? ''), fileName(file));
   } catch (error) {
     showError(error);
   } finally {

@@ -21,6 +21,4 @@ export const messageLimits = {
   printedMessages: 100,
   /** How long printing waits for remote pictures. */
   printWaitMs: 5_000,
-  /** How long the browser has to start saving a file. */
-  saveMs: 60_000,
 } as const;

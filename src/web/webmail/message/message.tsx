@@ -4,18 +4,20 @@ import { Icon } from '../../parts/icon.tsx';
 import { formatDateTime, formatShortDate } from '../../parts/texts/catalogue.ts';
 import { actionLabels } from '../../parts/texts/mail.ts';
 import { t } from '../../parts/texts/message.ts';
+import { t as sharing } from '../../parts/texts/sharing.ts';
 import type { EmailSummary } from '../client/types.ts';
 import { openComposer } from '../compose/composer.tsx';
+import { addToContacts } from '../contacts/contact-commands.tsx';
 import type { MailAction, MessageActions } from '../contracts.ts';
 import { actionIcons } from '../list/action-bar.tsx';
 import { Avatar, type Command, IconButton, MenuButton } from '../ui/controls.tsx';
+import { useLoaded } from '../ui/use-loaded.tsx';
 import { Body } from './body.tsx';
 import { type Content, loadContent } from './content.ts';
 import { messageFile, saveFile } from './files.ts';
 import { HeaderFields, namesOf, withoutDirectionMarks } from './headers.tsx';
 import { openPreview, openSource } from './previews.tsx';
 import { printMessages } from './print.tsx';
-import { useLoaded } from './use-loaded.tsx';
 
 interface MessageProps {
   readonly accountId: string;
@@ -108,6 +110,7 @@ export function composeCommands(accountId: string, { id: emailId, keywords }: Em
 function otherCommands({ accountId, email, actions }: MessageProps, content: Content | undefined): (Command | false)[] {
   const { can, run, blockSender } = actions;
   const canBlock = blockSender !== undefined && Boolean(email.from?.length) && !email.keywords['$draft'];
+  const author = email.keywords['$draft'] ? undefined : email.from?.[0];
   const isLoaded = content !== undefined;
   return [
     ...(Object.keys(actionIcons) as MailAction[]).map(
@@ -118,6 +121,11 @@ function otherCommands({ accountId, email, actions }: MessageProps, content: Con
           onClick: () => run(action, [email]),
         },
     ),
+    author !== undefined && {
+      icon: 'user',
+      label: sharing.addTo.addressBook,
+      onClick: () => void addToContacts(author),
+    },
     canBlock && { icon: 'shield', label: t.blockSender, onClick: () => blockSender(email) },
     { icon: 'print', label: t.print, onClick: () => void printMessages(accountId, [email]) },
     isLoaded && { icon: 'prompt', label: t.showSource, onClick: () => openSource(content) },

@@ -4,13 +4,13 @@ import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/message.ts';
 import { download } from '../client/blobs.ts';
 import { openDialog } from '../ui/dialogs.tsx';
+import { useLoaded } from '../ui/use-loaded.tsx';
 import { Body } from './body.tsx';
 import { type Content, loadContent } from './content.ts';
 import { decodeText, fileName, isMessage, mayBeRaster } from './file-types.ts';
 import { loadPicture, messageFile, type StoredFile, saveFile } from './files.ts';
 import { HeaderFields } from './headers.tsx';
 import { messageLimits } from './limits.ts';
-import { useLoaded } from './use-loaded.tsx';
 
 interface PreviewProps {
   readonly accountId: string;

@@ -1,0 +1,72 @@
+/** Texts of the dialogs that share, import and export a calendar or an address book. */
+import { defineTexts, formatNumber } from './catalogue.ts';
+
+export const t = defineTexts({
+  share: ['Share', 'Freigeben'],
+  shareTitle: [(name: string) => `Share “${name}”`, (name: string) => `„${name}“ freigeben`],
+  grantee: ['User or group', 'Benutzer oder Gruppe'],
+  access: ['Access', 'Zugriff'],
+  accessOf: [(address: string) => `Access of ${address}`, (address: string) => `Zugriff von ${address}`],
+  levels: [
+    { freeBusy: 'Free/busy only', read: 'Read', write: 'Read and write' },
+    { freeBusy: 'Nur Frei/Gebucht', read: 'Lesen', write: 'Lesen und schreiben' },
+  ],
+  sharedWith: ['Shared with', 'Freigegeben für'],
+  notShared: ['It is not shared with anybody.', 'Es besteht keine Freigabe.'],
+  endShare: [
+    (address: string) => `Stop sharing with ${address}`,
+    (address: string) => `Freigabe für ${address} beenden`,
+  ],
+  staysPrivate: [
+    'Private events stay private: others see only that the time is taken.',
+    'Private Termine bleiben privat: Andere sehen nur, dass die Zeit belegt ist.',
+  ],
+
+  import: ['Import', 'Importieren'],
+  importTitle: [(name: string) => `Import into “${name}”`, (name: string) => `In „${name}“ importieren`],
+  fileOf: [
+    { calendar: 'Calendar file (.ics)', addressBook: 'Contact file (.vcf or .csv)' },
+    { calendar: 'Kalenderdatei (.ics)', addressBook: 'Kontaktdatei (.vcf oder .csv)' },
+  ],
+  importHelp: [
+    {
+      calendar: 'Another version of an existing event replaces it. No invitations are sent.',
+      addressBook: 'Another version of an existing contact replaces it.',
+    },
+    {
+      calendar: 'Eine andere Fassung eines vorhandenen Termins ersetzt ihn. Es werden keine Einladungen gesendet.',
+      addressBook: 'Eine andere Fassung eines vorhandenen Kontakts ersetzt ihn.',
+    },
+  ],
+  addTo: [
+    { calendar: 'Add to calendar', addressBook: 'Add to contacts' },
+    { calendar: 'Zum Kalender hinzufügen', addressBook: 'Zu Kontakten hinzufügen' },
+  ],
+  kinds: [
+    { calendar: 'Calendar', addressBook: 'Address book' },
+    { calendar: 'Kalender', addressBook: 'Adressbuch' },
+  ],
+  uploading: ['Uploading…', 'Wird hochgeladen …'],
+  importing: ['Importing…', 'Wird importiert …'],
+  imported: [
+    (...[added, updated, unchanged, skipped]: string[]) =>
+      `${added} added, ${updated} updated, ${unchanged} already there, ${skipped} skipped.`,
+    (...[added, updated, unchanged, skipped]: string[]) =>
+      `${added} hinzugefügt, ${updated} aktualisiert, ${unchanged} bereits vorhanden, ${skipped} übersprungen.`,
+  ],
+  skipped: ['Skipped', 'Übersprungen'],
+  warnings: ['Imported in part', 'Teilweise importiert'],
+  line: [(line: number) => `Line ${formatNumber(line)}`, (line: number) => `Zeile ${formatNumber(line)}`],
+  moreSkipped: [
+    (count: number) => `and ${formatNumber(count)} more`,
+    (count: number) => `und ${formatNumber(count)} weitere`,
+  ],
+
+  export: ['Export', 'Exportieren'],
+  exportTitle: [(name: string) => `Export “${name}”`, (name: string) => `„${name}“ exportieren`],
+  format: ['Format', 'Format'],
+  formats: [
+    { ics: 'iCalendar (.ics)', vcf: 'vCard (.vcf), with all fields', csv: 'CSV, for Outlook and spreadsheets' },
+    { ics: 'iCalendar (.ics)', vcf: 'vCard (.vcf), mit allen Feldern', csv: 'CSV, für Outlook und Tabellen' },
+  ],
+});

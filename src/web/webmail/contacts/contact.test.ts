@@ -1,0 +1,57 @@
+/** The decisions of the contact form. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { contactFrom, EMPTY_CONTACT, mergeContacts, withText } from './contact.ts';
+
+const entries = (...values: string[]) => values.map((value) => ({ type: 'work' as const, value }));
+
+test('contact form: two devices changed a contact: the result has the changes of both', () => {
+  const base = { ...EMPTY_CONTACT, title: 'Clerk', note: 'old', phones: entries('1', '2', '3') };
+  const own = { ...base, title: 'Director', nickname: 'Mine', phones: entries('2', '3', '4') };
+  const other = {
+    ...base,
+    note: 'new',
+    nickname: 'Theirs',
+    phones: entries('1', '2', '5'),
+    emails: entries('a@b.test'),
+  };
+  assert.deepEqual(mergeContacts(base, own, other), {
+    ...EMPTY_CONTACT,
+    ...{
+      title: 'Director',
+      note: 'new',
+      nickname: 'Mine',
+      phones: entries('2', '4', '5'),
+      emails: entries('a@b.test'),
+    },
+  });
+});
+
+test('contact form: a name is edited: the display name follows, unless it has a form of its own', () => {
+  const renamed = (fullName: string): string =>
+    withText({ ...EMPTY_CONTACT, prefix: 'Dr', givenName: 'Anna', familyName: 'Berg', fullName }, 'familyName', 'Lund')
+      .fullName;
+  assert.deepEqual(['Anna Berg', 'Dr Anna Berg', 'Berg, Anna', 'Mum', ''].map(renamed), [
+    'Anna Lund',
+    'Dr Anna Lund',
+    'Lund, Anna',
+    'Mum',
+    '',
+  ]);
+  const firm = { ...EMPTY_CONTACT, fullName: 'Acme', organisation: 'Acme' };
+  assert.equal(withText(firm, 'organisation', 'Apex').fullName, 'Apex');
+});
+
+test("contact form: a sender's name: is split into its parts", () => {
+  const parts = (name: string | null): string => {
+    const { givenName, familyName } = contactFrom(name, 'a@b.test');
+    return `${givenName}|${familyName}`;
+  };
+  assert.deepEqual(['Anna M. Berg', 'Berg, Anna', 'Acme', 'a@b.test', null].map(parts), [
+    'Anna M.|Berg',
+    'Anna|Berg',
+    '|Acme',
+    '|',
+    '|',
+  ]);
+});

@@ -1,0 +1,58 @@
+/** A contact as the page edits it. */
+import type { OutputOf } from '../../self-service/server.ts';
+
+export type Contact = OutputOf<'contact'>['contact'];
+export type TextName = { [Name in keyof Contact]: Contact[Name] extends string ? Name : never }[keyof Contact];
+
+export const EMPTY_CONTACT: Contact = {
+  ...{ fullName: '', prefix: '', givenName: '', middleName: '', familyName: '', suffix: '', nickname: '' },
+  ...{ organisation: '', department: '', title: '', birthday: '', url: '', note: '' },
+  ...{ emails: [], phones: [], addresses: [] },
+};
+
+/** Reads the name as "Berg, Anna" or "Anna Berg". */
+export function contactFrom(name: string | null, email: string): Contact {
+  const fullName = name === null || name === email ? '' : name.trim();
+  const [comma, blank] = [fullName.indexOf(', '), fullName.lastIndexOf(' ')];
+  const [givenName, familyName] =
+    comma >= 0
+      ? [fullName.slice(comma + 2), fullName.slice(0, comma)]
+      : [fullName.slice(0, Math.max(0, blank)), fullName.slice(blank + 1)];
+  return { ...EMPTY_CONTACT, givenName, familyName, emails: [{ type: 'other', value: email }] };
+}
+
+/** The display name follows the names that it derives from, unless the user has given it another form. */
+export function withText(contact: Contact, name: TextName, text: string): Contact {
+  const changed = { ...contact, [name]: text };
+  const derived = (each: Contact): string[] => {
+    const { prefix, givenName, middleName, familyName, suffix, organisation, emails } = each;
+    const names = [givenName, middleName, familyName];
+    const forms = [names, [prefix, ...names, suffix]].map((parts) => parts.filter(Boolean).join(' '));
+    return [...forms, [familyName, givenName].filter(Boolean).join(', ')].map(
+      (form) => form || organisation || (emails[0]?.value ?? ''),
+    );
+  };
+  const form = name === 'fullName' || contact.fullName === '' ? -1 : derived(contact).indexOf(contact.fullName);
+  return form < 0 ? changed : { ...changed, fullName: derived(changed)[form]! };
+}
+
+/** Applies the user's changes of `base` to another device's version. Where both changed a text, the user's stays. */
+export function mergeContacts(base: Contact, own: Contact, other: Contact): Contact {
+  const has = (list: readonly object[], entry: object) => list.some((each) => keyOf(each) === keyOf(entry));
+  const mergeList = <T extends object>(before: readonly T[], mine: readonly T[], theirs: readonly T[]): T[] => [
+    ...mine.filter((entry) => has(theirs, entry) || !has(before, entry)),
+    ...theirs.filter((entry) => !has(mine, entry) && !has(before, entry)),
+  ];
+  const ownChanges = Object.entries(own).filter(([name, value]) => value !== base[name as keyof Contact]);
+  return {
+    ...other,
+    ...Object.fromEntries(ownChanges),
+    emails: mergeList(base.emails, own.emails, other.emails),
+    phones: mergeList(base.phones, own.phones, other.phones),
+    addresses: mergeList(base.addresses, own.addresses, other.addresses),
+  };
+}
+
+function keyOf(entry: object): string {
+  return JSON.stringify(entry, Object.keys(entry).sort());
+}
