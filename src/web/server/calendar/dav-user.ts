@@ -23,7 +23,13 @@ export type CollectionRef = v.InferOutput<typeof collectionRef>;
 export const idempotencyKey = v.pipe(v.string(), v.regex(/^[\w-]{16,48}$/));
 
 /** Calendars and contacts are part of the webmail, so they are off wherever JMAP is. Problem('PermissionDenied') */
-export function davUser({ settings, stored, mailbox, address, place }: Visit): DavUser {
+export function davUser({
+  settings,
+  stored,
+  mailbox,
+  address,
+  place,
+}: Pick<Visit, 'settings' | 'stored' | 'mailbox' | 'address' | 'place'>): DavUser {
   if (!settings().isJmapEnabled || stored === undefined || stored.account.disabledProtocols?.includes('JMAP'))
     throw new Problem(
       'PermissionDenied',

@@ -204,3 +204,17 @@ test('self-service: logins: those of all hosts, the newest of each kind, and tha
     isWhole: false,
   });
 });
+
+test('self-service: the webmail is off: a session can neither export nor import contacts', async () => {
+  const { app, done, enter } = await pageWorld(8);
+  const headers = { host: HOST, origin: `https://${HOST}`, authorization: `Bearer ${await enter(ANNA)}` };
+  for (const [method, path] of [
+    ['GET', 'export'],
+    ['POST', 'import'],
+  ] as const) {
+    const response = await done(
+      app.inject({ method, url: `/transfer/${path}?kind=addressBook&name=default`, headers }),
+    );
+    assert.deepEqual([response.statusCode, response.json().error.code], [403, 'PermissionDenied']);
+  }
+});

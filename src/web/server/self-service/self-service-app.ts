@@ -15,6 +15,7 @@ import type { Random } from '../../../base/random.ts';
 import { AddressList, type AddressListOptions } from '../../../dav/directory/address-list.ts';
 import { DavClient } from '../../../dav/front/dav-client.ts';
 import type { LoginProtocol } from '../../../settings/protocol-settings.ts';
+import { davUser } from '../calendar/dav-user.ts';
 import { addDavRoutes } from '../dav/dav-routes.ts';
 import { addTransferRoutes } from '../dav/transfer-routes.ts';
 import type { Action } from '../declare-action.ts';
@@ -87,10 +88,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   addActions(app, parts, sessions, userOf);
   addTransferRoutes(app, {
     ...parts,
-    authenticate: async (request) => {
-      const { mailbox, address } = await userOf(request);
-      return { guid: mailbox.owner.guid, address };
-    },
+    authenticate: async (request) => davUser({ ...options, ...(await userOf(request)), place: placeOf(request) }),
   });
   const byHeader = httpLogins(options, sessions);
   const loginsBy =
