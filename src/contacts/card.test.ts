@@ -49,7 +49,7 @@ test('vCard: invalid, old and large cards: each refusal names its precondition',
 });
 
 test('vCard: damaged anywhere: refused, or shown and saved with the same fields', () => {
-  const noise = fc.string({ unit: fc.constantFrom(...'\\;:,"=.\r\n é'), maxLength: 4 });
+  const noise = fc.string({ unit: fc.constantFrom(...Array.from('\\;:,"=.\r\n é')), maxLength: 4 });
   const property = fc.property(fc.nat(APPLE.length), fc.nat(5), noise, (at, removed, inserted) => {
     try {
       const parsed = parseCard(APPLE.slice(0, at) + inserted + APPLE.slice(at + removed));
@@ -83,7 +83,7 @@ test('contact form: fields changed and removed: labels follow their property, an
 
 test('contact form: any text in any field: it stays text, in lines of at most 75 bytes', () => {
   const text = fc
-    .string({ unit: fc.constantFrom(...'\\;:,"\nn é😀', 'END:VCARD'), maxLength: 60 })
+    .string({ unit: fc.constantFrom(...Array.from('\\;:,"\nn é😀'), 'END:VCARD'), maxLength: 60 })
     .map((end) => `a${end}`);
   const property = fc.property(text, text, fc.constantFrom('3.0', '4.0'), (one, two, version) => {
     const address = { type: 'home', street: one, city: two, region: '', postalCode: '', country: one } as const;

@@ -48,7 +48,7 @@ export function displayName(contact: Contact): string {
   return names.find((name = '') => name.trim() !== '') ?? '';
 }
 
-/** A new card is a vCard 3.0. Properties of `previous` that the form does not show or did not change stay as written. */
+/** A new card is a vCard 3.0. What the form does not show or did not change stays as it is in `previous`. */
 export function printCard(contact: Contact, uid: string, previous?: Omit<Card, 'uid'>): string {
   const { version = '3.0', properties = [] } = previous ?? {};
   const named = Map.groupBy(properties, ({ name }) => name);

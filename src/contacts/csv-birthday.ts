@@ -1,4 +1,4 @@
-/** Reads the birthdays of a contact CSV. Outlook writes them in the order of its machine's region, and does not say so. */
+/** Reads the birthdays of a contact CSV. Outlook writes them in its region's order, without saying which. */
 
 export type DateOrder = 'day-first' | 'month-first' | undefined;
 

@@ -74,7 +74,7 @@ export function columnOf(title: string): Column {
   return { title, field, place, set: /\b(\d+) -/.exec(words)?.[1] ?? place };
 }
 
-/** Outlook's "Title" is Mr or Dr. In a table without a column for the job title, it is that, unless it leads the name. */
+/** Outlook's "Title" is Mr or Dr. It is the job title if it follows the name and no other column has that. */
 export function columnsOf(titles: readonly string[]): Column[] {
   const columns = titles.map((title) => columnOf(title.trim()));
   const indexOf = (wanted: Field): number => columns.findIndex(({ field }) => field === wanted);

@@ -83,9 +83,9 @@ function fillAddress(cells: Map<string, string>, address: Contact['addresses'][n
 }
 
 /**
- * Where a formula could start. A spreadsheet that is set up for semicolons or tabs ignores our quotes, and starts a cell
- * after each of those and after a line end. Text that already has apostrophes there gets one more, which makes the guard
- * reversible.
+ * Where a formula could start. A spreadsheet that is set up for semicolons or tabs ignores our quotes, and starts a
+ * cell after each of those and after a line end. Text that already has apostrophes there gets one more, which makes
+ * the guard reversible.
  */
 const FORMULA = `(?=(?:[^\\S\\t\\n]|["'])*[=+\\-@＝＋－＠])`;
 const UNGUARDED = new RegExp(`(^|[;\\t\\n])${FORMULA}`, 'g');

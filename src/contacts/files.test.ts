@@ -65,7 +65,9 @@ test('.vcf file: vCard 2.1 from Outlook and Android: becomes 3.0, with a UID tha
 test('.vcf file: cut, nested, joined and oversized cards: the others are read, and each loss has its line', () => {
   const start = (name: string): string => `BEGIN:VCARD\nVERSION:3.0\nFN:${name}\n`;
   const photo = `PHOTO;ENCODING=b:${'A'.repeat(contactLimits.cardBytes)}\n`;
-  const file = `${start('Cut')}${start('Zoë')}AGENT:\n${start('Aide')}END:VCARD\nEND:VCARD${start('Big')}${photo}END:VCARD\ntext`;
+  const file =
+    `${start('Cut')}${start('Zoë')}AGENT:\n${start('Aide')}END:VCARD\nEND:VCARD` +
+    `${start('Big')}${photo}END:VCARD\ntext`;
   const { contacts, remarks } = vcf(`\ufeff${file}`, 'utf16le');
   assert.deepEqual(
     contacts.map(({ fullName }) => fullName),
@@ -93,7 +95,11 @@ test('.vcf file: damaged anywhere: something is reported, and importing the resu
 
 const ZOE: Contact = {
   ...emptyContact(),
-  ...{ fullName: 'Zoë Berg', givenName: 'Zoë', familyName: 'Berg', title: 'Chef', birthday: '1980-04-02' },
+  fullName: 'Zoë Berg',
+  givenName: 'Zoë',
+  familyName: 'Berg',
+  title: 'Chef',
+  birthday: '1980-04-02',
   emails: [{ type: 'other', value: 'z@a.test' }],
   phones: [{ type: 'mobile', value: '+47 1' }],
   addresses: [{ type: 'work', street: 'Vei 1', city: 'Oslo', region: '', postalCode: '0150', country: '' }],
@@ -104,12 +110,18 @@ test('contact CSV: the columns of Outlook in three languages, Google and Thunder
   const google =
     'E-mail 1 - Value,Phone 1 - Value,Address 1 - Street,Address 1 - City,Address 1 - Postal Code,Birthday';
   const files = [
-    `First Name,Last Name,Job Title,E-mail Address,Mobile Phone,Business Street,Business City,Business Postal Code,Birthday,Anniversary,Gender,E-mail Type\n${row},1980-04-02,0/0/00,Unspecified,SMTP`,
-    `sep=;\nVorname;Nachname;Position;E-Mail-Adresse;Mobiltelefon;Straße geschäftlich;Ort geschäftlich;Postleitzahl geschäftlich;Geburtstag\n${row.replaceAll(',', ';')};2.4.1980`,
-    `Titre,Prénom,Nom,Titre,Adresse de messagerie,Tél. mobile,Rue (bureau),Ville (bureau),Code postal (bureau),Anniversaire\n,${row},02/04/1980`,
-    `Given Name,Family Name,Organization 1 - Title,${google},Phone 1 - Type,Address 1 - Type,Group Membership\n${row},1980-04-02,Mobile,Work,* myContacts`,
-    `First Name,Last Name,Organization Title,${google},Phone 1 - Label,Address 1 - Label\n${row},1980-04-02,Mobile,Work`,
-    `First Name,Last Name,Job Title,Primary Email,Mobile Number,Work Address,Work City,Work ZipCode,Birth Year,Birth Month,Birth Day\n${row},1980,04,02`,
+    `First Name,Last Name,Job Title,E-mail Address,Mobile Phone,Business Street,Business City,` +
+      `Business Postal Code,Birthday,Anniversary,Gender,E-mail Type\n${row},1980-04-02,0/0/00,Unspecified,SMTP`,
+    `sep=;\nVorname;Nachname;Position;E-Mail-Adresse;Mobiltelefon;Straße geschäftlich;` +
+      `Ort geschäftlich;Postleitzahl geschäftlich;Geburtstag\n${row.replaceAll(',', ';')};2.4.1980`,
+    `Titre,Prénom,Nom,Titre,Adresse de messagerie,Tél. mobile,Rue (bureau),Ville (bureau),` +
+      `Code postal (bureau),Anniversaire\n,${row},02/04/1980`,
+    `Given Name,Family Name,Organization 1 - Title,${google},Phone 1 - Type,Address 1 - Type,` +
+      `Group Membership\n${row},1980-04-02,Mobile,Work,* myContacts`,
+    `First Name,Last Name,Organization Title,${google},Phone 1 - Label,Address 1 - Label\n${row},` +
+      `1980-04-02,Mobile,Work`,
+    `First Name,Last Name,Job Title,Primary Email,Mobile Number,Work Address,Work City,Work ZipCode,` +
+      `Birth Year,Birth Month,Birth Day\n${row},1980,04,02`,
   ];
   const results = files.map((file) => csv(decodeFile(Buffer.from(file, 'latin1'))));
   for (const { contacts, remarks } of results) assert.deepEqual([contacts, remarks], [[ZOE], []]);
@@ -153,7 +165,7 @@ test('contact CSV: an unknown column, faulty rows and an open quote: each is rep
 });
 
 test('CSV export: formulas in any position: no spreadsheet runs one, and the import restores the text', () => {
-  const note = fc.string({ unit: fc.constantFrom(...'=+-@\'";,\t\n A') }).map((text) => `${text}A`.trim());
+  const note = fc.string({ unit: fc.constantFrom(...Array.from('=+-@\'";,\t\n A')) }).map((text) => `${text}A`.trim());
   const property = fc.property(note, (text) => {
     const contact = { ...ZOE, note: text };
     const row = csvRowOf(parseCard(printCard(contact, 'id')));

@@ -1,6 +1,6 @@
 /**
- * The global address list at a front end. It reads all storage groups once for all customers, and filters for each user.
- * A client deletes the card of an entry that is missing, so an entry is dropped only when a copy confirms that it is gone.
+ * The global address list at a front end. It reads the storage groups once, and filters for each customer.
+ * A client deletes the card of an entry that is missing, so an entry stays until a copy confirms that it is gone.
  */
 import { Coalescer } from '../../base/async/coalescer.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';

@@ -1,6 +1,7 @@
 /** Lists a storage group's mailboxes and groups for the global address list, in the active copy. */
-import { type Handlers, principalOf } from '../service/context.ts';
-import { addressListLimits as limits } from './limits.ts';
+
+import { addressListLimits as limits } from '../directory/limits.ts';
+import { type Handlers, principalOf } from './context.ts';
 
 export const addressListHandlers = {
   async addressPage({ store }, { after }) {

@@ -1,9 +1,10 @@
 /** All handlers of the calendar service. This file and the libraries behind it are loaded for the first request. */
-import { addressListHandlers } from '../directory/page-handler.ts';
+
 import { freeBusyHandlers } from '../scheduling/busy-time.ts';
-import { importHandlers } from '../transfer/import-handler.ts';
+import { addressListHandlers } from './address-list-handlers.ts';
 import { collectionHandlers } from './collection-handlers.ts';
 import type { Handlers } from './context.ts';
+import { importHandlers } from './import-handlers.ts';
 import { readHandlers } from './read-handlers.ts';
 import { writeHandlers } from './write-handlers.ts';
 

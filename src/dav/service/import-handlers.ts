@@ -5,10 +5,10 @@ import type { CollectionIndex, ObjectEntry } from '../../store/collections/colle
 import { etagOf, type NewObject } from '../../store/collections/object-message.ts';
 import type { ObjectWrite } from '../../store/collections/plan-objects.ts';
 import type { ImportOutcome } from '../protocol.ts';
-import type { Handlers, OpenCollection } from '../service/context.ts';
-import { newObject } from '../service/new-objects.ts';
-import { isMasked } from '../service/object-view.ts';
-import { asWriter } from '../service/write-handlers.ts';
+import type { Handlers, OpenCollection } from './context.ts';
+import { newObject } from './new-objects.ts';
+import { isMasked } from './object-view.ts';
+import { asWriter } from './write-handlers.ts';
 
 export const importHandlers = {
   importObjects: (served, request) =>
@@ -62,7 +62,7 @@ function isChange({ collection, index, mayReplace }: Destination, previous: Obje
   return true;
 }
 
-/** Leaves out what an export and an import change: folding, order, time stamps, an empty N and time zone definitions. */
+/** Omits what export and import change: folding, order, time stamps, an empty N and time zone definitions. */
 function contentOf(text: string): string {
   const components: string[][] = [];
   let lines: string[] | undefined;

@@ -1,18 +1,15 @@
 /**
- * Writes each calendar as an .ics file and each address book as a .vcf file at the top of an export. A file's name tells
- * Import-Mailbox which collection it is for.
+ * Writes each calendar as an .ics file and each address book as a .vcf file at the top of an export. A file's name
+ * tells Import-Mailbox which collection it is for.
  */
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { davMethods, type ListedCollection, type ListedObject } from '../../dav/protocol.ts';
 import { joinFile, textsOf } from '../../dav/transfer/export-file.ts';
+import { ADDRESS_BOOK_ENDING, DEFAULT_FILES } from '../import/file-kinds.ts';
+import type { AskAsOwner } from '../merge/owner-requests.ts';
 import { fileName } from './exported-files.ts';
-import type { AskAsOwner } from './owner-requests.ts';
-
-export const DEFAULT_FILES = { calendar: 'Calendar.ics', addressBook: 'Contacts.vcf' } as const;
-/** A plain .vcf file is for the default address book, because many programs write one file for each contact. */
-export const ADDRESS_BOOK_ENDING = '.addressbook.vcf';
 
 export interface ExportedCollection extends Pick<ListedCollection, 'kind' | 'name' | 'properties'> {
   readonly texts: AsyncIterable<string> | Iterable<string>;

@@ -7,12 +7,12 @@ import { freshFolder } from '../../platform/disk/folders.ts';
 import { progressLine } from '../import/progress-line.ts';
 import { nameInRequests } from '../merge/merge-mailbox.ts';
 import { runThread } from '../merge/merge-thread.ts';
+import { ownerRequests } from '../merge/owner-requests.ts';
 import { liveCollections, writeCollections } from './collection-files.ts';
 import { writeExportedFiles } from './exported-files.ts';
 import { filesOf, foldersOf, messagesOf } from './mailbox-reader.ts';
 import { type MailboxWriter, MaildirWriter } from './maildir-writer.ts';
 import { MboxWriter } from './mbox-writer.ts';
-import { ownerRequests } from './owner-requests.ts';
 
 export type ExportJob = RequestOf<typeof transferMethods.exportMailbox>;
 

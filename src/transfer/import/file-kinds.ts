@@ -42,6 +42,11 @@ export function beginsAsMbox(beginning: string): boolean {
 /** Calendars and contacts. */
 export const COLLECTION_FILES = /^[^.].*\.(ics|ical|vcf|vcard|csv)$/i;
 
+/** What Export-Mailbox calls the default collections. */
+export const DEFAULT_FILES = { calendar: 'Calendar.ics', addressBook: 'Contacts.vcf' } as const;
+/** A plain .vcf file is for the default address book, because many programs write one file for each contact. */
+export const ADDRESS_BOOK_ENDING = '.addressbook.vcf';
+
 /** readpst names these files after their folder, without an ending. */
 export function beginsAsCollection(beginning: string): boolean {
   return /^(?:\xef\xbb\xbf)?\s*BEGIN:V(?:CALENDAR|CARD)\b/i.test(beginning);

@@ -1,8 +1,8 @@
-/** Sends a job's requests for calendars and address books to the active copy, with the rights of the mailbox's owner. */
+/** Sends a job's requests for calendars and address books to the active copy, as the mailbox's owner. */
 import { isProblem, Problem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { Access } from '../../dav/protocol.ts';
-import { type MergePort, withRetries } from '../merge/merge-mailbox.ts';
+import { type MergePort, withRetries } from './merge-mailbox.ts';
 
 export type AskAsOwner = <Q extends Access, A>(method: Method<Q, A>, request: Omit<Q, keyof Access>) => Promise<A>;
 

@@ -5,7 +5,7 @@ import { present } from '../../../base/assert.ts';
 import { cardText, eventText, readAll, startDavWorld, targetOf } from '../../../dav/testing/dav-world.ts';
 import type { TestUser } from '../../../jmap/testing/jmap-world.ts';
 import { liveCollections, writeCollections } from '../../export/collection-files.ts';
-import { ownerRequests } from '../../export/owner-requests.ts';
+import { ownerRequests } from '../../merge/owner-requests.ts';
 import { folderWith, found } from '../testing/old-files.ts';
 import { importCollections } from './import-collections.ts';
 
@@ -28,7 +28,7 @@ async function start(t: TestContext) {
   return { world, port, bring, contents, anna: await world.addUser('anna@a.test') };
 }
 
-test('Export-Mailbox and Import-Mailbox: several calendars and address books: each comes back on its own', async (t) => {
+test('Export-Mailbox and Import-Mailbox: several collections: each comes back on its own', async (t) => {
   const { world, port, bring, contents, anna } = await start(t);
   const collections = [
     ['calendar', 'default', 'Calendar'],
@@ -56,7 +56,7 @@ test('Export-Mailbox and Import-Mailbox: several calendars and address books: ea
   assert.ok((await contents(cleo)).every((line) => line.startsWith('Anna')));
 });
 
-test('Import-Mailbox: changed, damaged and foreign files beside mail: nothing is replaced, and all is counted', async (t) => {
+test('Import-Mailbox: changed, damaged and foreign files: nothing is replaced, and all is counted', async (t) => {
   const { world, bring, anna } = await start(t);
   await world.client.call('put', { ...targetOf(anna), name: 'own', text: eventText('e', 'SUMMARY:Edited here') });
   const folder = folderWith({

@@ -1,5 +1,5 @@
 /**
- * Imports the .ics, .vcf and .csv files that Import-Mailbox has found. As with mail, nothing in the mailbox is replaced.
+ * Imports the .ics, .vcf and .csv files that Import-Mailbox has found. As with mail, nothing is replaced.
  * A calendar with a name of its own, and an address book of Export-Mailbox, go into the collection with that name.
  */
 import { randomUUID } from 'node:crypto';
@@ -13,9 +13,9 @@ import { davMethods, type Target } from '../../../dav/protocol.ts';
 import { type ImportReport, importItems } from '../../../dav/transfer/import-file.ts';
 import { fileTooLarge, transferLimits } from '../../../dav/transfer/limits.ts';
 import { detectFormat, FILE_FORMATS, type FileItem, readFile } from '../../../dav/transfer/read-file.ts';
-import { ADDRESS_BOOK_ENDING, DEFAULT_FILES } from '../../export/collection-files.ts';
-import { type AskAsOwner, ownerRequests } from '../../export/owner-requests.ts';
 import type { MergePort, MergeTarget } from '../../merge/merge-mailbox.ts';
+import { type AskAsOwner, ownerRequests } from '../../merge/owner-requests.ts';
+import { ADDRESS_BOOK_ENDING, DEFAULT_FILES } from '../file-kinds.ts';
 import type { ImportResult } from '../import-mail.ts';
 import type { LeftOut } from '../tally.ts';
 
