@@ -1,7 +1,11 @@
 /** Requests about the messages of a mailbox: deleted items, restores, imports and exports. */
+
 import * as v from 'valibot';
+import { neededLevel } from '../base/format-levels.ts';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
+import { COLLECTION_KINDS } from '../mail/collection-names.ts';
+import { collectionLimits } from '../store/collections/limits.ts';
 import { savedDataSchema } from '../store/data/mailbox-data.ts';
 import { byCommands, byNodes } from './copy-protocol.ts';
 import { importedMessageSchema } from './import-methods.ts';
@@ -22,6 +26,8 @@ export const messageMethods = {
         subject: v.nullable(v.string()),
         /** Both decoded. Not told by an earlier version. */
         shown: v.optional(v.object({ subject: v.string(), from: v.string() })),
+        /** For an event or contact, or a whole collection. `folderName` is then a path such as `\Calendar\Projects`. */
+        kind: v.optional(v.picklist(['object', 'collection'])),
       }),
     ),
   }),
@@ -76,6 +82,18 @@ export const messageMethods = {
     level: 8,
     request: v.strictObject({ address, saved: savedDataSchema }),
     response: v.array(v.string()),
+  }),
+  /** Events or contacts of a backup (store/collections/old-objects.ts). The response counts those that were added. */
+  restoreObjects: defineMethod('restore-objects', {
+    ...merging,
+    level: neededLevel.calendars,
+    request: v.strictObject({
+      address,
+      collection: v.strictObject({ kind: v.picklist(COLLECTION_KINDS), name: folderName }),
+      properties: v.record(v.string(), v.string()),
+      objects: list(v.strictObject({ message: v.string(), isCopy: v.boolean() }), collectionLimits.mergedObjects),
+    }),
+    response: count,
   }),
   /** What an export has beside the mail. */
   exportFiles: defineMethod('export-files', {

@@ -16,6 +16,8 @@ export const criteriaSchema = v.strictObject({
   text: criterion,
   startMs: v.optional(v.number()),
   endMs: v.optional(v.number()),
+  /** Leaves out events and contacts. */
+  isMailOnly: v.optional(v.boolean()),
 });
 export type Criteria = Checked<typeof criteriaSchema>;
 

@@ -1,5 +1,4 @@
 /** The calendar service of a copy's process. Its methods (protocol.ts) share the channels of the mail service. */
-import { KeyedSemaphore } from '../base/async/keyed-semaphore.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { handler, type Method, type MethodHandler } from '../base/wire/method.ts';
@@ -20,7 +19,8 @@ export class DavService {
 
   /** Undefined: the copy has stopped serving. */
   serve(store: MailStore | undefined): void {
-    if (this.#served?.store !== store) this.#served = store && { ...this.#ports, store, writers: new KeyedSemaphore() };
+    if (this.#served?.store !== store)
+      this.#served = store && { ...this.#ports, store, writers: store.collections.writers };
   }
 
   /** Applies the commit rule, to refusals too. */

@@ -42,6 +42,18 @@ export function collectionOf(folderName: string): CollectionName | undefined {
   return kind && name && isPathSegment(name, MAX_COLLECTION_NAME_BYTES) ? { kind, name } : undefined;
 }
 
+const DEFAULT_NAMES = { calendar: 'Calendar', addressBook: 'Contacts', scheduling: 'Inbox' };
+
+export function displayNameOf({ kind, name }: CollectionName, displayName: string | undefined): string {
+  return displayName ?? (name === 'default' || kind === 'scheduling' ? DEFAULT_NAMES[kind] : name);
+}
+
+/** How commands name a collection, as Exchange does: `\Calendar`, `\Calendar\Projects`, `\Contacts`. */
+export function collectionPath({ kind, name }: CollectionName, displayName?: string): string {
+  if (kind === 'scheduling') return '\\Scheduling';
+  return `\\${DEFAULT_NAMES[kind]}${name === 'default' ? '' : `\\${displayName ?? name}`}`;
+}
+
 export function isPathSegment(name: string, maxBytes: number): boolean {
   if (name === '' || name === '.' || name === '..' || Buffer.byteLength(name) > maxBytes) return false;
   return name.isWellFormed() && !name.includes('/') && !hasControl(name);

@@ -33,6 +33,10 @@ export function specialUseCalled(name: string | undefined): (typeof SPECIAL_USES
   return SPECIAL_USES.find((use) => use.toLowerCase() === name?.toLowerCase());
 }
 
+export function sentFolderName(folders: readonly { readonly name: string; readonly specialUse: string | null }[]) {
+  return folders.find(({ specialUse }) => specialUse === '\\Sent')?.name ?? 'Sent';
+}
+
 /** The one form in which names are compared: NFC, INBOX in capitals; undefined when no folder may be called so. */
 export function normaliseMailboxName(name: string): string | undefined {
   if (name.length > MAX_MAILBOX_NAME_BYTES || !name.isWellFormed()) return undefined;

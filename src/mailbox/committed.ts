@@ -46,6 +46,7 @@ export type CopyStore = Pick<
   | 'deliver'
   | 'append'
   | 'returnMessage'
+  | 'returnObject'
   | 'renewUidValidity'
 >;
 

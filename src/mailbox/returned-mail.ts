@@ -2,6 +2,7 @@
  * Both ends of returning quarantined mail through the active copy. A delivery is simply delivered again. An appended
  * message goes to its folder, which is created if needed, with its flags and date.
  */
+
 import { decode } from '../base/binary.ts';
 import type { Clock } from '../base/clock.ts';
 import { isProblem, Problem } from '../base/problem.ts';
@@ -13,6 +14,8 @@ import { directoryLimits } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { messageMethods } from '../copy-api/message-methods.ts';
 import { transferTimeMs } from '../copy-api/transfer-time.ts';
+import { collectionOf } from '../mail/collection-names.ts';
+import { sentFolderName } from '../mail/mailbox-name.ts';
 import { parseMessage } from '../mail/message/mime.ts';
 import {
   type Delivery,
@@ -21,6 +24,8 @@ import {
   deliveryLimits,
   encodeDelivery,
 } from '../mail/transit/delivery.ts';
+import type { CollectionProperties } from '../store/collections/collections.ts';
+import { parseObjectHeader } from '../store/collections/object-message.ts';
 import type { MailPlace } from '../store/delivery/divergent-tail.ts';
 import type { ReturnedMessage } from '../store/mail-store.ts';
 import { committed, mailboxAt } from './committed.ts';
@@ -53,7 +58,12 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
     call(rpc, method, body, responseTimeoutMs + transferTimeMs(rpc, body.length));
   return {
     deliver: async (delivery) => decodeDeliveryResults(await ask(mailMethods.deliver, encodeDelivery(delivery))),
-    put: async ({ guid, address, folderName }, { returnId, ...message }) => {
+    put: async ({ guid, address, folderName, properties }, { returnId, ...message }) => {
+      const collection = collectionOf(folderName);
+      if (collection !== undefined && properties) {
+        const request = { address: guid, collection, properties: JSON.parse(properties) as CollectionProperties };
+        await call(rpc, messageMethods.restoreObjects, { ...request, objects: [] }, responseTimeoutMs);
+      }
       const send = (name: string) =>
         ask(
           messageMethods.returnMessage,
@@ -73,7 +83,11 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
 
 export const renewalHandler = committed(messageMethods.renewUidValidity, async (store, { address, folderName }) => {
   const mailbox = store.recipients.withGuid(address) ?? store.mailboxByAddress(address);
-  const folder = mailbox && store.folderByName(mailbox.id, folderName);
+  if (mailbox === undefined) return;
+  const collection = collectionOf(folderName);
+  const folder = collection
+    ? store.collections.find(mailbox.id, collection)?.folder
+    : store.folderByName(mailbox.id, folderName);
   if (folder !== undefined) await store.renewUidValidity(folder.id);
 });
 
@@ -85,6 +99,11 @@ export const returnHandler = committed(messageMethods.returnMessage, async (stor
     throw new Problem('Malformed', 'Cannot bring back mail: the request must contain exactly one message');
   if (!address.includes('@') && store.recipients.withGuid(address) === undefined)
     throw new Problem('MailboxGone', 'Cannot bring back mail: its mailbox is not in this storage group.');
-  const folder = await folderFor(store, mailboxAt(store, address).id, folderName);
-  await store.returnMessage(folder.id, { ...message, structure: parseMessage(message.bytes), returnId });
+  const [{ id }, collection] = [mailboxAt(store, address), collectionOf(folderName)];
+  const returned = { ...message, structure: parseMessage(message.bytes), returnId };
+  if (collection?.kind === 'scheduling' || (collection && parseObjectHeader(message.bytes)))
+    return await store.returnObject(id, collection, returned);
+  // A scheduling message passes through its calendar on the way to Sent.
+  const folder = await folderFor(store, id, collection ? sentFolderName(store.folders(id)) : folderName);
+  await store.returnMessage(folder.id, returned);
 });

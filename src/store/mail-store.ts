@@ -10,6 +10,7 @@
  * that depends on one mailbox, and does not wait for mail to others.
  */
 
+import type { CollectionName } from '../mail/collection-names.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
 import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
@@ -263,6 +264,8 @@ export interface MailStore {
 
   /** False if the message has already been returned. Problem('FolderNotFound' | 'MailboxFull' | …) */
   returnMessage(folderId: number, message: ReturnedMessage): Promise<boolean>;
+  /** The same for a message of a calendar or address book (delivery/return-object.ts). */
+  returnObject(mailboxId: number, collection: CollectionName, message: ReturnedMessage): Promise<void>;
 
   /** Clients discard what they have cached of the folder. Problem('FolderNotFound') */
   renewUidValidity(folderId: number): Promise<void>;

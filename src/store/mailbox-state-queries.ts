@@ -30,6 +30,9 @@ const SQL = {
   usage: `SELECT ${wholeRow('mailbox_usage')} FROM mailbox_usage WHERE mailbox = ?`,
   limits: `SELECT ${wholeRow('mailbox_limit')} FROM mailbox_limit WHERE mailbox = ?`,
   deletedItems: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
+  recoverable: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? AND folder_name NOT GLOB '/Scheduling/*'
+        ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
+  lastItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? ORDER BY uid DESC LIMIT 1`,
   deletedItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`,
   rights: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`,
   shared: `SELECT DISTINCT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
@@ -85,6 +88,14 @@ export class MailboxStateQueries {
 
   deletedItems(mailboxId: number, limit: number): DeletedItem[] {
     return this.#rows.all('retained', this.#sql.deletedItems, mailboxId, limit).map(deletedItemOf);
+  }
+
+  recoverableItems(mailboxId: number, limit: number): DeletedItem[] {
+    return this.#rows.all('retained', this.#sql.recoverable, mailboxId, limit).map(deletedItemOf);
+  }
+
+  lastItemOf(folderId: number): DeletedItem | undefined {
+    return this.#rows.all('retained', this.#sql.lastItem, folderId).map(deletedItemOf)[0];
   }
 
   deletedItem(mailboxId: number, folderId: number, uid: number): DeletedItem | undefined {

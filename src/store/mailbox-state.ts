@@ -8,6 +8,7 @@ import type { InternalChange, InternalSettings, mailboxSettings } from '../setti
 import type { ProtocolSettings } from '../settings/protocol-settings.ts';
 import type { ChangeOf, ValuesOf } from '../settings/setting.ts';
 import type { Folder } from './mail-store.ts';
+import type { DeletedObjects } from './retention/deleted-objects.ts';
 import type { Erasure } from './retention/erasure.ts';
 
 /** Null selects the storage group's default, or for mailbox 0 the built-in one. UNLIMITED means no limit. */
@@ -45,12 +46,17 @@ export interface DeletedItem {
   readonly removedMs: number;
 }
 
+/** `collection`: a whole calendar or address book. `internal`: a message that only the server needed. */
+export type ItemKind = 'mail' | 'object' | 'collection' | 'internal';
+
 export interface DeletedItems {
-  /** Newest removal first. */
+  readonly objects: Pick<DeletedObjects, 'kindOf' | 'pathOf'>;
+  /** Newest removal first. Without those of the scheduling inbox, which clients empty all the time. */
   list(mailboxId: number, limit: number): readonly DeletedItem[];
   /**
    * Restores items with new UIDs into `folderName` or, if it is null, into their original folders, which are recreated
    * if necessary. Skips missing items and returns the number restored. Problem('MailboxFull' | 'FolderNameInvalid')
+   * An event or contact always returns to its collection: in a mail folder, a delegate could read a private one.
    */
   restore(
     mailboxId: number,

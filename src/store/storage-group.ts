@@ -9,7 +9,7 @@ import { type Clock, sleep } from '../base/clock.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
-import { isMailFolder } from '../mail/collection-names.ts';
+import { type CollectionName, isMailFolder } from '../mail/collection-names.ts';
 import { normaliseMailboxName } from '../mail/mailbox-name.ts';
 import type { MessageStructure } from '../mail/message/mime.ts';
 import { envelopeIn } from '../mail/quarantine/envelope.ts';
@@ -29,6 +29,7 @@ import { planMigrations } from './database/migrations.ts';
 import { Deliverer } from './delivery/deliver.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
 import { planReturn } from './delivery/plan-return.ts';
+import { returnObject } from './delivery/return-object.ts';
 import { Discovery } from './discovery/discovery.ts';
 import { EmailIndex } from './emails/email-index.ts';
 import type { Fact } from './facts.ts';
@@ -89,6 +90,7 @@ import { Queries } from './queries.ts';
 import { refuseExpected } from './recipients/address-claims.ts';
 import { type Recipients, StoredRecipients } from './recipients/recipients.ts';
 import { StoredDeletedItems } from './retention/deleted-items.ts';
+import { DeletedObjects } from './retention/deleted-objects.ts';
 import { StoredScripts } from './rules/scripts.ts';
 import { deliverToQuarantine } from './spam-quarantine/plan-quarantine.ts';
 import { SpamQuarantine } from './spam-quarantine/spam-quarantine.ts';
@@ -178,7 +180,6 @@ export class StorageGroup implements MailStore {
     };
     this.#port = port;
     this.#large = new LargeMessages(port, this.#recorder, options.pieceSizes ?? PIECE_SIZES);
-    this.deletedItems = new StoredDeletedItems(port, this.#mailboxState);
     this.settings = new StoredSettings(port);
     this.recipients = new StoredRecipients(port, random);
     this.data = new MailboxData(port);
@@ -189,12 +190,14 @@ export class StorageGroup implements MailStore {
     this.messageIdentities = new MessageIdentities(port, packs);
     this.emailIndex = new EmailIndex({ port, queries: this.#queries, clock, random, store: this });
     this.imported = new ImportedMail(port);
-    this.discovery = new Discovery(port, database, this);
     this.departing = new DepartingMailboxes(port, packs, this.recentMarks);
     this.arriving = new ArrivingMailboxes(port, this.recipients.claims);
     this.spamQuarantine = new SpamQuarantine(port, this.stored);
     this.submissions = new Submissions(port, this.messageIdentities);
     this.collections = new Collections(port, this.stored);
+    const objects = new DeletedObjects({ port, collections: this.collections }, this.stored);
+    this.deletedItems = new StoredDeletedItems(port, this.#mailboxState, objects);
+    this.discovery = new Discovery(port, database, this, objects);
     this.pendingMessages = new PendingMessages(port);
     this.outbox = new StoredOutbox(port, (bodyId) => {
       const contents = this.stored.contents(bodyId);
@@ -399,6 +402,10 @@ export class StorageGroup implements MailStore {
       const facts = planReturn(state, folderOrProblem(state, folderId), message);
       return { facts: facts ?? [], result: facts !== undefined };
     });
+  }
+
+  returnObject(mailboxId: number, collection: CollectionName, message: ReturnedMessage): Promise<void> {
+    return returnObject({ port: this.#port, collections: this.collections }, mailboxId, collection, message);
   }
 
   renewUidValidity(folderId: number): Promise<void> {

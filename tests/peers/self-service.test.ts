@@ -249,11 +249,11 @@ story('the active node and its front end die: webmail sends once, and deleted ma
 });
 
 async function restoreDeletedMail(): Promise<void> {
-  await open('Deleted mail');
+  await open('Deleted items');
   await page.getByRole('checkbox', { name: 'Your invoice <img' }).check();
   await look('Deleted from <i>Bills');
   await press('Restore 1');
-  await sees('Restored 1 message.');
+  await sees('Restored 1 item.');
   await untilMailIn(ANNA, '<i>Bills', /Your invoice/, NEW_PASSWORD);
   await open('Recent logins');
   await sees('some logins may be missing');

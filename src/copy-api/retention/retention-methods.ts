@@ -20,7 +20,7 @@ export const retentionMethods = {
   presence: defineMethod('mailbox-presence', {
     ...since8,
     request: v.strictObject({ guid }),
-    response: v.object({ presence: v.picklist(['home', 'moving', 'purged', 'erased', 'none']) }),
+    response: v.object({ presence: v.picklist(['home', 'moving', 'purged', 'rights', 'erased', 'none']) }),
   }),
   erase: defineMethod('erase-mailbox', { ...since8, request: v.strictObject({ guid, isHome: v.boolean() }) }),
   erasures: defineMethod('erased-mailboxes', {

@@ -1,5 +1,8 @@
 /** Handles the requests that list, create, change, share and delete calendars and address books. */
+
 import { Problem } from '../../base/problem.ts';
+import { displayNameOf } from '../../mail/collection-names.ts';
+import { levelOfRights, SHARE_RIGHTS } from '../../mail/share-levels.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import { EMPTY_TOKEN } from '../../store/collections/sync-state.ts';
 import { davLimits } from '../limits.ts';
@@ -8,17 +11,13 @@ import type { Handlers } from './context.ts';
 import {
   isDefault,
   isSameCustomer,
-  levelOfRights,
   MailboxContext,
   notPermitted,
   type OpenCollection,
   openMailbox,
   principalOf,
-  SHARE_RIGHTS,
 } from './context.ts';
 import { tokenFor } from './object-view.ts';
-
-const DEFAULT_NAMES = { calendar: 'Calendar', addressBook: 'Contacts', scheduling: 'Inbox' };
 
 export const collectionHandlers = {
   principal(served, { user, address }) {
@@ -116,8 +115,8 @@ function listed(context: MailboxContext): ListedCollection[] {
 }
 
 function visibleProperties(collection: OpenCollection): ListedCollection['properties'] {
-  const { kind, name, properties, access } = collection;
-  const all = { displayName: isDefault(collection) ? DEFAULT_NAMES[kind] : name, ...properties };
+  const { properties, access } = collection;
+  const all = { displayName: displayNameOf(collection, undefined), ...properties };
   if (access !== 'freeBusy') return all;
   return Object.fromEntries(
     Object.entries(all).filter(([key]) => ['displayName', 'colour', 'components'].includes(key)),

@@ -13,6 +13,7 @@ import {
   SCHEDULING_INBOX,
 } from '../../mail/collection-names.ts';
 import { areSeparated } from '../../mail/customers.ts';
+import { levelOfRights } from '../../mail/share-levels.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { SessionScheduler } from '../../mailbox/account/session-scheduler.ts';
 import { TimeSlice } from '../../mailbox/account/time-slice.ts';
@@ -26,7 +27,6 @@ import {
   type DavUser,
   type Principal,
   SHARE_LEVELS,
-  type ShareLevel,
 } from '../protocol.ts';
 
 export interface DavPorts {
@@ -59,14 +59,8 @@ export interface OpenCollection extends CollectionName {
   readonly masked: 'none' | 'private' | 'all';
 }
 
-/** Shares are stored as folder rights (RFC 4314), so that moves, revocation and removal treat them alike. */
-export const SHARE_RIGHTS: Readonly<Record<ShareLevel, string>> = { freeBusy: 'l', read: 'lr', write: 'lrswite' };
 const LEVELS: readonly AccessLevel[] = [...SHARE_LEVELS, 'manage'];
 const DEFAULTS: readonly CollectionName[] = [DEFAULT_CALENDAR, DEFAULT_ADDRESS_BOOK, SCHEDULING_INBOX];
-
-export function levelOfRights(rights: string): ShareLevel {
-  return SHARE_LEVELS.findLast((level) => rights.includes(SHARE_RIGHTS[level])) ?? 'freeBusy';
-}
 
 export function isDefault(name: CollectionName): boolean {
   return DEFAULTS.some((each) => folderNameOf(each) === folderNameOf(name));

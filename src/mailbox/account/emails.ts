@@ -1,4 +1,5 @@
 /** Opens and watches a mailbox's emails (store/emails/emails.ts) with the rights of an account's user. */
+import { isMailFolder } from '../../mail/collection-names.ts';
 import { EmailView } from '../../store/emails/email-view.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import { hasAll } from '../../store/sharing/rights.ts';
@@ -17,7 +18,8 @@ export async function openEmails(account: Account, mailboxId: number): Promise<E
 }
 
 export function readableFolders(account: Account, mailboxId: number): Folder[] {
-  return account.store.emailIndex.queries.folders(mailboxId).filter((folder) => hasAll(account.rightsIn(folder), 'lr'));
+  const folders = account.store.emailIndex.queries.folders(mailboxId).filter(isMailFolder);
+  return folders.filter((folder) => hasAll(account.rightsIn(folder), 'lr'));
 }
 
 /**

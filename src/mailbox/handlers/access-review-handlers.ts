@@ -6,7 +6,10 @@
 import type { RequestOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { type AccessEntry, reviewMethods } from '../../copy-api/review-methods.ts';
+import { collectionPath } from '../../mail/collection-names.ts';
 import { isInDomains } from '../../mail/domains.ts';
+import { levelOfRights, SHARE_ROLES } from '../../mail/share-levels.ts';
+import type { Collection } from '../../store/collections/collections.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { ANYONE } from '../../store/mailbox-state.ts';
 import { type CopyHandler, type CopyStore, committed, noMailbox } from '../committed.ts';
@@ -76,6 +79,7 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
     ...signInEntries(store, mailbox),
     ...folderRightEntries(store, mailbox, scope),
     ...inactiveRightEntries(store, mailbox),
+    ...shareEntries(store, mailbox, scope),
     ...ruleEntries(store, mailbox, scope),
     ...scriptEntries(store, mailbox),
     ...sendingEntries(store, mailbox, scope),
@@ -104,6 +108,33 @@ function inactiveRightEntries(store: CopyStore, { id, address }: Mailbox): reado
   });
 }
 
+/** The shares of calendars and address books, which are in effect wherever the user or group is. */
+function shareEntries(store: CopyStore, mailbox: Mailbox, { domains }: Scope): readonly AccessEntry[] {
+  const shares = store.collections.of(mailbox.id).flatMap((collection) => sharesOf(store, collection));
+  return [...Map.groupBy(shares, ({ guid }) => guid)].map(([guid, held]) => {
+    const address = held[0]?.address ?? '';
+    const name = isInDomains(domains, address) ? address : '(outside your domains)';
+    return { type: 'FolderRight', mailbox: mailbox.address, name, guid, granteeGuid: guid, details: folderList(held) };
+  });
+}
+
+function openedCollectionEntries(store: CopyStore, { guid, domains }: OfMailbox): readonly AccessEntry[] {
+  const byOwner = Map.groupBy(store.collections.grantedTo(guid), ({ folder }) => folder.mailboxId);
+  return [...byOwner].flatMap(([ownerId, collections]) => {
+    const address = store.mailboxById(ownerId)?.address;
+    if (address === undefined || !isInDomains(domains, address)) return [];
+    const held = collections.flatMap((each) => sharesOf(store, each)).filter((share) => share.guid === guid);
+    return { type: 'CanOpenFolder', mailbox: address, name: address, details: folderList(held), mayShare: false };
+  });
+}
+
+function sharesOf({ collections }: CopyStore, collection: Collection) {
+  const folder = collectionPath(collection, collections.properties(collection.folder)['displayName']);
+  return collections.grants(collection.folder).map(({ guid, address, rights }) => {
+    return { guid, address, folder, rights: SHARE_ROLES[levelOfRights(rights)] };
+  });
+}
+
 function folderList(held: readonly { readonly folder: string; readonly rights: string }[]): string {
   const shown = held.slice(0, limits.listedFolders).map(({ folder, rights }) => `${folder} (${rights})`);
   return [...shown, ...(held.length > shown.length ? [`${held.length - shown.length} more`] : [])].join(', ');
@@ -128,7 +159,7 @@ function forwardingEntries(store: CopyStore, mailbox: Mailbox, { ownDomains }: S
 async function grantsTo(store: CopyStore, request: OfMailbox): Promise<readonly AccessEntry[]> {
   const { guid, domains } = request;
   const { all, access } = store.recipients;
-  const entries = [...openedFolderEntries(store, request)];
+  const entries = [...openedFolderEntries(store, request), ...openedCollectionEntries(store, request)];
   const add = async (ids: readonly number[], entriesOf: (other: Mailbox) => readonly AccessEntry[]) => {
     for await (const { mailboxes } of all.among(ids, limits.scriptOwnersATurn))
       entries.push(...mailboxes.filter(({ address }) => isInDomains(domains, address)).flatMap(entriesOf));

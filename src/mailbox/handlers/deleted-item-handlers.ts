@@ -1,16 +1,30 @@
 /** Handles the requests about the deleted items of a mailbox. */
+
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
+import { isCollectionFolder } from '../../mail/collection-names.ts';
+import { sentFolderName } from '../../mail/mailbox-name.ts';
 import { decodedWords } from '../../mail/message/encoded-word.ts';
 import type { Envelope } from '../../mail/message/envelope.ts';
 import { type CopyHandler, committed, mailboxAt } from '../committed.ts';
 
 export const deletedItemHandlers: readonly CopyHandler[] = [
-  committed(messageMethods.deletedItems, (store, { address, limit }) =>
-    store.deletedItems
-      .list(mailboxAt(store, address).id, limit)
-      .map((item) => ({ ...item, ...headingOf(store.structure(item.bodyId).envelope) })),
-  ),
+  committed(messageMethods.deletedItems, (store, { address, limit }) => {
+    const { id } = mailboxAt(store, address);
+    const { objects } = store.deletedItems;
+    const sent = sentFolderName(store.folders(id));
+    const paths = new Map<number, string>();
+    return store.deletedItems.list(id, limit).flatMap((item) => {
+      const kind = objects.kindOf(item);
+      if (kind === 'internal') return [];
+      const listed = { ...item, ...headingOf(store.structure(item.bodyId).envelope) };
+      if (!isCollectionFolder(item.folderName)) return listed;
+      if (kind === 'mail') return { ...listed, folderName: sent };
+      const folderName = paths.get(item.folderId) ?? objects.pathOf(item, id);
+      paths.set(item.folderId, folderName);
+      return { ...listed, kind, folderName, subject: listed.shown.subject };
+    });
+  }),
   committed(messageMethods.restoreItems, async (store, { address, items, folderName }) => {
     const { id } = mailboxAt(store, address);
     const wanted = items ?? store.deletedItems.list(id, directoryLimits.maxItemsPerRequest);

@@ -72,6 +72,9 @@ export const mergeHandlers: readonly CopyHandler[] = [
   committed(messageMethods.restoreData, (store, { address, saved }) =>
     store.data.restore(mailboxAt(store, address).id, saved),
   ),
+  committed(messageMethods.restoreObjects, (store, { address, ...merge }) =>
+    store.collections.merge(mailboxAt(store, address).id, merge),
+  ),
   committed(messageMethods.exportFiles, (store, { address }) => store.data.files(mailboxAt(store, address).id)),
   committed(messageMethods.subscribe, async (store, { address, folderNames }) => {
     const { id } = mailboxAt(store, address);

@@ -1,8 +1,10 @@
 /** Tests messages against the criteria of Search-Mailbox. It reads one only if envelope and index cannot decide. */
+
 import { runInTurns } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { searchLimits as limits } from '../../copy-api/limits.ts';
 import type { Criteria, Match } from '../../copy-api/search-methods.ts';
+import { isCollectionFolder } from '../../mail/collection-names.ts';
 import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
 import { LONG_TEXT_CHARACTERS } from '../../mail/message/envelope.ts';
 import { decodeEnvelope } from '../../mail/message/structure-codec.ts';
@@ -52,6 +54,7 @@ export class ItemMatcher {
   async match(item: Item): Promise<Match | undefined> {
     const { messageId, startMs = -Infinity, endMs = Infinity } = this.#criteria;
     const { folderId, folderName, uid, sizeBytes, isDeleted, internalDateMs } = item;
+    if (this.#criteria.isMailOnly && isCollectionFolder(folderName)) return undefined;
     const indexed = (key: TextKey) => (isDeleted ? undefined : this.#index?.tell(key, uid));
     if (internalDateMs < startMs || internalDateMs > endMs || this.#keys.map(indexed).includes(false)) return undefined;
     const contents = this.#parts.discovery.stored.contents(item.bodyId);
@@ -65,7 +68,7 @@ export class ItemMatcher {
     const open = this.#keys.filter((_, index) => known[index] === undefined);
     if (known.includes(false) || (open.length > 0 && (await this.#read(item, open)).includes(false))) return undefined;
     const heading = { from: shown(senders[0] ?? ''), subject: shown(decodeEncodedWords(subject)) };
-    return { folderId, folderName, uid, sizeBytes, isDeleted, ...heading };
+    return { folderId, folderName: this.#parts.discovery.objects.pathOf(item), uid, sizeBytes, isDeleted, ...heading };
   }
 
   async #read({ bodyId, sizeBytes, internalDateMs }: Item, keys: readonly TextKey[]): Promise<readonly boolean[]> {

@@ -39,6 +39,7 @@ export class MemoryStore implements CopyStore {
     hasOutboundRoute: () => false,
   };
   readonly deletedItems: DeletedItems = {
+    objects: { kindOf: () => 'mail', pathOf: ({ folderName }) => folderName },
     list: () => [],
     restore: async () => 0,
     timePassed: async () => undefined,
@@ -323,6 +324,10 @@ export class MemoryStore implements CopyStore {
   }
 
   renewUidValidity(): Promise<void> {
+    return Promise.reject(noFolders());
+  }
+
+  returnObject(): Promise<void> {
     return Promise.reject(noFolders());
   }
 

@@ -3,19 +3,22 @@
  * is about to replace the database. So the messages are first written to the tail's folder, from where they are merged
  * back like those of log files.
  */
+
 import * as b from '../../base/binary.ts';
 import { crc32, sha256 } from '../../base/checksum.ts';
 import { type Disk, joinName, readFile } from '../../log/disk.ts';
+import { asCollection, propertiesOf } from '../../store/collections/collections.ts';
 import { appendedFields, guid, id } from '../../store/database/fact-fields.ts';
 import type { TailRecord } from '../../store/delivery/divergent-tail.ts';
 import type { Folder, Mailbox, MessageRow } from '../../store/mail-store.ts';
+import { MailboxStateQueries } from '../../store/mailbox-state-queries.ts';
 import { StoredMessages } from '../../store/messages/stored-messages.ts';
 import { Queries } from '../../store/queries.ts';
 import type { Store } from '../copy-files.ts';
 import { replicationLimits } from '../limits.ts';
 
 /** One file: messages of one folder. It is followed by its CRC-32. */
-const exportFile = b.struct({
+const fileFields = {
   exportedMs: b.varint,
   address: b.string,
   folderName: b.string,
@@ -24,7 +27,10 @@ const exportFile = b.struct({
   /** In a file without these, the mailbox is the one that has the address. */
   guid: b.added(guid, '0'.repeat(32)),
   createdMs: b.added(b.varint, 0),
-});
+};
+const exportFile = b.struct(fileFields);
+/** `properties`: as JSON. A copy below format level 8 cannot read them, and has no collections. */
+const collectionFile = b.struct({ ...fileFields, properties: b.added(b.string, '') });
 const CRC_BYTES = 4;
 const FILE_NAME = /^mail-\d{8}\.bin$/;
 const ROWS_PER_TURN = 1_000;
@@ -43,6 +49,7 @@ export interface ExportOptions {
 export async function exportBranch(options: ExportOptions): Promise<void> {
   const { store, disk, folder, commonLsn, wallMs } = options;
   const queries = new Queries(store.database);
+  const mailboxState = new MailboxStateQueries(store.database);
   const stored = new StoredMessages(queries, store.packs);
   const lastSharedBodyId = await findLastSharedBody(queries, options);
   await disk.makeFolder(folder);
@@ -53,7 +60,11 @@ export async function exportBranch(options: ExportOptions): Promise<void> {
     for await (const rows of batchesOf(rowsOf(queries, mailFolder, options), isNew)) {
       const messages = rows.map((row) => ({ ...row, structure: Buffer.alloc(0), bytes: stored.body(row.bodyId) }));
       const place = { ...mailbox, folderName: mailFolder.name, folderId: mailFolder.id };
-      const bytes = b.encode(exportFile, { exportedMs: Math.max(0, Math.floor(wallMs)), ...place, messages });
+      const file = { exportedMs: Math.max(0, Math.floor(wallMs)), ...place, messages };
+      const bytes =
+        asCollection(mailFolder) === undefined
+          ? b.encode(exportFile, file)
+          : b.encode(collectionFile, { ...file, properties: JSON.stringify(propertiesOf(mailboxState, mailFolder)) });
       const name = `mail-${String(++number).padStart(8, '0')}.bin`;
       await disk.writeAtomically(joinName(folder, name), Buffer.concat([bytes, b.encode(b.u32, crc32(bytes))]));
     }
@@ -72,7 +83,7 @@ export async function* readExport(disk: Disk, folder: string): AsyncGenerator<Ta
       yield { ...record, fact: undefined, fileCreatedMs: 0 };
       continue;
     }
-    const { exportedMs: fileCreatedMs, folderId, messages, ...place } = b.decode(exportFile, bytes);
+    const { exportedMs: fileCreatedMs, folderId, messages, ...place } = b.decode(collectionFile, bytes);
     const fact = { type: 'MessagesAppended', folderId, messages } as const;
     yield { ...record, fact, fileCreatedMs, place };
   }

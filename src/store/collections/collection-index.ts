@@ -27,8 +27,8 @@ export interface IndexSource {
   body(bodyId: number, start: number, end: number): Buffer;
 }
 
-/** Nearly every header fits the first size. The longest name and UID fit the second. */
-const HEADER_READ_BYTES = [2 * KIB, 64 * KIB];
+/** Nearly every header fits the first size. */
+const HEADER_READ_BYTES = [2 * KIB, collectionLimits.headerBytes];
 
 export class CollectionIndex {
   readonly folderId: number;

@@ -2,22 +2,34 @@
  * The calendars and address books of a mounted storage group. Each is a folder with a reserved name
  * (mail/collection-names.ts), and each object is a message in it (object-message.ts). Nothing here checks rights.
  */
+
 import { present } from '../../base/assert.ts';
+import { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import { runToEnd, type Steps } from '../../base/async/turns.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { Problem } from '../../base/problem.ts';
-import { type CollectionName, collectionOf, folderNameOf, PENDING_FOLDER } from '../../mail/collection-names.ts';
+import {
+  type CollectionName,
+  collectionOf,
+  displayNameOf,
+  folderNameOf,
+  PENDING_FOLDER,
+} from '../../mail/collection-names.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
 import { removeFolder } from '../change-folders.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Folder } from '../mail-store.ts';
 import { SHARED } from '../mailbox-state.ts';
 import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { folderOrProblem, mailboxOrProblem, planFolders } from '../messages/plan-folders.ts';
+import { planAppend } from '../messages/plan-messages.ts';
 import type { StoredMessages } from '../messages/stored-messages.ts';
 import { grantsOn } from '../sharing/folder-rights.ts';
 import type { GrantedRight } from '../sharing/granted-rights.ts';
 import { CollectionIndex } from './collection-index.ts';
 import { collectionLimits as limits } from './limits.ts';
+import { COLLECTION_RECORD, printObject } from './object-message.ts';
+import { mergeObjects, type ObjectMerge } from './old-objects.ts';
 import { type CollectionChange, messagesOf, planChange } from './plan-objects.ts';
 import { type Changes, changesSince, syncTokenOf } from './sync-state.ts';
 
@@ -28,9 +40,11 @@ export interface Collection extends CollectionName {
 /** The store does not interpret them. */
 export type CollectionProperties = Readonly<Record<string, string>>;
 
-const PROPERTIES_ANNOTATION = '/vendor/holdfast/collection';
+export const PROPERTIES_ANNOTATION = '/vendor/holdfast/collection';
 
 export class Collections {
+  /** By mailbox id. Whatever changes a mailbox's objects holds it from the first read to the write. */
+  readonly writers = new KeyedSemaphore<number>();
   readonly #port: ChangePort;
   readonly #stored: Pick<StoredMessages, 'body'>;
   /** By folder. An evicted index stays correct for the requests that still use it. */
@@ -80,9 +94,23 @@ export class Collections {
     });
   }
 
-  /** Its objects become deleted items. */
-  delete({ id }: Folder): Promise<void> {
-    return removeFolder(this.#port, () => ({ type: 'FoldersDeleted', folderIds: [id] }));
+  /** Its objects become deleted items, and so does a record of its properties (retention/deleted-objects.ts). */
+  async delete(folder: Folder): Promise<void> {
+    const [properties, nowMs] = [this.properties(folder), Math.floor(this.#port.state().wallMs)];
+    const subject = displayNameOf(present(collectionOf(folder.name), 'It is a collection'), properties['displayName']);
+    const record = { uid: '', subject, text: JSON.stringify(properties), isDeleted: true };
+    const bytes = printObject(record, COLLECTION_RECORD, nowMs);
+    const messages = [{ bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: nowMs }];
+    await this.#port.bringIn(messages, (state) => {
+      const freed = { sizeBytes: Number.POSITIVE_INFINITY, messages: Number.POSITIVE_INFINITY };
+      return { facts: [planAppend(state, folderOrProblem(state, folder.id), messages, freed)], result: undefined };
+    });
+    await removeFolder(this.#port, () => ({ type: 'FoldersDeleted', folderIds: [folder.id] }));
+  }
+
+  /** Returns how many objects were written. See old-objects.ts. */
+  async merge(mailboxId: number, merge: ObjectMerge): Promise<number> {
+    return (await mergeObjects({ port: this.#port, collections: this }, mailboxId, merge)).filter(Boolean).length;
   }
 
   properties(folder: Folder): CollectionProperties {

@@ -1,5 +1,5 @@
 /** The bounds of calendars and address books in the store. */
-import { KIB } from '../../base/units.ts';
+import { KIB, MIB } from '../../base/units.ts';
 
 export const collectionLimits = {
   /** Calendars and address books of one mailbox. */
@@ -23,5 +23,10 @@ export const collectionLimits = {
   openSubmissions: 500,
   /** Further invitations reach the inbox only as mail. */
   pendingMessages: 1_000,
+  /** What a restore writes in one change. */
+  mergedObjects: 100,
+  mergedBytes: MIB,
+  /** An object's header with the longest name and UID. */
+  headerBytes: 64 * KIB,
   subjectCharacters: 200,
 };

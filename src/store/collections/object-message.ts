@@ -11,6 +11,9 @@ import { collectionLimits } from './limits.ts';
 
 const FIELD = 'Holdfast-Object: ';
 
+/** The name of the deletion marker of a whole collection. Its text is the collection's properties as JSON. */
+export const COLLECTION_RECORD = '';
+
 const headerSchema = v.object({
   /** The last segment of its URL. */
   name: v.string(),

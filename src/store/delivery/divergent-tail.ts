@@ -7,6 +7,7 @@
 import { crc32 } from '../../base/checksum.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
+import { PROPERTIES_ANNOTATION } from '../collections/collections.ts';
 import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { RETURN_WITHIN_MS } from '../limits.ts';
@@ -64,6 +65,8 @@ export interface MailPlace {
   /** The address may change hands before the mail arrives. */
   readonly guid: string;
   readonly folderName: string;
+  /** As JSON, those that the tail gave a calendar or address book. */
+  readonly properties?: string | undefined;
 }
 
 /** A record that added no message. */
@@ -106,6 +109,7 @@ export class DivergentTail {
   readonly #mailboxes = new TailMailboxes();
   readonly #madeFolders = new Map<number, { readonly mailboxId: number; readonly name: string }>();
   readonly #namedFolders = new Map<number, ExportedPlace>();
+  readonly #properties = new Map<number, string | undefined>();
   /** Where the tail's messages are: by folder and UID. */
   readonly #places = new Map<number, Map<number, TailMessage>>();
   /** In how many places each of them is. */
@@ -214,6 +218,8 @@ export class DivergentTail {
 
   #noteNames(fact: Fact): void {
     if (fact.type === 'MailboxCreated') this.#mailboxes.add(fact.id, { guid: fact.guid, address: fact.address });
+    if (fact.type === 'AnnotationsSet' && fact.values[0]?.name === PROPERTIES_ANNOTATION)
+      this.#properties.set(fact.folderId, fact.values[0].value?.toString());
     if (fact.type === 'MailboxErased') this.#mailboxes.noteErased(fact.mailboxId);
     if (fact.type === 'GroupCreated') this.#mailboxes.add(fact.id, { guid: fact.guid, ...fact.address });
     if (fact.type === 'MailboxCreated' || fact.type === 'FoldersCreated') {
@@ -311,12 +317,13 @@ export class DivergentTail {
     if (named !== undefined) {
       const { address, guid } =
         sameOrSuccessor(queries, named, ({ createdMs }) => createdMs >= named.createdMs) ?? named;
-      return { address, guid, folderName: named.folderName };
+      return { address, guid, folderName: named.folderName, properties: named.properties };
     }
     const folder = this.#madeFolders.get(folderId) ?? queries.folderById(folderId);
     if (folder === undefined) return undefined;
     const mailbox = this.#mailboxes.find(folder.mailboxId, queries) ?? this.#mailboxes.made(folder.mailboxId);
-    return mailbox && { address: mailbox.address, guid: mailbox.guid, folderName: folder.name };
+    const properties = this.#properties.has(folderId) && { properties: this.#properties.get(folderId) };
+    return mailbox && { address: mailbox.address, guid: mailbox.guid, folderName: folder.name, ...properties };
   }
 
   addressOf(mailboxId: number, queries: Queries): string | undefined {

@@ -2,7 +2,9 @@
  * The store's part of Search-Mailbox. A deleted item keeps its folder id and UID, so one cursor covers messages and
  * deleted items, and a message that is deleted during a search is seen exactly once.
  */
+
 import type { Steps } from '../../base/async/turns.ts';
+import { PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { ChangePort } from '../database/change-port.ts';
@@ -31,8 +33,9 @@ const MAILBOXES = `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id > ? ORDER
 /** The plus sign keeps SQLite on the primary key. */
 const DELETED_ITEMS = `SELECT ${wholeRow('retained')} FROM retained
   WHERE +mailbox = ? AND folder = ? AND uid > ? ORDER BY uid LIMIT +?`;
-/** Reading the rows of 10,000 folders would take too long for one turn. */
-const FOLDERS_IN_USE = 'SELECT json_group_array(id) FROM folder WHERE mailbox = ? AND message_count > 0';
+/** Reading the rows of 10,000 folders would take too long for one turn. A pending message is also in a mail folder. */
+const FOLDERS_IN_USE = `SELECT json_group_array(id) FROM folder
+  WHERE mailbox = ? AND message_count > 0 AND name <> '${PENDING_FOLDER}'`;
 const FOLDERS_OF_DELETED = `SELECT max(removed_ms), folder FROM (SELECT removed_ms, folder FROM retained
   WHERE mailbox = ? AND (removed_ms, folder) > (?, ?) ORDER BY removed_ms, folder LIMIT ${DISCOVERY_INDEX_ROWS})
   GROUP BY folder ORDER BY 1, 2`;
@@ -40,11 +43,18 @@ const FOLDERS_OF_DELETED = `SELECT max(removed_ms), folder FROM (SELECT removed_
 export class Discovery {
   readonly stored: StoredMessages;
   readonly searchTexts: MailStore['searchTexts'];
+  readonly objects: MailStore['deletedItems']['objects'];
   readonly #port: ChangePort;
   readonly #rows: Database['rows'];
   readonly #sql: Readonly<Record<'mailboxes' | 'items' | 'inUse' | 'folders', ReturnType<Database['prepareLater']>>>;
 
-  constructor(port: ChangePort, database: Database, store: Pick<Discovery, 'stored' | 'searchTexts'>) {
+  constructor(
+    port: ChangePort,
+    database: Database,
+    store: Pick<Discovery, 'stored' | 'searchTexts'>,
+    objects: Discovery['objects'],
+  ) {
+    this.objects = objects;
     this.stored = store.stored;
     this.searchTexts = (folderId, queries) => store.searchTexts(folderId, queries);
     this.#port = port;

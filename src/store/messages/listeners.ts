@@ -1,6 +1,8 @@
 /** The listeners for changes to folders. A listener that throws affects neither the change nor the other listeners. */
+
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import { isMailFolder } from '../../mail/collection-names.ts';
 import type { Fact } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import { ANYONE } from '../mailbox-state.ts';
@@ -44,7 +46,8 @@ export class Listeners {
     if (this.#byMailbox.size + this.#forNewFolders.size === 0) return;
     for (const fact of facts) {
       if (fact.type === 'FoldersCreated')
-        for (const follow of this.#forNewFolders.get(fact.mailboxId) ?? []) fact.folders.forEach(follow);
+        for (const follow of this.#forNewFolders.get(fact.mailboxId) ?? [])
+          fact.folders.filter(isMailFolder).forEach(follow);
       const whose = outlineChangedBy(fact);
       if (whose === undefined) continue;
       for (const listeners of whose === ANYONE ? this.#byMailbox.values() : [this.#byMailbox.get(whose) ?? []])

@@ -6,6 +6,7 @@
  * This does not circumvent the quota. Deliveries and APPEND are refused while the total is above it, copies share their
  * bytes with the original, and what is moved out of Trash counts again.
  */
+import { isCollectionFolder } from '../../mail/collection-names.ts';
 import type { Folder } from '../mail-store.ts';
 import type { MailboxQuota } from '../mailbox-state.ts';
 import type { Growth } from './quota.ts';
@@ -29,6 +30,7 @@ const NAMES = new Set([
 
 export function isTrash({ specialUse, name }: Pick<Folder, 'specialUse' | 'name'>): boolean {
   if (specialUse !== null) return specialUse === '\\Trash';
+  if (isCollectionFolder(name)) return false;
   return NAMES.has(
     name
       .slice(name.lastIndexOf('/') + 1)

@@ -3,12 +3,13 @@
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { isMailFolder } from '../../mail/collection-names.ts';
 import type { SendingLimits } from '../../settings/transport-settings.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
 import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
-import { mailboxNotFound, mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
+import { mailboxNotFound, mailboxOrProblem, type PlanContext, planRenewal } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import { endSessions } from '../sign-in/plan-sign-in.ts';
 import { type SignIn, storedSignIn } from '../sign-in/stored-sign-in.ts';
@@ -248,7 +249,12 @@ export class StoredRecipients implements Recipients {
       if (removed === undefined) throw mailboxNotFound(mailboxId);
       // The source of a move still has web sessions, which may have been ended at the target.
       const ended = endSessions(mailboxId, state.queries.signIn.sessionsOf(mailboxId));
-      this.#port.record([...ended, ...planReturnOfMailbox(state, removed, address)]);
+      const returned = planReturnOfMailbox(state, removed, address);
+      // A sync token from the target of the move must not be taken for one of this copy of the collection.
+      if (state.queries.recipients.moveOf(removed.id).storageGroup !== undefined)
+        for (const folder of state.queries.folders(removed.id))
+          if (!isMailFolder(folder)) this.#port.record([planRenewal(state, folder)]);
+      this.#port.record([...ended, ...returned]);
       return mailboxOrProblem(state, mailboxId);
     });
   }

@@ -1,7 +1,8 @@
 /** Lists, restores and purges deleted items. Long changes take several records, and yield in between. */
 
 import { present } from '../../base/assert.ts';
-import { privateFolderName } from '../../mail/mailbox-name.ts';
+import { isCollectionFolder } from '../../mail/collection-names.ts';
+import { privateFolderName, sentFolderName } from '../../mail/mailbox-name.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { agedLsn, datesWithin, type Period } from '../database/passed-time.ts';
 import {
@@ -19,17 +20,20 @@ import { quotaOf } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
 import { withoutSubmitted } from '../submissions/submissions.ts';
 import { purgeTemporary } from '../temporary/temporary-data.ts';
+import type { DeletedObjects } from './deleted-objects.ts';
 import { Erasure } from './erasure.ts';
 import { Expiry } from './expiry.ts';
 import { planEndOfMailbox, planPurge, planRestore } from './plan-retention.ts';
 
 export class StoredDeletedItems implements DeletedItems {
   readonly erasure: Erasure;
+  readonly objects: DeletedObjects;
   readonly #expiry: Expiry;
   readonly #port: ChangePort;
   readonly #queries: MailboxStateQueries;
 
-  constructor(port: ChangePort, queries: MailboxStateQueries) {
+  constructor(port: ChangePort, queries: MailboxStateQueries, objects: DeletedObjects) {
+    this.objects = objects;
     this.#port = port;
     this.#queries = queries;
     this.erasure = new Erasure(port);
@@ -41,7 +45,7 @@ export class StoredDeletedItems implements DeletedItems {
   }
 
   list(mailboxId: number, limit: number): readonly DeletedItem[] {
-    return this.#queries.deletedItems(mailboxId, limit);
+    return this.#queries.recoverableItems(mailboxId, limit);
   }
 
   async restore(
@@ -52,20 +56,23 @@ export class StoredDeletedItems implements DeletedItems {
     const wantedName = folderName === null ? null : validName(folderName);
     // Each once: the second of two equal ones would find nothing to bring back.
     const wanted = [...new Map(items.map((item) => [`${item.folderId}/${item.uid}`, item])).values()];
+    const objects: DeletedItem[] = [];
     let restored = 0;
     for (let from = 0; from < wanted.length; from += RESTORE_SLICE_MESSAGES) {
       if (from > 0) await this.#port.yieldTurn();
       const slice = wanted.slice(from, from + RESTORE_SLICE_MESSAGES);
       restored += await this.#port.change((state) => {
         const found = slice.flatMap(({ folderId, uid }) => this.#queries.deletedItem(mailboxId, folderId, uid) ?? []);
-        for (const [name, group] of byName(found, wantedName)) {
+        const { mail = [], object = [], collection = [] } = Object.groupBy(found, (item) => this.objects.kindOf(item));
+        objects.push(...object, ...collection);
+        for (const [name, group] of byName(mail, wantedName)) {
           const target = this.#folder(state, mailboxId, name);
           this.#port.record([planRestore(state, target, group), ...planSaved(state, target, group.length)]);
         }
-        return found.length;
+        return mail.length;
       });
     }
-    return restored;
+    return restored + (await this.objects.restore(mailboxId, objects));
   }
 
   async timePassed(passedMs: number): Promise<void> {
@@ -123,8 +130,10 @@ export class StoredDeletedItems implements DeletedItems {
     return expired.length;
   }
 
-  /** Recreated when it is gone. */
+  /** Recreated when it is gone. Mail that was deleted from a calendar is a scheduling message that it has sent. */
   #folder(state: PlanContext, mailboxId: number, former: string): Folder {
+    if (isCollectionFolder(former))
+      return this.#folder(state, mailboxId, sentFolderName(state.queries.folders(mailboxId)));
     const name = privateFolderName(former);
     const found = state.queries.folderByName(mailboxId, former) ?? state.queries.folderByName(mailboxId, name);
     if (found !== undefined) return found;

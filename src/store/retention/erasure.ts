@@ -4,6 +4,7 @@
  * replays it, and each then wipes its own files: maintenance/wipe-packs.ts, maintenance/wipe-pages.ts, and a new
  * content index.
  */
+
 import { Problem } from '../../base/problem.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
@@ -11,11 +12,15 @@ import { ERASED_SLICES_PER_STEP } from '../limits.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { planMailboxRemoval } from '../recipients/plan-removal.ts';
 import { ARRIVING, MOVED_TO, recipientAnnotation } from '../recipients/recipient-annotations.ts';
+import { removalOf } from '../sharing/folder-rights.ts';
 import type { FormerMailbox } from './former-mailboxes.ts';
 import { planEndOfMailbox } from './plan-retention.ts';
 
-/** What a storage group has of a mailbox. `home`: in use or removed. `moving`: a move's source or unfinished target. */
-type Presence = 'home' | 'moving' | 'purged' | 'erased' | 'none';
+/**
+ * What a storage group has of a mailbox. `home`: in use or removed. `moving`: a move's source or unfinished target.
+ * `rights`: only what others have shared with it, which names its address.
+ */
+type Presence = 'home' | 'moving' | 'purged' | 'rights' | 'erased' | 'none';
 
 export class Erasure {
   readonly #port: ChangePort;
@@ -30,10 +35,11 @@ export class Erasure {
   }
 
   presenceOf(guid: string): Presence {
-    const { queries } = this.#port.state();
+    const { queries, mailboxState } = this.#port.state();
     if (queries.former.isErased(guid)) return 'erased';
     const found = queries.mailboxByGuid(guid);
-    if (found === undefined) return queries.former.withGuid(guid).length > 0 ? 'purged' : 'none';
+    if (found === undefined && queries.former.withGuid(guid).length > 0) return 'purged';
+    if (found === undefined) return mailboxState.granted.heldBy(guid).length > 0 ? 'rights' : 'none';
     if (queries.recipients.isGroup(found.mailbox.id)) return 'none';
     return found.isRemoved && queries.recipients.moveOf(found.mailbox.id).storageGroup !== undefined
       ? 'moving'
@@ -89,7 +95,7 @@ function planErasure(state: PlanContext, guid: string): Fact[] {
   const found = state.queries.mailboxByGuid(guid);
   const mailboxId = found?.mailbox.id ?? 0;
   const erased: Fact = { type: 'MailboxErased', mailboxId, guid, erasedMs: Math.floor(state.wallMs) };
-  if (found === undefined) return [erased];
+  if (found === undefined) return [...state.mailboxState.granted.heldBy(guid).map(removalOf), erased];
   if (!found.isRemoved) return [...planMailboxRemoval(state, mailboxId), erased];
   return [erased, recipientAnnotation(mailboxId, { [ARRIVING]: null, [MOVED_TO]: null })];
 }

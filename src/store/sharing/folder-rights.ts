@@ -1,9 +1,12 @@
 /**
  * Who has which rights on a folder, over both tables that hold them (granted-rights.ts). A session reaches only the
  * folders of its own storage group, so a user's rights are in effect while that user's mailbox is in use here.
+ * The shares of calendars and address books are in effect wherever the user is, so they tie no mailboxes.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { isMailFolder } from '../../mail/collection-names.ts';
 import { parentNames } from '../../mail/mailbox-name.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { MAX_RIGHTS } from '../limits.ts';
@@ -44,14 +47,14 @@ export function grantsOn({ queries, mailboxState }: Source, folderId: number): G
   });
 }
 
-/** On the folders of mailboxes in use here, wherever the user is. Without the rights of `anyone`. */
+/** On the mail folders of mailboxes in use here, wherever the user is. Without the rights of `anyone`. */
 export function rightsHeldBy(source: Source, guid: string): { readonly folder: Folder; readonly rights: string }[] {
   const { queries, mailboxState } = source;
   const user = queries.mailboxByGuid(guid);
   const byId = user?.isRemoved === false ? mailboxState.rightsHeldBy(user.mailbox.id) : [];
   return [...byId, ...mailboxState.granted.heldBy(guid)].flatMap(({ folderId, rights }) => {
     const folder = queries.folderById(folderId);
-    return folder !== undefined && queries.mailboxById(folder.mailboxId) !== undefined ? { folder, rights } : [];
+    return folder && isMailFolder(folder) && queries.mailboxById(folder.mailboxId) ? { folder, rights } : [];
   });
 }
 
@@ -59,7 +62,9 @@ export function rightsHeldBy(source: Source, guid: string): { readonly folder: F
 export function tiedFolderCount(source: Source, { id, guid }: Mailbox): number {
   const { queries } = source;
   const isInUse = ({ granteeId }: FolderRights): boolean => queries.mailboxById(granteeId) !== undefined;
-  const own = queries.folders(id).filter((folder) => activeRights(source, folder.id).some(isInUse));
+  const own = queries
+    .folders(id)
+    .filter((folder) => isMailFolder(folder) && activeRights(source, folder.id).some(isInUse));
   return own.length + rightsHeldBy(source, guid).length;
 }
 

@@ -22,7 +22,7 @@ export class GrantedRights {
     this.#database = database;
     this.#rows = new TableRows(database, 'granted_right');
     this.#pairs = database.prepareLater(`SELECT DISTINCT f.mailbox, m.id FROM granted_right r
-      CROSS JOIN folder f ON f.id = r.folder CROSS JOIN mailbox m ON m.guid = r.guid`);
+      CROSS JOIN folder f ON f.id = r.folder CROSS JOIN mailbox m ON m.guid = r.guid WHERE f.name NOT GLOB '/*'`);
   }
 
   onFolder(folderId: number): GrantedRight[] {
@@ -38,7 +38,7 @@ export class GrantedRights {
     return this.#rows.where('folder = ? AND guid = ?', folderId, guid).map(grantedRightOf)[0]?.rights ?? '';
   }
 
-  /** The ids of each owner and grantee that this storage group has both of, in use or not. */
+  /** The ids of each owner and grantee of a mail folder that this storage group has both of, in use or not. */
   pairs(): readonly (readonly [number, number])[] {
     return this.#database.has('granted_right') ? (this.#pairs().all() as unknown as [number, number][]) : [];
   }

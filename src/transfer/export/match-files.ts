@@ -18,7 +18,11 @@ export class MatchFiles implements MatchWriter {
 
   async write(mailbox: MailboxMatches, { folderName, isDeleted }: Match, pieces: AsyncIterable<Buffer>): Promise<void> {
     // One level, because a deep folder could exceed the longest path.
-    const folder = join(this.#target, this.#nameOf(mailbox), fileName(folderName.replaceAll('/', '.')));
+    const folder = join(
+      this.#target,
+      this.#nameOf(mailbox),
+      fileName(folderName.replace(/^\\/, '').replaceAll(/[/\\]/g, '.')),
+    );
     this.#files += 1;
     const file = join(folder, `${this.#files}${isDeleted ? '-deleted' : ''}.eml`);
     await mkdir(folder, { recursive: true, mode: 0o700 });

@@ -1,5 +1,7 @@
 /** One mailbox of a restored copy, as a source to merge from. */
+
 import { Problem } from '../../base/problem.ts';
+import { isMailFolder } from '../../mail/collection-names.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
 import type { Mailbox, MessageRow } from '../../store/mail-store.ts';
@@ -33,7 +35,10 @@ export function backupMail(
     throw new Problem('MailboxNotFound', `Cannot restore ${name}: the backup has no such mailbox.`);
   return {
     mailbox,
-    messages: queries.folders(mailbox.id).flatMap((folder) => messagesOf(queries, folder.id, folder.name)),
+    messages: queries
+      .folders(mailbox.id)
+      .filter(isMailFolder)
+      .flatMap((folder) => messagesOf(queries, folder.id, folder.name)),
     subscriptions: queries.subscriptions(mailbox.id),
     read: ({ bodyId }) => {
       const contents = queries.contents(bodyId);

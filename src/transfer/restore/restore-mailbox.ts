@@ -2,6 +2,7 @@
  * Finds a mailbox in the backups and merges it into the cluster. It is found by its GUID: an address may have had
  * another owner when the backup was taken, and the mailbox may have been in another storage group.
  */
+
 import { isProblem, Problem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
@@ -18,6 +19,7 @@ import {
   withRetries,
 } from '../merge/merge-mailbox.ts';
 import { backupMail, mailboxInBackup } from './backup-mail.ts';
+import { restoreCollections } from './restore-collections.ts';
 
 export interface MailboxRestore extends MergeTarget {
   /** The source's address or GUID. */
@@ -93,14 +95,17 @@ async function mergeFrom(
     packs: copy.packs,
   };
   const mail = backupMail(source, order.sourceGuid ?? order.source);
-  const result = await new MailboxMerger(mail, order, port).run(onProgress);
+  const messages = await new MailboxMerger(mail, order, port).run(onProgress);
+  const objects = await restoreCollections({ ...source, mailboxId: mail.mailbox.id }, order, port);
+  if (objects.inBackup > 0) onProgress(`${objects.restored} of ${objects.inBackup} events and contacts were restored`);
   // With a target folder the administrator wants to look at mail, and not to change the mailbox.
   if (order.guid !== undefined && order.targetFolder === null) {
     const request = { address: order.guid, saved: savedData(source, mail.mailbox) };
     for (const note of await withRetries(port.rest, () => call(port, messageMethods.restoreData, request)))
       onProgress(note);
   }
-  return { ...result, lsn: copy.lsn };
+  const [restored, inBackup] = [messages.restored + objects.restored, messages.inBackup + objects.inBackup];
+  return { restored, alreadyThere: inBackup - restored, inBackup, lsn: copy.lsn };
 }
 
 /** What a backup that lacks the mailbox knows of it. */

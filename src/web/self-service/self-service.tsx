@@ -51,7 +51,7 @@ const menuOf = (hasMail: boolean): MenuSections => ({
     ['rules', t.rules, 'list'],
     ['forwarding', t.forwarding, 'forward'],
     ['senders', t.blockedSenders, 'block'],
-    ['deleted', t.deletedMail, 'tray'],
+    ['deleted', t.deletedItems, 'tray'],
   ],
   [t.account]: [
     ['password', t.password, 'lock'],

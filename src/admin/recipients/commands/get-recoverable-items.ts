@@ -10,7 +10,7 @@ import { findMailbox, type ListedItem, listDeletedItems } from '../mailboxes.ts'
 
 export const getRecoverableItems = declareCommand({
   name: 'Get-RecoverableItems',
-  synopsis: 'Shows deleted messages that can be recovered.',
+  synopsis: 'Shows deleted messages, events and contacts that can be recovered.',
   description:
     'Shows the expunged messages of a mailbox that Restore-RecoverableItems can still recover, most recently deleted first. The default retention is 14 days.',
   parameters: () =>
@@ -22,7 +22,7 @@ export const getRecoverableItems = declareCommand({
   confinedTo: 'domains',
   columns: [
     { name: 'Identity', type: 'text', description: 'The value for Restore-RecoverableItems -Item.' },
-    { name: 'Folder', type: 'text', description: 'The original folder.' },
+    { name: 'Folder', type: 'text', description: 'The original folder, or a path such as \\Calendar\\Projects.' },
     { name: 'Subject', type: 'text', description: 'Its subject, as it was written.' },
     { name: 'Received', type: 'time', description: "The message's date in its folder." },
     { name: 'Deleted', type: 'time', description: 'When it was deleted.' },
@@ -44,7 +44,7 @@ function itemRow(item: ListedItem) {
   return {
     Identity: `${item.folderId}:${item.uid}`,
     Folder: item.folderName,
-    Subject: item.subject,
+    Subject: item.kind === 'collection' ? `${item.subject} (with all its entries)` : item.subject,
     Received: isoTime(item.internalDateMs),
     Deleted: isoTime(item.removedMs),
     Size: printSize(item.sizeBytes),

@@ -22,7 +22,7 @@ export const restoreMailbox = declareCommand({
   name: 'Restore-Mailbox',
   synopsis: "Restores a mailbox's messages from the archive or a backup.",
   description:
-    'Builds a separate copy of the storage group from the archive or from backups, up to their end or -RestorePoint, and merges the same mailbox from it, even if that has been renamed or moved since: missing messages are added with their folders, flags and dates, and missing Sieve scripts as inactive ones. Messages with the same bytes and date are duplicates; one that has since been moved or has other flags is left unchanged. With -TargetFolder, everything is restored under that folder, regardless of duplicates elsewhere. Nothing is deleted or overwritten; restored messages appear as new, are replicated, and count toward the quota. Running the command again resumes an interrupted restore.',
+    'Builds a separate copy of the storage group from the archive or from backups, up to their end or -RestorePoint, and merges the same mailbox from it, even if that has been renamed or moved since: missing messages are added with their folders, flags and dates, and missing Sieve scripts as inactive ones. Messages with the same bytes and date are duplicates; one that has since been moved or has other flags is left unchanged. Events and contacts whose UIDs are missing return to their calendars and address books, without shares or invitations. With -TargetFolder, mail is restored under that folder, and events and contacts into separate collections, regardless of duplicates elsewhere. Nothing is deleted or overwritten; restored messages appear as new, are replicated, and count toward the quota. Running the command again resumes an interrupted restore.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox to restore into: its mail address, alias, display name or GUID.'),
@@ -54,9 +54,9 @@ export const restoreMailbox = declareCommand({
   },
   columns: [
     { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
-    { name: 'Restored', type: 'number', description: 'Messages that were restored.' },
-    { name: 'AlreadyThere', type: 'number', description: 'Messages that the mailbox already had.' },
-    { name: 'InBackup', type: 'number', description: "The mailbox's messages in the backup." },
+    { name: 'Restored', type: 'number', description: 'Messages, events and contacts that were restored.' },
+    { name: 'AlreadyThere', type: 'number', description: 'Those that the mailbox already had.' },
+    { name: 'InBackup', type: 'number', description: 'All that the mailbox has in the backup.' },
     { name: 'Position', type: 'text', description: 'The last record of the backup that was used.' },
   ],
   table: ['Identity', 'Restored', 'AlreadyThere', 'Position'],

@@ -9,9 +9,9 @@ const IDENTITY = /^(\d{1,15}):(\d{1,10})$/;
 
 export const restoreRecoverableItems = declareCommand({
   name: 'Restore-RecoverableItems',
-  synopsis: 'Recovers deleted messages.',
+  synopsis: 'Recovers deleted messages, events and contacts.',
   description:
-    "Restores a mailbox's deleted messages, with their flags and dates, to their original folder or the given one; a missing folder is recreated. Clients see them as new messages. Without -Item, restores all of them, most recently deleted first, 10,000 per run. They count toward the quota again.",
+    "Restores a mailbox's deleted messages, with their flags and dates, to their original folder or the given one; a missing folder is recreated. Clients see them as new messages. Without -Item, restores all of them, most recently deleted first, 10,000 per run. They count toward the quota again. An event or contact always returns to its calendar or address book, unless its UID is in use again. The item of a deleted calendar or address book restores all that it had.",
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,
@@ -40,6 +40,10 @@ export const restoreRecoverableItems = declareCommand({
     if (items === undefined && restored >= adminLimits.maxRecoverableItems)
       context.reportProgress(
         `Warning: at most ${restored} items are restored per run. Run it again for any that are left.`,
+      );
+    if (items !== undefined && restored < new Set(items).size)
+      context.reportProgress(
+        'Warning: some items no longer exist, or are events or contacts whose UID is in use again.',
       );
     return [{ Restored: restored }];
   },

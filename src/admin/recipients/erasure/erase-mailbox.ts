@@ -35,7 +35,7 @@ export async function guidToErase(context: AdminContext, identity: string): Prom
 export async function eraseMailbox(context: AdminContext, guid: string): Promise<void> {
   const found = await presenceOf(context, guid);
   const [home, moving, erased] = [found.get('home'), found.get('moving'), found.get('erased')];
-  if (found.keys().every((presence) => presence === 'none')) throw noMailbox(guid);
+  if (found.keys().every((presence) => presence === 'none' || presence === 'rights')) throw noMailbox(guid);
   // Between two storage groups it has no home that could refuse for a hold.
   if (home === undefined && erased === undefined && moving !== undefined) {
     const next = 'Finish it with Move-Mailbox or undo it with Connect-Mailbox -MoveSource, then run the command again';
@@ -54,7 +54,10 @@ export async function eraseMailbox(context: AdminContext, guid: string): Promise
   await erase(home, true);
   // A move may have begun to copy it since the first look.
   const left = await presenceOf(context, guid);
-  await erase([...(left.get('moving') ?? []), ...(left.get('purged') ?? [])], false);
+  await erase(
+    (['moving', 'purged', 'rights'] as const).flatMap((presence) => left.get(presence) ?? []),
+    false,
+  );
 }
 
 async function presenceOf(context: AdminContext, guid: string) {

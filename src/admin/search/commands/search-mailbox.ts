@@ -53,7 +53,7 @@ export const searchMailbox = declareCommand({
   name: 'Search-Mailbox',
   synopsis: 'Finds messages in all mailboxes, to count, export or delete them.',
   description:
-    'Searches the folders, recoverable items and held items of one mailbox or all. A message must meet every criterion. The search continues after a failover, and follows a mailbox that moves. A storage group that cannot be searched gets a row with Success false, and the shell exits with an error. Every search is recorded in the audit log.',
+    'Searches the folders, calendars, address books, recoverable items and held items of one mailbox or all. A message must meet every criterion. The search continues after a failover, and follows a mailbox that moves. A storage group that cannot be searched gets a row with Success false, and the shell exits with an error. Every search is recorded in the audit log.',
   parameters,
   permission: 'Recipient Administrator',
   serverOnlyUse: ({ Text: text, ExportPath: path }) => {
@@ -117,7 +117,9 @@ function checkCombination(given: Given): void {
 async function orderOf(context: AdminContext, given: Given): Promise<SearchOrder> {
   checkCombination(given);
   const { From: from, Subject: subject, MessageId: messageId, Text: text } = given;
-  const criteria = { from, subject, messageId, text, ...periodOf(given.Start, given.End) };
+  // Deleting old mail must not empty the calendar and the address book.
+  const scope = given.DeleteContent && (subject ?? text ?? from ?? messageId) === undefined && { isMailOnly: true };
+  const criteria = { from, subject, messageId, text, ...periodOf(given.Start, given.End), ...scope };
   const document = await context.register();
   mustWriteLevel(document, neededLevel.mailboxSearch, 'Cannot search mailboxes');
   const found = given.Identity === undefined ? undefined : await findEvenIfRemoved(context, given.Identity);

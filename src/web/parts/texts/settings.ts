@@ -14,7 +14,7 @@ export const t = defineTexts({
   rules: ['Rules', 'Regeln'],
   forwarding: ['Forwarding', 'Weiterleitung'],
   blockedSenders: ['Blocked senders', 'Blockierte Absender'],
-  deletedMail: ['Deleted mail', 'Gelöschte E-Mails'],
+  deletedItems: ['Deleted items', 'Gelöschte Elemente'],
   account: ['Account', 'Konto'],
   password: ['Password', 'Passwort'],
   secondFactor: ['Second factor', 'Zweiter Faktor'],
@@ -151,16 +151,16 @@ export const t = defineTexts({
   remove: ['Remove', 'Entfernen'],
   sendersHelp: ['One address or domain in each line.', 'Eine Adresse oder Domain pro Zeile.'],
 
-  // Deleted mail
+  // Deleted items
   deletedAbout: [
-    'Mail that you deleted permanently can be restored to the folder that it was in.',
-    'Endgültig gelöschte E-Mails lassen sich in ihrem früheren Ordner wiederherstellen.',
+    'Mail, events and contacts that you deleted permanently can be restored to where they were.',
+    'Endgültig gelöschte E-Mails, Termine und Kontakte lassen sich an ihrem früheren Ort wiederherstellen.',
   ],
   keptFor: [
-    (days: number) => `It is kept for ${plural(days, 'day', 'days')}.`,
+    (days: number) => `They are kept for ${plural(days, 'day', 'days')}.`,
     (days: number) => `Sie werden ${plural(days, 'Tag', 'Tage')} aufbewahrt.`,
   ],
-  nothingDeleted: ['There is no deleted mail to restore.', 'Es gibt keine gelöschten E-Mails zum Wiederherstellen.'],
+  nothingDeleted: ['There are no deleted items to restore.', 'Es gibt keine gelöschten Elemente zum Wiederherstellen.'],
   search: ['Search', 'Suchen'],
   searchHint: ['Subject, sender or folder', 'Betreff, Absender oder Ordner'],
   selectNone: ['Select none', 'Auswahl aufheben'],
@@ -168,14 +168,24 @@ export const t = defineTexts({
   restore: ['Restore', 'Wiederherstellen'],
   restoreSome: [(count: number) => `Restore ${count}`, (count: number) => `${count} wiederherstellen`],
   restored: [
-    (count: number) => `Restored ${plural(count, 'message', 'messages')}.`,
-    (count: number) => `${plural(count, 'Nachricht', 'Nachrichten')} wiederhergestellt.`,
+    (count: number) => `Restored ${plural(count, 'item', 'items')}.`,
+    (count: number) => `${plural(count, 'Element', 'Elemente')} wiederhergestellt.`,
   ],
+  notReplaced: [
+    'An event or contact that exists again is not replaced.',
+    'Ein Termin oder Kontakt, den es wieder gibt, wird nicht ersetzt.',
+  ],
+  wholeCollection: [
+    (name: string) => `${name}, with all its entries`,
+    (name: string) => `${name}, mit allen Einträgen`,
+  ],
+  defaultCalendar: ['Calendar', 'Kalender'],
+  defaultAddressBook: ['Contacts', 'Kontakte'],
   onlyNewest: [
     (count: number) => `These are the newest ${count}. Your administrator can restore older ones.`,
     (count: number) => `Dies sind die neuesten ${count}. Ältere kann Ihr Administrator wiederherstellen.`,
   ],
-  noMatch: ['No deleted message matches.', 'Keine gelöschte Nachricht passt zur Suche.'],
+  noMatch: ['No deleted item matches.', 'Kein gelöschtes Element passt zur Suche.'],
   noSubject: ['(No subject)', '(Kein Betreff)'],
   inbox: ['Inbox', 'Posteingang'],
   deletedFrom: [

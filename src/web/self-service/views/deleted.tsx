@@ -1,4 +1,4 @@
-/** Mail that was deleted for good in a mail program, and that the server still keeps. */
+/** Mail, events and contacts that were deleted for good in a client, and that the server still keeps. */
 import { useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
@@ -20,7 +20,7 @@ export function DeletedView({ mailbox: { retentionMs } }: { mailbox: Mailbox }) 
   return (
     <>
       <PageHead
-        title={t.deletedMail}
+        title={t.deletedItems}
         about={days > 0 && days < 10_000 ? `${t.deletedAbout} ${t.keptFor(days)}` : t.deletedAbout}
       />
       <Outcome change={change} />
@@ -31,18 +31,29 @@ export function DeletedView({ mailbox: { retentionMs } }: { mailbox: Mailbox }) 
 
 const keyOf = ({ folderId, uid }: Item): string => `${folderId}:${uid}`;
 
+/** A collection's path is `\Calendar` or `\Contacts`, followed by its name unless it is the default one. */
+function placeOf({ folderName, kind }: Item): string {
+  if (kind === undefined) return folderName === 'INBOX' ? t.inbox : folderName;
+  const [, top, ...name] = folderName.split('\\');
+  if (name.length > 0 && kind === 'object') return name.join('\\');
+  return top === 'Calendar' ? t.defaultCalendar : t.defaultAddressBook;
+}
+
 function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: Change }) {
   const [search, setSearch] = useState('');
   const [picked, setPicked] = useState<ReadonlySet<string>>(new Set());
   const words = search.toLowerCase().split(/\s+/);
-  const shown = items.filter(({ subject, from, folderName }) =>
-    words.every((word) => `${subject} ${from} ${folderName}`.toLowerCase().includes(word)),
+  const shown = items.filter((item) =>
+    words.every((word) =>
+      `${item.subject} ${item.from} ${item.folderName} ${placeOf(item)}`.toLowerCase().includes(word),
+    ),
   );
   const chosen = shown.filter((item) => picked.has(keyOf(item)));
   const restore = async (): Promise<string> => {
     const { restored } = await ask('restore', { items: chosen.map(({ folderId, uid }) => ({ folderId, uid })) });
     setPicked(new Set());
-    return t.restored(restored);
+    const isLeft = restored < chosen.length && chosen.some(({ kind }) => kind === 'object');
+    return isLeft ? `${t.restored(restored)} ${t.notReplaced}` : t.restored(restored);
   };
   if (items.length === 0) return <p class="panel empty">{t.nothingDeleted}</p>;
   const isAll = chosen.length > 0 && chosen.length === shown.length;
@@ -85,16 +96,16 @@ function DeletedList({ items, isCut, change }: OutputOf<'deleted'> & { change: C
 }
 
 function DeletedItem({ item, isPicked, onToggle }: { item: Item; isPicked: boolean; onToggle: () => void }) {
-  const { subject, from, folderName, removedMs } = item;
+  const { subject, from, kind, removedMs } = item;
   return (
     <li>
       <label class="pick">
         <input type="checkbox" checked={isPicked} onChange={onToggle} />
         <span>
-          <strong>{subject || t.noSubject}</strong>
+          <strong>{kind === 'collection' ? t.wholeCollection(subject) : subject || t.noSubject}</strong>
           <span class="quiet">
             {from !== '' && <bdi>{from} · </bdi>}
-            {t.deletedFrom(folderName === 'INBOX' ? t.inbox : folderName, moment(removedMs))}
+            {t.deletedFrom(placeOf(item), moment(removedMs))}
           </span>
         </span>
       </label>

@@ -1,0 +1,88 @@
+/**
+ * Puts objects from a backup or from the deleted items back into a collection. Each is written again with its text
+ * unchanged, and causes no scheduling message. Nothing is replaced: an object whose UID is in use stays out.
+ */
+import { runInTurns } from '../../base/async/turns.ts';
+import type { CollectionKind, CollectionName } from '../../mail/collection-names.ts';
+import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import type { CollectionIndex } from './collection-index.ts';
+import type { CollectionProperties, Collections } from './collections.ts';
+import { collectionLimits as limits } from './limits.ts';
+import { etagOf, type NewObject, parseObjectHeader } from './object-message.ts';
+import type { ObjectWrite } from './plan-objects.ts';
+
+export interface CollectionParts {
+  readonly port: ChangePort;
+  readonly collections: Collections;
+}
+
+export interface ObjectMerge {
+  readonly collection: CollectionName;
+  /** They are used only if the collection has to be created. */
+  readonly properties: CollectionProperties;
+  /** One batch. `isCopy`: the object may exist in another collection too. Otherwise it counts as moved there. */
+  readonly objects: readonly { readonly message: string; readonly isCopy: boolean }[];
+}
+
+/**
+ * Returns for each object whether it was written. Without objects it only creates the collection.
+ * Problem('MailboxFull' | 'CollectionFull' | 'TooManyCollections' | 'MailboxNotFound')
+ */
+export function mergeObjects(parts: CollectionParts, mailboxId: number, merge: ObjectMerge): Promise<boolean[]> {
+  const { collections, port } = parts;
+  return collections.writers.run(mailboxId, async () => {
+    const all = await indexesOf(parts, mailboxId, merge.collection.kind);
+    const own = all.find(({ folderId }) => folderId === collections.find(mailboxId, merge.collection)?.folder.id);
+    const writes = new Map<string, ObjectWrite>();
+    const added = new Set<string>();
+    const isWritten = merge.objects.map(({ message, isCopy }) => {
+      const object = objectIn(message);
+      if (object === undefined || object.isDeleted || added.has(object.uid)) return false;
+      if ((isCopy ? [own] : all).some((index) => index?.withUid(object.uid))) return false;
+      let { name } = object;
+      while (writes.has(name) || own?.get(name)) name = `${etagOf(name)}.${object.summary ? 'ics' : 'vcf'}`;
+      added.add(object.uid);
+      writes.set(name, { name, previous: undefined, next: object });
+      return true;
+    });
+    if (writes.size === 0 && isWritten.length > 0) return isWritten;
+    const { folder } = await collections.create(mailboxId, merge.collection, merge.properties);
+    const index = await runInTurns(collections.index(folder), () => port.yieldTurn());
+    if (writes.size > 0) await collections.change(index, { writes: [...writes.values()] });
+    return isWritten;
+  });
+}
+
+export async function indexesOf({ collections, port }: CollectionParts, mailboxId: number, kind: CollectionKind) {
+  const indexes: CollectionIndex[] = [];
+  for (const { folder } of collections.of(mailboxId).filter((each) => each.kind === kind))
+    indexes.push(await runInTurns(collections.index(folder), () => port.yieldTurn()));
+  return indexes;
+}
+
+/** Undefined for a message that is no object. */
+export function objectIn(message: string): (NewObject & { readonly name: string }) | undefined {
+  const end = message.indexOf('\r\n\r\n') + 4;
+  const head = Buffer.from(message.slice(0, end));
+  const header = parseObjectHeader(head);
+  const subject = decodeEncodedWords(parseMessage(head).envelope.subject ?? '');
+  return header && { ...header, subject, text: message.slice(end) };
+}
+
+export function* batchesOf<T extends { readonly sizeBytes: number }>(messages: readonly T[]): Generator<T[]> {
+  let [batch, sizeBytes]: [T[], number] = [[], 0];
+  for (const message of messages) {
+    if (
+      batch.length >= limits.mergedObjects ||
+      (batch.length > 0 && sizeBytes + message.sizeBytes > limits.mergedBytes)
+    ) {
+      yield batch;
+      [batch, sizeBytes] = [[], 0];
+    }
+    batch.push(message);
+    sizeBytes += message.sizeBytes;
+  }
+  if (batch.length > 0) yield batch;
+}

@@ -1,0 +1,58 @@
+/**
+ * Returns a message of a calendar or address book from a copy's quarantine (plan-return.ts). It replaces an older
+ * revision of the same object. If the object has changed or moved since, it becomes a deleted item instead.
+ */
+import { runToEnd } from '../../base/async/turns.ts';
+import type { CollectionName } from '../../mail/collection-names.ts';
+import type { CollectionIndex } from '../collections/collection-index.ts';
+import { type ObjectHeader, parseObjectHeader } from '../collections/object-message.ts';
+import { type CollectionParts, indexesOf } from '../collections/old-objects.ts';
+import type { ReturnedMessage } from '../mail-store.ts';
+import { planFirstCount, rememberedFromMs } from '../messages/delivery-history.ts';
+import { folderOrProblem } from '../messages/plan-folders.ts';
+import { planRemoval } from '../messages/plan-messages.ts';
+import { planReturn } from './plan-return.ts';
+
+/** Problem('MailboxFull' | 'TooManyCollections' | 'MailboxNotFound') */
+export function returnObject(
+  parts: CollectionParts,
+  mailboxId: number,
+  name: CollectionName,
+  message: ReturnedMessage,
+) {
+  const { collections, port } = parts;
+  return collections.writers.run(mailboxId, async () => {
+    const header = parseObjectHeader(message.bytes);
+    const isKnown = port.state().queries.delivery(message.returnId) !== undefined;
+    if (isKnown || name.kind === 'scheduling' || header === undefined || header.isDeleted)
+      return await drop(parts, mailboxId, message);
+    const all = await indexesOf(parts, mailboxId, name.kind);
+    if (all.some((index) => index.withUid(header.uid)?.etag === header.etag))
+      return await drop(parts, mailboxId, message);
+    const { folder } = await collections.create(mailboxId, name);
+    const index = all.find(({ folderId }) => folderId === folder.id) ?? runToEnd(collections.index(folder));
+    const isCurrent = isNewest(header, index, all);
+    await port.bringIn([message], (state) => {
+      const now = folderOrProblem(state, folder.id);
+      const removal = isCurrent ? [] : [planRemoval(state, now, [{ first: now.uidNext, last: now.uidNext }])];
+      return { facts: planReturn(state, now, message)?.concat(removal) ?? [], result: undefined };
+    });
+    // It removes the older revision.
+    if (isCurrent) await collections.change(index, { writes: [] });
+  });
+}
+
+function isNewest({ name, uid, revision }: ObjectHeader, own: CollectionIndex, all: readonly CollectionIndex[]) {
+  const [newest] = own.versions(name);
+  if (newest !== undefined) return newest.uid === uid && newest.revision < revision;
+  return !all.some((index) => index.withUid(uid));
+}
+
+/** The quarantine waits until it sees the id. */
+function drop({ port }: CollectionParts, mailboxId: number, { returnId: deliveryId }: ReturnedMessage): Promise<void> {
+  return port.change((state) => {
+    if (state.queries.delivery(deliveryId) !== undefined) return;
+    const deliveries = [{ deliveryId, acceptedMs: rememberedFromMs(state) }];
+    port.record([...planFirstCount(state), { type: 'DeliveriesKnown', mailboxId, deliveries }]);
+  });
+}

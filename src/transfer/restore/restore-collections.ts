@@ -1,0 +1,63 @@
+/**
+ * Merges the calendars and address books of a backup into a live mailbox (store/collections/old-objects.ts). Shares,
+ * the scheduling inbox and unprocessed invitations are left out.
+ */
+import { runToEnd } from '../../base/async/turns.ts';
+import { call } from '../../base/wire/method.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import { type CollectionName, collectionOf, displayNameOf } from '../../mail/collection-names.ts';
+import type { Packs } from '../../store/bodies/packs.ts';
+import { CollectionIndex } from '../../store/collections/collection-index.ts';
+import { type CollectionProperties, propertiesOf } from '../../store/collections/collections.ts';
+import { etagOf } from '../../store/collections/object-message.ts';
+import { batchesOf } from '../../store/collections/old-objects.ts';
+import type { DataSource } from '../../store/data/data-kind.ts';
+import { StoredMessages } from '../../store/messages/stored-messages.ts';
+import { type MergePort, type MergeTarget, nameInRequests, withRetries } from '../merge/merge-mailbox.ts';
+
+interface Place {
+  readonly collection: CollectionName;
+  readonly properties: CollectionProperties;
+}
+
+/** Problem('MailboxFull' | 'TooManyCollections' | …): what was restored until then stays. */
+export async function restoreCollections(
+  source: DataSource & { readonly packs: Packs; readonly mailboxId: number },
+  target: MergeTarget,
+  port: MergePort,
+): Promise<{ readonly restored: number; readonly inBackup: number }> {
+  const { queries } = source;
+  const stored = new StoredMessages(queries, source.packs);
+  const saved = queries.folders(source.mailboxId).flatMap((folder) => {
+    const collection = collectionOf(folder.name);
+    if (collection === undefined || collection.kind === 'scheduling') return [];
+    const index = runToEnd(new CollectionIndex({ queries, body: stored.body.bind(stored) }, folder.id).catchUp());
+    return { collection, properties: propertiesOf(source.mailboxState, folder), index };
+  });
+  let restored = 0;
+  for (const { index, ...place } of saved) {
+    const request = { address: nameInRequests(target), ...placeBelow(target.targetFolder, place) };
+    const isCopy = (uid: string): boolean =>
+      target.targetFolder !== null || saved.some((other) => other.index !== index && other.index.withUid(uid));
+    for (const batch of index.size === 0 ? [[]] : batchesOf([...index.entries()])) {
+      const objects = batch.map(({ bodyId, uid }) => ({
+        message: stored.body(bodyId).toString(),
+        isCopy: isCopy(uid),
+      }));
+      const send = () => call(port, messageMethods.restoreObjects, { ...request, objects });
+      restored += await withRetries(port.rest, send);
+    }
+  }
+  return { restored, inBackup: saved.reduce((sum, { index }) => sum + index.size, 0) };
+}
+
+/** A target folder gets separate collections, whose events do not count as busy time a second time. */
+function placeBelow(targetFolder: string | null, place: Place): Place {
+  if (targetFolder === null) return place;
+  const { collection, properties } = place;
+  const displayName = `${targetFolder}/${displayNameOf(collection, properties['displayName'])}`;
+  return {
+    collection: { ...collection, name: `restored-${etagOf(`${targetFolder}/${collection.name}`)}` },
+    properties: { ...properties, displayName, ...(collection.kind === 'calendar' && { transparent: 'true' }) },
+  };
+}
