@@ -80,7 +80,11 @@ function withInternet(cluster: FakeCluster): void {
 
 test('registry: every row that a command returns has exactly its columns', async () => {
   const cluster = new FakeCluster();
-  cluster.mailboxes.push({ guid: '1', address: 'a@example.test', displayName: '', createdMs: 0 });
+  const guid = '1'.padStart(32, '0');
+  cluster.mailboxes.push({ guid, address: 'a@example.test', displayName: '', createdMs: 0 });
+  const owner = { guid, address: 'a@example.test', aliases: [], name: '', type: 'user' };
+  const calendar = { kind: 'calendar', name: 'default', owner, properties: {}, access: 'manage', syncToken: '' };
+  Object.assign(cluster.copyAnswers, { 'dav-home': { principal: owner, collections: [calendar] }, 'dav-shares': [] });
   cluster.copyAnswers['passkeys'] = [{ id: 'a', name: 'Phone', site: 'example.test', publicKey: 'b', createdMs: 1 }];
   cluster.copyAnswers['get-limits'] = { retentionMs: null, warningBytes: null, storageBytes: null, messages: null };
   cluster.copyAnswers['deleted-items'] = [

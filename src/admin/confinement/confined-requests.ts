@@ -24,6 +24,7 @@ import { searchMethods } from '../../copy-api/search-methods.ts';
 import { senderMethods } from '../../copy-api/sender-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { signInMethods } from '../../copy-api/sign-in/sign-in-methods.ts';
+import { davMethods } from '../../dav/protocol.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { parsePolicySettingName, policySettingName } from '../../mail/policy/policy-part.ts';
 import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
@@ -195,6 +196,28 @@ const sharedRules: readonly Rule[] = [
   }),
 ];
 
+/** The commands act as the owner (recipients/access/collection-shares.ts). */
+const shareRules: readonly Rule[] = [
+  rule(davMethods.home, (request, ask, view) => {
+    mustBeOwn(view, request.user.address);
+    return ask(davMethods.home, request);
+  }),
+  rule(davMethods.shares, async (request, ask, view) => {
+    mustBeOwn(view, request.user.address);
+    const shares = await ask(davMethods.shares, request);
+    const own = await ownGuids(
+      view,
+      shares.map(({ guid }) => guid),
+    );
+    return shares.filter(({ guid }) => own.includes(guid));
+  }),
+  rule(davMethods.share, (request, ask, view) => {
+    const { user, grantee } = request;
+    mustBeOwn(view, user.address, grantee.level === null ? user.address : grantee.address);
+    return ask(davMethods.share, request);
+  }),
+];
+
 const quarantineRules: readonly Rule[] = [
   unshown(quarantineMethods.mailboxes),
   rule(quarantineMethods.find, findOwnQuarantined),
@@ -256,6 +279,7 @@ async function ownMail({ whole, domains }: DomainView) {
 const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ...listRules,
   ...sharedRules,
+  ...shareRules,
   ...quarantineRules,
   ...policyRules,
   changeRule,

@@ -1,7 +1,8 @@
 /**
  * While the operator has locked an account, its domain administrator may clean it up, but may not put it back to use by
- * another route: through a delegate, a forwarding or a script, or by freeing its address for a new mailbox.
+ * another route: through a delegate, a share, a forwarding or a script, or by freeing its address for a new mailbox.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
@@ -9,6 +10,7 @@ import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
+import { davMethods } from '../../dav/protocol.ts';
 import type { DomainView } from '../hosting/domain-view.ts';
 
 /** Sends a request to the copy or host that the command addressed, without confinement. */
@@ -30,6 +32,7 @@ const bypasses = new Map([
   ),
   bypass(recipientMethods.forwardMailbox, ({ address, to }) => to !== null && address),
   bypass(accessMethods.setDelegate, ({ address, isGranted }) => isGranted && address),
+  bypass(davMethods.share, ({ user, grantee }) => grantee.level !== null && user.address),
   bypass(recipientMethods.setSenders, async ({ address, senders }, ask) => {
     const before = (await ask(recipientMethods.senders, { address })).found?.senders ?? [];
     return senders.some((guid) => !before.includes(guid)) && address;

@@ -1,6 +1,7 @@
 /** The commands on mailboxes, groups, rights and the LDAP directory. */
 export { addAdPermission } from './commands/add-ad-permission.ts';
 export { addDistributionGroupMember } from './commands/add-distribution-group-member.ts';
+export { addMailboxFolderPermission } from './commands/add-mailbox-folder-permission.ts';
 export { addMailboxPermission } from './commands/add-mailbox-permission.ts';
 export { connectMailbox } from './commands/connect-mailbox.ts';
 export { exportMailbox } from './commands/export-mailbox.ts';
@@ -13,6 +14,7 @@ export { getLdapDirectory } from './commands/get-ldap-directory.ts';
 export { getMailbox } from './commands/get-mailbox.ts';
 export { getMailboxAccess } from './commands/get-mailbox-access.ts';
 export { getMailboxErasure } from './commands/get-mailbox-erasure.ts';
+export { getMailboxFolderPermission } from './commands/get-mailbox-folder-permission.ts';
 export { getMailboxPermission } from './commands/get-mailbox-permission.ts';
 export { getMailboxStatistics } from './commands/get-mailbox-statistics.ts';
 export { getOpenIdProvider } from './commands/get-open-id-provider.ts';
@@ -31,6 +33,7 @@ export { removeDistributionGroup } from './commands/remove-distribution-group.ts
 export { removeDistributionGroupMember } from './commands/remove-distribution-group-member.ts';
 export { removeLdapDirectory } from './commands/remove-ldap-directory.ts';
 export { removeMailbox } from './commands/remove-mailbox.ts';
+export { removeMailboxFolderPermission } from './commands/remove-mailbox-folder-permission.ts';
 export { removeMailboxPermission } from './commands/remove-mailbox-permission.ts';
 export { removeOpenIdProvider } from './commands/remove-open-id-provider.ts';
 export { removePasskey } from './commands/remove-passkey.ts';
