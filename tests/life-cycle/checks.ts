@@ -13,6 +13,7 @@ import type { Account } from '../../src/mailbox/account/account.ts';
 import { objectIdOf } from '../../src/mailbox/account/object-ids.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { hasReaders, holds, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
+import { checkCalendars } from './operations/calendars.ts';
 import { checkSenderLists } from './operations/sender-lists.ts';
 import { checkWebSessions } from './operations/sign-in.ts';
 import { checkUploads } from './operations/uploads.ts';
@@ -28,13 +29,14 @@ const subjectsByBody = new WeakMap<StorageGroup, Map<number, string | undefined>
 /** `isThorough`: every user is tried on every mailbox. Otherwise only those near a grant are, which is much faster. */
 export async function checkAll(scene: Scene, isThorough: boolean): Promise<void> {
   const { world, model } = scene;
-  const suspects = isThorough ? () => true : nearGrants(model);
+  const suspects = isThorough ? () => true : nearGrants(model.grants);
   await checkListings(scene);
   checkSenderLists(scene);
   checkUploads(scene);
   if (isThorough) await checkMembers(scene);
   await world.finish(Promise.all([checkLogins(scene), checkWebSessions(scene), checkReading(scene, suspects)]));
   if (world.cluster.formatLevel >= neededLevel.jmap) await world.finish(checkJmapReading(scene, suspects));
+  await world.finish(checkCalendars(scene, isThorough ? suspects : nearGrants([...model.grants, ...model.shares])));
   if (model.queued === undefined) {
     await world.finish(Promise.all([checkSending(scene, suspects), sendToAll(scene)]));
     await world.deliverNewMail();
@@ -46,7 +48,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
 }
 
 /** The parties of each grant, and all who have ever shared an address with them. */
-function nearGrants({ grants }: Model): Suspects {
+function nearGrants(grants: Model['grants']): Suspects {
   const isNear = (one: Recipient, other: Recipient) => !one.everAddresses.isDisjointFrom(other.everAddresses);
   return (user, on) =>
     grants.some((grant) => (grant.user.kind === 'group' || isNear(grant.user, user)) && isNear(grant.on, on));
@@ -325,7 +327,8 @@ function checkErasures({ world, model }: Scene): void {
   for (const { label, guid } of model.recipients.filter(({ isErased }) => isErased)) {
     const left = world.groups.find(
       ({ store }) =>
-        store.recipients.sending.find(guid) !== undefined || store.deletedItems.erasure.presenceOf(guid) === 'purged',
+        store.recipients.sending.find(guid) !== undefined ||
+        /purged|rights/.test(store.deletedItems.erasure.presenceOf(guid)),
     );
     if (left !== undefined) throw new Mismatch('erasure', `${label} is erased, and ${left.name} still has its data`);
   }

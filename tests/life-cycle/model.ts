@@ -3,6 +3,7 @@
  * object, so nothing here can follow an address to its next owner. An address is resolved once, by `find` or `ownerOf`.
  */
 
+import type { ShareLevel } from '../../src/dav/protocol.ts';
 import type { LoginProtocol } from '../../src/settings/protocol-settings.ts';
 import { FRIEND, OPERATOR } from './world/names.ts';
 
@@ -44,6 +45,10 @@ export class Recipient {
   readonly delegates = new Set<Recipient>();
   readonly senders = new Set<Recipient>();
   readonly readers = new Set<Recipient>();
+  /** With whom its default calendar is shared. */
+  readonly sharees = new Map<Recipient, ShareLevel>();
+  /** The names of its events and contacts. */
+  readonly objects = new Set<string>();
   /** The group refuses strangers. It accepts these users and the members of these groups; without any, all users. */
   isClosed = false;
   acceptedSenders = new Set<Recipient>();
@@ -125,6 +130,7 @@ export interface BackedUpMailbox {
   /** None if it was removed at that time. */
   readonly addresses: readonly string[];
   readonly mail: readonly string[];
+  readonly objects: readonly string[];
 }
 
 export class Model {
@@ -144,6 +150,8 @@ export class Model {
   readonly backups = new Map<string, readonly BackedUpMailbox[]>();
   /** History: every grant that has succeeded. */
   readonly grants: { readonly user: Recipient; readonly on: Recipient }[] = [];
+  /** The same for the shares of calendars. */
+  readonly shares: Model['grants'] = [];
 
   get live(): readonly Recipient[] {
     return this.recipients.filter(({ isLive }) => isLive);
@@ -160,11 +168,12 @@ export class Model {
   /** Those that something refers to, once for each reference. Their addresses matter most when they change hands. */
   get referenced(): readonly Recipient[] {
     return [
-      ...this.recipients.flatMap(({ targets, delegates, senders, readers, acceptedSenders }) => [
+      ...this.recipients.flatMap(({ targets, delegates, senders, readers, sharees, acceptedSenders }) => [
         ...targets,
         ...delegates,
         ...senders,
         ...readers,
+        ...sharees.keys(),
         ...acceptedSenders,
       ]),
       ...this.submissions.flatMap(({ submitter, sender }) => [submitter, sender]),

@@ -2,6 +2,7 @@
  * Faults that the life-cycle test must find. Each replaces a method of the product, or alters a request between two of
  * its parts, for the time of one sequence. The product has no switch for any of them.
  */
+
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
 import type { Method } from '../../src/base/wire/method.ts';
 import { claimMethods } from '../../src/copy-api/claim-methods.ts';
@@ -9,7 +10,9 @@ import { changeMailbox, requestsOf } from '../../src/copy-api/mailbox-change.ts'
 import { moveMethods } from '../../src/copy-api/move-methods.ts';
 import { recipientMethods } from '../../src/copy-api/recipient-methods.ts';
 import { retentionMethods } from '../../src/copy-api/retention/retention-methods.ts';
+import { MailboxContext } from '../../src/dav/service/context.ts';
 import { RecipientDirectory } from '../../src/directory/recipients.ts';
+import { type CollectionName, isMailFolder } from '../../src/mail/collection-names.ts';
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
 import { SettingRows } from '../../src/store/mailbox-settings/setting-rows.ts';
 import { RecipientTables } from '../../src/store/recipients/recipient-tables.ts';
@@ -180,6 +183,34 @@ export const plantedFaults: readonly PlantedFault[] = [
       intercept(retentionMethods.erase, async (request, ask) => {
         if (request.isHome) await ask(retentionMethods.erase, request);
       }),
+    ],
+  },
+  {
+    name: 'a move leaves the shares of a calendar behind',
+    breaks: ['calendar'],
+    seed: 1,
+    plant: () => [
+      intercept(moveMethods.describeMailbox, async (request, ask) => {
+        const { mailbox, ...description } = await ask(moveMethods.describeMailbox, request);
+        const folders = mailbox.folders.map((folder) => (isMailFolder(folder) ? folder : { ...folder, grants: [] }));
+        return { ...description, mailbox: { ...mailbox, folders } };
+      }),
+    ],
+  },
+  {
+    name: 'a share shows private events',
+    breaks: ['calendar'],
+    seed: 1,
+    plant: () => [
+      replace(
+        MailboxContext.prototype,
+        'find',
+        (original) =>
+          function (this: MailboxContext, name: CollectionName) {
+            const collection = original.call(this, name);
+            return collection?.masked === 'private' ? { ...collection, masked: 'none' } : collection;
+          },
+      ),
     ],
   },
 ];

@@ -9,7 +9,17 @@ import type { World } from './world/world.ts';
 
 /** The product and the model disagree. Shrinking keeps only sequences that break the same rule. */
 export class Mismatch extends Error {
-  readonly rule: 'command' | 'unique' | 'listing' | 'receives' | 'reads' | 'sends' | 'held mail' | 'hold' | 'erasure';
+  readonly rule:
+    | 'command'
+    | 'unique'
+    | 'listing'
+    | 'receives'
+    | 'reads'
+    | 'sends'
+    | 'held mail'
+    | 'hold'
+    | 'erasure'
+    | 'calendar';
 
   constructor(rule: Mismatch['rule'], message: string) {
     super(message);
@@ -98,7 +108,10 @@ export class Scene {
   #withGuids(value: unknown): unknown {
     if (Array.isArray(value)) return value.map((each) => this.#withGuids(each));
     if (typeof value !== 'string' || !value.startsWith('#')) return value;
-    return this.model.recipients.find(({ label }) => label === value)?.guid ?? UNKNOWN_GUID;
+    return value.replace(
+      /^[^:]+/,
+      (name) => this.model.recipients.find(({ label }) => label === name)?.guid ?? UNKNOWN_GUID,
+    );
   }
 }
 

@@ -84,6 +84,7 @@ export const revokeAccess = onMailbox(1, anyMailbox, () => async (scene, { calle
   mailbox.recoveryCodes = undefined;
   mailbox.webSessions.clear();
   mailbox.readers.clear();
+  mailbox.sharees.clear();
 });
 
 export const setQuota = onMailbox(1, anyMailbox, (dice) => {

@@ -1,5 +1,6 @@
 /** Every operation that a sequence is drawn from. A new feature adds a line here (docs/internals/testing.md). */
 export { addAppPassword, convertToRegular, convertToShared, lock, revokeAccess, setQuota, unlock } from './account.ts';
+export { changeObjects, endShare, shareCalendar } from './calendars.ts';
 export { createGroup, createMailbox, createTwice, reuseAddress } from './create.ts';
 export { grantFullAccess, grantSendAs, revokeFullAccess, revokeSendAs } from './delegate.ts';
 export { failOver, failOverWithWaitingMail, reconnect } from './failover.ts';

@@ -20,6 +20,7 @@ export const backUp: Operation = {
           mailbox,
           addresses: mailbox.isLive ? mailbox.addresses : [],
           mail: [...mailbox.mail],
+          objects: [...mailbox.objects],
         }));
         world.cluster.backups.set(`${folder}/${index + 1}`, log);
         model.backups.set(`${folder}/${index + 1}`, contents);
@@ -69,6 +70,7 @@ export const restore: Operation = {
       const parameters = { Identity, Path, ...(SourceMailbox && { SourceMailbox }) };
       await scene.run(OPERATOR, 'Restore-Mailbox', parameters, target !== undefined && source !== undefined);
       for (const subject of source?.mail ?? []) target?.mail.add(subject);
+      for (const name of source?.objects ?? []) target?.objects.add(name);
     };
   },
 };

@@ -1,9 +1,13 @@
 /** A storage group with a real store behind the real mail service. Its log is in memory, and outlives every store. */
+
 import { present } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
+import { silentLogger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
+import { DavService } from '../../../src/dav/dav-service.ts';
 import type { MailSite } from '../../../src/mail/transit/site.ts';
+import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
 import { Copies, type CopyHost } from '../../../src/mailbox/testing/copies.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
 import { Packs } from '../../../src/store/bodies/packs.ts';
@@ -14,6 +18,7 @@ import { StorageGroup } from '../../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../../src/store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../src/store/testing/memory-packs.ts';
 import { makeWorld, SIGNATURE } from '../../../src/store/testing/store-world.ts';
+import { ADMINISTRATORS } from './names.ts';
 
 interface Files {
   readonly database: Database;
@@ -51,6 +56,7 @@ export class HostedGroup {
   readonly name: string;
   readonly copies: Copies;
   readonly #clock: Clock;
+  readonly #dav: DavService;
   readonly #random: SeededRandom;
   #host: CopyHost = 'node2';
   #earlierEpochs: readonly StoredRecord[] = [];
@@ -60,7 +66,11 @@ export class HostedGroup {
 
   constructor(name: string, parts: { readonly clock: Clock; readonly site: MailSite; readonly seed: number }) {
     this.name = name;
-    this.copies = new Copies(parts.clock, new MemoryNetwork(), name, { site: parts.site });
+    const { clock, site } = parts;
+    const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
+    const domainAdministrators = () => ADMINISTRATORS;
+    this.#dav = new DavService({ clock, logger: silentLogger, turns, site: { ...site, domainAdministrators } });
+    this.copies = new Copies(clock, new MemoryNetwork(), name, { site, dav: this.#dav });
     this.#clock = parts.clock;
     this.#random = new SeededRandom(parts.seed);
   }
@@ -92,6 +102,7 @@ export class HostedGroup {
   /** The active copy's host crashes. */
   stop(): void {
     this.copies.crash(this.#host);
+    this.#dav.serve(undefined);
     this.#journal.depose();
     this.#active?.store.stop('its host has crashed');
     this.#active?.database.close();
@@ -114,6 +125,7 @@ export class HostedGroup {
     const store = new StorageGroup({ ...files, journal, clock, random });
     await store.migrate();
     this.#active = { store, database: files.database };
+    this.#dav.serve(store);
     this.copies.activate(host, store, false, epoch);
   }
 }

@@ -1,9 +1,12 @@
 /** The product in one process, on a manual clock: two storage groups, a front end, and the commands. */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Row } from '../../../src/admin/command.ts';
 import { execute } from '../../../src/admin/registry.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
 import { settingsMethods } from '../../../src/copy-api/settings-methods.ts';
+import { DavClient } from '../../../src/dav/front/dav-client.ts';
 import type { LoginResult } from '../../../src/directory/login/authentication.ts';
 import { Account } from '../../../src/mailbox/account/account.ts';
 import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
@@ -39,6 +42,7 @@ export class World {
   readonly groups: readonly HostedGroup[];
   readonly cluster: Cluster;
   readonly frontEnd: FrontEnd;
+  readonly dav: DavClient;
   readonly #turns = new SessionScheduler({ clock: this.clock, sliceMs: 1, yieldTurn: async () => undefined });
   #outboxIds = '';
 
@@ -47,9 +51,12 @@ export class World {
     this.groups = STORAGE_GROUPS.map((name, seed) => new HostedGroup(name, { clock, site, seed }));
     this.cluster = new Cluster(this.groups, clock, formatLevel);
     this.frontEnd = new FrontEnd(this.cluster, clock);
+    this.dav = new DavClient({ finders: this.cluster.finders, clock, random: new SeededRandom(5) });
   }
 
   async start(hub: Partial<HubOptions> = {}): Promise<void> {
+    // Loading them at their first use would take real time, during which the clock runs on.
+    await import('../../../src/dav/service/handlers.ts');
     for (const group of this.groups) await group.start(this.cluster.formatLevel);
     await this.finish(this.frontEnd.start(hub));
     for (const { name } of this.groups)
