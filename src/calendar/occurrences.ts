@@ -73,8 +73,11 @@ function spanProperties({ component, startMs, endMs }: Occurrence, root: ICAL.Co
  * The existing override, or a new one that is not yet part of the object. Throws Problem('no-such-occurrence') if the
  * series has no such occurrence.
  */
-export function overrideFor(object: CalendarObject, recurrenceIdMs: number): ICAL.Component {
-  const series = new Series(object);
+export function overrideFor(
+  object: CalendarObject,
+  recurrenceIdMs: number,
+  series = new Series(object),
+): ICAL.Component {
   const occurrence = series.at(recurrenceIdMs);
   if (occurrence && series.overrideIds.get(occurrence.component) === recurrenceIdMs) return occurrence.component;
   const master = object.master && jcalOf(object.master);

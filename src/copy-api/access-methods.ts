@@ -19,7 +19,10 @@ const ofMailbox = v.strictObject({ address });
 const since7 = { ...byCommands, level: 7 };
 
 export const accessMethods = {
-  setShared: defineMethod('set-shared', { ...since7, request: v.strictObject({ address, isShared: v.boolean() }) }),
+  setShared: defineMethod('set-shared', {
+    ...since7,
+    request: v.strictObject({ address, isShared: v.boolean(), isRoom: v.optional(v.boolean()) }),
+  }),
   /** The GUIDs of those who have full access to it. */
   delegates: defineMethod('delegates', { ...since7, request: ofMailbox, response: v.array(v.string()) }),
   setDelegate: defineMethod('set-delegate', {

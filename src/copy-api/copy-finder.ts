@@ -50,6 +50,8 @@ export class CopyFinder {
   senderGroups: ((members: readonly string[]) => Promise<ResponseOf<typeof senderGroupsMethod>>) | undefined;
   /** Set by a hub, to take the JMAP submissions that the copy offers. */
   onSubmission: ((offer: SubmissionOffer) => Promise<SubmissionOutcome>) | undefined;
+  /** Set by a hub: the GUID of the mailbox or group that has an address, in any storage group. */
+  guidFor: ((address: string) => string | undefined) | undefined;
   readonly #options: CopyFinderOptions;
   readonly #peers = new Map<string, CopyPeer>();
   readonly #listeners = new Set<(active: ActiveCopy | undefined) => void>();
@@ -129,11 +131,13 @@ export class CopyFinder {
     };
     const onChange = (): void => this.#reconsider();
     const { name, request, response } = senderGroupsMethod;
-    const { isHub, offer } = hubMethods;
+    const { isHub, offer, identify } = hubMethods;
     const handlers = {
       [isHub.name]: async () => isHub.response.encode(this.onSubmission !== undefined),
       [offer.name]: async (body: Buffer) =>
         offer.response.encode(await present(this.onSubmission, 'Only a hub gets an offer')(offer.request.decode(body))),
+      [identify.name]: async (body: Buffer) =>
+        identify.response.encode(identify.request.decode(body).map((address) => this.guidFor?.(address) ?? null)),
       [name]: async (body: Buffer) =>
         response.encode((await this.senderGroups?.(request.decode(body))) ?? { guids: [], isComplete: false }),
     };

@@ -43,6 +43,8 @@ const mailbox = v.object({
   importedScheme: v.optional(v.string()),
   /** Absent: it is a user's. */
   isShared: v.optional(v.boolean()),
+  /** A room is shared too. From format level 8 on. */
+  isRoom: v.optional(v.boolean()),
   /** Not told of a mailbox that was just made. */
   quota: v.optional(v.object({ ...limitsOf(v.number()), usedBytes: v.number(), usedMessages: v.number() })),
 });
@@ -61,6 +63,7 @@ export const removedMailboxSchema = v.object({
   removedMs: v.number(),
   importedScheme: v.optional(v.string()),
   isShared: v.optional(v.boolean()),
+  isRoom: v.optional(v.boolean()),
   /** The ids of its addresses' domains when it was removed, except original ones. */
   domainIds,
   /** Absent if it had none, and from a copy of an earlier version. */
@@ -103,7 +106,7 @@ export const recipientMethods = {
   }),
   createSharedMailbox: defineMethod('create-shared-mailbox', {
     ...since7,
-    request: v.strictObject({ address, displayName, room }),
+    request: v.strictObject({ address, displayName, room, isRoom: v.optional(v.boolean()) }),
     response: mailbox,
   }),
   setCredential: defineMethod('set-credential', { ...byCommands, request: v.strictObject({ address, credential }) }),

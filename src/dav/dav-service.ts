@@ -4,6 +4,7 @@ import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { handler, type Method, type MethodHandler } from '../base/wire/method.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import { type DavMethods, davMethods } from './protocol.ts';
+import { PendingWorker } from './scheduling/pending-worker.ts';
 import type { DavPorts, Served } from './service/context.ts';
 
 export class DavService {
@@ -12,6 +13,7 @@ export class DavService {
   );
   readonly #ports: DavPorts;
   #served: Served | undefined;
+  #worker: PendingWorker | undefined;
 
   constructor(ports: DavPorts) {
     this.#ports = ports;
@@ -19,8 +21,10 @@ export class DavService {
 
   /** Undefined: the copy has stopped serving. */
   serve(store: MailStore | undefined): void {
-    if (this.#served?.store !== store)
-      this.#served = store && { ...this.#ports, store, writers: store.collections.writers };
+    if (this.#served?.store === store) return;
+    this.#worker?.close();
+    this.#served = store && { ...this.#ports, store, writers: store.collections.writers };
+    this.#worker = this.#served && new PendingWorker(this.#served);
   }
 
   /** Applies the commit rule, to refusals too. */

@@ -20,6 +20,8 @@ export const DEFAULT_CALENDAR = { kind: 'calendar', name: 'default' } as const;
 export const DEFAULT_ADDRESS_BOOK = { kind: 'addressBook', name: 'default' } as const;
 /** RFC 6638 2.2 */
 export const SCHEDULING_INBOX = { kind: 'scheduling', name: 'inbox' } as const;
+/** The outlines of meetings that were deleted, or that a room has declined. No client sees it. */
+export const ENDED_MEETINGS = { kind: 'scheduling', name: 'ended' } as const;
 /** Delivered invitations and replies that have not been applied to a calendar yet. It holds mail, not objects. */
 export const PENDING_FOLDER = `${PREFIXES.scheduling}pending`;
 

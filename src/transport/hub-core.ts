@@ -277,7 +277,10 @@ export class HubCore {
   takeSubmissions(handler: SubmissionHandler | undefined): void {
     this.#onSubmission = handler;
     const { finders } = this.#common;
-    for (const finder of finders()) finder.onSubmission = handler && ((offer) => handler(offer, finder, finders()));
+    for (const finder of finders()) {
+      finder.onSubmission = handler && ((offer) => handler(offer, finder, finders()));
+      finder.guidFor = (address) => this.#directory.guidFor(address);
+    }
   }
 
   status(): HubStatus {

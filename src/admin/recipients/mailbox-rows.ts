@@ -14,7 +14,7 @@ type MailboxLimitsRow = NonNullable<ListedMailbox['quota']>;
 
 export const mailboxColumns: readonly Column[] = [
   ...recipientColumns,
-  { name: 'RecipientTypeDetails', type: 'text', description: 'UserMailbox or SharedMailbox.' },
+  { name: 'RecipientTypeDetails', type: 'text', description: 'UserMailbox, SharedMailbox or RoomMailbox.' },
   { name: 'WhenSoftDeleted', type: 'time', description: 'When it was removed; null if it is in use.' },
   {
     name: 'AccountDisabled',
@@ -43,7 +43,7 @@ export const mailboxColumns: readonly Column[] = [
 export function mailboxRow(group: StorageGroup, mailbox: ListedMailbox): Row {
   return {
     ...recipientRow(group, mailbox),
-    RecipientTypeDetails: mailbox.isShared === true ? 'SharedMailbox' : 'UserMailbox',
+    RecipientTypeDetails: mailbox.isRoom ? 'RoomMailbox' : mailbox.isShared ? 'SharedMailbox' : 'UserMailbox',
     WhenSoftDeleted: mailbox.removedMs === undefined ? null : isoTime(mailbox.removedMs),
     AccountDisabled: mailbox.lockedMs !== undefined,
     WhenAccountDisabled: mailbox.lockedMs === undefined ? null : isoTime(mailbox.lockedMs),

@@ -36,9 +36,10 @@ export async function createMailbox(
 export async function createSharedMailbox(
   context: AdminContext,
   group: StorageGroup,
-  names: { address: string; displayName: string },
+  names: { address: string; displayName: string; isRoom?: true },
 ): Promise<ListedMailbox> {
-  mustWriteLevel(await context.register(), neededLevel.mailboxAccess, `Cannot create ${names.address} as shared`);
+  const [level, type] = names.isRoom ? [neededLevel.calendars, 'a room'] : [neededLevel.mailboxAccess, 'shared'];
+  mustWriteLevel(await context.register(), level, `Cannot create ${names.address} as ${type}`);
   const within = await domainCapacityFor(context, group, names.address);
   return await context.askActiveCopy(group.name, recipientMethods.createSharedMailbox, { ...names, ...within });
 }

@@ -17,6 +17,8 @@ const offerSchema = v.strictObject({
   userGuid: mailboxGuid,
   remoteAddress: text(64),
   sender: address,
+  /** For a scheduling message: the mailbox for which the user acts. Its recipients may be references. */
+  ownerGuid: v.optional(mailboxGuid),
   recipients: list(address, deliveryLimits.maxRecipients),
   sizeBytes: count,
   /** Absent: the hub only runs its checks. `outbox` is the storage group that takes mail for other domains. */
@@ -46,6 +48,8 @@ export const senderSchema = v.object({
 });
 export type Sender = Checked<typeof senderSchema>;
 
+const submitterSchema = v.union([senderSchema, v.picklist(['closed', 'moved', 'unknown'])]);
+
 /** A copy sends these on the channels that front ends have opened to it. */
 export const hubMethods = {
   isHub: defineMethod('takes-submissions', { callers: ['mailbox'], level, timeoutMs: 2_000, response: v.boolean() }),
@@ -55,6 +59,14 @@ export const hubMethods = {
     timeoutMs: 15_000,
     request: offerSchema,
     response: outcomeSchema,
+  }),
+  /** For each address, the GUID of the mailbox or group that has it now. */
+  identify: defineMethod('identify-recipients', {
+    callers: ['mailbox'],
+    level: neededLevel.calendars,
+    timeoutMs: 2_000,
+    request: list(address, deliveryLimits.maxRecipients),
+    response: v.array(v.nullable(mailboxGuid)),
   }),
 };
 
@@ -72,7 +84,14 @@ export const submissionMethods = {
     ...byHubs,
     level,
     request: mailboxGuid,
-    response: v.union([senderSchema, v.picklist(['closed', 'moved', 'unknown'])]),
+    response: submitterSchema,
+  }),
+  /** The same for the owner of a calendar, which may be a shared mailbox or a room. */
+  calendarOwner: defineMethod('calendar-owner', {
+    ...byHubs,
+    level: neededLevel.calendars,
+    request: mailboxGuid,
+    response: submitterSchema,
   }),
   /** The user, and the recipients on which one of `holders` has Send As, as far as they are in this storage group. */
   senders: defineMethod('sendable-recipients', {

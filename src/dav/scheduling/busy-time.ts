@@ -24,34 +24,51 @@ export function calendarsOf({ served, mailbox }: MailboxContext): OpenCollection
   return new MailboxContext(served, mailbox, mailbox).collections().filter(({ kind }) => kind === 'calendar');
 }
 
+/** All calendars of a room count. */
 export function opaqueCalendars(context: MailboxContext): OpenCollection[] {
-  return calendarsOf(context).filter(({ properties }) => properties['transparent'] !== 'true');
+  return calendarsOf(context).filter(
+    ({ properties }) => properties['transparent'] !== 'true' || context.owner.type === 'room',
+  );
 }
 
-/** Merged. Problem('number-of-matches-within-limits') */
+/** Merged, and without the event that has `exceptUid`. Problem('number-of-matches-within-limits') */
 export async function busyTime(
   context: MailboxContext,
   calendars: readonly OpenCollection[],
   range: TimeRange,
+  exceptUid?: string,
 ): Promise<BusyPeriod[]> {
-  const ownAddresses = [context.owner.address, ...context.owner.aliases];
-  const periods: BusyPeriod[] = [];
+  const all: BusyPeriod[] = [];
+  for await (const { periods } of busyEvents(context, calendars, range, exceptUid))
+    if (all.push(...periods) > limits.busyPeriods) throw tooMuch('it has too many occurrences');
+  return mergePeriods(all);
+}
+
+/** The events that may take time in the range, each with its periods there. */
+export async function* busyEvents(
+  context: MailboxContext,
+  calendars: readonly OpenCollection[],
+  range: TimeRange,
+  exceptUid?: string,
+) {
+  const own = [context.owner.address, ...context.owner.aliases];
   let parsed = 0;
   for (const calendar of calendars) {
     const index = await context.index(calendar);
     for (const entry of index?.entries() ?? []) {
-      const { summary } = entry;
+      const { summary, uid, scheduling } = entry;
       if (summary?.isFree !== false || summary.endMs <= range.startMs || summary.startMs >= range.endMs) continue;
-      const object = parseCalendarObject(index?.text(entry) ?? '', { allowMethod: true });
-      periods.push(...busyPeriods(object, range, { floatingZone: calendar.properties['zoneName'], ownAddresses }));
-      if (++parsed > limits.parsedEvents || periods.length > limits.busyPeriods)
-        throw tooMuch('it has too many events');
+      if (uid === exceptUid) continue;
+      if (++parsed > limits.parsedEvents) throw tooMuch('it has too many events');
+      const event = parseCalendarObject(index?.text(entry) ?? '', { allowMethod: true });
+      const ownAddresses = scheduling?.['self'] === undefined ? own : [scheduling['self']];
+      const periods = busyPeriods(event, range, { floatingZone: calendar.properties['zoneName'], ownAddresses });
+      yield { calendar, entry, event, periods };
       if (!context.slice.isOver()) continue;
       await context.slice.step();
       await context.index(calendar);
     }
   }
-  return mergePeriods(periods);
 }
 
 function tooMuch(state: string): Problem {

@@ -1,9 +1,30 @@
-/** The bounds of scheduling. */
-import { DAY_MS } from '../../base/units.ts';
+/** The bounds of scheduling in the active copy. Those of one meeting are in calendar/scheduling/limits.ts. */
+import { DAY_MS, HOUR_MS, MIB, SECOND_MS } from '../../base/units.ts';
 
 export const schedulingLimits = {
   freeBusyRangeMs: 800 * DAY_MS,
   /** The events that one search for busy time may parse, and the periods that it may find. */
   parsedEvents: 20_000,
-  busyPeriods: 50_000,
+  busyPeriods: 100_000,
+  /** What a hub accepts for one message (transport/limits.ts). */
+  recipientsPerMail: 100,
+  /** All mails that one change causes. */
+  mailBytes: 16 * MIB,
+  /** The parties whose identity a meeting remembers. They must fit into the object's header. */
+  knownParties: 1_000,
+  /** An incoming calendar part before it is decoded. A larger one stays mail. */
+  encodedPartBytes: 3 * MIB,
+  /** Future meetings from outsiders that the user has not touched. Further ones stay mail. */
+  untouchedInvitations: 500,
+  /** Invitations leave this many of a calendar's objects to its owner. */
+  reservedObjects: 5_000,
+  /** The oldest are removed from the scheduling inbox, and from the deleted and declined meetings. */
+  inboxMessages: 100,
+  endedMeetings: 1_000,
+  listedConflicts: 5,
+  /** The mailboxes whose pending messages are applied at once. */
+  parallelMailboxes: 4,
+  pauseAfterErrorMs: 5 * SECOND_MS,
+  /** How long a reply waits for the storage groups that know whether its sender is in an invited group. */
+  membershipWaitMs: HOUR_MS,
 };

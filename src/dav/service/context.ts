@@ -125,7 +125,8 @@ export class MailboxContext {
   /** Undefined also if the user may not see it. */
   find({ kind, name }: CollectionName): OpenCollection | undefined {
     const folder = this.store.collections.find(this.mailbox.id, { kind, name })?.folder;
-    const exists = this.owner.type !== 'group' && (folder !== undefined || isDefault({ kind, name }));
+    const exists =
+      this.owner.type !== 'group' && (isDefault({ kind, name }) || (folder !== undefined && kind !== 'scheduling'));
     const access = exists ? this.#accessTo(kind, folder) : undefined;
     if (access === undefined) return undefined;
     const properties = folder === undefined ? {} : this.store.collections.properties(folder);

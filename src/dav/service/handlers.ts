@@ -1,6 +1,7 @@
 /** All handlers of the calendar service. This file and the libraries behind it are loaded for the first request. */
 
 import { freeBusyHandlers } from '../scheduling/busy-time.ts';
+import { invitationHandlers } from '../scheduling/invitation-handlers.ts';
 import { addressListHandlers } from './address-list-handlers.ts';
 import { collectionHandlers } from './collection-handlers.ts';
 import type { Handlers } from './context.ts';
@@ -8,11 +9,12 @@ import { importHandlers } from './import-handlers.ts';
 import { readHandlers } from './read-handlers.ts';
 import { writeHandlers } from './write-handlers.ts';
 
-export const handlers = {
+export const handlers: Handlers = {
+  ...invitationHandlers,
   ...collectionHandlers,
   ...readHandlers,
   ...writeHandlers,
   ...freeBusyHandlers,
   ...importHandlers,
   ...addressListHandlers,
-} as unknown as Handlers;
+};

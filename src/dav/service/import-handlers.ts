@@ -1,10 +1,12 @@
 /** Stores a batch of imported objects in the active copy. It bypasses scheduling, so an import sends no invitations. */
+
 import { isProblem, Problem } from '../../base/problem.ts';
 import { boundaryOf, unfoldedLines } from '../../calendar/content-lines.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { etagOf, type NewObject } from '../../store/collections/object-message.ts';
 import type { ObjectWrite } from '../../store/collections/plan-objects.ts';
 import type { ImportOutcome } from '../protocol.ts';
+import { checkRoom } from '../scheduling/room-bookings.ts';
 import type { Handlers, OpenCollection } from './context.ts';
 import { newObject } from './new-objects.ts';
 import { isMasked } from './object-view.ts';
@@ -18,7 +20,7 @@ export const importHandlers = {
       if (request.texts.length === 0) return [];
       const index = await context.writableIndex(collection);
       const writes = new Map<string, ObjectWrite>();
-      const plan = (text: string): ImportOutcome => {
+      const plan = async (text: string): Promise<ImportOutcome> => {
         const next = { ...newObject(collection, text), requestKey: key };
         const previous = index.withUid(next.uid);
         if (writes.has(next.uid)) throw refusal('the file has another one with its UID');
@@ -27,13 +29,18 @@ export const importHandlers = {
         const name = previous?.name ?? freeName(index, next, key);
         // Without its old Schedule-Tag, the object has its ETag as one.
         const { tag: _, ...scheduling } = previous?.scheduling ?? {};
-        writes.set(next.uid, { name, previous, next: previous?.scheduling ? { ...next, scheduling } : next });
+        const write = { name, previous, next: previous?.scheduling ? { ...next, scheduling } : next };
+        // Each booking of a room must see the earlier ones.
+        if (context.owner.type === 'room') {
+          await checkRoom(context, collection, write.next);
+          await served.store.collections.change(index, { writes: [write] });
+        } else writes.set(next.uid, write);
         return previous === undefined ? 'added' : 'updated';
       };
       const outcomes: ImportOutcome[] = [];
       for (const text of request.texts) {
         try {
-          outcomes.push(plan(text));
+          outcomes.push(await plan(text));
         } catch (error) {
           if (!isProblem(error) || error.temporary) throw error;
           outcomes.push({ refusal: error.message });

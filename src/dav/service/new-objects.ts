@@ -15,7 +15,7 @@ export function newObject(collection: OpenCollection, text: string): NewObject {
   return { text, uid: card.uid, subject: displayName(contactOf(card)) };
 }
 
-function checkedCalendarObject(collection: OpenCollection, object: CalendarObject, text: string): NewObject {
+export function checkedCalendarObject(collection: OpenCollection, object: CalendarObject, text: string): NewObject {
   const components = collection.properties['components']?.split(',');
   if (components?.includes(object.componentType) === false)
     throw new Problem(

@@ -2,13 +2,18 @@
  * Handles the requests that write objects. Each runs alone in its mailbox, so its conditions hold when it is recorded.
  * An object keeps the key of the request that wrote it, by which a retry after a failover recognises its own write.
  */
+
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
+import { type CalendarObject, parseCalendarObject, printCalendar } from '../../calendar/calendar-object.ts';
 import { folderNameOf, isPathSegment } from '../../mail/collection-names.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
 import type { Access, Conditions, WriteResult } from '../protocol.ts';
+import { deliveredCopyOf, planPut, planRemoval, type Write } from '../scheduling/client-changes.ts';
+import { checkRoom } from '../scheduling/room-bookings.ts';
+import type { Place } from '../scheduling/stored-meetings.ts';
 import type { Handlers } from './context.ts';
 import { type MailboxContext, notPermitted, type OpenCollection, openMailbox, type Served } from './context.ts';
 import { newObject } from './new-objects.ts';
@@ -23,10 +28,18 @@ export const writeHandlers = {
       const previous = index.get(name);
       if (previous?.requestKey === key) return resultOf(previous, text, request.ifMatch === undefined);
       checkWrite(collection, name, previous, request);
-      const next = { ...newObject(collection, text), requestKey: key };
-      const conflict = uidConflict(index, name, next.uid);
+      const object = collection.kind === 'calendar' ? parseCalendarObject(text) : undefined;
+      const write = { context, collection, key };
+      const delivered = object && !previous ? await deliveredCopyOf(context, object) : undefined;
+      if (object && delivered) return await takeOver(write, { index, name, text }, delivered, object);
+      const card = object ? undefined : newObject(collection, text);
+      const conflict = uidConflict(index, name, (object ?? present(card, 'It is a contact')).uid);
       if (conflict !== undefined) return conflict;
-      await served.store.collections.change(index, { writes: [{ name, previous, next }] });
+      const { next, mails } = object
+        ? await planPut(write, previous && { index, entry: previous }, object, text)
+        : { next: present(card, 'It is a contact'), mails: [] };
+      const writes = [{ name, previous, next: { ...next, requestKey: key } }];
+      await served.store.collections.change(index, { writes, mails });
       return resultOf(present(index.get(name), 'It was just written'), text, previous === undefined);
     }),
 
@@ -38,7 +51,10 @@ export const writeHandlers = {
       const previous = index?.get(name);
       if (index === undefined || previous === undefined) return request.isRetry ? undefined : objectNotFound();
       checkWrite(collection, name, previous, request);
-      await served.store.collections.change(index, { writes: [{ name, previous, next: undefined }] });
+      const write = { context, collection, key: request.key };
+      const mails =
+        collection.kind === 'calendar' ? await planRemoval(write, { index, entry: previous }, request.isSilent) : [];
+      await served.store.collections.change(index, { writes: [{ name, previous, next: undefined }], mails });
     }),
 
   move: (served, request) =>
@@ -58,6 +74,7 @@ export const writeHandlers = {
         const next = { ...newObject(target, source.text(moved)), requestKey: key, scheduling: moved.scheduling };
         const conflict = uidConflict(index, to.name, next.uid);
         if (conflict !== undefined && !(isRename && replaced === undefined)) return conflict;
+        await checkRoom(context, target, next);
         await collections.change(index, { writes: [{ name: to.name, previous: replaced, next }] });
       }
       if (moved !== undefined)
@@ -66,6 +83,28 @@ export const writeHandlers = {
       return resultOf(entry, index.text(entry), replaced === undefined || replaced.requestKey === key);
     }),
 } satisfies Partial<Handlers>;
+
+/**
+ * Applies the client's answer to the copy that the server has delivered, which gets the client's name. A copy in
+ * another calendar stays there under its own, as a move would not be atomic.
+ */
+async function takeOver(
+  write: Write,
+  { index, name, text }: { readonly index: CollectionIndex; readonly name: string; readonly text: string },
+  delivered: Place,
+  object: CalendarObject,
+): Promise<WriteResult> {
+  const { context, key } = write;
+  const { entry } = delivered;
+  const collection = context.open(delivered.collection, 'write');
+  checkWrite(collection, entry.name, entry, {});
+  const { next, mails } = await planPut({ ...write, collection }, delivered, object, printCalendar(object.root));
+  const newName = delivered.index.folderId === index.folderId ? name : entry.name;
+  const written = { name: newName, previous: delivered.index.get(newName), next: { ...next, requestKey: key } };
+  const writes = newName === entry.name ? [written] : [{ name: entry.name, previous: entry, next: undefined }, written];
+  await context.store.collections.change(delivered.index, { writes, mails });
+  return resultOf(present(delivered.index.get(newName), 'It was just written'), text, true);
+}
 
 /** Rights are checked after the wait. */
 export function asWriter<T>(served: Served, access: Access, work: (context: MailboxContext) => Promise<T>): Promise<T> {

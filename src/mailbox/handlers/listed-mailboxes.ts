@@ -112,6 +112,7 @@ export function listedAsRemoved(store: CopyStore, mailbox: RemovedMailbox) {
   };
 }
 
-function typeOf(store: CopyStore, { id }: Mailbox): Pick<ListedMailbox, 'isShared'> {
-  return store.recipients.access.isShared(id) ? { isShared: true } : {};
+function typeOf(store: CopyStore, { id }: Mailbox): Pick<ListedMailbox, 'isShared' | 'isRoom'> {
+  if (!store.recipients.access.isShared(id)) return {};
+  return { isShared: true, ...(store.settings.of(id).isRoom && { isRoom: true }) };
 }

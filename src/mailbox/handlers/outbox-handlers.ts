@@ -59,8 +59,12 @@ export const outboxHandlers: readonly CopyHandler[] = [
   handler(senderMethods.count, async ({ guid, limits, ...count }, { store }: Served) => {
     const account = store.recipients.sending.find(guid);
     const { submission, recipients } = count;
+    // A room has no login, but answers invitations.
+    const isOpenRoom = account?.place === 'here' && !account.isLocked && store.settings.of(account.id).isRoom;
     const isClosed =
-      account === undefined || account.place === 'moved' || (submission && openAccount(store, account.id) === null);
+      account === undefined ||
+      account.place === 'moved' ||
+      (submission && !isOpenRoom && openAccount(store, account.id) === null);
     const hasRecipients = recipients.length > 0 || Boolean(submission?.otherRecipients);
     const verdict = isClosed ? 'closed' : await store.recipients.sending.count(account.id, count, limits);
     // Every submission waits for this, so one to local recipients waits only for changes of its own account.

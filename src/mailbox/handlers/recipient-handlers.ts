@@ -54,10 +54,10 @@ export const recipientHandlers: readonly CopyHandler[] = [
     const made = await admit(store, { ...mailbox, room, quotaBytes }, () => store.createMailbox(mailbox));
     return { ...shownNames(made), importedScheme: importedSchemeOf(made.credential) };
   }),
-  committed(recipientMethods.createSharedMailbox, async (store, { room, ...names }) => {
+  committed(recipientMethods.createSharedMailbox, async (store, { room, isRoom, ...names }) => {
     checkAddress(names.address);
-    const made = await admit(store, { ...names, room }, () => store.recipients.access.createShared(names));
-    return { ...shownNames(made), isShared: true };
+    const made = await admit(store, { ...names, room }, () => store.recipients.access.createShared(names, isRoom));
+    return { ...shownNames(made), isShared: true, ...(isRoom && { isRoom }) };
   }),
   committed(recipientMethods.setCredential, async (store, { address, credential }, { source }) => {
     await store.setCredential(mailboxAt(store, address).id, credential, source);
@@ -154,6 +154,7 @@ function changeOf({
     isLocked: (lock ?? unlock)?.isLocked,
     isByCustomer: (lock ?? unlock)?.isByCustomer,
     isShared: type?.isShared,
+    isRoom: type?.isRoom,
     credential: credential?.credential,
     limits: limits && given(limits.limits),
     settings: settings && given(settings.settings),

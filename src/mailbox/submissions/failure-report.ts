@@ -5,7 +5,7 @@ import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { printReport, type ReportFacts } from '../../mail/transit/delivery-report.ts';
 import { domainOf, type OutgoingRecipient } from '../../mail/transit/outgoing.ts';
-import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
+import { addressIn, referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import type { Submission } from '../../store/submissions/submissions.ts';
 
@@ -24,7 +24,14 @@ export function failureReport(
   const recipients = replies
     .map((reply, index): OutgoingRecipient => {
       const lastReply = mayHaveArrived ? reply + DOUBT : reply;
-      return { address: all[index] ?? '', lastReply, state: 'failed', attempts: 1, nextAttemptMs: 0, told: 'nothing' };
+      return {
+        address: addressIn(all[index] ?? ''),
+        lastReply,
+        state: 'failed',
+        attempts: 1,
+        nextAttemptMs: 0,
+        told: 'nothing',
+      };
     })
     .filter(({ lastReply }) => !isAccepted(lastReply));
   const message = { id, sender: mailbox.address, acceptedMs: Math.min(sendAtMs, facts.nowMs), sizeBytes, recipients };

@@ -13,20 +13,23 @@ export const submissionHandlers: readonly CopyHandler[] = [
     if (piece !== undefined) return piece;
     throw new Problem('MessageNotFound', `Cannot read submission ${id}: this copy is not offering it.`);
   }),
-  committed(submissionMethods.submitter, (store, guid) => {
-    const account = store.recipients.sending.find(guid);
-    if (account === undefined) return 'unknown';
-    if (account.place === 'moved') return 'moved';
-    const mailbox = store.mailboxById(account.id);
-    const isOpen = mailbox !== undefined && !account.isLocked && !store.recipients.access.isShared(account.id);
-    return isOpen ? senderOf(store, mailbox) : 'closed';
-  }),
+  committed(submissionMethods.submitter, (store, guid) => submitterOf(store, guid, false)),
+  committed(submissionMethods.calendarOwner, (store, guid) => submitterOf(store, guid, true)),
   committed(submissionMethods.senders, (store, { userGuid, holders }) => {
     const ids = [...new Set(holders.flatMap((guid) => store.recipients.access.sendableBy(guid)))];
     const granted = ids.slice(0, MAX_IDENTITIES).map((id) => store.mailboxById(id));
     return [store.recipients.withGuid(userGuid), ...granted].flatMap((each) => (each ? senderOf(store, each) : []));
   }),
 ];
+
+function submitterOf(store: CopyStore, guid: string, mayBeShared: boolean): Sender | 'unknown' | 'moved' | 'closed' {
+  const account = store.recipients.sending.find(guid);
+  if (account === undefined) return 'unknown';
+  if (account.place === 'moved') return 'moved';
+  const mailbox = store.mailboxById(account.id);
+  const isOpen = !account.isLocked && (mayBeShared || !store.recipients.access.isShared(account.id));
+  return mailbox !== undefined && isOpen ? senderOf(store, mailbox) : 'closed';
+}
 
 function senderOf({ recipients }: CopyStore, { id, guid, displayName, address }: Mailbox): Sender {
   return { guid, name: displayName, address, others: recipients.addressesOf(id) };

@@ -3,13 +3,15 @@
  * record before a hub sees it, so a cancellation and the release cannot both succeed. It is then offered, always under
  * the same delivery id, until a hub's final replies are stored. No timer runs while no submission is open.
  */
+
 import { withTimeout } from '../../base/async/timeout.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { call } from '../../base/wire/method.ts';
+import { call, type Method } from '../../base/wire/method.ts';
 import type { Rpc } from '../../base/wire/rpc.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
+import { senderGroupsMethod } from '../../copy-api/reference-methods.ts';
 import { hubMethods, type SubmissionOutcome } from '../../copy-api/submissions/submission-methods.ts';
 import { transferTimeMs } from '../../copy-api/transfer-time.ts';
 import { REJECTED } from '../../mail/transit/delivery.ts';
@@ -94,6 +96,24 @@ export class SubmissionSender implements SubmissionPort {
     return this.#options.store.body(bodyId, from, Math.min(sizeBytes, from + limits.pieceBytes));
   }
 
+  identify(addresses: readonly string[]): ReturnType<SubmissionPort['identify']> {
+    return this.#askHub(hubMethods.identify, addresses);
+  }
+
+  groupsOf(member: string): ReturnType<SubmissionPort['groupsOf']> {
+    return this.#askHub(senderGroupsMethod, [member]);
+  }
+
+  async #askHub<Q, A>(method: Method<Q, A>, request: NoInfer<Q>): Promise<A | undefined> {
+    const hub = await firstHub(this.#options.channels());
+    try {
+      return hub && (await call(hub, method, request));
+    } catch (error) {
+      if (isProblem(error)) return undefined;
+      throw error;
+    }
+  }
+
   #wakeAfter(delayMs: number): void {
     this.#cancelTimer = this.#options.clock.after(delayMs, () => this.wake());
   }
@@ -146,7 +166,10 @@ export class SubmissionSender implements SubmissionPort {
   }
 
   async #attempt(mailboxId: number, submission: Submission): Promise<void> {
-    const outcome = await this.#offer(submission);
+    const owner = submission.isScheduling && this.#options.store.mailboxById(mailboxId);
+    // The mailbox was removed or has moved just now, which the next step finds.
+    if (submission.isScheduling && !owner) return;
+    const outcome = await this.#offer(submission, owner?.guid);
     await this.#options.store.submissions.advance(mailboxId, submission.id, (open) => {
       if ('retryAfterReply' in outcome)
         return this.#ageMs(open) < limits.expiresAfterMs
@@ -158,13 +181,22 @@ export class SubmissionSender implements SubmissionPort {
     });
   }
 
-  async #offer(submission: Submission): Promise<SubmissionOutcome> {
+  async #offer(submission: Submission, ownerGuid?: string): Promise<SubmissionOutcome> {
     const all = this.#options.channels();
     const others = all.filter((each) => each !== this.#lastFailedHub);
     const hub = (await firstHub(others)) ?? (await firstHub(all.filter((each) => !others.includes(each))));
     if (hub === undefined) return NO_HUB;
     const { id, userGuid, remoteAddress, sender, recipients, sizeBytes, release } = submission;
-    const offer = { id, userGuid, remoteAddress, sender, recipients, sizeBytes, release };
+    const offer = {
+      id,
+      userGuid,
+      remoteAddress,
+      sender,
+      recipients,
+      sizeBytes,
+      release,
+      ...(ownerGuid && { ownerGuid }),
+    };
     // The message travels to the hub and back.
     const timeoutMs = hubMethods.offer.timeoutMs + transferTimeMs(hub, 2 * sizeBytes);
     this.#offered.add(submission);
@@ -181,6 +213,9 @@ export class SubmissionSender implements SubmissionPort {
     const { store, clock, host, site } = this.#options;
     const mailbox = store.mailboxById(mailboxId);
     if (mailbox === undefined) return;
+    // Nobody would read the report about a room's own reply.
+    if (submission.isScheduling && submission.userGuid === mailbox.guid && store.settings.of(mailboxId).isRoom)
+      return void (await store.submissions.advance(mailboxId, submission.id, () => undefined));
     const facts = { original: this.#headerOf(submission), host, nowMs: Math.floor(clock.wallMs()) };
     const [result] = await store.deliver(failureReport(submission, mailbox, facts), { site });
     const isRefused = result?.outcome === 'refused' && result.code !== REJECTED;

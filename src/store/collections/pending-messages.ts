@@ -44,7 +44,11 @@ export class PendingFiler {
     const folder = queries.folderByName(mailbox.id, PENDING_FOLDER);
     if (folder === undefined) this.#lacking.add(mailbox.id);
     if (folder === undefined || folder.messageCount >= collectionLimits.pendingMessages) return fate;
-    return { ...fate, filed: [...fate.filed, { folder, name: PENDING_FOLDER, flags: 0, keywords: [] }] };
+    // Nobody empties a room's inbox.
+    const filed = queries.settings.of(mailbox.id).isRoom
+      ? fate.filed.map((each) => (each.folder.mailboxId === mailbox.id ? { ...each, isDeleted: true } : each))
+      : fate.filed;
+    return { ...fate, filed: [...filed, { folder, name: PENDING_FOLDER, flags: 0, keywords: [] }] };
   }
 
   async createFolders(port: ChangePort): Promise<void> {

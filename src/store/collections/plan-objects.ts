@@ -3,7 +3,7 @@
  *
  * The log can end between any two records, so one record decides: it appends the new objects and the messages to the
  * collection's folder. The submissions come before it, and are dropped if their message never appears. A deletion
- * with messages appends a marker. What follows only tidies up, and the next change does it if it is lost.
+ * beside other work appends a marker. What follows only tidies up, and the next change does it if it is lost.
  */
 import { crc32 } from '../../base/checksum.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
@@ -52,7 +52,7 @@ export function messagesOf(index: CollectionIndex, { writes, mails = [] }: Colle
     printObject(object, name, Math.max(nowMs, (index.versions(name)[0]?.revision ?? 0) + 1));
   const objects = writes.flatMap(({ name, next }) => (next ? printed(name, next) : []));
   const markers = writes.flatMap(({ name, previous, next }) =>
-    previous && !next && mails.length > 0
+    previous && !next && (mails.length > 0 || objects.length > 0)
       ? printed(name, { uid: previous.uid, text: '', subject: '', isDeleted: true })
       : [],
   );

@@ -9,8 +9,15 @@ import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
-import { MAX_APP_PASSWORDS, MAX_DELEGATES, MAX_DEVICE_NAME_CHARACTERS, MAX_PASSKEYS } from '../limits.ts';
+import {
+  MAX_APP_PASSWORDS,
+  MAX_DELEGATES,
+  MAX_DEVICE_NAME_CHARACTERS,
+  MAX_PASSKEYS,
+  ROOM_MAIL_AGE_LIMIT_MS,
+} from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
+import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
 import { mailboxOrProblem, type PlanContext, planMailbox } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import { planSignInRevocation } from '../sign-in/plan-sign-in.ts';
@@ -26,7 +33,7 @@ export interface MailboxAccess {
 
   isShared(mailboxId: number): boolean;
   /** Problems as of MailStore.createMailbox. */
-  createShared(names: Pick<Mailbox, 'address' | 'displayName'>): Promise<Mailbox>;
+  createShared(names: Pick<Mailbox, 'address' | 'displayName'>, isRoom?: boolean): Promise<Mailbox>;
   /** One that becomes shared loses its passwords and passkeys, and its owner's sessions end. */
   setShared(mailboxId: number, isShared: boolean): Promise<void>;
 
@@ -83,11 +90,14 @@ export class StoredAccess implements MailboxAccess {
     return this.#rows.isShared(mailboxId);
   }
 
-  createShared({ address, displayName }: Pick<Mailbox, 'address' | 'displayName'>): Promise<Mailbox> {
+  createShared({ address, displayName }: Pick<Mailbox, 'address' | 'displayName'>, isRoom = false): Promise<Mailbox> {
     return this.#port.change((state) => {
       refuseExpected(state.queries, address);
       const fact = planMailbox(state, this.#random, { address, displayName, credential: null });
-      this.#port.record([fact, { type: 'MailboxTypeSet', mailboxId: fact.id, isShared: true }]);
+      const room = isRoom
+        ? planMailboxSettings(state, fact.id, { isRoom, mailAgeLimitMs: ROOM_MAIL_AGE_LIMIT_MS })
+        : [];
+      this.#port.record([fact, { type: 'MailboxTypeSet', mailboxId: fact.id, isShared: true }, ...room]);
       return mustBe(state.queries.mailboxById(fact.id), 'The mailbox was just made');
     });
   }

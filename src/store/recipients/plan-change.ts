@@ -19,6 +19,8 @@ export interface MailboxChange {
   /** A domain administrator gives `isLocked`. */
   readonly isByCustomer?: boolean | undefined;
   readonly isShared?: boolean | undefined;
+  /** It goes with `isShared`. */
+  readonly isRoom?: boolean | undefined;
   /** Null removes the password. */
   readonly credential?: string | null | undefined;
   readonly limits?: Partial<MailboxLimits> | undefined;
@@ -35,8 +37,11 @@ export interface MailboxChange {
 export function planChange(state: PlanContext, mailboxId: number, change: MailboxChange): readonly Fact[] {
   const { isLocked, isShared, credential, limits, forwarding, names } = change;
   const owner = isLocked === undefined ? undefined : lockOwnerAfter(state, mailboxId, isLocked, change.isByCustomer);
-  const settings = owner === undefined ? (change.settings ?? change.senders) : { ...change.settings, ...owner };
   const { queries, wallMs } = state;
+  const changesRoom =
+    isShared !== undefined && (change.isRoom === true) !== (queries.settings.of(mailboxId).isRoom === true);
+  const internal = changesRoom ? { ...owner, isRoom: change.isRoom || null } : owner;
+  const settings = internal === undefined ? (change.settings ?? change.senders) : { ...change.settings, ...internal };
   const facts: Fact[] = [];
   const unbinds = change.unbinds === true && queries.identities.identityOf(mailboxId) !== undefined;
   // Another person may be bound next. This and a conversion record the old lock state, so they come first.

@@ -25,6 +25,7 @@ export interface Submission extends StoredObject {
   readonly sender: string;
   /** Those of MAIL FROM, as the client gave them. */
   readonly parameters: Readonly<Record<string, string | null>> | null;
+  /** Those of a scheduling message may be references (mail/transit/recipient-reference.ts). */
   readonly recipients: readonly string[];
   readonly sendAtMs: number;
   readonly undoStatus: 'pending' | 'final' | 'canceled';
@@ -85,6 +86,10 @@ export interface SubmissionPort {
   firstAttempt(id: string): Promise<SubmissionRefusal | undefined>;
   /** A piece of a message that a hub is being offered. Problem('MessageNotFound' | 'BodyDamaged') */
   read(id: string, from: number): Buffer;
+  /** For each address, the GUID of its mailbox or group. Undefined if no hub responds. */
+  identify(addresses: readonly string[]): Promise<readonly (string | null)[] | undefined>;
+  /** The groups that have this GUID or external address as a member. Undefined if no hub responds. */
+  groupsOf(member: string): Promise<{ readonly guids: readonly string[]; readonly isComplete: boolean } | undefined>;
 }
 
 export class Submissions {

@@ -2,6 +2,7 @@
  * Takes the JMAP submissions that copies offer to this hub. Each runs as the transaction of a logged-in SMTP client,
  * through the same checks and the same acceptance.
  */
+
 import { call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import {
@@ -10,6 +11,7 @@ import {
   submissionMethods,
 } from '../../copy-api/submissions/submission-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
+import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import { isSuccess } from '../delivery/recipient-replies.ts';
 import { noPolicy } from '../policy/mail-policy.ts';
@@ -21,6 +23,7 @@ import type { ClientSession, SessionState } from '../reception/session-state.ts'
 import { combine, refusalsOfUnread } from '../reception/smtp-session.ts';
 import { refusalOfAddress } from '../reception/submission-identity.ts';
 import { type Reply, replies } from '../replies.ts';
+import { currentAddresses } from './current-addresses.ts';
 import { isRetried, outcomeOf } from './submission-outcome.ts';
 
 interface ReceiverOptions extends CheckOptions, MessageReaderOptions {
@@ -35,8 +38,9 @@ type Result = Partial<Reception> & { readonly replied: readonly Reply[] };
 
 /** Rejects if the copy stops offering the message. */
 export async function receiveSubmission(options: ReceiverOptions, offer: SubmissionOffer): Promise<SubmissionOutcome> {
-  const { id, remoteAddress, sender, recipients, sizeBytes, release } = offer;
-  const login = await findLogin(options, offer.userGuid);
+  const { id, remoteAddress, sender, sizeBytes, release } = offer;
+  const recipients = offer.recipients.map(addressIn);
+  const login = await loginFor(options, offer);
   const { replied, ...found } = 'code' in login ? toAll(offer, login) : await transact(options, offer, login);
   const outcome = outcomeOf(recipients, replied, options.limits.maxMessageBytes);
   const client = { client: remoteAddress, login: 'code' in login ? undefined : login.address };
@@ -48,11 +52,29 @@ export async function receiveSubmission(options: ReceiverOptions, offer: Submiss
   return outcome;
 }
 
-/** The user's account as it is now. A delegate's may be in any storage group. */
-async function findLogin({ source, finders }: ReceiverOptions, guid: string): Promise<Login | Reply> {
+/**
+ * A user who may write a calendar sends its messages from the owner's addresses. The login stays her own, so her lock
+ * and her sending limits apply.
+ */
+async function loginFor(options: ReceiverOptions, { userGuid, ownerGuid }: SubmissionOffer): Promise<Login | Reply> {
+  const owner =
+    ownerGuid === undefined ? undefined : await findLogin(options, ownerGuid, submissionMethods.calendarOwner);
+  if (owner !== undefined && ('code' in owner || ownerGuid === userGuid)) return owner;
+  const user = await findLogin(options, userGuid, submissionMethods.submitter);
+  return owner === undefined || 'code' in user
+    ? user
+    : { ...user, others: [...user.others, owner.address, ...owner.others] };
+}
+
+/** The account as it is now. A delegate's may be in any storage group. */
+async function findLogin(
+  { source, finders }: ReceiverOptions,
+  guid: string,
+  method: typeof submissionMethods.submitter,
+): Promise<Login | Reply> {
   let isUndecided = false;
   for (const finder of new Set([source, ...finders])) {
-    const found = await tryActive(finder, submissionMethods.submitter, guid);
+    const found = await tryActive(finder, method, guid);
     if (found === 'closed') return replies.accountClosed;
     if (typeof found === 'object') return { ...found, storageGroup: finder.storageGroup };
     isUndecided ||= found !== 'unknown';
@@ -72,7 +94,12 @@ async function transact(options: ReceiverOptions, offer: SubmissionOffer, login:
   const session = sessionOf(offer, login);
   const state: SessionState = { failedLogins: 0, policy, recipients: [], rcpts: [], submission };
   const refusals: (Reply | undefined)[] = [];
-  for (const address of offer.recipients) {
+  for (const address of await currentAddresses(options.source, options.finders, offer.recipients)) {
+    if (typeof address !== 'string') {
+      if (isRetried(address)) return toAll(offer, address);
+      refusals.push(address);
+      continue;
+    }
     const refusal = await addRecipient(options, session, state, address);
     // The outbox takes a delivery id once, so the recipients cannot be spread over several attempts.
     if (refusal !== undefined && isRetried(refusal)) return toAll(offer, refusal);

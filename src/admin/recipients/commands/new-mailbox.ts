@@ -19,7 +19,7 @@ import { readUserList, type UserList } from '../user-list.ts';
 
 export const newMailbox = declareCommand({
   name: 'New-Mailbox',
-  synopsis: "Creates a user's mailbox or a shared one, or many from a CSV file or a Dovecot passwd-file.",
+  synopsis: "Creates a user's mailbox, a shared one or a room, or many from a CSV file or a Dovecot passwd-file.",
   description:
     'Creates a mailbox with the folders INBOX, Drafts, Sent, Trash, Junk and Archive. On success, the mailbox is on every copy that the replication mode requires. Without a password the user cannot log in. With -FromCsv or -FromPasswdFile, validates the whole file and then creates one mailbox per row. Password hashes in the file keep working, and are replaced at the first login. Existing users are left unchanged, so the same file can be run again.',
   parameters: () =>
@@ -28,6 +28,9 @@ export const newMailbox = declareCommand({
       DisplayName: lineOfText(adminLimits.nameCharacters).default('').describe('The name that users see.'),
       Password: password.optional(),
       Shared: flag('Creates a shared mailbox: it has no password, and users open it by Add-MailboxPermission.'),
+      Room: flag(
+        'Creates a room: a shared mailbox that accepts an invitation if it is free, and declines it otherwise.',
+      ),
       FromCsv: fileText(
         'A CSV file of users from a spreadsheet, Active Directory, Exchange, Microsoft 365 or Google Workspace, with a header row: EmailAddress, DisplayName (or FirstName and LastName), Password or PasswordHash, OtherAddresses, Quota, StorageGroup.',
       ).optional(),
@@ -69,14 +72,16 @@ export const newMailbox = declareCommand({
       what: 'Creates a mailbox that Anna can log in to immediately.',
     },
     { line: 'New-Mailbox info@example.test -Shared', what: 'Creates a mailbox that several users will read.' },
+    { line: "New-Mailbox fjord@example.test -Room -DisplayName 'Fjord'", what: 'Creates a room that users can book.' },
     { line: 'New-Mailbox -FromCsv people.csv', what: 'Creates the mailboxes of a whole organisation.' },
     { line: 'New-Mailbox -FromPasswdFile users', what: "Creates Dovecot's users, who keep their passwords." },
   ],
   handler: async (context, parameters) => {
     const { Identity: address, DisplayName: displayName, Password: secret } = parameters;
+    const isShared = parameters.Shared || parameters.Room;
     const list = listOf(parameters, context.acceptedDomains);
     if (list !== undefined) {
-      if (address !== undefined || displayName !== '' || secret !== undefined || parameters.Shared) throw oneOrMany();
+      if (address !== undefined || displayName !== '' || secret !== undefined || isShared) throw oneOrMany();
       const { StorageGroup: storageGroup, UpdatePasswords: updatesPasswords } = parameters;
       if (updatesPasswords || parameters.FromPasswdFile !== undefined)
         mustWriteLevel(await context.register(), neededLevel.importedHashes, 'Cannot import the passwords');
@@ -87,17 +92,13 @@ export const newMailbox = declareCommand({
       throw oneOrMany();
     refuseHash(address, secret);
     await refuseShortPassword(context, address, secret);
-    if (parameters.Shared && secret !== undefined)
+    if (isShared && secret !== undefined)
       throw new Problem('ParameterInvalid', `Cannot create ${address}: a shared mailbox has no password. Omit it.`);
-    const group = await placeRecipient(
-      context,
-      { address, staysWithDomain: parameters.Shared },
-      parameters.StorageGroup,
-    );
+    const group = await placeRecipient(context, { address, staysWithDomain: isShared }, parameters.StorageGroup);
     const credential = secret === undefined ? null : await context.loginCredential(secret);
     const mailbox = await withAddresses(context, { group, needed: [address] }, () =>
-      parameters.Shared
-        ? createSharedMailbox(context, group, { address, displayName })
+      isShared
+        ? createSharedMailbox(context, group, { address, displayName, ...(parameters.Room && { isRoom: true }) })
         : createMailbox(context, group, { address, displayName, credential }),
     );
     return [mailboxRow(group, mailbox)];

@@ -48,8 +48,10 @@ export const setMailbox = declareCommand({
         )
         .optional(),
       Type: z
-        .enum(['Regular', 'Shared'])
-        .describe('Converts the mailbox. A shared one loses its password and app passwords, and nobody logs in as it.')
+        .enum(['Regular', 'Shared', 'Room'])
+        .describe(
+          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it.',
+        )
         .optional(),
       Password: password.optional(),
       ResetDirectoryBinding: flag(
@@ -146,7 +148,7 @@ async function accountParts(
 ): Promise<ChangeParts> {
   const { address } = mailbox;
   const { AccountDisabled: isLocked, Type: type, Password: secret } = given;
-  const isShared = type === undefined ? mailbox.isShared === true : type === 'Shared';
+  const isShared = type === undefined ? mailbox.isShared === true : type !== 'Regular';
   if (secret !== undefined && isShared)
     throw new Problem('MailboxIsShared', `Cannot set a password: ${address} would be shared. Use -Type Regular.`);
   const document = await context.register();
@@ -158,12 +160,13 @@ async function accountParts(
       'Until then, give it a new password.',
     );
   if (type !== undefined) mustWriteLevel(document, neededLevel.mailboxAccess, `Cannot change the type of ${address}`);
+  if (type === 'Room') mustWriteLevel(document, neededLevel.calendars, `Cannot convert ${address} to a room`);
   refuseHash(address, secret);
   await refuseShortPassword(context, address, secret);
   const credential = secret === undefined ? null : await context.loginCredential(secret);
   return {
     ...(isLocked !== undefined && { [isLocked ? 'lock' : 'unlock']: { address, isLocked } }),
-    ...(type !== undefined && { type: { address, isShared } }),
+    ...(type !== undefined && { type: { address, isShared, ...(type === 'Room' && { isRoom: true }) } }),
     ...((credential !== null || given.RemovePassword) && { credential: { address, credential } }),
   };
 }

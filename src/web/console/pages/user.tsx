@@ -15,6 +15,7 @@ import { mayRun, useSession } from '../session.ts';
 import {
   convertMailbox,
   grantAccess,
+  isRoom,
   isShared,
   newAppPassword,
   revokeAccess,
@@ -96,7 +97,7 @@ function Account({ user }: { user: Row }) {
       <Facts
         facts={{
           'Display name': textOf(user['DisplayName']),
-          Type: isShared(user) ? 'Shared mailbox' : 'User mailbox',
+          Type: isRoom(user) ? 'Room' : isShared(user) ? 'Shared mailbox' : 'User mailbox',
           Status: <UserStatus user={{ ...statistics, ...user }} />,
           ...(scheme !== '' && { Password: `Imported ${scheme} hash, until the first login` }),
           Size: statistics ? <Usage user={statistics} /> : isLoading && 'Loading…',

@@ -12,7 +12,7 @@ import { Badge } from '../parts/status.tsx';
 import { type ColumnSpec, linked } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
 import { mayRun, useSession } from '../session.ts';
-import { isShared, newSharedMailbox } from '../tasks/access.ts';
+import { isRoom, isShared, newRoom, newSharedMailbox } from '../tasks/access.ts';
 import { eraseUser } from '../tasks/retention.ts';
 import { editAccountPolicy, importUsers, newUser, restoreUser } from '../tasks/users.ts';
 import { bulkActions } from '../users/bulk-actions.ts';
@@ -44,6 +44,7 @@ export function UsersPage(props: PageProps) {
       <PageHead title="Users">
         <TaskButton task={newUser(storageGroups)} kind="primary" icon="plus" />
         <TaskButton task={newSharedMailbox(storageGroups)} />
+        <TaskButton task={newRoom(storageGroups)} />
         <TaskButton task={importUsers(storageGroups)} />
         <a class="button" href="#deleted">
           Deleted users
@@ -108,7 +109,7 @@ export function UserStatus({ user }: { user: Row }) {
   if (user['AccountDisabled'] === true) return <Badge level="bad" text="Locked" />;
   if (user['Status'] === 'Full') return <Badge level="bad" text="Mailbox full" />;
   if (user['Status'] === 'NearlyFull') return <Badge level="weak" text="Nearly full" />;
-  return <Badge level="good" text={isShared(user) ? 'Shared' : 'Active'} />;
+  return <Badge level="good" text={isRoom(user) ? 'Room' : isShared(user) ? 'Shared' : 'Active'} />;
 }
 
 export function DeletedUsersPage() {

@@ -5,8 +5,12 @@ import { addressOf } from '../route.ts';
 import { onObject, type Task } from '../task.ts';
 import { storageGroupFields } from './users.ts';
 
+export function isRoom(mailbox: Row): boolean {
+  return mailbox['RecipientTypeDetails'] === 'RoomMailbox';
+}
+
 export function isShared(mailbox: Row): boolean {
-  return mailbox['RecipientTypeDetails'] === 'SharedMailbox';
+  return mailbox['RecipientTypeDetails'] === 'SharedMailbox' || isRoom(mailbox);
 }
 
 export const newSharedMailbox = (storageGroups: readonly string[]): Task => ({
@@ -22,6 +26,14 @@ export const newSharedMailbox = (storageGroups: readonly string[]): Task => ({
   submit: 'Create',
   done: 'Shared mailbox created.',
   next: (_given, mailbox) => addressOf('mailboxes', textOf(mailbox['Identity'])),
+});
+
+export const newRoom = (storageGroups: readonly string[]): Task => ({
+  ...newSharedMailbox(storageGroups),
+  label: 'New room',
+  intro: 'Users book it by inviting it to a meeting. It accepts if it is free.',
+  fixed: { Room: true },
+  done: 'Room created.',
 });
 
 export const convertMailbox = (mailbox: Row): Task => ({

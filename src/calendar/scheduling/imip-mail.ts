@@ -1,0 +1,119 @@
+/** Writes the mail that carries a scheduling message (RFC 6047): a readable text, and the calendar part beside it. */
+import { formatMessageDate } from '../../mail/internal-date.ts';
+import { asEncodedWords, encodeWords } from '../../mail/message/encoded-word.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { type Jcal, parameterOf, propertyOf, textOf } from '../jcal.ts';
+import { spanOf, timingOf } from '../timing.ts';
+import { toWall, UTC, zoneNamed } from '../zones.ts';
+import { meetingLimits as limits } from './limits.ts';
+import type { Meeting, Message } from './meeting.ts';
+import { addressOf, answerOf, attendeesOf } from './parts.ts';
+
+const ANSWER_TITLES = new Map([
+  ['ACCEPTED', 'Accepted'],
+  ['DECLINED', 'Declined'],
+  ['TENTATIVE', 'Tentative'],
+]);
+const LISTED_OCCURRENCES = 10;
+const dayFormat = new Intl.DateTimeFormat('en-GB', { timeZone: 'UTC', dateStyle: 'full' });
+
+export interface MailFacts {
+  /** Hex digits that no user can choose. */
+  readonly id: string;
+  readonly nowMs: number;
+  readonly from: { readonly address: string; readonly name: string };
+  /** The user who acts for `from`. */
+  readonly sentBy: string | undefined;
+  readonly isAutomatic: boolean;
+  /** The zone in which the text gives times that are written in UTC. */
+  readonly zoneName: string | undefined;
+  /** It has the VTIMEZONEs. */
+  readonly meeting: Meeting;
+}
+
+export function printMail(message: Message, calendarText: string, facts: MailFacts): Buffer {
+  const { id, from, sentBy } = facts;
+  const subject = `${titleOf(message)}: ${oneLine(textOf(message.parts[0] as Jcal, 'summary') || '(no title)')}`;
+  const lines = [
+    `From: ${displayName(from.name)}<${from.address}>`,
+    ...(sentBy === undefined ? [] : [`Sender: <${sentBy}>`]),
+    `To: ${message.recipients.join(',\r\n ')}`,
+    `Subject: ${encodeWords(subject)}`,
+    `Date: ${formatMessageDate(facts.nowMs)}`,
+    `Message-ID: <${id}@${/^[!-~]+$/.test(from.address) ? domainOf(from.address) : 'calendar.invalid'}>`,
+    ...(facts.isAutomatic ? ['Auto-Submitted: auto-replied'] : []),
+    'MIME-Version: 1.0',
+    `Content-Type: multipart/alternative; boundary="=_${id}"`,
+    '',
+    `--=_${id}`,
+    mimePart('text/plain; charset=utf-8', readableText(subject, message, facts)),
+    `--=_${id}`,
+    mimePart(`text/calendar; charset=utf-8; method=${message.method}`, calendarText),
+    `--=_${id}--`,
+    '',
+  ];
+  return Buffer.from(lines.join('\r\n'));
+}
+
+function titleOf({ method, parts, isUpdate }: Message): string {
+  if (method === 'REPLY') return ANSWER_TITLES.get(answerOf(attendeesOf(parts[0])[0])) ?? 'Reply';
+  return method === 'CANCEL' ? 'Cancelled' : isUpdate ? 'Updated invitation' : 'Invitation';
+}
+
+function oneLine(text: string): string {
+  return text
+    .slice(0, limits.headerCharacters)
+    .toWellFormed()
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim();
+}
+
+/** A hub refuses a name that looks like another user's address. */
+function displayName(name: string): string {
+  if (name === '' || name.normalize('NFKC').includes('@') || name.includes('=?')) return '';
+  return /^[\w ,.'-]+$/.test(name) ? `"${oneLine(name)}" ` : `${asEncodedWords(oneLine(name))} `;
+}
+
+function mimePart(type: string, text: string): string {
+  const isPlain = text.split('\r\n').every((line) => /^[ -~]{0,900}$/.test(line));
+  const body = isPlain ? text : Buffer.from(text).toString('base64').replace(/.{76}/g, '$&\r\n');
+  return `Content-Type: ${type}\r\nContent-Transfer-Encoding: ${isPlain ? '7bit' : 'base64'}\r\n\r\n${body}`;
+}
+
+function readableText(subject: string, { method, parts }: Message, facts: MailFacts): string {
+  const main = parts[0] as Jcal;
+  const organiser = propertyOf(main, 'organizer');
+  const field = (label: string, text: string | undefined): string[] => (text ? [`${label}: ${oneLine(text)}`] : []);
+  const times = parts.slice(0, LISTED_OCCURRENCES).flatMap((part, at) => {
+    const answer = method === 'REPLY' && at > 0 ? ` (${answerOf(attendeesOf(part)[0]).toLowerCase()})` : '';
+    return field(at === 0 || propertyOf(main, 'recurrence-id') ? 'When' : 'Exception', timeOf(part, facts) + answer);
+  });
+  const note = textOf(main, method === 'REPLY' ? 'comment' : 'description')?.slice(0, limits.descriptionCharacters);
+  const lines = [
+    subject,
+    '',
+    ...times,
+    ...field('Where', textOf(main, 'location')),
+    ...field('Organiser', organiser && `${parameterOf(organiser, 'cn') ?? ''} <${addressOf(organiser)}>`),
+    ...(note ? ['', ...note.split(/\r?\n|\r/)] : []),
+    '',
+  ];
+  return lines.join('\r\n');
+}
+
+function timeOf(part: Jcal, { meeting, zoneName = 'UTC' }: MailFacts): string {
+  const timing = timingOf(part, meeting.object.root);
+  if (timing === undefined) return '';
+  const { startMs, endMs } = spanOf(timing, UTC);
+  const tzid = parameterOf(propertyOf(part, 'dtstart') ?? propertyOf(part, 'due'), 'tzid');
+  const preferred = tzid === undefined && timing.start.zone !== undefined ? zoneNamed(zoneName) : undefined;
+  const zone = preferred ?? timing.start.zone;
+  const [start, end] = [toWall(zone ?? UTC, startMs), toWall(zone ?? UTC, endMs)];
+  const [firstDay, lastDay] = [dayFormat.format(start), dayFormat.format(Math.max(start, end - 1))];
+  const clock = (wallMs: number): string => new Date(wallMs).toISOString().slice(-13, -8);
+  const repeats = propertyOf(part, 'rrule') || propertyOf(part, 'rdate') ? ', and further dates' : '';
+  if (timing.start.isDate) return `${firstDay}${lastDay === firstDay ? '' : ` to ${lastDay}`}${repeats}`;
+  const until = `${lastDay === firstDay ? '' : `${dayFormat.format(end)}, `}${clock(end)}`;
+  const label = zone === undefined ? '' : ` (${tzid ?? (preferred ? zoneName : 'UTC')})`;
+  return `${firstDay}, ${clock(start)} to ${until}${label}${repeats}`;
+}

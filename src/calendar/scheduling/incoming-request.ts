@@ -1,0 +1,131 @@
+/**
+ * Applies the organiser's REQUEST or CANCEL to an attendee's copy. A stored part keeps the SEQUENCE and DTSTAMP of the
+ * message that brought it, so an older message changes nothing, and neither does the same one again. Each part counts
+ * its own SEQUENCE, so different parts are compared by DTSTAMP alone.
+ */
+import { type Jcal, type JcalProperty, keywordOf, propertyOf } from '../jcal.ts';
+import { PERSONAL } from './attendee-copy.ts';
+import { MASTER, type Meeting, type Parts } from './meeting.ts';
+import {
+  answerIn,
+  attendeeIn,
+  attendeesOf,
+  compareVersions,
+  INTERNAL,
+  isCancelled,
+  pick,
+  publicPart,
+  sequenceOf,
+  setAnswer,
+  setProperty,
+  setSequence,
+  setText,
+  stampOf,
+  UNANSWERED,
+} from './parts.ts';
+
+/** On an ATTENDEE that the server has added, because the invitation came through a group or a forwarding. */
+const INDIRECT = `${INTERNAL}indirect`;
+
+export interface Update {
+  /** The master comes first. */
+  readonly parts: Parts;
+  /** The ids of the parts that come from the message. None: it changes nothing. */
+  readonly taken: ReadonlySet<number>;
+}
+
+/** `self` is her address in the message, and `storedSelf` that in the stored copy. */
+export function applyRequest(stored: Meeting | undefined, message: Meeting, self: string, storedSelf = self): Update {
+  const takesSeries = message.master && (!stored?.master || compareVersions(message.master, stored.master) > 0);
+  const isNewer = (id: number, part: Jcal): boolean => {
+    const earlier = stored?.parts.get(id);
+    if (takesSeries) return id === MASTER || !earlier || !outdates(earlier, part);
+    if (earlier) return compareVersions(part, earlier) > 0;
+    return stampOf(part) > stampOf(stored?.master) || (!message.master && stampOf(part) === stampOf(stored?.master));
+  };
+  const parts: Parts = new Map(takesSeries ? [] : stored?.parts);
+  const taken = new Set<number>();
+  const take = (id: number, given: Jcal): void => {
+    const earlier = stored?.at(id);
+    const part = herCopyOf(given, earlier, self);
+    const holds = stored && earlier && !isCancelled(earlier) && !message.reschedules(given, stored, earlier);
+    const wasExcluded = stored?.exclusions.has(id) && answerIn(given, self) === 'DECLINED';
+    setAnswer(part, self, holds ? answerIn(earlier, storedSelf) : wasExcluded ? 'DECLINED' : UNANSWERED);
+    parts.set(id, part);
+    taken.add(id);
+  };
+  for (const [id, part] of message.parts) if (isNewer(id, part)) take(id, part);
+  for (const [id, earlier] of takesSeries && stored ? stored.parts : []) {
+    if (parts.has(id) || stored === undefined) continue;
+    if (message.parts.has(id) || stampOf(earlier) > stampOf(message.master)) parts.set(id, earlier);
+    else {
+      const part = isPersonal(earlier, stored.master, storedSelf) ? message.at(id) : undefined;
+      if (part !== undefined && !message.reschedules(part, stored, earlier)) take(id, part);
+    }
+  }
+  return { parts, taken };
+}
+
+function outdates(one: Jcal, other: Jcal): boolean {
+  return stampOf(one) > stampOf(other) && sequenceOf(one) >= sequenceOf(other);
+}
+
+/** Whether she has given an occurrence an answer or alarms of its own. */
+function isPersonal(override: Jcal, master: Jcal | undefined, self: string): boolean {
+  const hasOwnAlarms = JSON.stringify(override[2]) !== JSON.stringify(master?.[2] ?? []);
+  return !isCancelled(override) && (hasOwnAlarms || answerIn(override, self) !== answerIn(master, self));
+}
+
+function herCopyOf(given: Jcal, earlier: Jcal | undefined, self: string): Jcal {
+  // The mail has the attachments, and counts against the quota too.
+  const part = pick(publicPart(given), ([name, , type]) => name !== 'attach' || type !== 'binary');
+  if (!attendeeIn(part, self)) part[1].push(['attendee', { [INDIRECT]: 'TRUE' }, 'cal-address', `mailto:${self}`]);
+  if (earlier === undefined) return part;
+  const keepsClass = (keywordOf(part, 'class') ?? 'PUBLIC') === 'PUBLIC';
+  const isHers = ([name]: JcalProperty): boolean =>
+    PERSONAL.includes(name) || name.startsWith('x-moz-') || (name === 'class' && keepsClass);
+  const hers = pick(earlier, isHers)[1];
+  const others = part[1].filter(([name]) => !hers.some(([each]) => each === name));
+  return [part[0], [...others, ...hers], earlier[2]];
+}
+
+/** The parts stay, as cancelled ones. */
+export function applyCancel(stored: Meeting | undefined, message: Meeting, self: string): Update {
+  const [parts, taken] = [new Map(stored?.parts), new Set<number>()];
+  const cancel = (id: number, part: Jcal, given: Jcal, sequence: number): void => {
+    const stamp = propertyOf(given, 'dtstamp');
+    setText(part, 'status', 'CANCELLED');
+    setSequence(part, sequence);
+    if (stamp !== undefined) setProperty(part, stamp);
+    parts.set(id, part);
+    taken.add(id);
+  };
+  for (const [id, given] of message.parts) {
+    const earlier = stored?.at(id);
+    if (isForOthers(given, earlier ?? stored?.main, self)) continue;
+    const isOwnPart = earlier !== undefined && stored?.parts.has(id);
+    const order = isOwnPart ? compareVersions(given, earlier) : stampOf(given) - stampOf(earlier);
+    if (order < 0 || (order === 0 && isCancelled(earlier))) continue;
+    if (earlier === undefined && stored?.master) continue;
+    // Without its series, a copy can hold no master that lacks a DTSTART. Its overrides carry the version then.
+    if (earlier !== undefined || id !== MASTER || stored === undefined) {
+      const part = earlier ?? herCopyOf(given, undefined, self);
+      const recurrenceId = propertyOf(given, 'recurrence-id');
+      if (recurrenceId?.[1]['range']) setProperty(part, recurrenceId);
+      cancel(id, part, given, Math.max(sequenceOf(given), sequenceOf(part)));
+    }
+    if (id !== MASTER && !propertyOf(given, 'recurrence-id')?.[1]['range']) continue;
+    for (const [later, part] of stored?.parts ?? []) {
+      const isNews = stampOf(part) < stampOf(given) || (stampOf(part) === stampOf(given) && !isCancelled(part));
+      if (later > id && isNews) cancel(later, part, given, sequenceOf(part));
+    }
+  }
+  return { parts, taken };
+}
+
+/** A CANCEL without STATUS removes the attendees that it names. It can reach others through a group of theirs. */
+function isForOthers(given: Jcal, stored: Jcal | undefined, self: string): boolean {
+  const line = attendeeIn(stored, self);
+  const isDirect = line !== undefined && !line[1][INDIRECT] && !line[1]['member'];
+  return isDirect && !isCancelled(given) && attendeesOf(given).length > 0 && !attendeeIn(given, self);
+}

@@ -1,0 +1,17 @@
+/** The bounds of the decisions about meetings. */
+import { DAY_MS, MIB } from '../../base/units.ts';
+
+export const meetingLimits = {
+  /** The addresses to which the server sends one meeting's messages. A group counts once. */
+  recipients: 500,
+  /** One change causes a message for each set of attendees with the same occurrences. */
+  distinctMessages: 50,
+  /** The occurrences that one call may derive from a series, measured as JSON. */
+  derivedCharacters: 8 * MIB,
+  /** How far ahead a room is booked. Only a series that is the same every week may go on beyond. */
+  bookingHorizonMs: 730 * DAY_MS,
+  /** Of a mail's subject and of a name in its header. */
+  headerCharacters: 200,
+  /** Of the description in a mail's readable text. The calendar part has all of it. */
+  descriptionCharacters: 10_000,
+};

@@ -1,0 +1,168 @@
+/** An event or task as scheduling sees it: its parts by RECURRENCE-ID, and the occurrences that its series implies. */
+import ICAL from 'ical.js';
+import { isProblem } from '../../base/problem.ts';
+import { DAY_MS } from '../../base/units.ts';
+import { tooManyInstances } from '../budget.ts';
+import { type CalendarObject, parseCalendarObject } from '../calendar-object.ts';
+import { CALENDAR_HEADER, printJcal } from '../content-lines.ts';
+import { type Jcal, type JcalProperty, jcalOf, parameterOf, propertiesOf, textOf } from '../jcal.ts';
+import { overrideFor } from '../occurrences.ts';
+import { Series } from '../series.ts';
+import { summarise } from '../summary.ts';
+import { spanOf, timingOf } from '../timing.ts';
+import { instantOfTime, UTC, vtimezoneOf } from '../zones.ts';
+import { meetingLimits } from './limits.ts';
+import { addressOf, attendeesOf } from './parts.ts';
+
+/** The id of the part without a RECURRENCE-ID. Any other id is an `Occurrence.recurrenceIdMs`. */
+export const MASTER = Number.NEGATIVE_INFINITY;
+export type Parts = Map<number, Jcal>;
+
+/** An iTIP message (RFC 5546) before it gets its DTSTAMP. */
+export interface Message {
+  readonly method: 'REQUEST' | 'CANCEL' | 'REPLY';
+  readonly recipients: readonly string[];
+  readonly parts: readonly Jcal[];
+  /** A REQUEST to attendees who have had an earlier one. */
+  readonly isUpdate?: boolean;
+}
+
+export class Meeting {
+  readonly object: CalendarObject;
+  readonly series: Series;
+  /** The master comes first. The decisions edit the parts in place, except for their times. */
+  readonly parts: Parts = new Map();
+  #withoutOverrides: Series | undefined;
+  #exclusions: ReadonlySet<number> | undefined;
+  #derivedCharacters = 0;
+
+  /** The series of `reference` gives the ids their form if the object has none, as in a reply for one occurrence. */
+  constructor(object: CalendarObject, reference?: Meeting) {
+    this.object = object;
+    this.series = new Series(object);
+    const master = object.master ? undefined : reference?.object.master;
+    const root = new ICAL.Component(['vcalendar', [], master && reference ? zonesOf([this, reference]) : []]);
+    const { overrideIds } = master ? new Series({ ...object, root, master }) : this.series;
+    if (object.master) this.parts.set(MASTER, jcalOf(object.master));
+    for (const [override, id] of overrideIds) this.parts.set(id, jcalOf(override));
+  }
+
+  static parse(text: string): Meeting {
+    return new Meeting(parseCalendarObject(text, { allowMethod: true }));
+  }
+
+  get master(): Jcal | undefined {
+    return this.parts.get(MASTER);
+  }
+
+  /** The master, or the first override. */
+  get main(): Jcal {
+    return this.parts.values().next().value as Jcal;
+  }
+
+  get organiserLine(): JcalProperty | undefined {
+    return [...this.parts.values()].flatMap((part) => propertiesOf(part, 'organizer'))[0];
+  }
+
+  get organiser(): string | undefined {
+    return this.organiserLine && addressOf(this.organiserLine);
+  }
+
+  get attendees(): string[] {
+    return [...new Set(this.parts.values().flatMap((part) => attendeesOf(part).map(addressOf)))];
+  }
+
+  /** The ids that the series' EXDATEs name. */
+  get exclusions(): ReadonlySet<number> {
+    const asOverrides = ([, parameters, type, ...values]: JcalProperty) =>
+      values.map((value) => new ICAL.Component(['vevent', [['recurrence-id', parameters, type, value]], []]));
+    if (this.#exclusions !== undefined) return this.#exclusions;
+    const overrides = this.master ? propertiesOf(this.master, 'exdate').flatMap(asOverrides) : [];
+    this.#exclusions = new Set(new Series({ ...this.object, overrides }).overrideIds.values());
+    return this.#exclusions;
+  }
+
+  isOver(nowMs: number): boolean {
+    return summarise(this.object).endMs <= nowMs;
+  }
+
+  /** The part itself, or a new one for an occurrence of the series. */
+  at(id: number): Jcal | undefined {
+    return this.parts.get(id) ?? this.#derive(id, this.series);
+  }
+
+  /** The occurrence as it would be without any override. */
+  inSeries(id: number): Jcal | undefined {
+    this.#withoutOverrides ??= new Series({ ...this.object, overrides: [] });
+    return this.#derive(id, this.#withoutOverrides);
+  }
+
+  /** The same for parts at the same time, however their zones are written. Of a series, it leaves out the end. */
+  timeKey(part: Jcal): string {
+    const timing = timingOf(part, this.object.root);
+    if (timing === undefined) return '';
+    const { isDate, zone, wallMs } = timing.start;
+    const rules = part === this.master ? this.series.rules.map(({ rule }) => ({ ...rule, count: 0, untilMs: 0 })) : [];
+    const offsets = rules.length === 0 ? [] : [90, 180, 270].map((days) => zone?.(wallMs + days * DAY_MS));
+    return JSON.stringify([isDate, zone === undefined, spanOf(timing, UTC), rules, offsets]);
+  }
+
+  /** Whether the series goes on for longer than the other's, or has an RDATE that the other lacks. */
+  outlasts({ series: other }: Meeting): boolean {
+    const known = new Set(other.dates.map(({ start }) => instantOfTime(start, UTC)));
+    return (
+      this.series.rules.some(({ lastMs }, at) => lastMs > (other.rules[at]?.lastMs ?? 0)) ||
+      this.series.dates.some(({ start }) => !known.has(instantOfTime(start, UTC)))
+    );
+  }
+
+  /** Whether answers to the `earlier` part do not hold for this one (RFC 6638 3.2.8). Fewer occurrences need none. */
+  reschedules(part: Jcal, before: Meeting, earlier: Jcal): boolean {
+    return this.timeKey(part) !== before.timeKey(earlier) || (part === this.master && this.outlasts(before));
+  }
+
+  /** As a stored object. `others` may have further VTIMEZONEs. */
+  print(parts: Iterable<Jcal> = this.parts.values(), others: readonly Meeting[] = [], method?: string): string {
+    const all = [...parts];
+    const zones = zonesUsedBy(all).flatMap((tzid) => definitionOf(tzid, [this, ...others]));
+    const properties = jcalOf(this.object.root)[1].filter(([name]) => name !== 'method');
+    if (method !== undefined) properties.push(['method', {}, 'text', method]);
+    return printJcal(['vcalendar', properties, [...zones, ...all]]);
+  }
+
+  #derive(id: number, series: Series): Jcal | undefined {
+    if (id === MASTER || this.master === undefined) return undefined;
+    try {
+      const part = jcalOf(overrideFor(this.object, id, series));
+      this.#derivedCharacters += JSON.stringify(part).length;
+      if (this.#derivedCharacters <= meetingLimits.derivedCharacters) return part;
+      throw tooManyInstances('too many of its occurrences change at once');
+    } catch (error) {
+      if (isProblem(error, 'no-such-occurrence')) return undefined;
+      throw error;
+    }
+  }
+}
+
+/** Outlook misreads zones that list their transitions, so a known zone is written with rules. */
+export function printMessage(method: string, parts: readonly Jcal[], sources: readonly Meeting[]): string {
+  const zones = zonesUsedBy(parts).flatMap((tzid) => {
+    const known = vtimezoneOf(tzid);
+    return known ? [jcalOf(known)] : definitionOf(tzid, sources);
+  });
+  return printJcal(['vcalendar', [...CALENDAR_HEADER, ['method', {}, 'text', method]], [...zones, ...parts]]);
+}
+
+function zonesOf(meetings: readonly Meeting[]): Jcal[] {
+  return meetings.flatMap(({ object }) => jcalOf(object.root)[2].filter(([name]) => name === 'vtimezone'));
+}
+
+function definitionOf(tzid: string, meetings: readonly Meeting[]): Jcal[] {
+  return zonesOf(meetings)
+    .filter((zone) => textOf(zone, 'tzid') === tzid)
+    .slice(0, 1);
+}
+
+function zonesUsedBy(parts: readonly Jcal[]): string[] {
+  return [...new Set(parts.flatMap(([, properties]) => properties.flatMap((each) => parameterOf(each, 'tzid') ?? [])))];
+}

@@ -1,0 +1,97 @@
+/**
+ * Completes what the organiser's client has written (RFC 6638 3.2.1). Answers and the order of versions belong to the
+ * server, so a client that has not seen the latest replies loses none of them (3.2.10).
+ */
+import { type Jcal, type JcalProperty, parameterOf, textOf } from '../jcal.ts';
+import { MASTER, type Meeting } from './meeting.ts';
+import {
+  addressOf,
+  answerOf,
+  attendeesOf,
+  INTERNAL,
+  isCancelled,
+  isServerScheduled,
+  sequenceOf,
+  setParameter,
+  setSequence,
+  setText,
+  UNANSWERED,
+} from './parts.ts';
+
+/** On an ATTENDEE: the DTSTAMP of her last reply, in seconds. */
+export const REPLIED = `${INTERNAL}replied`;
+/** The SEQUENCE at which a part got its present time, if it has risen since. */
+const SCHEDULED = `${INTERNAL}scheduled`;
+
+/** A reply with a lower SEQUENCE was for another time. */
+export function scheduledSequenceOf(part: Jcal): number {
+  return Number(textOf(part, SCHEDULED) ?? sequenceOf(part));
+}
+
+export function linesByAddress(part: Jcal | undefined): Map<string, JcalProperty> {
+  return new Map(attendeesOf(part).map((line) => [addressOf(line), line]));
+}
+
+/** Whether she takes part only as a member of one of these attendees. */
+export function isMemberOf(line: JcalProperty, attendees: ReadonlyMap<string, unknown>): boolean {
+  const groups = [line[1]['member'] ?? []].flat().map(addressOf);
+  return groups.some((group) => group !== addressOf(line) && group.includes('@') && attendees.has(group));
+}
+
+/** Edits `after`. `lowestSequence`: that of the cancellation, if the UID was used before. */
+export function completeOrganiserCopy(
+  before: Meeting | undefined,
+  after: Meeting,
+  { own, lowestSequence }: { readonly own: ReadonlySet<string>; readonly lowestSequence: number },
+): void {
+  const changesExclusions = before !== undefined && before.exclusions.symmetricDifference(after.exclusions).size > 0;
+  for (const [id, part] of after.parts) {
+    const earlier = before?.at(id);
+    const isNew = !before || !earlier || after.reschedules(part, before, earlier) || isCancelled(earlier);
+    keepAnswers(part, earlier, isNew, own);
+    const present = linesByAddress(part);
+    const loses = attendeesOf(earlier).some((line) => !present.has(addressOf(line))) || isCancelled(part);
+    const isShortened = id === MASTER && (changesExclusions || before?.outlasts(after));
+    const isRaised = earlier && !(isCancelled(earlier) && isCancelled(part)) && (isNew || loses || isShortened);
+    const inherited = sequenceOf(earlier ?? after.master) + (isRaised ? 1 : 0);
+    setSequence(part, Math.max(sequenceOf(part), inherited, lowestSequence));
+    part[1] = part[1].filter(([name]) => name !== SCHEDULED);
+    const scheduled = isNew ? sequenceOf(part) : scheduledSequenceOf(earlier);
+    if (scheduled !== sequenceOf(part)) setText(part, SCHEDULED, String(scheduled));
+  }
+  if (before !== undefined) keepAnsweredOccurrences(before, after, own);
+}
+
+function keepAnswers(part: Jcal, earlier: Jcal | undefined, isNew: boolean, own: ReadonlySet<string>): void {
+  const [known, given] = [linesByAddress(earlier), linesByAddress(part)];
+  // A group's members are added by their replies, and leave with the group.
+  for (const [address, line] of known) {
+    if (!line[1][REPLIED] || !isMemberOf(line, known)) continue;
+    if (!isMemberOf(line, given)) part[1] = part[1].filter((each) => each !== given.get(address) || !each[1]['member']);
+    else if (!given.has(address)) part[1].push(structuredClone(line));
+  }
+  for (const line of attendeesOf(part)) {
+    if (own.has(addressOf(line)) || !isServerScheduled(line)) continue;
+    const stored = known.get(addressOf(line));
+    const answer = isNew ? UNANSWERED : answerOf(stored);
+    setParameter(line, 'partstat', answer);
+    // Google and Outlook send no reply without it.
+    if (isNew && (earlier !== undefined || !line[1]['rsvp'])) setParameter(line, 'rsvp', 'TRUE');
+    for (const name of [REPLIED, 'schedule-status']) setParameter(line, name, parameterOf(stored, name));
+  }
+}
+
+/** A reply for one occurrence adds an override, which the client may not have. */
+function keepAnsweredOccurrences(before: Meeting, after: Meeting, own: ReadonlySet<string>): void {
+  const { master } = after;
+  if (!master || !before.master || after.reschedules(master, before, before.master)) return;
+  const usual = linesByAddress(before.master);
+  for (const [id, earlier] of before.parts) {
+    const differs = (line: JcalProperty): boolean =>
+      line[1][REPLIED] !== undefined && answerOf(line) !== answerOf(usual.get(addressOf(line)));
+    const part = !after.parts.has(id) && attendeesOf(earlier).some(differs) ? after.at(id) : undefined;
+    if (part === undefined || after.reschedules(part, before, earlier)) continue;
+    keepAnswers(part, earlier, false, own);
+    after.parts.set(id, part);
+  }
+}

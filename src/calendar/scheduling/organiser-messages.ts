@@ -1,0 +1,150 @@
+/** Decides which attendee gets which REQUEST or CANCEL when the organiser changes a meeting (RFC 6638 3.2.1). */
+import { type Jcal, parameterOf, propertyOf, refusal } from '../jcal.ts';
+import { propertyLike } from '../zones.ts';
+import { meetingLimits as limits } from './limits.ts';
+import { MASTER, type Meeting, type Message } from './meeting.ts';
+import { isMemberOf, linesByAddress } from './organiser-copy.ts';
+import {
+  addressOf,
+  attendeesOf,
+  isCancelled,
+  isMailAddress,
+  isServerScheduled,
+  publicPart,
+  sequenceOf,
+  setParameter,
+  setSequence,
+  setText,
+  textKey,
+} from './parts.ts';
+
+/** Besides the times. A change of anything else, such as the list of attendees, goes out with the next update. */
+const MATTERING = ['summary', 'location', 'description', 'status', 'class', 'url', 'attach', 'conference', 'priority'];
+/** RFC 6638 3.2.9 */
+export const SCHEDULE_STATUS = { sent: '1.1', answered: '2.0', invalidUser: '3.7' };
+
+/** The series, or an occurrence that is an exception before or after the change. A cancelled part counts as absent. */
+interface Slot {
+  readonly id: number;
+  readonly earlier: Jcal | undefined;
+  readonly part: Jcal | undefined;
+  readonly had: ReadonlySet<string>;
+  readonly has: ReadonlySet<string>;
+  readonly isChanged: boolean;
+  readonly isRescheduled: boolean;
+}
+
+/** The attendees of a part to whom the server sends. */
+export function recipientsOf(part: Jcal | undefined, own: ReadonlySet<string>): Set<string> {
+  const lines = linesByAddress(part);
+  const direct = lines.values().filter((line) => isServerScheduled(line) && !isMemberOf(line, lines));
+  return new Set(direct.map(addressOf).filter((address) => !own.has(address)));
+}
+
+/** Cancellations come first. It notes the SCHEDULE-STATUS in `after`. Problem('max-attendees-per-instance') */
+export function organiserMessages(
+  before: Meeting | undefined,
+  after: Meeting | undefined,
+  own: ReadonlySet<string>,
+): Message[] {
+  const slots = slotsOf(before, after, own);
+  const addresses = new Set(slots.flatMap(({ had, has }) => [...had, ...has]));
+  // A meeting that came in with more, by an import, can still be deleted.
+  if (new Set(slots.flatMap(({ has }) => [...has])).size > limits.recipients)
+    throw refusal(`it has more than ${limits.recipients} attendees`, 'max-attendees-per-instance');
+  const forced = takeForced(after);
+  const needs = [...addresses].filter(isMailAddress).map((address) => needsOf(address, slots, forced.has(address)));
+  const idsOf = (some: readonly Slot[]): string => some.map(({ id }) => id).join();
+  const cancels = Map.groupBy(needs, ({ cancelled }) => idsOf(cancelled));
+  const requests = Map.groupBy(needs, ({ requested, isUpdate }) => requested[0] && `${isUpdate} ${idsOf(requested)}`);
+  cancels.delete('');
+  requests.delete(undefined);
+  if (cancels.size + requests.size > limits.distinctMessages)
+    throw refusal('too many of its attendees are invited to different occurrences', 'max-attendees-per-instance');
+  const messages: Message[] = [];
+  for (const group of cancels.values()) {
+    const recipients = group.map(({ address }) => address);
+    const parts = group[0]?.cancelled.map((slot) => cancellation(slot, recipients)) ?? [];
+    messages.push({ method: 'CANCEL', recipients, parts });
+  }
+  for (const group of requests.values()) {
+    const { requested = [], isUpdate = false } = group[0] ?? {};
+    const parts = after ? request(after, requested) : [];
+    messages.push({ method: 'REQUEST', recipients: group.map(({ address }) => address), parts, isUpdate });
+  }
+  noteStatus(after, addresses, new Set([...requests.values()].flat().map(({ address }) => address)));
+  return messages;
+}
+
+function slotsOf(before: Meeting | undefined, after: Meeting | undefined, own: ReadonlySet<string>): Slot[] {
+  const toggled = before && after ? before.exclusions.symmetricDifference(after.exclusions) : [];
+  const ids = new Set([MASTER, ...(after?.parts.keys() ?? []), ...(before?.parts.keys() ?? []), ...toggled]);
+  return [...ids].map((id) => {
+    const [earlier, part] = [before, after].map((meeting) => {
+      const found = isCancelled(meeting?.master) ? undefined : meeting?.at(id);
+      return isCancelled(found) ? undefined : found;
+    });
+    const slot = { id, earlier, part, had: recipientsOf(earlier, own), has: recipientsOf(part, own) };
+    if (!before || !after || !earlier || !part) return { ...slot, isChanged: true, isRescheduled: false };
+    const isRescheduled = after.reschedules(part, before, earlier);
+    const isShortened = id === MASTER && before.outlasts(after);
+    const isEdited = textKey(part, MATTERING) !== textKey(earlier, MATTERING);
+    return { ...slot, isRescheduled, isChanged: isRescheduled || isShortened || isEdited };
+  });
+}
+
+function needsOf(address: string, slots: readonly Slot[], isForced: boolean) {
+  const [series] = slots;
+  const present = slots.filter(({ has }) => has.has(address));
+  const lost = slots.filter(({ had, has }) => had.has(address) && !has.has(address));
+  const losesSeries = lost[0]?.id === MASTER;
+  // The exceptions of a series that has moved name no occurrence any more.
+  const isReplaced = series?.isRescheduled && series.has.has(address);
+  const isDue = isForced || losesSeries || present.some(({ had, isChanged }) => isChanged || !had.has(address));
+  return {
+    address,
+    cancelled: losesSeries ? lost.slice(0, 1) : isReplaced ? [] : lost,
+    requested: isDue ? present : [],
+    isUpdate: slots.some(({ had }) => had.has(address)),
+  };
+}
+
+/** RFC 6638 7.2: the parameter is never stored. */
+function takeForced(after: Meeting | undefined): Set<string> {
+  const lines = [...(after?.parts.values() ?? [])].flatMap(attendeesOf);
+  const forced = lines.filter((line) => parameterOf(line, 'schedule-force-send')?.toUpperCase() === 'REQUEST');
+  for (const line of lines) setParameter(line, 'schedule-force-send', undefined);
+  return new Set(forced.map(addressOf));
+}
+
+/** The series excludes the occurrences to which the recipients are not invited. */
+function request(after: Meeting, slots: readonly Slot[]): Jcal[] {
+  const ids = new Set(slots.map(({ id }) => id));
+  const parts = [...after.parts].filter(([id]) => ids.has(id)).map(([, part]) => publicPart(part));
+  const [master] = ids.has(MASTER) ? parts : [];
+  const start = master && (propertyOf(master, 'dtstart') ?? propertyOf(master, 'due'));
+  for (const id of after.parts.keys())
+    if (start && !ids.has(id)) master[1].push(propertyLike(start, after.object.root, 'exdate', id));
+  return parts;
+}
+
+/** If the part goes on without the recipients, it names only them and has no STATUS (RFC 5546 3.2.5). */
+function cancellation({ earlier, part }: Slot, recipients: readonly string[]): Jcal {
+  const copy = publicPart(earlier as Jcal);
+  setSequence(copy, Math.max(sequenceOf(earlier) + 1, sequenceOf(part)));
+  if (part === undefined) setText(copy, 'status', 'CANCELLED');
+  else
+    copy[1] = copy[1].filter((each) =>
+      each[0] === 'attendee' ? recipients.includes(addressOf(each)) : each[0] !== 'status',
+    );
+  return copy;
+}
+
+function noteStatus(after: Meeting | undefined, recipients: ReadonlySet<string>, sent: ReadonlySet<string>): void {
+  for (const line of [...(after?.parts.values() ?? [])].flatMap(attendeesOf)) {
+    const address = addressOf(line);
+    if (sent.has(address)) setParameter(line, 'schedule-status', SCHEDULE_STATUS.sent);
+    else if (recipients.has(address) && !isMailAddress(address))
+      setParameter(line, 'schedule-status', SCHEDULE_STATUS.invalidUser);
+  }
+}

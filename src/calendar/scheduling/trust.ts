@@ -1,0 +1,58 @@
+/** Decides who has sent a scheduling message, and whether that sender speaks for an organiser or an attendee. */
+import { canonicalAddress } from '../../mail/address.ts';
+import type { DeliveryTrace } from '../../mail/transit/delivery-trace.ts';
+import { originOf } from '../../mail/transit/origin.ts';
+
+/** The identity of an outsider whose mail has passed DMARC. */
+const VERIFIED = 'dmarc';
+/** DMARC's is the first finding, where no sender's text can stand (mail/transit/authentication-results.ts). */
+const DMARC_RESULT = /^[^;]*; dmarc=(\w+)/;
+
+export interface Sender {
+  readonly address: string;
+  /** The GUID of a local sender's mailbox, VERIFIED, or undefined if nothing proves the address. */
+  readonly identity: string | undefined;
+}
+
+export interface Arrival {
+  /** The addresses in From. */
+  readonly authors: readonly string[];
+  readonly envelopeSender: string;
+  readonly trace: DeliveryTrace;
+  readonly isLocal: (address: string) => boolean;
+}
+
+export function isGuid(identity: string | undefined): identity is string {
+  return identity !== undefined && identity !== VERIFIED;
+}
+
+/** Undefined if the message must not change a calendar. */
+export function senderOf({ authors, envelopeSender, trace, isLocal }: Arrival): Sender | undefined {
+  const [address, second] = authors.map(canonicalAddress);
+  if (address === undefined || second !== undefined) return undefined;
+  const origin = originOf(trace);
+  // The hub has checked that the user may send as the author. The GUID is that of the envelope sender.
+  if (origin === 'login')
+    return trace.senderGuid !== undefined && canonicalAddress(envelopeSender) === address
+      ? { address, identity: trace.senderGuid }
+      : undefined;
+  // A user chooses the From of a resent message or an automatic reply freely.
+  if (origin === 'redirect' || origin === 'ourselves' || isLocal(address)) return undefined;
+  const { results = '' } = trace;
+  const dmarc = DMARC_RESULT.exec(results)?.[1];
+  if (dmarc === 'pass') return { address, identity: VERIFIED };
+  const failsSpf = /; spf=fail\b/.test(results) && !/; dkim=pass\b/.test(results);
+  return dmarc === 'fail' || dmarc === 'permerror' || failsSpf ? undefined : { address, identity: undefined };
+}
+
+/** `known`: the party's identity, as the meeting remembers it. A GUID outlasts a rename, and an address does not. */
+export function speaksFor(sender: Sender, address: string, known: string | undefined): boolean {
+  if (isGuid(known)) return sender.identity === known;
+  const isSame = address === sender.address || (!isGuid(sender.identity) && withoutTag(address) === sender.address);
+  return isSame && (known === undefined || sender.identity !== undefined);
+}
+
+export function withoutTag(address: string, separator = '+'): string {
+  const [tagAt, domainAt] = [separator === '' ? -1 : address.indexOf(separator), address.lastIndexOf('@')];
+  return tagAt > 0 && tagAt < domainAt ? address.slice(0, tagAt) + address.slice(domainAt) : address;
+}

@@ -1,0 +1,212 @@
+/** Decides what is stored and sent when a client writes or deletes a calendar object (RFC 6638 3.2). */
+import { Problem } from '../../base/problem.ts';
+import type { CalendarObject } from '../../calendar/calendar-object.ts';
+import { propertiesOf, propertyOf, refusal } from '../../calendar/jcal.ts';
+import { answerParts, changeAttendeeCopy, replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
+import { Meeting } from '../../calendar/scheduling/meeting.ts';
+import { completeOrganiserCopy } from '../../calendar/scheduling/organiser-copy.ts';
+import { organiserMessages, recipientsOf } from '../../calendar/scheduling/organiser-messages.ts';
+import {
+  addressOf,
+  answerIn,
+  isServerScheduled,
+  readdress,
+  sequenceOf,
+  setParameter,
+  setSequence,
+  setText,
+  UNANSWERED,
+} from '../../calendar/scheduling/parts.ts';
+import { etagOf, type NewObject } from '../../store/collections/object-message.ts';
+import type { SchedulingMail } from '../../store/collections/plan-objects.ts';
+import type { MailboxContext, OpenCollection } from '../service/context.ts';
+import { checkedCalendarObject } from '../service/new-objects.ts';
+import { MeetingMemory, ownAddresses, type Role, roleIn } from './meeting-memory.ts';
+import { mailsOf } from './outgoing-mails.ts';
+import { checkRoom, makeOpaque } from './room-bookings.ts';
+import {
+  findEnded,
+  keepEnded,
+  meetingObject,
+  type Place,
+  placesOf,
+  readMeeting,
+  type StoredMeeting,
+} from './stored-meetings.ts';
+
+export interface Planned {
+  readonly next: NewObject;
+  readonly mails: readonly SchedulingMail[];
+}
+
+/** One request of a client. */
+export interface Write {
+  readonly context: MailboxContext;
+  readonly collection: OpenCollection;
+  readonly key: string;
+}
+
+interface Versions {
+  readonly before: Meeting | undefined;
+  readonly after: Meeting;
+  readonly text: string;
+  readonly memory: MeetingMemory;
+}
+
+type Previous = Pick<Place, 'index' | 'entry'> | undefined;
+
+/** `previous` has the UID of `object`. Throws a Problem whose code is the precondition. */
+export async function planPut(
+  write: Write,
+  previous: Previous,
+  object: CalendarObject,
+  text: string,
+): Promise<Planned> {
+  const { context, collection } = write;
+  const plain = checkedCalendarObject(collection, object, text);
+  const stored = storedMeeting(context, previous);
+  const isMeeting = stored !== undefined || object.components.some((each) => each.hasProperty('organizer'));
+  const planned = (isMeeting && (await planMeeting(write, stored, new Meeting(object), text))) || {
+    next: plain,
+    mails: [],
+  };
+  await checkRoom(context, collection, planned.next);
+  return planned;
+}
+
+/** The mails that the deletion causes. `isSilent`: an attendee does not reply. */
+export async function planRemoval(write: Write, previous: Previous, isSilent = false): Promise<SchedulingMail[]> {
+  const stored = storedMeeting(write.context, previous);
+  return stored === undefined ? [] : await endMeeting(write, stored, isSilent);
+}
+
+/**
+ * When the user accepts a mail before the calendar is synchronised, Thunderbird creates the event as if the server
+ * did no scheduling. Returns the copy that the server has delivered, to which that answer belongs.
+ */
+export async function deliveredCopyOf(context: MailboxContext, object: CalendarObject): Promise<Place | undefined> {
+  const given = object.components.some((each) => each.hasProperty('organizer')) ? new Meeting(object) : undefined;
+  if (given === undefined || isServerScheduled(given.organiserLine)) return undefined;
+  const [place] = await placesOf(context, object.uid);
+  const stored = storedMeeting(context, place);
+  if (stored?.role.isOrganiser !== false || !isServerScheduled(stored.meeting.organiserLine)) return undefined;
+  for (const part of given.parts.values()) setParameter(propertyOf(part, 'organizer'), 'schedule-agent', undefined);
+  return place;
+}
+
+function storedMeeting(context: MailboxContext, place: Previous): (StoredMeeting & { role: Role }) | undefined {
+  if (place?.entry.summary === undefined || !/^ORGANIZER/im.test(place.index.text(place.entry))) return undefined;
+  const stored = readMeeting(place);
+  const role = roleIn(context, stored.meeting, stored.memory);
+  stored.memory.self = role?.self;
+  return role && { ...stored, role };
+}
+
+/** Undefined for an object that is stored as it is. */
+async function planMeeting(
+  write: Write,
+  stored: ReturnType<typeof storedMeeting>,
+  after: Meeting,
+  text: string,
+): Promise<Planned | undefined> {
+  const { context } = write;
+  const organisers = [...after.parts.values()].flatMap((part) => propertiesOf(part, 'organizer').map(addressOf));
+  if (new Set(organisers).size > 1) throw refusal('it has several organisers', 'same-organizer-in-all-components');
+  if (stored?.role.isOrganiser && after.organiser === undefined) {
+    const mails = await endMeeting(write, stored, false);
+    return { next: checkedCalendarObject(write.collection, after.object, text), mails };
+  }
+  const role = stored?.role ?? roleIn(context, after, new MeetingMemory());
+  if (role === undefined) return undefined;
+  if (stored === undefined) await checkUnique(write, after);
+  const ended = stored ? undefined : await findEnded(context, after);
+  const memory = stored?.memory ?? ended?.memory ?? new MeetingMemory();
+  Object.assign(memory, { self: role.self, isUntouched: false });
+  const versions = { before: stored?.meeting, after, text, memory };
+  const planned = role.isOrganiser
+    ? await asOrganiser(write, versions, Math.max(0, ...(ended?.meeting.parts.values().map(sequenceOf) ?? [])))
+    : await asAttendee(write, versions);
+  memory.tag = etagOf(planned.text);
+  return { next: meetingObject(planned.text, memory), mails: planned.mails };
+}
+
+async function checkUnique({ context, collection }: Write, { object }: Meeting): Promise<void> {
+  const others = (await placesOf(context, object.uid)).filter((place) => place.collection.name !== collection.name);
+  if (others.some((place) => storedMeeting(context, place)))
+    throw new Problem(
+      'unique-scheduling-object-resource',
+      'Cannot store the meeting: another calendar of this mailbox has it. Move it from there.',
+    );
+}
+
+async function asOrganiser(write: Write, { before, after, text, memory }: Versions, lowestSequence: number) {
+  const { context } = write;
+  const [given, nowMs] = [JSON.stringify([...after.parts]), context.served.clock.wallMs()];
+  const [addresses, former = ''] = [ownAddresses(context), memory.self];
+  const own = new Set([...addresses, former]);
+  const invites = (meeting?: Meeting) => meeting?.parts.values().some((part) => recipientsOf(part, own).size > 0);
+  if (invites(before) && !own.has(after.organiser ?? ''))
+    throw new Problem(
+      'allowed-organizer-scheduling-object-change',
+      'Cannot give the meeting another organiser: the attendees would ignore her. Cancel it, and let her invite them.',
+    );
+  // A client that uploads an old calendar must not invite anybody.
+  const isOver = after.isOver(nowMs) && before?.isOver(nowMs) !== false;
+  const isScheduled = (invites(before) || invites(after)) && !(isOver && before === undefined);
+  memory.self = own.has(after.organiser ?? '') ? after.organiser : undefined;
+  if (!isScheduled || memory.self === undefined) return { text, mails: [] };
+  if (!addresses.includes(former)) readdress(after.parts.values(), former, context.owner.address);
+  memory.self = after.organiser;
+  completeOrganiserCopy(before, after, { own, lowestSequence });
+  const messages = isOver ? [] : organiserMessages(before, after, own);
+  const mails = await mailsOf(context, messages, occasionOf(write, memory, [after, before ?? after]));
+  return { text: JSON.stringify([...after.parts]) === given ? text : after.print(undefined, [before ?? after]), mails };
+}
+
+async function asAttendee(write: Write, { before, after, text, memory }: Versions) {
+  const { context } = write;
+  const self = memory.self ?? '';
+  // A client that does the scheduling itself also applies the organiser's updates.
+  if (
+    !isServerScheduled(after.organiserLine) &&
+    !isServerScheduled((before ?? after).organiserLine) &&
+    context.owner.type !== 'room'
+  )
+    return { text, mails: [] };
+  const given = JSON.stringify([...after.parts]);
+  const isOld = before === undefined && after.isOver(context.served.clock.wallMs());
+  const answered = [...after.parts.values()].filter((part) => !isOld && answerIn(part, self) !== UNANSWERED);
+  const change = before ? changeAttendeeCopy(before, after, self) : { parts: after.parts, answered };
+  if (context.owner.type === 'room') makeOpaque(change.parts.values());
+  const mails = await mailsOf(
+    context,
+    replyMessages(after, change, self),
+    occasionOf(write, memory, [after, before ?? after]),
+  );
+  const isSame = JSON.stringify([...change.parts]) === given;
+  return { text: isSame ? text : (before ?? after).print(change.parts.values(), [after]), mails };
+}
+
+/** The outline is recorded first. It has no effect while a calendar has the meeting. */
+async function endMeeting(write: Write, stored: StoredMeeting & { role: Role }, isSilent: boolean) {
+  const { context } = write;
+  const { meeting, memory, role } = stored;
+  if (meeting.isOver(context.served.clock.wallMs())) return [];
+  const parts = [...meeting.parts.values()];
+  const answered = role.isOrganiser || isSilent ? [] : answerParts(parts, role.self, 'DECLINED');
+  const messages = role.isOrganiser
+    ? organiserMessages(meeting, undefined, new Set([...ownAddresses(context), role.self]))
+    : replyMessages(meeting, { parts: meeting.parts, answered }, role.self);
+  if (role.isOrganiser && messages.length === 0) return [];
+  const mails = await mailsOf(context, messages, occasionOf(write, memory, [meeting]));
+  for (const part of role.isOrganiser ? parts : []) {
+    setSequence(part, sequenceOf(part) + 1);
+    setText(part, 'status', 'CANCELLED');
+  }
+  await keepEnded(context, stored, parts);
+  return mails;
+}
+
+export function occasionOf({ key, collection }: Write, memory: MeetingMemory, versions: [Meeting, ...Meeting[]]) {
+  return { key, memory, versions, zoneName: collection.properties['zoneName'] };
+}

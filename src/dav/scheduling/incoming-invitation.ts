@@ -1,0 +1,171 @@
+/** Stores what an organiser's REQUEST or CANCEL changes in an attendee's mailbox. A room also answers it. */
+import { isProblem } from '../../base/problem.ts';
+import { printCalendar } from '../../calendar/calendar-object.ts';
+import type { Jcal } from '../../calendar/jcal.ts';
+import { replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
+import { applyCancel, applyRequest, type Update } from '../../calendar/scheduling/incoming-request.ts';
+import { MASTER, Meeting } from '../../calendar/scheduling/meeting.ts';
+import { answerIn, isCancelled, readdress, setAnswer, UNANSWERED } from '../../calendar/scheduling/parts.ts';
+import { type Sender, speaksFor } from '../../calendar/scheduling/trust.ts';
+import { DEFAULT_CALENDAR, SCHEDULING_INBOX } from '../../mail/collection-names.ts';
+import type { CollectionIndex } from '../../store/collections/collection-index.ts';
+import { collectionLimits } from '../../store/collections/limits.ts';
+import { etagOf } from '../../store/collections/object-message.ts';
+import type { MailboxContext } from '../service/context.ts';
+import { calendarObjectOf } from '../service/new-objects.ts';
+import { schedulingLimits as limits } from './limits.ts';
+import { MeetingMemory, ownAddresses, roleIn, selfAmong } from './meeting-memory.ts';
+import { mailsOf } from './outgoing-mails.ts';
+import { decideBooking, heldParts } from './room-bookings.ts';
+import {
+  addBounded,
+  findEnded,
+  keepEnded,
+  meetingObject,
+  type Place,
+  placesOf,
+  readMeeting,
+  type StoredMeeting,
+} from './stored-meetings.ts';
+
+export interface Incoming {
+  readonly message: Meeting;
+  readonly sender: Sender;
+  /** An authenticated user of the recipient's customer. */
+  readonly isColleague: boolean;
+}
+
+export async function receiveFromOrganiser(context: MailboxContext, incoming: Incoming): Promise<void> {
+  const { message, sender } = incoming;
+  const [place] = await placesOf(context, message.object.uid);
+  const stored = place ? readMeeting(place) : await findEnded(context, message);
+  if (!isFromOrganiser(context, stored, incoming)) return;
+  const memory = stored?.memory ?? new MeetingMemory();
+  const storedSelf = stored && roleIn(context, stored.meeting, memory)?.self;
+  const isCancel = message.object.method === 'CANCEL';
+  const listed = selfAmong(context, message.attendees, storedSelf);
+  const self = (isCancel ? (storedSelf ?? listed) : (listed ?? storedSelf)) ?? context.owner.address;
+  const aligned = new Meeting(message.object, stored?.meeting);
+  const update = isCancel
+    ? applyCancel(stored?.meeting, aligned, self)
+    : applyRequest(stored?.meeting, aligned, self, storedSelf);
+  if (update.taken.size > 0) {
+    const organiser = message.organiser ?? stored?.meeting.organiser ?? '';
+    readdress(update.parts.values(), stored?.meeting.organiser ?? organiser, organiser);
+    readdress(update.parts.values(), storedSelf ?? self, self);
+    memory.self = self;
+    memory.remember(organiser, sender.identity);
+    if (place === undefined) memory.isUntouched = !incoming.isColleague;
+    if (context.owner.type === 'room' && !isCancel) askAgain(update, aligned, self);
+    await storeUpdate(context, incoming, { place, stored, memory }, update);
+  }
+  if (context.owner.type === 'room' && place !== undefined) await removeIfFree(context, place);
+}
+
+/** After a rename, the organiser writes from her new address, and may name either that or the former one. */
+function isFromOrganiser(
+  context: MailboxContext,
+  stored: StoredMeeting | undefined,
+  { message, sender }: Incoming,
+): boolean {
+  const organiser = (stored?.meeting ?? message).organiser;
+  if (organiser === undefined || sender.identity === context.owner.guid) return false;
+  if (stored === undefined)
+    return !ownAddresses(context).includes(organiser) && speaksFor(sender, organiser, undefined);
+  const { meeting, memory } = stored;
+  return (
+    meeting.object.componentType === message.object.componentType &&
+    !roleIn(context, meeting, memory)?.isOrganiser &&
+    [organiser, sender.address, undefined].includes(message.organiser) &&
+    (message.organiser !== undefined || message.object.method === 'CANCEL') &&
+    speaksFor(sender, organiser, memory.identityOf(organiser))
+  );
+}
+
+/** A room decides again whatever the organiser holds as unanswered. */
+function askAgain({ parts, taken }: Update, message: Meeting, self: string): void {
+  for (const [id, given] of message.parts) {
+    const part = taken.has(id) ? parts.get(id) : undefined;
+    if (part !== undefined && answerIn(given, self) !== 'DECLINED') setAnswer(part, self, UNANSWERED);
+  }
+}
+
+interface Copy {
+  /** Undefined if the meeting is new, or has left the calendars. */
+  readonly place: Place | undefined;
+  readonly stored: StoredMeeting | undefined;
+  readonly memory: MeetingMemory;
+}
+
+async function storeUpdate(
+  context: MailboxContext,
+  { message }: Incoming,
+  { place, stored, memory }: Copy,
+  update: Update,
+) {
+  const [self, isRoom] = [memory.self ?? '', context.owner.type === 'room'];
+  const news = new Map([...update.parts].filter(([id]) => update.taken.has(id)));
+  const isWanted = place !== undefined || heldParts({ parts: news }, self).length > 0;
+  // An outline is not fit for a calendar, except to say that an occurrence is cancelled.
+  const isKept = ([id, part]: [number, Jcal]) =>
+    place || !isWanted || news.has(id) || (news.has(MASTER) && isCancelled(part));
+  const parts = [...update.parts].filter(isKept).map(([, part]) => part);
+  const others = stored ? [stored.meeting] : [];
+  if (!isWanted) return await keepEnded(context, { meeting: message, memory }, parts, { others });
+  const meeting = Meeting.parse(message.print(parts, others));
+  if (place === undefined && meeting.isOver(context.served.clock.wallMs())) return;
+  const collection = place?.collection ?? context.open(DEFAULT_CALENDAR);
+  const answered =
+    isRoom && message.object.method === 'REQUEST' ? await decideBooking(context, collection, meeting, self) : [];
+  const replies = replyMessages(meeting, { parts: meeting.parts, answered }, self, ['comment']);
+  const key = etagOf(printCalendar(message.object.root));
+  const occasion = { key, memory, zoneName: collection.properties['zoneName'], isAutomatic: true };
+  const mails = await mailsOf(context, replies, { ...occasion, versions: [meeting] });
+  if (isRoom && place === undefined && heldParts(meeting, self).length === 0)
+    return await keepEnded(context, { meeting, memory }, meeting.parts.values(), { mails });
+  const index = place?.index ?? (await context.writableIndex(collection));
+  const isSupported = collection.properties['components']?.includes(meeting.object.componentType) !== false;
+  if (place === undefined && !isRoom && !(isSupported && hasSpace(context, index, memory))) return;
+  memory.tag = etagOf(meeting.print());
+  const next = { ...meetingObject(meeting.print(), memory), requestKey: place?.entry.requestKey };
+  const write = { name: place?.entry.name ?? freeName(index, next.uid), previous: place?.entry, next };
+  await fileInInbox(context, message);
+  // A full mailbox still learns of a cancellation.
+  const isAutomatic = isRoom || message.object.method === 'CANCEL';
+  await context.store.collections.change(index, { writes: [write], mails, isAutomatic });
+}
+
+function hasSpace({ served }: MailboxContext, index: CollectionIndex, { isUntouched }: MeetingMemory): boolean {
+  if (index.size >= collectionLimits.objects - limits.reservedObjects) return false;
+  const nowMs = served.clock.wallMs();
+  const waiting = index
+    .entries()
+    .filter(({ scheduling, summary }) => scheduling?.['untouched'] && (summary?.endMs ?? 0) > nowMs);
+  return !isUntouched || waiting.toArray().length < limits.untouchedInvitations;
+}
+
+/** A UID may have any characters and length. */
+export function freeName(index: CollectionIndex, uid: string): string {
+  for (let name = `${etagOf(uid)}.ics`; ; name = `${etagOf(name)}.ics`) if (index.get(name) === undefined) return name;
+}
+
+/** A room's calendar shows only bookings. */
+async function removeIfFree(context: MailboxContext, { index, entry: { name } }: Place): Promise<void> {
+  const entry = index.get(name);
+  const stored = entry && readMeeting({ index, entry });
+  if (stored === undefined || heldParts(stored.meeting, stored.memory.self ?? '').length > 0) return;
+  await keepEnded(context, stored, stored.meeting.parts.values());
+  await context.store.collections.change(index, { writes: [{ name, previous: entry, next: undefined }] });
+}
+
+/** It comes before the change that it announces, because a second attempt would not find that change to make. */
+export async function fileInInbox(context: MailboxContext, { object }: Meeting): Promise<void> {
+  if (context.owner.type !== 'user') return;
+  const text = printCalendar(object.root);
+  const write = { name: `${etagOf(text)}.ics`, next: calendarObjectOf(object, text) };
+  try {
+    await addBounded(context, SCHEDULING_INBOX, limits.inboxMessages, write);
+  } catch (error) {
+    if (!isProblem(error, 'MailboxFull')) throw error;
+  }
+}

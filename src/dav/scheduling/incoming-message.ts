@@ -1,0 +1,118 @@
+/**
+ * Applies one delivered mail to its recipient's calendars (RFC 6638 4). A mail that must not change them, or cannot,
+ * just stays mail. Applying a mail again changes nothing and sends nothing.
+ */
+import { runToEnd } from '../../base/async/turns.ts';
+import { temporaryProblem } from '../../base/problem.ts';
+import { parseCalendarObject } from '../../calendar/calendar-object.ts';
+import { applyReply, type Replier } from '../../calendar/scheduling/incoming-reply.ts';
+import { Meeting } from '../../calendar/scheduling/meeting.ts';
+import { attendeeIn } from '../../calendar/scheduling/parts.ts';
+import { isGuid, type Sender, senderOf, speaksFor } from '../../calendar/scheduling/trust.ts';
+import { findCalendarPart } from '../../mail/message/calendar-part.ts';
+import { decodeCharset } from '../../mail/message/charset.ts';
+import { decodeTransferEncoding } from '../../mail/message/transfer-encoding.ts';
+import { fromAddressesOf } from '../../mail/transit/authors.ts';
+import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { isInSite } from '../../mail/transit/site.ts';
+import type { PendingMessage } from '../../store/collections/pending-messages.ts';
+import { isSameCustomer, MailboxContext, type Served } from '../service/context.ts';
+import { fileInInbox, type Incoming, receiveFromOrganiser } from './incoming-invitation.ts';
+import { schedulingLimits as limits } from './limits.ts';
+import { type MeetingMemory, roleIn } from './meeting-memory.ts';
+import { identify } from './outgoing-mails.ts';
+import { meetingObject, placesOf, readMeeting, type StoredMeeting } from './stored-meetings.ts';
+
+/** The caller holds the mailbox's `writers` lock. Only a temporary Problem is worth another attempt. */
+export async function applyMessage(served: Served, pending: PendingMessage): Promise<void> {
+  const mailbox = served.store.mailboxById(pending.mailboxId);
+  if (mailbox === undefined) return;
+  const context = new MailboxContext(served, mailbox, mailbox);
+  const incoming = readMessage(context, pending);
+  const method = incoming?.message.object.method;
+  if (incoming && (method === 'REQUEST' || method === 'CANCEL')) await receiveFromOrganiser(context, incoming);
+  if (incoming && method === 'REPLY') await receiveReply(context, incoming, pending.internalDateMs);
+  await context.slice.step();
+}
+
+function readMessage({ served, store, owner }: MailboxContext, pending: PendingMessage): Incoming | undefined {
+  const structure = store.structure(pending.bodyId);
+  const [part, trace] = [findCalendarPart(structure), decodeTrace(pending.trace ?? '')];
+  const sender = senderOf({
+    authors: runToEnd(fromAddressesOf(store.body(pending.bodyId, 0, structure.root.headerEnd))),
+    envelopeSender: pending.sender ?? '',
+    trace,
+    isLocal: (address) => isInSite(address, owner.address, served.site),
+  });
+  if (sender === undefined || part === undefined || part.sizeBytes > limits.encodedPartBytes) return undefined;
+  const isColleague = isGuid(sender.identity) && isSameCustomer(served, owner.address, sender.address);
+  // With a redirect, any attendee could book a room in the organiser's name.
+  if (owner.type === 'room' && (!isColleague || trace.redirects)) return undefined;
+  const bytes = decodeTransferEncoding(store.body(pending.bodyId, part.bodyStart, part.bodyEnd), part.encoding);
+  const text = decodeCharset(bytes, part.parameters.find(({ name }) => name === 'charset')?.value);
+  const object = parseCalendarObject(text, { allowMethod: true });
+  const isSupported = object.componentType === 'VEVENT' || (object.componentType === 'VTODO' && owner.type !== 'room');
+  return isSupported ? { message: new Meeting(object), sender, isColleague } : undefined;
+}
+
+async function receiveReply(context: MailboxContext, incoming: Incoming, arrivedMs: number): Promise<void> {
+  const { message, sender } = incoming;
+  const [place] = await placesOf(context, message.object.uid);
+  if (place === undefined) return;
+  const stored = readMeeting(place);
+  const { meeting, memory } = stored;
+  const role = roleIn(context, meeting, memory);
+  const replier = role?.isOrganiser ? await findReplier(context, stored, incoming, arrivedMs) : undefined;
+  if (replier === undefined) return;
+  const before = JSON.stringify([...meeting.parts]);
+  applyReply(meeting, new Meeting(message.object, meeting), replier);
+  if (JSON.stringify([...meeting.parts]) === before) return;
+  memory.self = role?.self;
+  memory.remember(replier.listed, sender.identity);
+  const { entry: previous, index } = place;
+  const next = { ...meetingObject(meeting.print(), memory), requestKey: previous.requestKey };
+  await fileInInbox(context, message);
+  await context.store.collections.change(index, {
+    writes: [{ name: previous.name, previous, next }],
+    isAutomatic: true,
+  });
+}
+
+/** Undefined unless the sender answers for herself, and is invited by name or through a group. */
+async function findReplier(
+  context: MailboxContext,
+  { meeting, memory }: StoredMeeting,
+  { message, sender }: Incoming,
+  arrivedMs: number,
+): Promise<Replier | undefined> {
+  const written = message.attendees.find((address) => speaksFor(sender, address, memory.identityOf(address)));
+  if (written === undefined) return undefined;
+  const { attendees } = meeting;
+  const listed = attendees.includes(written)
+    ? written
+    : attendees.find((address) => speaksFor(sender, address, memory.identityOf(address)));
+  const isInAll = listed !== undefined && meeting.parts.values().every((part) => attendeeIn(part, listed));
+  const groups = isInAll ? [] : await invitedGroupsOf(context, sender, attendees, memory);
+  if (groups === undefined && !listed && context.served.clock.wallMs() < arrivedMs + limits.membershipWaitMs)
+    throw temporaryProblem(
+      'Busy',
+      "Cannot apply the reply: a storage group with the sender's groups does not respond.",
+    );
+  return listed || groups?.length ? { written, listed: listed ?? written, groups: groups ?? [] } : undefined;
+}
+
+/** Undefined if there is none so far, but not all storage groups have responded. */
+async function invitedGroupsOf(
+  context: MailboxContext,
+  sender: Sender,
+  attendees: readonly string[],
+  memory: MeetingMemory,
+) {
+  await identify(context, attendees, memory);
+  if (!attendees.some((address) => isInSite(address, context.owner.address, context.served.site))) return [];
+  const found = await context.store.submissions.sender?.groupsOf(
+    isGuid(sender.identity) ? sender.identity : sender.address,
+  );
+  const groups = attendees.filter((address) => found?.guids.includes(memory.identityOf(address) ?? ''));
+  return groups.length > 0 || found?.isComplete ? groups : undefined;
+}

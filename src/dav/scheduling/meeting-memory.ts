@@ -1,0 +1,92 @@
+/** What a stored meeting remembers beside its text (`ObjectHeader.scheduling`), and the owner's part in it. */
+import { sha256 } from '../../base/checksum.ts';
+import { SECOND_MS } from '../../base/units.ts';
+import type { Meeting } from '../../calendar/scheduling/meeting.ts';
+import { withoutTag } from '../../calendar/scheduling/trust.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import type { ObjectEntry } from '../../store/collections/collection-index.ts';
+import type { MailboxContext } from '../service/context.ts';
+import { schedulingLimits } from './limits.ts';
+
+export class MeetingMemory {
+  /** The Schedule-Tag (RFC 6638 3.2.10). Replies leave it as it is. */
+  tag: string | undefined;
+  /** The owner's address in the meeting. It may no longer be one of hers. */
+  self: string | undefined;
+  /** An outsider's invitation that the user has neither answered nor changed. */
+  isUntouched: boolean;
+  /** The DTSTAMP of the last message that the owner sent. */
+  #stampMs: number;
+  /** `Sender.identity` by a hash of the address. */
+  readonly #identities: Map<string, string>;
+
+  constructor(entry?: Pick<ObjectEntry, 'scheduling' | 'etag'>) {
+    const { tag = entry?.etag, self, untouched, stamp, parties } = entry?.scheduling ?? {};
+    this.tag = tag;
+    this.self = self;
+    this.isUntouched = untouched !== undefined;
+    this.#stampMs = Number(stamp ?? 0);
+    this.#identities = new Map(parties?.split(' ').map((each) => each.split('=') as [string, string]));
+  }
+
+  identityOf(address: string): string | undefined {
+    return this.#identities.get(keyOf(address));
+  }
+
+  remember(address: string, identity: string | undefined): void {
+    if (identity !== undefined) this.#identities.set(keyOf(address), identity);
+  }
+
+  /** DTSTAMP counts seconds, and orders the messages of one SEQUENCE, so each gets a later one. */
+  nextStampMs(nowMs: number): number {
+    this.#stampMs = Math.max(Math.floor(nowMs / SECOND_MS) * SECOND_MS, this.#stampMs + SECOND_MS);
+    return this.#stampMs;
+  }
+
+  /** It forgets the addresses that are not among `parties`, so that their next owners can be invited. */
+  print(parties: readonly string[]): Record<string, string> {
+    const known = this.#identities.size === 0 ? [] : parties.map(keyOf).filter((key) => this.#identities.has(key));
+    const entries = known.slice(0, schedulingLimits.knownParties).map((key) => `${key}=${this.#identities.get(key)}`);
+    const stamp = this.#stampMs > 0 && String(this.#stampMs);
+    const all = {
+      tag: this.tag,
+      self: this.self,
+      untouched: this.isUntouched && 'true',
+      stamp,
+      parties: entries.join(' '),
+    };
+    return Object.fromEntries(Object.entries(all).filter((entry): entry is [string, string] => Boolean(entry[1])));
+  }
+}
+
+function keyOf(address: string): string {
+  return sha256(Buffer.from(address)).toString('base64url', 0, 9);
+}
+
+/** The primary one first. */
+export function ownAddresses({ owner }: MailboxContext): string[] {
+  return [owner.address, ...owner.aliases].map(canonicalAddress);
+}
+
+/** The owner's address among the attendees. `known` is the one under which she was invited earlier. */
+export function selfAmong(context: MailboxContext, addresses: readonly string[], known?: string): string | undefined {
+  const own = ownAddresses(context);
+  const isTagged = (address: string) => own.includes(withoutTag(address, context.served.site?.tagSeparator));
+  return [...own, known].find((each) => each && addresses.includes(each)) ?? addresses.find(isTagged);
+}
+
+export interface Role {
+  readonly isOrganiser: boolean;
+  readonly self: string;
+}
+
+/** Undefined if the owner is neither organiser nor attendee, so that it is no scheduling object (RFC 6638 3.1). */
+export function roleIn(context: MailboxContext, meeting: Meeting, { self }: MeetingMemory): Role | undefined {
+  const { organiser, attendees } = meeting;
+  if (organiser === undefined || meeting.object.componentType === 'VJOURNAL') return undefined;
+  // An attendee does not become the organiser by inheriting that address.
+  if (self !== undefined) return { isOrganiser: organiser === self, self };
+  if (ownAddresses(context).includes(organiser)) return { isOrganiser: true, self: organiser };
+  const listed = selfAmong(context, attendees);
+  return listed === undefined ? undefined : { isOrganiser: false, self: listed };
+}

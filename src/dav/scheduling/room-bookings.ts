@@ -1,0 +1,70 @@
+/** Keeps a room from being booked twice. The callers hold the mailbox's `writers` lock until they have written. */
+import { isProblem, Problem } from '../../base/problem.ts';
+import { type Jcal, keywordOf } from '../../calendar/jcal.ts';
+import { Meeting } from '../../calendar/scheduling/meeting.ts';
+import { answerIn, isCancelled, setAnswer, setText } from '../../calendar/scheduling/parts.ts';
+import { bookingRange, refusedParts } from '../../calendar/scheduling/room.ts';
+import type { NewObject } from '../../store/collections/object-message.ts';
+import type { MailboxContext, OpenCollection } from '../service/context.ts';
+import { busyTime, calendarsOf } from './busy-time.ts';
+
+/** For a manager's own change. Problem('RoomBooked') */
+export async function checkRoom(context: MailboxContext, collection: OpenCollection, next: NewObject): Promise<void> {
+  if (context.owner.type !== 'room' || next.summary?.isFree !== false) return;
+  const meeting = Meeting.parse(next.text);
+  const held = heldParts(meeting, next.scheduling?.['self'] ?? '');
+  const opaque = held.filter((part) => keywordOf(part, 'transp') !== 'TRANSPARENT');
+  const [reason] = (await refusals(context, collection, meeting, opaque)).values();
+  if (reason !== undefined) throw new Problem('RoomBooked', `Cannot book the room: ${reason}. Choose another time.`);
+}
+
+/** Answers in `meeting`, and returns the parts whose answer has changed. A declined one has its reason as COMMENT. */
+export async function decideBooking(
+  context: MailboxContext,
+  collection: OpenCollection,
+  meeting: Meeting,
+  self: string,
+): Promise<Jcal[]> {
+  const held = heldParts(meeting, self);
+  const refused = await refusals(context, collection, meeting, held);
+  const changed = held.filter((part) => refused.has(part) || answerIn(part, self) !== 'ACCEPTED');
+  makeOpaque(held);
+  for (const part of changed) {
+    setAnswer(part, self, refused.has(part) ? 'DECLINED' : 'ACCEPTED');
+    setText(
+      part,
+      'comment',
+      refused.has(part) ? `The room is not booked: ${refused.get(part)}.` : 'The room is booked.',
+    );
+  }
+  // The organiser would apply the series' answer to the overrides that the reply leaves out.
+  return changed.includes(meeting.master as Jcal) ? [...meeting.parts.values()] : changed;
+}
+
+/** Those that are neither cancelled nor declined. */
+export function heldParts({ parts }: Pick<Meeting, 'parts'>, self: string): Jcal[] {
+  return [...parts.values()].filter(
+    (part) => !isCancelled(part) && !['DECLINED', 'DELEGATED'].includes(answerIn(part, self)),
+  );
+}
+
+/** A meeting takes the room even if it leaves its organiser free. */
+export function makeOpaque(parts: Iterable<Jcal>): void {
+  for (const part of parts) setText(part, 'transp', 'OPAQUE');
+}
+
+async function refusals(
+  context: MailboxContext,
+  { properties }: OpenCollection,
+  meeting: Meeting,
+  parts: readonly Jcal[],
+) {
+  const nowMs = context.served.clock.wallMs();
+  try {
+    const busy = await busyTime(context, calendarsOf(context), bookingRange(meeting, nowMs), meeting.object.uid);
+    return refusedParts(meeting, parts, { nowMs, zoneName: properties['zoneName'], busy });
+  } catch (error) {
+    if (!isProblem(error, 'number-of-matches-within-limits')) throw error;
+    return new Map(parts.map((part) => [part, 'it has too many other bookings in that period']));
+  }
+}
