@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import * as v from 'valibot';
 import { isProblem } from '../base/problem.ts';
+import { COLLATIONS } from '../calendar/text-match.ts';
 import { parseCard } from './card.ts';
 import { contactOf, printCard } from './contact.ts';
 import { contactSchema, emptyContact } from './contact-schema.ts';
@@ -132,6 +133,14 @@ test('address book query: each kind of test: matches as RFC 6352 defines', () =>
   assert.equal(matchesCard(parsed, { test: 'allof', propFilters }), false);
   assert.equal(matchesCard(parsed, { propFilters: [] }), true);
   assert.equal(v.is(cardFilter, { propFilters: Array(contactLimits.filterTests + 1).fill({ name: 'FN' }) }), false);
+});
+
+test('address book query: many tests on many properties: each text is folded once', (t) => {
+  const fold = t.mock.method(COLLATIONS, 'i;unicode-casemap');
+  const parsed = parseCard(card('VERSION:3.0', 'UID:a', ...Array.from({ length: 30 }, (_, at) => `NOTE:é${at}`)));
+  const textMatches = Array.from({ length: 20 }, (_, at) => ({ text: `ö${at}` }));
+  assert.equal(matchesCard(parsed, { propFilters: [{ name: 'NOTE', textMatches }] }), false);
+  assert.equal(fold.mock.callCount(), 30 + 20);
 });
 
 test('address book query: some properties, one without its value: only those and the version are returned', () => {

@@ -5,15 +5,16 @@ import type { CardFilter, CardRequest } from './filter-schema.ts';
 import { type Property, parameterValues, unescapeText } from './property.ts';
 
 type PropFilter = CardFilter['propFilters'][number];
-type ParamFilter = NonNullable<PropFilter['paramFilters']>[number];
-type TextMatch = NonNullable<ParamFilter['textMatch']>;
+type TextMatch = NonNullable<PropFilter['textMatches']>[number];
+type Test<Subject> = (subject: Subject) => boolean;
 
 export function matchesCard(card: Card, filter: CardFilter): boolean {
+  const textTest = textTests();
   return combine(filter.test, filter.propFilters, (propFilter) => {
     const name = propFilter.name.toUpperCase();
     const named = card.properties.filter((property) => property.name === name || groupedName(property) === name);
     if (propFilter.isNotDefined === true) return named.length === 0;
-    return named.some((property) => matchesProperty(property, propFilter));
+    return named.some(propertyTest(propFilter, textTest));
   });
 }
 
@@ -39,16 +40,20 @@ function combine<T>(test: CardFilter['test'], items: readonly T[], matches: (ite
   return test === 'allof' || items.length === 0 ? items.every(matches) : items.some(matches);
 }
 
-function matchesProperty(property: Property, { test, textMatches = [], paramFilters = [] }: PropFilter): boolean {
-  return combine(test, [...textMatches, ...paramFilters], (item) => {
-    return 'text' in item ? matchesText([unescapeText(property.value)], item) : matchesParameter(property, item);
+function propertyTest(filter: PropFilter, textTest: ReturnType<typeof textTests>): Test<Property> {
+  const valueTests = (filter.textMatches ?? []).map((match): Test<Property> => {
+    const hasText = textTest(match);
+    return ({ value }) => hasText([value]);
   });
-}
-
-function matchesParameter(property: Property, { name, isNotDefined, textMatch }: ParamFilter): boolean {
-  const values = parameterValues(property, name.toUpperCase());
-  if (isNotDefined === true) return values.length === 0;
-  return values.length > 0 && (textMatch === undefined || matchesText(values, textMatch));
+  const parameterTests = (filter.paramFilters ?? []).map(({ name, isNotDefined, textMatch }): Test<Property> => {
+    const [key, hasText] = [name.toUpperCase(), textMatch && textTest(textMatch)];
+    return (property) => {
+      const values = parameterValues(property, key);
+      return isNotDefined === true ? values.length === 0 : values.length > 0 && (hasText?.(values) ?? true);
+    };
+  });
+  const tests = [...valueTests, ...parameterTests];
+  return (property) => combine(filter.test, tests, (test) => test(property));
 }
 
 const COMPARISONS = {
@@ -58,10 +63,14 @@ const COMPARISONS = {
   'ends-with': (value: string, text: string) => value.endsWith(text),
 };
 
-function matchesText(values: readonly string[], match: TextMatch): boolean {
-  const fold = COLLATIONS[match.collation ?? 'i;unicode-casemap'];
-  const text = fold(match.text);
-  return (
-    values.some((value) => COMPARISONS[match.matchType ?? 'contains'](fold(value), text)) !== (match.negate === true)
-  );
+/** Many tests can ask about many values, so each text is unescaped and folded only once. */
+function textTests(): (match: TextMatch) => Test<readonly string[]> {
+  const known = new Map<string, Map<string, string>>();
+  return ({ collation = 'i;unicode-casemap', matchType = 'contains', negate = false, text }) => {
+    const folded = known.getOrInsert(collation, new Map());
+    const fold = (value: string): string => COLLATIONS[collation](unescapeText(value));
+    const wanted = COLLATIONS[collation](text);
+    return (values) =>
+      values.some((value) => COMPARISONS[matchType](folded.getOrInsertComputed(value, fold), wanted)) !== negate;
+  };
 }
