@@ -29,18 +29,19 @@ const TITLES = {
   fax: 'fax faxnumber telecopie',
   pager: 'pager pagernumber recepteurderadiomessagerie',
   emailLabel: 'emailtype emaillabel emailtyp typedemessagerie',
+  emailName: 'emaildisplayname emailangezeigtername nomcompletdeladressedemessagerie',
   phoneLabel: 'phonetype phonelabel',
   addressLabel: 'addresstype addresslabel',
-  street: 'street address addressstreet addressextendedaddress addresspobox pobox strasse postfach rue bp',
+  street:
+    'street address addressstreet addressextendedaddress addresspobox pobox strasse postfach rue ' +
+    'bp boitepostale boitepostaledu',
   city: 'city addresscity ort ville',
   region: 'state addressregion region bundeslandkanton depregion',
   postalCode: 'postalcode zipcode zip addresspostalcode postleitzahl plz codepostal',
   country: 'country countryregion addresscountry land landregion pays paysregion',
   formattedAddress: 'addressformatted',
   /** These repeat other columns, or hold no data of the contact. */
-  redundant:
-    'emaildisplayname emailangezeigtername nomcompletdeladressedemessagerie initials initialen initiales ' +
-    'websitetype websitelabel organizationtype',
+  redundant: 'initials initialen initiales websitetype websitelabel organizationtype',
 } as const;
 
 export type Field = keyof typeof TITLES;
@@ -58,7 +59,7 @@ const FIELDS = new Map(
 );
 
 const PLACES = [
-  ['work', /\b(?:business|work|geschaftlich|bureau)\b/],
+  ['work', /\b(?:business|work|geschaftlich|bureau|professionnelle)\b/],
   ['home', /\b(?:home|privat|domicile)\b/],
   ['other', /\b(?:other|weitere[rs]?(?:\/[er])?|autre)\b/],
 ] as const;
@@ -81,7 +82,13 @@ export function columnsOf(titles: readonly string[]): Column[] {
   const prefixesEnd = indexOf('title') === -1 ? indexOf('givenName') : columns.length;
   // Next to a first name, a German or French table has the family name under "Name".
   const isNameFamily = indexOf('givenName') !== -1 && indexOf('familyName') === -1;
+  const streets = new Set(columns.flatMap(({ title, set }) => (/street/i.test(title) ? set : [])));
   return columns.map((column, index) => {
+    // "Home Address" is the street in Thunderbird. Google has the whole address there, and also a "Home Street".
+    if (column.field === 'street' && /address$/i.test(column.title) && !/extended|street/i.test(column.title))
+      return streets.has(column.set) ? { ...column, field: 'formattedAddress' } : column;
+    // Beside "Ort privat", the German Outlook's "Ort" is not a city but its field "Location".
+    if (column.title === 'Ort' && titles.includes('Ort privat')) return { ...column, field: undefined };
     if (column.field === 'prefixOrTitle') return { ...column, field: index < prefixesEnd ? 'prefix' : 'title' };
     return isNameFamily && /^name$/i.test(column.title) ? { ...column, field: 'familyName' } : column;
   });

@@ -18,8 +18,10 @@ const DELIMITERS = [',', ';', '\t', '|'];
 const IDENTIFYING = new Set(['fullName', 'givenName', 'familyName', 'email', 'phone', 'mobile']);
 const NAME_FIELDS = ['fullName', 'prefix', 'givenName', 'middleName', 'familyName', 'suffix', 'nickname'] as const;
 /** What Outlook writes for a date, gender, priority or flag that is not set. */
-const UNSET_DATE = /^0+[./-]0+[./-]0+$/;
+const UNSET_DATE = /^(?:0+[./-]0+[./-]0+|0?1[./-]0?1[./-]4501)$/;
 const UNSET = /^(?:unspecified|normale?|false|aus|falsch|faux|keine angabe|non spécifié)$/i;
+/** What Outlook writes instead of the address of a colleague. */
+const EXCHANGE_NAME = /^\/o=/i;
 /** Google's separator for several values in one cell. */
 const SEVERAL = ':::';
 
@@ -115,7 +117,9 @@ function readContact(cells: readonly Cell[], order: DateOrder): { contact: Conta
   for (const field of [...NAME_FIELDS, 'organisation', 'department', 'title'] as const)
     contact[field] = [...new Set(textsOf(cells, field))].join(', ').replace(/\s+/g, ' ');
   contact.url = textsOf(cells, 'url').flatMap(several)[0] ?? '';
-  contact.emails = listEntries(cells, ['email'], 'emailLabel');
+  const emails = listEntries(cells.map(withSmtpAddress), ['email'], 'emailLabel');
+  contact.emails = emails.filter(({ value }) => !EXCHANGE_NAME.test(value));
+  if (contact.emails.length < emails.length) warnings.push('an address that only Exchange knows is left out');
   contact.phones = listEntries(cells, ['phone', 'mobile', 'fax', 'pager'], 'phoneLabel');
   contact.addresses = [...Map.groupBy(cells, ({ set }) => set).values()].flatMap(addressesOf);
   const written = writtenBirthday(cells);
@@ -130,6 +134,14 @@ function readContact(cells: readonly Cell[], order: DateOrder): { contact: Conta
   if (contact.phones.some(({ value }) => /^\d[.,]\d+E\+\d+$/i.test(value)))
     warnings.push('a spreadsheet has rounded one of its phone numbers. Format that column as text');
   return { contact: { ...contact, note: notes.join('\n') }, warnings };
+}
+
+/** The address may be in the display name that follows: "Anna Berg (anna@example.test)". */
+function withSmtpAddress(cell: Cell, index: number, cells: readonly Cell[]): Cell {
+  if (cell.field !== 'email' || !EXCHANGE_NAME.test(cell.text)) return cell;
+  const next = cells.slice(index + 1).find(({ field }) => field === 'email' || field === 'emailName');
+  const address = next?.field === 'emailName' && /(?:^|[(<])([^\s()<>@]+@[^\s()<>]+)[)>]?$/.exec(next.text)?.[1];
+  return address ? { ...cell, text: address } : cell;
 }
 
 /** Thunderbird has three columns, of which "Birth Day" is the day of the month. */

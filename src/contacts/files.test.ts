@@ -128,6 +128,32 @@ test('contact CSV: the columns of Outlook in three languages, Google and Thunder
   assert.equal(new Set(results.flatMap(({ texts }) => texts)).size, 1);
 });
 
+test('contact CSV: an address in one column and also in parts: its street is not repeated', () => {
+  const streets = (...lines: string[]) => csv(...lines).contacts.map(({ addresses }) => addresses[0]?.street);
+  const rows = ['A,"Vei 1\n0150 Oslo",Vei 1,Oslo', 'B,Vei 2 Bergen,,'];
+  assert.deepEqual(streets('Name,Home Address,Home Street,Home City', ...rows), ['Vei 1', 'Vei 2 Bergen']);
+  assert.deepEqual(streets('Name,Home Address,Home Address 2,Home City', 'A,Vei 1,Bak,Oslo'), ['Vei 1\nBak']);
+  assert.deepEqual(streets('Nom,B.P. professionnelle,Boîte postale du domicile', 'A,1,', 'B,,2'), ['1', '2']);
+  const { contacts, remarks } = csv('Nachname,Ort privat,Ort', 'A,Bonn,Raum 2');
+  assert.deepEqual([contacts[0]?.addresses.length, remarks], [1, ['warning 2 : the column "Ort" is not imported']]);
+});
+
+test("contact CSV: Exchange's internal name as an address: replaced from the display name, or reported", () => {
+  const { contacts, remarks } = csv(
+    'Name,E-mail Address,E-mail Type,E-mail Display Name,E-mail 2 Address,E-mail 2 Type,E-mail 2 Display Name,Birthday',
+    'A,/o=Firm/ou=Site/cn=Recipients/cn=a,EX,A (a@a.test),,,,1/1/4501',
+    'B,/O=FIRM/CN=B,EX,B,b@home.test,SMTP,B (b@home.test),',
+  );
+  assert.deepEqual(
+    contacts.map(({ emails, birthday }) => [birthday, ...emails.map(({ value }) => value)]),
+    [
+      ['', 'a@a.test'],
+      ['', 'b@home.test'],
+    ],
+  );
+  assert.match(remarks.join(), /^warning 3 B: an address that only Exchange knows is left out[^,]*$/);
+});
+
 test('contact CSV: a birthday that could be two dates: decided by the other rows, or else reported', () => {
   assert.equal(csv('Name,Birthday', 'A,4/2/1980', 'B,4/13/1980').contacts[0]?.birthday, '1980-04-02');
   assert.equal(csv('Name,Birthday', 'A,4/2/1980', 'B,13/4/1980').contacts[0]?.birthday, '1980-02-04');
