@@ -1,6 +1,6 @@
-/** Cuts an .ics file into its components by their lines alone, and repairs the folding that exporters break. */
+/** Cuts an .ics file into its components by their lines alone, and repairs the lines that exporters break. */
 import ICAL from 'ical.js';
-import { boundaryOf, CONTROL_CHARACTERS, type Line, unfoldedLines } from './content-lines.ts';
+import { boundaryOf, CONTROL_CHARACTERS, type Line, parseProperty, unfoldedLines } from './content-lines.ts';
 import { calendarLimits } from './limits.ts';
 
 export interface Block {
@@ -15,13 +15,16 @@ export interface Block {
   readonly keys: Map<string, string>;
   characters: number;
   fault?: string;
+  hasLostLine?: boolean;
 }
 
 export type BlockEvent = { kind: 'block'; block: Block } | { kind: 'header'; line: string } | { kind: 'progress' };
 
 /** These never nest, so each begins a new block even if the previous one lacks its END. */
 const TOP_LEVEL = new Set(['vevent', 'vtodo', 'vjournal', 'vtimezone', 'vfreebusy', 'vcalendar']);
-const KEY = /^(UID|SUMMARY|SEQUENCE|RECURRENCE-ID|DTSTART|TZID)[;:]/i;
+const KEY = /^(UID|SUMMARY|LOCATION|SEQUENCE|RECURRENCE-ID|DTSTART|TZID)[;:]/i;
+/** Exchange omits the quotes around a name such as "(UTC+01:00) Amsterdam". */
+const UNQUOTED_ZONE = /^((?:DTSTART|DTEND|DUE|EXDATE|RDATE|RECURRENCE-ID);TZID=)([^";:]*:[^";:]*)(?=:\d{8}[\dTZ,]*$)/i;
 /** Exporters fold at or a little before 75 octets. */
 const FULL_LINE_CHARACTERS = 70;
 
@@ -59,14 +62,17 @@ function* repairedLines(text: string): Generator<Line | undefined> {
   if (pending !== undefined) yield pending;
 }
 
-function append(block: Block, text: string, isOwn: boolean): void {
+export function append(block: Block, line: string, isOwn: boolean): void {
+  const text = line.replace(UNQUOTED_ZONE, '$1"$2"');
   const key = isOwn ? KEY.exec(text)?.[1]?.toLowerCase() : undefined;
   block.characters += text.length + 2;
   if (block.characters > calendarLimits.objectBytes || block.lines.length >= calendarLimits.lines) {
     block.fault = 'it is too large';
     return;
   }
-  block.lines.push(text);
+  // Apple writes raw line breaks into the parameters of its structured location.
+  if (/^X-[\w-]+;/i.test(text) && parseProperty(text) === undefined) block.hasLostLine = true;
+  else block.lines.push(text);
   if (key !== undefined && !block.keys.has(key)) block.keys.set(key, text);
 }
 

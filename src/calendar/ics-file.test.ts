@@ -94,6 +94,34 @@ test('import: broken folding, control characters and a broken VTIMEZONE: repaire
   assert.deepEqual(values, [`${long}b c`, 'first\nsecond line\nhttps://a.test/', 'Room']);
 });
 
+test('import: a TZID with a colon and without quotes, as Exchange writes it: the zone applies', () => {
+  const name = '(UTC+01:00) Own\\, Other';
+  const lines = `DTSTART;TZID=${name}:20270704T090000|DTEND;TZID=${name}:20270704T100000`;
+  assert.deepEqual(startsOf(calendarText(exchangeZone(name), event(lines))), ['07:00']);
+});
+
+test("import: a raw line break in Apple's structured location: only that line is left out, and reported", () => {
+  const place = 'X-APPLE-STRUCTURED-LOCATION;VALUE=URI;X-TITLE=1 Main St|USA:geo:1,2';
+  const text = calendarText(event(`SUMMARY:Lunch|${START}|${place}`));
+  assert.equal(imported(text).objects.length, 1);
+  const warning = { kind: 'warning', line: 4, summary: 'Lunch', reason: 'a damaged X- property is left out' };
+  assert.deepEqual([...splitCalendarFile(text)][0], warning);
+});
+
+test("import: Outlook's overrides omit what did not change: they get the title and place of their series", () => {
+  const series = [
+    event(`${START}|RRULE:FREQ=DAILY|SUMMARY;LANGUAGE=en:Usual|LOCATION:Room`),
+    event('RECURRENCE-ID:20270105T090000Z|DTSTART:20270105T120000Z'),
+    event('RECURRENCE-ID:20270106T090000Z|DTSTART:20270106T090000Z|SUMMARY:Own|LOCATION:'),
+  ];
+  const textsOf = (product: string) =>
+    imported(calendarText(...series).replace('PRODID:test', `PRODID:${product}`)).objects[0]?.overrides.map((one) =>
+      ['summary', 'location'].map((name) => one.getFirstPropertyValue(name)).join(),
+    );
+  assert.deepEqual(textsOf('-//Microsoft Corporation//Outlook 16.0 MIMEDIR//EN'), ['Usual,Room', 'Own,']);
+  assert.deepEqual(textsOf('other'), [',', 'Own,']);
+});
+
 test('import: no iCalendar is refused, and a long file without events proceeds in steps', () => {
   for (const text of ['Name,Date\n', 'BEGIN:VCALENDAR\nVERSION:1.0\nEND:VCALENDAR'])
     assert.throws(() => imported(text), { code: 'valid-calendar-data' });

@@ -12,7 +12,7 @@ import {
   unfoldedLines,
   wrap,
 } from './content-lines.ts';
-import { type Block, readBlocks } from './ics-blocks.ts';
+import { append, type Block, readBlocks } from './ics-blocks.ts';
 import { type JcalProperty, parameterOf } from './jcal.ts';
 import { calendarLimits } from './limits.ts';
 import { ianaNameOf, vtimezoneOf } from './zones.ts';
@@ -21,13 +21,16 @@ export interface CalendarDetails {
   readonly name?: string | undefined;
   /** As #RRGGBB. */
   readonly colour?: string | undefined;
+  /** Outlook marks its main calendar, which it names after the owner. */
+  readonly isPrimary?: boolean;
 }
 
 export type ImportItem =
   /** Comes once, before the first object. */
   | ({ kind: 'calendar' } & CalendarDetails)
   | { kind: 'object'; uid: string; componentType: ComponentType; text: string; line: number; summary: string }
-  | { kind: 'skipped'; line: number; summary: string; reason: string }
+  /** A warning describes a part that is left out of an object. */
+  | { kind: 'skipped' | 'warning'; line: number; summary: string; reason: string }
   /** Ends a step, so that the caller can let other work run. */
   | { kind: 'progress' };
 
@@ -45,8 +48,8 @@ const keyOf = (block: Block, name: string): string => valueIn(block.keys.get(nam
 const summaryOf = (block: Block): string => keyOf(block, 'summary').slice(0, calendarLimits.nameCharacters);
 const printBlock = (block: Block): string => wrap(block.name, block.lines.map(foldLine).join(''));
 
-function skipped(block: Block, reason: string): ImportItem {
-  return { kind: 'skipped', line: block.line, summary: summaryOf(block), reason };
+function skipped(block: Block, reason: string, kind: 'skipped' | 'warning' = 'skipped'): ImportItem {
+  return { kind, line: block.line, summary: summaryOf(block), reason };
 }
 
 /** Exporters stamp each file with the time of the export, which must not change the UID. */
@@ -119,6 +122,15 @@ function assemble(contents: Contents, blocks: readonly Block[], lead: Block, pre
   }
 }
 
+/** Outlook leaves out of an override what it shares with its series. Other programs would show it without a title. */
+function completeOverrides(parts: ReadonlyMap<string, Block>): void {
+  for (const key of ['summary', 'location']) {
+    const line = parts.get('')?.keys.get(key);
+    if (line === undefined || line.length > calendarLimits.inheritedCharacters) continue;
+    for (const block of parts.values()) if (!block.keys.has(key)) append(block, line, true);
+  }
+}
+
 /** If the whole is refused, the components that are valid on their own are tried again. */
 function* importObject(contents: Contents, parts: Map<string, Block>): Generator<ImportItem> {
   const blocks = [...new Set([parts.get('') ?? [], ...parts.values()].flat())];
@@ -139,6 +151,7 @@ function* importObject(contents: Contents, parts: Map<string, Block>): Generator
 }
 
 function readDetails(line: string): CalendarDetails {
+  if (/^X-PRIMARY-CALENDAR:TRUE/i.test(line)) return { isPrimary: true };
   const isName = /^(X-WR-CALNAME|NAME)[;:]/i.test(line);
   if (!isName && !/^(X-APPLE-CALENDAR-|X-OUTLOOK-)?COLOR[;:]/i.test(line)) return {};
   const value = valueIn(line).trim();
@@ -152,6 +165,7 @@ function* collect(contents: Contents, block: Block): Generator<ImportItem> {
   if (!/^v(event|todo|journal)$/.test(block.name))
     return yield skipped(block, `a calendar cannot hold a ${block.name.toUpperCase()}`);
   if (block.fault !== undefined) return yield skipped(block, block.fault);
+  if (block.hasLostLine) yield skipped(block, 'a damaged X- property is left out', 'warning');
   const redundant = contents.add(block);
   if (redundant !== undefined) yield skipped(redundant, 'the file has it twice, or has a newer version of it');
 }
@@ -163,7 +177,7 @@ export function* splitCalendarFile(text: string): Generator<ImportItem> {
   if (text.length > calendarLimits.fileCharacters) throw tooLarge();
   const contents = new Contents();
   let details: CalendarDetails = {};
-  let count = 0;
+  let [count, isFromOutlook] = [0, false];
   for (const event of readBlocks(text)) {
     if (event.kind === 'progress') yield event;
     else if (event.kind === 'block') {
@@ -171,12 +185,16 @@ export function* splitCalendarFile(text: string): Generator<ImportItem> {
       yield* collect(contents, event.block);
     } else if (/^VERSION:1\.0/i.test(event.line))
       throw refuse('valid-calendar-data', 'it is vCalendar 1.0. Export the calendar as iCalendar (.ics)');
+    else if (/^PRODID:.*MIMEDIR/i.test(event.line)) isFromOutlook = true;
     else details = { ...readDetails(event.line), ...details };
   }
   if (count === 0 && !/BEGIN:VCALENDAR/i.test(text))
     throw refuse('valid-calendar-data', 'it has no VCALENDAR. Export the calendar as iCalendar (.ics)');
   yield { kind: 'calendar', ...details };
-  for (const parts of contents.objects.values()) yield* importObject(contents, parts);
+  for (const parts of contents.objects.values()) {
+    if (isFromOutlook) completeOverrides(parts);
+    yield* importObject(contents, parts);
+  }
 }
 
 /** The unfolded lines of each component in a stored object. */

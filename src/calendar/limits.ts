@@ -46,6 +46,8 @@ export const calendarLimits = {
   fileComponents: 200_000,
   /** An imported VTIMEZONE is copied into every object that uses it. */
   fileZoneCharacters: 32 * KIB,
+  /** A title or a place that an import copies from a series into its overrides. */
+  inheritedCharacters: KIB,
   /** An import yields after this many lines. */
   fileLinesPerStep: 5_000,
   cachedDayPatterns: 1_000,

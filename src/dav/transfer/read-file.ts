@@ -33,7 +33,7 @@ export function* readFile(bytes: Buffer, kind: string): Generator<FileItem> {
   if (format === 'vcf') return yield* splitCardFile(bytes);
   if (format === 'csv') return yield* splitCsvFile(decodeFile(bytes));
   for (const item of splitCalendarFile(withLineFeeds(decodeFile(bytes))))
-    yield item.kind === 'object' || item.kind === 'skipped' ? { ...item, name: item.summary } : item;
+    yield 'summary' in item ? { ...item, name: item.summary } : item;
 }
 
 /** Old Mac programs end lines with CR alone. In any other file, a lone CR is part of a value. */
