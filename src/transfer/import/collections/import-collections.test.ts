@@ -56,6 +56,18 @@ test('Export-Mailbox and Import-Mailbox: several collections: each comes back on
   assert.ok((await contents(cleo)).every((line) => line.startsWith('Anna')));
 });
 
+test("Import-Mailbox: Outlook's and Google's main calendars bear their owner's name: they go to the default", async (t) => {
+  const { bring, contents, anna } = await start(t);
+  const file = (uid: string, header: string) => eventText(uid).replace('BEGIN:VEVENT', `${header}\r\n$&`);
+  const folder = folderWith({
+    'a.ics': file('outlook', 'X-WR-CALNAME:Anna Berg\r\nX-PRIMARY-CALENDAR:TRUE'),
+    'b.ics': file('google', 'X-WR-CALNAME:Anna@a.test'),
+    'c.ics': file('other', 'X-WR-CALNAME:ben@a.test'),
+  });
+  await bring(anna.user, folder);
+  assert.deepEqual(await contents(anna), ['Calendar: google', 'Calendar: outlook', 'ben@a.test: other']);
+});
+
 test('Import-Mailbox: changed, damaged and foreign files: nothing is replaced, and all is counted', async (t) => {
   const { world, bring, anna } = await start(t);
   await world.client.call('put', { ...targetOf(anna), name: 'own', text: eventText('e', 'SUMMARY:Edited here') });

@@ -28,16 +28,17 @@ const FILE_PROBLEMS =
 /** Adds the counts and remarks to those of the mail. Problem('MailboxFull' | 'MailboxNotFound' | …) */
 export async function importCollections(
   paths: readonly string[],
-  { guid, address, targetFolder }: MergeTarget,
+  target: MergeTarget,
   port: MergePort,
   mail: ImportResult,
 ): Promise<ImportResult> {
+  const { guid, address } = target;
   let { imported, alreadyThere, leftOut } = mail;
   const report = [...mail.report];
   const ask = guid === undefined ? undefined : ownerRequests(port, { guid, address });
   const tooEarly = `calendars and contacts need format level ${neededLevel.calendars}: run Set-ClusterVersion`;
   for (const path of paths) {
-    const result = ask === undefined ? tooEarly : await importOne(path, targetFolder, ask).catch(whyFileFailed);
+    const result = ask === undefined ? tooEarly : await importOne(path, target, ask).catch(whyFileFailed);
     const remarks = typeof result === 'string' ? [{ place: path, why: result, count: 1 }] : remarksOf(path, result);
     report.push(...remarks);
     leftOut += remarks.reduce((sum, { count }) => sum + count, 0);
@@ -62,21 +63,24 @@ function remarksOf(path: string, { skipped, skippedCount, warnings }: ImportRepo
   return count === 0 ? remarks : [...remarks, { place: path, why: `${count} more entries were skipped`, count }];
 }
 
-async function importOne(path: string, folder: string | null, ask: AskAsOwner): Promise<ImportReport> {
+async function importOne(path: string, { address, targetFolder }: MergeTarget, ask: AskAsOwner): Promise<ImportReport> {
   if (statSync(path).size > transferLimits.fileBytes) throw fileTooLarge();
   const [bytes, file] = [readFileSync(path), basename(path)];
   const kind = FILE_FORMATS[detectFormat(bytes) ?? (/\.ic\w+$/i.test(file) ? 'ics' : 'vcf')];
   const isNamedBook = file.endsWith(ADDRESS_BOOK_ENDING);
   let details: CalendarDetails = isNamedBook ? { name: file.slice(0, -ADDRESS_BOOK_ENDING.length) } : {};
+  // Google names the main calendar after the user's address.
+  const isDefault = ({ name, isPrimary }: CalendarDetails): boolean =>
+    file === DEFAULT_FILES.calendar || isPrimary === true || name?.toLowerCase() === address.toLowerCase();
   function* items(): Generator<FileItem> {
     for (const item of readFile(bytes, kind)) {
-      if (item.kind === 'calendar' && file !== DEFAULT_FILES.calendar) details = item;
+      if (item.kind === 'calendar' && !isDefault(item)) details = item;
       yield item;
     }
   }
   let collection: Target['collection'] | undefined;
   const store = async (texts: readonly string[]) => {
-    const name = [folder, details.name].filter(Boolean).join('/');
+    const name = [targetFolder, details.name].filter(Boolean).join('/');
     collection ??= await collectionNamed(kind, { ...details, name }, ask);
     return await ask(davMethods.importObjects, { collection, texts, key: randomUUID(), mayReplace: false });
   };
