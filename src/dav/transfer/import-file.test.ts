@@ -5,6 +5,7 @@ import type { Target } from '../protocol.ts';
 import { cardText, eventText, readAll, startDavWorld, targetOf } from '../testing/dav-world.ts';
 import { joinFile, textsOf } from './export-file.ts';
 import { importItems } from './import-file.ts';
+import { transferLimits } from './limits.ts';
 import { type FileFormat, readFile } from './read-file.ts';
 
 async function start(t: TestContext) {
@@ -67,6 +68,17 @@ test('import: into a shared calendar: a private event is neither replaced nor co
   await client.share(calendar, 'ben@a.test', 'write');
   const refusal = '4: the calendar has a private event with its UID';
   assert.deepEqual(await bring(foreign, eventText('secret') + eventText('open')), [1, 0, 0, refusal]);
+});
+
+test('import: more warnings than a report lists: its last one counts the others', async () => {
+  const warning = { kind: 'warning', line: 2, name: 'A', reason: 'it is odd' } as const;
+  const items = Array.from({ length: transferLimits.listedRemarks + 2 }, () => warning);
+  const { warnings } = await importItems(
+    items,
+    () => assert.fail(),
+    () => Promise.resolve(),
+  );
+  assert.equal(warnings.at(-1)?.reason, '2 more warnings are not listed');
 });
 
 test('import: the wrong kind of file: the refusal says what it is', async (t) => {

@@ -30,10 +30,12 @@ export async function importItems(
   const report: ImportReport = { added: 0, updated: 0, unchanged: 0, skippedCount: 0, skipped: [], warnings: [] };
   const lines = new Map<string, number>();
   const batch: FileObject[] = [];
-  let characters = 0;
+  let [characters, warningCount] = [0, 0];
   for (const item of items) {
-    if (item.kind === 'warning') list(report.warnings, item);
-    else if (item.kind === 'skipped') skip(report, item);
+    if (item.kind === 'warning') {
+      warningCount += 1;
+      list(report.warnings, item);
+    } else if (item.kind === 'skipped') skip(report, item);
     else if (item.kind === 'object') {
       // Two versions would replace each other in every import.
       const first = lines.get(item.uid);
@@ -52,6 +54,9 @@ export async function importItems(
   }
   if (batch.length > 0) await send(batch, store, report);
   report.skipped.sort((one, other) => one.line - other.line);
+  const [unlisted, last] = [warningCount - report.warnings.length, report.warnings.at(-1)];
+  if (last && unlisted > 0)
+    report.warnings.push({ ...last, name: '', reason: `${unlisted} more warnings are not listed` });
   return report;
 }
 
