@@ -4,6 +4,7 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { parseCard } from '../../contacts/card.ts';
 import { contactOf } from '../../contacts/contact.ts';
 import type { TestUser } from '../../jmap/testing/jmap-world.ts';
+import { copy, move } from '../../store/testing/store-moves.ts';
 import { startDavWorld } from '../testing/dav-world.ts';
 import { AddressList } from './address-list.ts';
 import { cardOf } from './entries.ts';
@@ -86,6 +87,19 @@ test('address list: a mailbox has left its storage group and not yet arrived: it
   const { departing } = anna.store;
   assert.ok(await departing.leave(anna.user.guid, departing.describe(anna.user.guid).digest, 'Second Storage Group'));
   assert.deepEqual(await addresses(), before);
+});
+
+test('address list: a hidden mailbox moves: it is listed neither meanwhile nor afterwards', async (t) => {
+  const { world, anna, ben, addresses } = await start(t);
+  const [from, to] = [anna.store, ben.store];
+  await from.settings.set(anna.mailbox.id, { isHidden: true });
+  await copy(from, to, anna.user.guid);
+  assert.deepEqual(await addresses(), ['ben@a2.test']);
+  await move(from, to, anna.user.guid);
+  assert.equal(anna.store, world.groups[1].store);
+  assert.deepEqual(await addresses(), ['ben@a2.test']);
+  await to.settings.set(anna.mailbox.id, { isHidden: false });
+  assert.deepEqual(await addresses(), ['anna@a.test', 'ben@a2.test']);
 });
 
 test('address list: more entries than one response holds: all are listed', async (t) => {
