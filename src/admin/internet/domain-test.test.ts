@@ -106,6 +106,20 @@ test('dns records: a second domain has those of the server as comments; a relay 
   );
 });
 
+test('domain test: the records of CalDAV and CardDAV: exist only while it is on, and their absence is a warning', async () => {
+  const on = { ...facts, hasDav: true, ports: { ...facts.ports, selfService: 444 } };
+  const lines = (given: InternetFacts) =>
+    zoneFile(DOMAIN, recordsOf(given, DOMAIN)).filter((line) => line.startsWith('_caldavs'));
+  assert.deepEqual(lines(on), [
+    '_caldavs._tcp.example.test. 3600 IN SRV 0 1 444 mail.example.test.',
+    '_caldavs._tcp.example.test. 3600 IN TXT "path=/dav/"',
+  ]);
+  assert.deepEqual([lines({ ...on, hasDav: false }), lines({ ...on, ports: facts.ports })], [[], []]);
+  assert.equal(await findings({}, on), '');
+  for (const type of ['SRV', 'TXT'])
+    assert.match(await findings({ [`${type} _carddavs._tcp.example.test`]: [] }, on), /^Warning Clients: [^\n]*$/);
+});
+
 test('dns records: JMAP has its record only while it is on and its port is open', () => {
   const value = (hasJmap: boolean, ports: InternetFacts['ports']) =>
     recordsOf({ ...facts, hasJmap, ports }, DOMAIN).find(({ name }) => name === `_jmap._tcp.${DOMAIN}`)?.value;

@@ -9,7 +9,7 @@ import {
   type RequestCounts,
   type UserRequest,
   userRoute,
-} from '../self-service/user-requests.ts';
+} from '../jmap/user-requests.ts';
 import type { DavParts } from './exchange.ts';
 import { describeFailure } from './refusals.ts';
 
@@ -17,10 +17,9 @@ interface DavRouteOptions extends DavParts, ProtocolOptions {
   readonly counts: RequestCounts;
 }
 
-const METHODS = [
-  ...['OPTIONS', 'GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'PATCH', 'COPY', 'MOVE', 'LOCK', 'UNLOCK', 'ACL'],
-  ...['PROPFIND', 'PROPPATCH', 'REPORT', 'MKCOL', 'MKCALENDAR', 'SEARCH'],
-];
+/** The last four only get their 405. */
+const METHODS =
+  'OPTIONS GET HEAD PUT POST DELETE COPY MOVE PROPFIND PROPPATCH REPORT MKCOL MKCALENDAR ACL LOCK UNLOCK PATCH SEARCH';
 
 export function addDavRoutes(app: FastifyInstance, options: DavRouteOptions): void {
   const protocol: HttpProtocol = {
@@ -38,13 +37,14 @@ export function addDavRoutes(app: FastifyInstance, options: DavRouteOptions): vo
     server ??= loaded;
     await server(request);
   });
+  const methods = METHODS.split(' ');
   // Fastify leaves the bodies of these methods unread.
-  for (const method of METHODS) if (!app.supportedMethods.includes(method)) app.addHttpMethod(method);
+  for (const method of methods) if (!app.supportedMethods.includes(method)) app.addHttpMethod(method);
   void app.register(async (scope) => {
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser('*', (_request, _body, done) => done(null));
     // A wildcard has no limit on its length, unlike a parameter.
-    for (const url of ['/dav', '/dav/*']) scope.route({ method: METHODS, url, handler });
+    for (const url of ['/dav', '/dav/*']) scope.route({ method: methods, url, handler });
     // Clients that know only the server's name start here. GET / is the users' page.
     scope.route({ method: ['OPTIONS', 'PROPFIND'], url: '/', handler });
   });

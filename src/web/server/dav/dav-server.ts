@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { BoundedMap } from '../../../base/bounded-map.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
-import type { UserRequest } from '../self-service/user-requests.ts';
+import type { UserRequest } from '../jmap/user-requests.ts';
 import { DirectoryBook } from './directory-book.ts';
 import type { DavParts, DavResponse, Exchange } from './exchange.ts';
 import { davHttpLimits as limits } from './limits.ts';

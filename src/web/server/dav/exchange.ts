@@ -3,10 +3,12 @@ import type { FastifyRequest } from 'fastify';
 import type { BoundedMap } from '../../../base/bounded-map.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { Problem } from '../../../base/problem.ts';
+import { calendarLimits } from '../../../calendar/limits.ts';
+import { contactLimits } from '../../../contacts/limits.ts';
 import type { AddressList } from '../../../dav/directory/address-list.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { Conditions, DavUser } from '../../../dav/protocol.ts';
-import { boundedBody } from '../self-service/user-requests.ts';
+import { boundedBody } from '../jmap/user-requests.ts';
 import type { DirectoryBook } from './directory-book.ts';
 import { davHttpLimits as limits } from './limits.ts';
 import { badRequest } from './refusals.ts';
@@ -72,11 +74,6 @@ export function quotedTag(tag: string | undefined): string | undefined {
   return tag === undefined ? undefined : `"${tag}"`;
 }
 
-/** In lower case, without parameters. */
-export function mediaTypeOf(exchange: Exchange): string | undefined {
-  return headerOf(exchange, 'content-type')?.split(';')[0]?.trim().toLowerCase();
-}
-
 async function readBody({ request }: Exchange, maxBytes: number, code: string): Promise<Buffer> {
   const tooLarge = () => new Problem(code, `Cannot read the request: its body has more than ${maxBytes} bytes.`);
   if ((request.headers['content-encoding'] ?? 'identity') !== 'identity')
@@ -92,9 +89,18 @@ function decode(bytes: Buffer, encoding: string, code: string, keepsBom: boolean
   }
 }
 
-/** With its byte order mark, because the client's bytes are stored. `code` is the precondition for other encodings. */
-export async function readText(exchange: Exchange, maxBytes: number, code: string): Promise<string> {
-  return decode(await readBody(exchange, maxBytes, 'max-resource-size'), 'utf-8', code, true);
+const FORMATS = {
+  calendar: { types: ['text/calendar'], maxBytes: calendarLimits.objectBytes },
+  address: { types: ['text/vcard', 'text/x-vcard', 'text/directory'], maxBytes: contactLimits.cardBytes },
+};
+
+/** With its byte order mark, because the client's bytes are stored. */
+export async function readData(exchange: Exchange, format: keyof typeof FORMATS): Promise<string> {
+  const { types, maxBytes } = FORMATS[format];
+  const type = headerOf(exchange, 'content-type')?.split(';')[0]?.trim().toLowerCase();
+  if (type !== undefined && !types.includes(type))
+    throw new Problem(`supported-${format}-data`, `Cannot read the request: its Content-Type is not ${types[0]}.`);
+  return decode(await readBody(exchange, maxBytes, 'max-resource-size'), 'utf-8', `valid-${format}-data`, true);
 }
 
 /** Undefined for an empty body. Every XML parser must read UTF-16 too (RFC 4918 19). */
@@ -102,5 +108,5 @@ export async function readXml(exchange: Exchange, maxBytes = limits.xmlBytes): P
   const bytes = await readBody(exchange, maxBytes, 'RequestTooLarge');
   const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
   const text = decode(bytes, encoding, 'XmlInvalid', false).trim();
-  return text === '' ? undefined : parseXml(text);
+  return text === '' ? undefined : await parseXml(text);
 }

@@ -4,14 +4,18 @@ import { KIB, MIB, MINUTE_MS } from '../../../base/units.ts';
 export const davHttpLimits = {
   /** Some clients ask for all objects of a collection in one multiget. */
   reportBytes: 8 * MIB,
-  /** Any other XML request. */
+  /** Any other XML request, and one child of a report's root. */
   xmlBytes: 256 * KIB,
   /** Elements, attributes and comments of one request. */
   xmlNodes: 60_000,
+  /** The XML that is parsed without a pause. */
+  xmlStepCharacters: 64 * KIB,
   xmlDepth: 32,
   attributesPerElement: 64,
   /** A name with its namespace. */
   nameCharacters: 256,
+  /** In a multiget. The longest name of an object fits with every byte percent-encoded. */
+  hrefCharacters: 5 * KIB,
   /** Of one request. Apple's Calendar asks for about 50. */
   properties: 200,
   /** A longer response is streamed, in pieces of at least this size. */

@@ -1,4 +1,4 @@
-/** The live properties of each type of resource. A value is the XML inside the property, or undefined if it has none. */
+/** The live properties of each type of resource. A value is the XML inside it, or undefined if it is absent. */
 import { calendarLimits } from '../../../calendar/limits.ts';
 import { contactLimits } from '../../../contacts/limits.ts';
 import type { ListedObject, Principal } from '../../../dav/protocol.ts';
@@ -20,7 +20,7 @@ export const USER_TYPES = { user: 'INDIVIDUAL', shared: 'INDIVIDUAL', room: 'ROO
 const text = (value: string | number | null | undefined): Value => (value == null ? undefined : escaped(`${value}`));
 const each = (names: readonly string[], print: (name: string) => string = element): string =>
   names.map((name) => print(name)).join('');
-const link = (area: Area, ...segments: string[]): string => hrefElement(hrefOf(area, ...segments));
+const link = (area: Area, ...names: string[]): string => hrefElement(hrefOf(area, ...names));
 const principalLink = (owner?: Pick<Principal, 'guid'>): string => (owner ? link('principals', owner.guid) : '');
 
 /** The reports that a resource answers. */
@@ -132,8 +132,9 @@ const calendar: Table<Collection> = {
   'D:resourcetype': () => '<D:collection/><C:calendar/>',
   'C:calendar-description': ({ properties }) => text(properties['description']),
   'C:calendar-timezone': ({ properties }) => text(properties['timeZoneText']),
-  'C:schedule-calendar-transp': ({ properties, owner }, { user }) =>
-    properties['transparent'] === 'true' || owner?.guid !== user.guid ? '<C:transparent/>' : '<C:opaque/>',
+  // A shared calendar in the user's home never makes her busy.
+  'C:schedule-calendar-transp': ({ properties, owner }, { path }) =>
+    properties['transparent'] === 'true' || owner?.guid !== path.owner ? '<C:transparent/>' : '<C:opaque/>',
   // The client's own spelling stands until the webmail changes the colour.
   'A:calendar-color': ({ properties: { colour = '', colourText = '' } }) =>
     text((colourText.toLowerCase().startsWith(colour.toLowerCase()) ? colourText : colour) || undefined),

@@ -1,7 +1,7 @@
 /** Turns a failure into an HTTP status and a DAV:error that names the precondition (RFC 4918 16). */
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { problemDetails } from '../jmap/problem-details.ts';
-import type { Failure } from '../self-service/user-requests.ts';
+import type { Failure } from '../jmap/user-requests.ts';
 import { documentOf, element, escaped, XML_TYPE } from './xml.ts';
 
 /** A refusal whose precondition has content, or whose status depends on the request. */
@@ -41,6 +41,7 @@ const BY_CODE: Readonly<Record<string, readonly [status: number, precondition?: 
   PropertiesTooLarge: [507, 'D:quota-not-exceeded'],
   'addressbook-collection-location-ok': [403, 'CARD:addressbook-collection-location-ok'],
   'calendar-collection-location-ok': [403, 'C:calendar-collection-location-ok'],
+  'default-calendar-needed': [403, 'C:default-calendar-needed'],
   'no-protected-ace-conflict': [403, 'D:no-protected-ace-conflict'],
   'number-of-matches-within-limits': [507, 'D:number-of-matches-within-limits'],
   'propfind-finite-depth': [403, 'D:propfind-finite-depth'],

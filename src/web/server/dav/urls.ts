@@ -22,7 +22,7 @@ export interface Path {
   readonly name: string | undefined;
 }
 
-export type Member = Omit<Target, 'user'> | 'outbox' | 'directory';
+type Member = Omit<Target, 'user'> | 'outbox' | 'directory';
 
 const RESERVED = /^_*(?:inbox|outbox|directory|[0-9a-f]{32}_.+)$/s;
 const SHARED = /^([0-9a-f]{32})_(.+)$/s;
@@ -30,34 +30,34 @@ const SHARED = /^([0-9a-f]{32})_(.+)$/s;
 /** Of an absolute URL too. Problem('NotFound' | 'RequestInvalid' | 'NameInvalid') */
 export function parsePath(url: string): Path {
   const href = url.replace(/^https?:\/\/[^/]*/i, '').replace(/\?.*/s, '');
-  const segments = href.split('/').filter(Boolean).map(decoded);
-  const [root = 'dav', given, owner, member, ...rest] = segments;
+  const names = href.split('/').filter(Boolean).map(decoded);
+  const [root = 'dav', given, owner, member, ...rest] = names;
   const area = AREAS.find((each) => each === given);
   if (root !== 'dav' || area !== given || (area === 'principals' && member !== undefined)) throw notFound();
   return { href, area, owner, member, name: rest.length === 0 ? undefined : rest.join('/') };
 }
 
-function decoded(segment: string): string {
-  if (/%2f/i.test(segment))
+function decoded(name: string): string {
+  if (/%2f/i.test(name))
     throw new Problem('NameInvalid', 'Cannot use this URL: a name has an encoded slash. Choose a name without one.');
   try {
-    return decodeURIComponent(segment);
+    return decodeURIComponent(name);
   } catch {
     throw badRequest('its URL is not percent-encoded UTF-8');
   }
 }
 
 /** Clients compare hrefs as text, and most leave the @ of a UID as it is. */
-export function encoded(segment: string): string {
-  return encodeURIComponent(segment).replaceAll('%40', '@');
+export function encoded(name: string): string {
+  return encodeURIComponent(name).replaceAll('%40', '@');
 }
 
 export function withSlash(href: string): string {
   return href.endsWith('/') ? href : `${href}/`;
 }
 
-export function hrefOf(area: Area, ...segments: readonly string[]): string {
-  return `/dav/${[area, ...segments].map(encoded).join('/')}/`;
+export function hrefOf(area: Area, ...names: readonly string[]): string {
+  return `/dav/${[area, ...names].map(encoded).join('/')}/`;
 }
 
 /** A collection's name in the home of the mailbox `home`. */

@@ -1,4 +1,5 @@
 /** Parses an XML request. A linear scan refuses a DTD and checks the limits before the library builds a tree. */
+import { setImmediate as yieldTurn } from 'node:timers/promises';
 import { DOMParser, type Element } from '@xmldom/xmldom';
 import { messageOf, Problem } from '../../../base/problem.ts';
 import { davHttpLimits as limits } from './limits.ts';
@@ -17,8 +18,19 @@ const TAG_END = /\s*\/?>/y;
 const LOCAL_NAME = /^(?!.*[\xaa\xb5\xba])[\p{L}_][\p{L}\d._-]*$/u;
 
 /** Problem('XmlInvalid' | 'RequestTooLarge') */
-export function parseXml(text: string): XmlElement {
-  checkShape(text);
+export async function parseXml(text: string): Promise<XmlElement> {
+  const [first = '', ...others] = checkedParts(text);
+  const root = parsePart(first);
+  const contents = [root.content];
+  for (const part of others) {
+    await yieldTurn();
+    contents.push(parsePart(part).content);
+  }
+  return { ...root, content: contents.flat() };
+}
+
+function parsePart(text: string): XmlElement {
+  if (text.length > limits.xmlStepCharacters + limits.xmlBytes) throw tooLarge('one of its elements is too long');
   const parser = new DOMParser({
     locator: false,
     // The default follows XML 1.1, and would change U+0085 and U+2028.
@@ -37,9 +49,14 @@ export function parseXml(text: string): XmlElement {
   return converted(root);
 }
 
-function checkShape(text: string): void {
+/**
+ * The library would block the process for a second on the longest multiget. So a long document is cut between the
+ * children of its root, into documents that each have that root.
+ */
+function checkedParts(text: string): string[] {
   if (/[^\t\n\r -\ufffd]/.test(text)) throw invalid('it has a control character');
-  let [nodes, depth] = [0, 0];
+  const parts: string[] = [];
+  let [nodes, depth, from, rootTag] = [0, 0, 0, ''];
   for (let at = text.indexOf('<'); at !== -1; at = text.indexOf('<', at)) {
     const section = SECTIONS.find(([start]) => text.startsWith(start, at));
     if (section !== undefined) {
@@ -51,13 +68,20 @@ function checkShape(text: string): void {
       const isEndTag = text[at + 1] === '/';
       depth += isEndTag ? -1 : Number(text[end - 2] !== '/');
       nodes += isEndTag ? 0 : 1 + attributes;
+      rootTag ||= text.slice(at, end);
       at = end;
+      if (depth === 1 && at - from > limits.xmlStepCharacters) {
+        parts.push(text.slice(from, at));
+        from = at;
+      }
     }
     if (depth < 0) throw invalid('an end tag has no start tag');
     if (depth > limits.xmlDepth) throw invalid(`it is nested more than ${limits.xmlDepth} levels deep`);
-    if (nodes > limits.xmlNodes)
-      throw new Problem('RequestTooLarge', `Cannot read the XML: it has over ${limits.xmlNodes} nodes. Ask for less.`);
+    if (nodes > limits.xmlNodes) throw tooLarge(`it has more than ${limits.xmlNodes} nodes`);
   }
+  if (parts.length > 0 && rootTag.length > limits.xmlStepCharacters) throw tooLarge('its first tag is too long');
+  const endTag = `</${/[^\s<>/]+/.exec(rootTag)?.[0]}>`;
+  return [...parts.map((part) => part + endTag), text.slice(from)].map((part, at) => (at > 0 ? rootTag : '') + part);
 }
 
 function scanTag(text: string, start: number): { readonly end: number; readonly attributes: number } {
@@ -78,7 +102,7 @@ function scanTag(text: string, start: number): { readonly end: number; readonly 
   return { end, attributes };
 }
 
-/** `checkShape` has bounded the recursion. */
+/** `checkedParts` has bounded the recursion. */
 function converted(node: Element): XmlElement {
   const attributes = new Map<string, string>();
   for (const { namespaceURI, localName, name, value } of node.attributes)
@@ -100,6 +124,10 @@ export function checkedName(namespace: string, localName: string | null): string
   if (!LOCAL_NAME.test(localName ?? '')) throw invalid('a name has a character that names cannot have');
   if (localName === 'xmlns' || namespace === 'http://www.w3.org/2000/xmlns/') throw invalid('a name is reserved');
   return nameIn(namespace, localName ?? '');
+}
+
+function tooLarge(state: string): Problem {
+  return new Problem('RequestTooLarge', `Cannot read the XML: ${state}. Ask for less at once.`);
 }
 
 function invalid(state: string): Problem {

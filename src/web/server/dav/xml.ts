@@ -32,7 +32,7 @@ export function nameIn(namespace: string, localName: string): string {
 /** `{namespace}name` for our prefixes too. What is stored has this form, so that it does not depend on them. */
 export function longName(name: string): string {
   const [prefix = '', localName] = name.split(':');
-  return Object.hasOwn(NAMESPACES, prefix) ? `{${NAMESPACES[prefix as 'D']}}${localName}` : name;
+  return localName && Object.hasOwn(NAMESPACES, prefix) ? `{${NAMESPACES[prefix as 'D']}}${localName}` : name;
 }
 
 export function shortName(name: string): string {

@@ -5,7 +5,7 @@ import { Problem } from '../../../base/problem.ts';
 import { coreLimits } from '../../../jmap/core/limits.ts';
 import type { JmapFrontEnd } from '../../../jmap/front/front-end.ts';
 import { limitExceeded } from '../../../jmap/front/request.ts';
-import { boundedBody, type UserRequest } from '../self-service/user-requests.ts';
+import { boundedBody, type UserRequest } from './user-requests.ts';
 
 export interface Exchange extends UserRequest {
   readonly front: JmapFrontEnd;

@@ -5,7 +5,6 @@ import { ByteWriter } from '../../../base/bytes.ts';
 import { jmapDisabled } from '../../../jmap/core/protocol.ts';
 import { JmapFrontEnd, type JmapFrontEndOptions } from '../../../jmap/front/front-end.ts';
 import { RequestError } from '../../../jmap/front/request.ts';
-import { BASIC_CHALLENGE, type ProtocolOptions, type RequestCounts, userRoute } from '../self-service/user-requests.ts';
 import { download, upload } from './blob-routes.ts';
 import { streamEvents } from './event-source.ts';
 import { bodyOf, type Exchange, invalidVariable } from './exchange.ts';
@@ -13,6 +12,7 @@ import { httpLimits, type RequestKind } from './limits.ts';
 import { problemDetails } from './problem-details.ts';
 import { RequestSlots } from './request-slots.ts';
 import { slowUploads } from './slow-uploads.ts';
+import { BASIC_CHALLENGE, type ProtocolOptions, type RequestCounts, userRoute } from './user-requests.ts';
 
 /** For monitoring. */
 export interface JmapTraffic {

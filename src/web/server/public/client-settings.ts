@@ -9,7 +9,7 @@ export interface ClientSettings {
   readonly fqdn: string;
   readonly ports: PublicPorts;
   /** Undefined while CalDAV and CardDAV are off. */
-  readonly davPort: number | undefined;
+  readonly davPort?: number | undefined;
   readonly domain: string;
   /** Undefined: the client has not said it. */
   readonly address: string | undefined;

@@ -72,3 +72,27 @@ test('public routes: autodiscover tells Outlook what is wrong, and expands no en
   assert.equal(await codeFor('<Autodiscover/>'), '600');
   assert.equal(await codeFor(`${address('a@example.test')}<AcceptableResponseSchema>mobilesync<`), '601');
 });
+
+test('public routes: CalDAV and CardDAV: are announced only while they are on', async () => {
+  const app = Fastify();
+  let isOn = true;
+  addPublicRoutes(app, {
+    settings: () => ({ ...defaultInternetSettings, fqdn: 'mail.example.test' }),
+    acceptedDomains: () => ['example.test'],
+    ports: { ...ports, selfService: 2444 },
+    hasDav: () => isOn,
+    isServing: async () => true,
+  });
+  const announced = async () => [
+    (await app.inject('/.well-known/caldav')).headers.location,
+    (await app.inject({ method: 'PROPFIND' as 'GET', url: '/' })).headers.location,
+    /<calendar type="caldav">.*<serverURL>(.*)<.serverURL>/s.exec(
+      (await app.inject('/mail/config-v1.1.xml')).body,
+    )?.[1],
+    /CardDAVPort<.key>\s<integer>(\d+)/.exec((await app.inject('/mail.mobileconfig')).body)?.[1],
+  ];
+  const url = 'https://mail.example.test:2444/dav/';
+  assert.deepEqual(await announced(), [url, url, url, '2444']);
+  isOn = false;
+  assert.deepEqual(await announced(), [undefined, undefined, undefined, undefined]);
+});

@@ -31,6 +31,7 @@ const TEXT = 'text/plain; charset=utf-8';
 /** RFC 8555 8.3. Nothing else is echoed. */
 const TOKEN = /^[\w-]{20,100}$/;
 const REQUEST_BYTES = 8 * KIB;
+const HTTPS_PORT = 443;
 
 export function isPublic(request: FastifyRequest): boolean {
   return 'isPublic' in request.routeOptions.config;
@@ -58,9 +59,9 @@ export function addPublicRoutes(parent: FastifyInstance, site: PublicSite, serve
       send(reply, TEXT, isOurs ? mtaStsPolicy(site.settings()) : undefined);
     });
     const offer = (path: string, type: string, print: (settings: ClientSettings) => string): void =>
-      void app.get<{ Querystring: { emailaddress?: unknown } }>(path, options, ({ query, hostname }, reply) => {
-        const settings = clientSettingsFor(site, query.emailaddress, hostname);
-        send(reply, type, settings && print(settings));
+      void app.get<{ Querystring: { emailaddress?: unknown } }>(path, options, (request, reply) => {
+        const settings = clientSettingsFor(site, request.query.emailaddress, request.hostname);
+        send(reply, type, settings && print({ ...settings, davPort: davPortOf(site, request, servesDav) }));
       });
     offer('/.well-known/autoconfig/mail/config-v1.1.xml', XML, autoconfig);
     offer('/mail/config-v1.1.xml', XML, autoconfig);
@@ -75,7 +76,7 @@ export function addPublicRoutes(parent: FastifyInstance, site: PublicSite, serve
 /** RFC 6764 5. A client that was given only the server's name also tries PROPFIND on /. */
 function addDavRedirects(app: FastifyInstance, site: PublicSite, servesDav: HostTest | undefined): void {
   const handler = (request: FastifyRequest, reply: FastifyReply): void => {
-    const port = davPortOf(site);
+    const port = davPortOf(site, request, servesDav);
     const host = servesDav?.(request) ? request.host : `${site.settings().fqdn || request.hostname}:${port}`;
     if (port === undefined) send(reply, TEXT, undefined);
     // After a 301, some HTTP libraries drop the body.
@@ -87,9 +88,10 @@ function addDavRedirects(app: FastifyInstance, site: PublicSite, servesDav: Host
   if (servesDav === undefined) app.route({ ...options, method: 'PROPFIND', url: '/', handler });
 }
 
-/** Undefined while CalDAV and CardDAV are off. */
-function davPortOf(site: PublicSite): number | undefined {
-  return site.hasDav?.() ? publicPorts(site.settings(), site.ports).selfService : undefined;
+/** Undefined while DAV is off. A client that has reached the users' port may have done so through port 443. */
+function davPortOf(site: PublicSite, { port }: FastifyRequest, servesDav: HostTest | undefined): number | undefined {
+  if (!site.hasDav?.()) return undefined;
+  return servesDav === undefined ? publicPorts(site.settings(), site.ports).selfService : port || HTTPS_PORT;
 }
 
 function send(reply: FastifyReply, type: string, text: string | undefined): void {
@@ -117,7 +119,7 @@ function clientSettingsFor(site: PublicSite, given: unknown, hostname: string): 
   const asked = acceptedDomainOf(site, hostname) ?? accepted(site, hostname) ?? site.acceptedDomains()[0] ?? '';
   const domain = accepted(site, address?.split('@')[1] ?? asked);
   if (domain === undefined) return undefined;
-  return { fqdn: settings.fqdn, ports: publicPorts(settings, site.ports), davPort: davPortOf(site), domain, address };
+  return { fqdn: settings.fqdn, ports: publicPorts(settings, site.ports), domain, address };
 }
 
 const entities: Readonly<Record<string, string>> = { amp: '&', apos: "'" };

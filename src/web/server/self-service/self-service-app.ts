@@ -22,6 +22,7 @@ import type { Action } from '../declare-action.ts';
 import { bearerTokenOf, openApp, type ServerOptions } from '../http.ts';
 import { connectionKey } from '../http-server.ts';
 import { addJmapRoutes, type JmapRouteOptions } from '../jmap/jmap-routes.ts';
+import type { RequestCounts } from '../jmap/user-requests.ts';
 import { foreignRequest, type OwnHost } from '../own-host.ts';
 import { addMailFrames, addPageFiles, type PageFiles, selfServicePage, sendPage } from '../pages.ts';
 import { isPublic } from '../public/public-routes.ts';
@@ -32,7 +33,6 @@ import { httpLogins } from './http-logins.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { OpenIdClient, type OpenIdOptions } from './openid-client.ts';
 import { UserLogins, type UserLoginsOptions } from './user-logins.ts';
-import type { RequestCounts } from './user-requests.ts';
 import { type SessionUser, UserSessions } from './user-sessions.ts';
 
 export interface SelfServiceOptions

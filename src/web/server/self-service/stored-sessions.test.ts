@@ -133,6 +133,28 @@ test('HTTP logins: Basic and tokens: one hash for many requests, and neither ope
   assert.equal((await http(`Bearer ${token}`)).outcome, 'wrong');
 });
 
+test('HTTP logins: CalDAV and CardDAV: follow their switches, and need an app password beside a second factor', async () => {
+  const world = await pageWorld(8);
+  const { app, done, pageSettings, site, first, anna } = world;
+  const ask = (url: string, authorization = basic(ANNA, PASSWORD)) =>
+    done(app.inject({ method: 'OPTIONS', url, headers: { host: HOST, authorization } }));
+  assert.equal((await ask('/dav/')).statusCode, 404);
+  pageSettings.isDavEnabled = true;
+  Object.assign(site, { hasDav: () => true });
+  const redirect = await done(app.inject({ url: '/.well-known/carddav', headers: { host: 'example.test' } }));
+  assert.equal(redirect.headers.location, 'https://mail.example.test:443/dav/');
+  assert.deepEqual([(await ask('/dav/', '')).statusCode, (await ask('/')).statusCode], [401, 200]);
+  const session = await world.enter(ANNA);
+  const { password } = await world.ask(session, 'add-app-password', { name: 'Phone' });
+  await enrol(world, session);
+  await world.clock.advance(2_000);
+  assert.equal((await ask('/dav/')).statusCode, 401);
+  assert.equal((await ask('/dav/', basic(ANNA, password))).statusCode, 200);
+  await first.store.recipients.change(anna.id, { settings: { isDavEnabled: false } });
+  assert.equal((await ask('/dav/', basic(ANNA, password))).statusCode, 403);
+  assert.equal((await world.http(basic(ANNA, password))).outcome, 'ok');
+});
+
 test('second factor: added: other protocols take only app passwords, also of delegates and directory users', async () => {
   const world = await pageWorld(8);
   const { ask, enter, opens, logIn, http, first, anna, bo, directory } = world;

@@ -62,7 +62,7 @@ const AT_CREATION: Setters = {
 
 const PROTECTED = new Set([
   ...[objectProperties, ...Object.values(collectionProperties)].flatMap((table) => Object.keys(table)),
-  ...['D:creationdate', 'D:lockdiscovery', 'D:supportedlock', 'C:max-instances', 'C:min-date-time', 'C:max-date-time'],
+  ...'D:creationdate D:lockdiscovery D:supportedlock C:max-instances C:min-date-time C:max-date-time'.split(' '),
 ]);
 
 /** In the order of the document (RFC 4918 9.2). */

@@ -1,26 +1,11 @@
 /** PUT (RFC 4791 5.3.2, RFC 6352 6.3.2), and the response to any write of an object. */
 import { isProblem, Problem } from '../../../../base/problem.ts';
-import { calendarLimits } from '../../../../calendar/limits.ts';
-import { contactLimits } from '../../../../contacts/limits.ts';
 import type { WriteResult } from '../../../../dav/protocol.ts';
-import {
-  conditionsOf,
-  type DavResponse,
-  type Exchange,
-  headerOf,
-  mediaTypeOf,
-  quotedTag,
-  readText,
-} from '../exchange.ts';
+import { conditionsOf, type DavResponse, type Exchange, headerOf, quotedTag, readData } from '../exchange.ts';
 import { badRequest, Refusal } from '../refusals.ts';
 import { parentHref, targetAt } from '../resources.ts';
 import { encoded, type Path } from '../urls.ts';
 import { hrefElement } from '../xml.ts';
-
-const FORMATS = {
-  calendar: { types: ['text/calendar'], maxBytes: calendarLimits.objectBytes },
-  address: { types: ['text/vcard', 'text/x-vcard', 'text/directory'], maxBytes: contactLimits.cardBytes },
-};
 
 export async function put(exchange: Exchange): Promise<DavResponse> {
   const { path, dav } = exchange;
@@ -33,14 +18,6 @@ export async function put(exchange: Exchange): Promise<DavResponse> {
     status,
     headers: { etag: isRewritten ? undefined : quotedTag(etag), 'schedule-tag': quotedTag(scheduleTag) },
   };
-}
-
-export async function readData(exchange: Exchange, format: keyof typeof FORMATS): Promise<string> {
-  const { types, maxBytes } = FORMATS[format];
-  const type = mediaTypeOf(exchange);
-  if (type !== undefined && !types.includes(type))
-    throw new Problem(`supported-${format}-data`, `Cannot read the request: its Content-Type is not ${types[0]}.`);
-  return await readText(exchange, maxBytes, `valid-${format}-data`);
 }
 
 /** The name of an object that is to be written at the path. */

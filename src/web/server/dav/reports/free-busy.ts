@@ -1,8 +1,7 @@
 /** The free-busy-query report (RFC 4791 7.10), and a free/busy request that is posted to the outbox (RFC 6638 5). */
 import { Problem } from '../../../../base/problem.ts';
 import { parseFreeBusyRequest, printFreeBusy } from '../../../../calendar/free-busy.ts';
-import type { DavResponse, Exchange } from '../exchange.ts';
-import { readData } from '../methods/put.ts';
+import { type DavResponse, type Exchange, readData } from '../exchange.ts';
 import { badRequest } from '../refusals.ts';
 import { resourceAt, targetAt } from '../resources.ts';
 import { hrefOf } from '../urls.ts';

@@ -2,6 +2,7 @@
 import { isProblem } from '../../../../base/problem.ts';
 import type { ListedObject } from '../../../../dav/protocol.ts';
 import { type DavResponse, depthOf, type Exchange } from '../exchange.ts';
+import { davHttpLimits as limits } from '../limits.ts';
 import {
   describeObject,
   inPieces,
@@ -56,8 +57,9 @@ export function multigetReport(exchange: Exchange, scope: Scope, request: XmlEle
     const path = pathOf(/^(\/|https?:)/i.test(href) ? href : parent.href + href);
     const isMember = path?.area === spelled.area && path?.member === spelled.member;
     const isOwner = path?.owner === spelled.owner || path?.owner === exchange.path.owner;
+    const name = (isMember && isOwner && path?.name) || '';
     // No object has an empty name.
-    return { href, name: (isMember && isOwner && path?.name) || '' };
+    return { href, name: href.length > limits.hrefCharacters ? '' : name };
   });
   return multistatus(namedObjects(exchange, parent, wanted, reading, selection));
 }

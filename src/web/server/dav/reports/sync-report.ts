@@ -39,8 +39,8 @@ export async function syncReport(exchange: Exchange, parent: Collection, request
   const hrefOf = (name: string): string => parent.href + encoded(name);
   async function* responses(): AsyncGenerator<string> {
     const changed = [...changes.objects.values()].filter((object) => object !== null);
-    const wanted = changed.map(({ name }) => ({ name, href: hrefOf(name) }));
-    if (reading.data) yield* namedObjects(exchange, parent, wanted, reading, selection);
+    const wanted = ({ name }: ListedObject) => ({ name, href: hrefOf(name) });
+    if (reading.data) yield* namedObjects(exchange, parent, changed.map(wanted), reading, selection);
     else yield* inPieces(changed, (object) => describeObject(exchange, objectIn(parent, object), selection));
     yield* inPieces([...changes.objects], ([name, object]) => (object ? '' : missingResponse(hrefOf(name))));
     if (changes.hasMore) yield truncatedResponse(parent.href);

@@ -4,8 +4,8 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Cancel } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { errorCode, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
-import { type RequestKind, requestKinds } from '../jmap/limits.ts';
-import type { RequestSlots } from '../jmap/request-slots.ts';
+import { type RequestKind, requestKinds } from './limits.ts';
+import type { RequestSlots } from './request-slots.ts';
 
 /** For monitoring. `refused` counts the statuses 4xx, and `failed` 5xx. */
 export type RequestCounts = Record<'answered' | 'refused' | 'failed', number>;
@@ -58,7 +58,7 @@ export function userRoute(protocol: HttpProtocol, kind: RequestKind, handle: Han
     const { guid, address, watch } = await logIn(protocol, request);
     // A handler would wait forever for the `close` event of a client that has left.
     if (request.raw.socket.destroyed) return void reply.hijack();
-    reply.raw.setTimeout(requestKinds[kind].silenceMs);
+    reply.raw.setTimeout(requestKinds[kind].silenceMs, () => reply.raw.destroy());
     const closed = new Promise((resolve) => reply.raw.once('close', resolve));
     await protocol.slots.run(kind, guid, async () => {
       await handle({ request, reply, user: { guid, address }, watch, closed });
