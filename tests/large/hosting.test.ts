@@ -113,6 +113,8 @@ function ownParameters(command: Command): Row {
   return {
     ...Object.fromEntries(needed.map((each) => [each.name, values[each.name]])),
     ...(name.includes('Sieve') && { Mailbox: ANNA }),
+    ...(name.endsWith('FolderPermission') && { Identity: `${ANNA}:/Calendar` }),
+    ...(name === 'Add-MailboxFolderPermission' && { AccessRights: 'Reviewer' }),
     ...(name === 'Set-CASMailbox' && { PopEnabled: false }),
     ...(name.includes('SenderFilter') && { Mailbox: ANNA }),
     ...(name === 'Set-SenderFilterConfig' && { Block: 'spam.test' }),

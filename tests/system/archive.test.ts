@@ -2,6 +2,7 @@
  * The archive in a folder, on real processes. One cluster goes through all of it, since each story needs the past that
  * those before it have made: a base, a move, a takeover, deleted mail.
  */
+
 import assert from 'node:assert/strict';
 import {
   existsSync,
@@ -23,6 +24,7 @@ import type { ImapClient } from '../support/imap-client.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
 import { lsnOf } from '../support/position.ts';
 import { runHoldfast } from '../support/program.ts';
+import { storedEvent } from '../support/stored-event.ts';
 import { waitFor } from '../support/wait.ts';
 
 const BODY_BYTES = 20_000;
@@ -141,6 +143,8 @@ test('archive: a move, and the death of the active node: it goes on, and a drill
 });
 
 test('archive: mail is deleted: it comes back as of the second before, large messages of base and log too', async () => {
+  const event = storedEvent(demo, 'meeting');
+  await event.put();
   const point = await asUser(async (client) => {
     await appendNumbers(client, [1001], LARGE_BYTES);
     await client.ok('SELECT INBOX');
@@ -157,11 +161,14 @@ test('archive: mail is deleted: it comes back as of the second before, large mes
     }
     return time;
   });
+  await event.remove();
   await untilArchived();
   const [now] = await demo.cmdlet('Restore-Mailbox', { Identity: address });
   assert.deepEqual([now?.['Restored'], now?.['InBackup']], [0, 10]);
   const [earlier] = await demo.cmdlet('Restore-Mailbox', { Identity: address, RestorePoint: point });
-  assert.deepEqual([earlier?.['Restored'], earlier?.['AlreadyThere']], [32, 10]);
+  assert.deepEqual([earlier?.['Restored'], earlier?.['AlreadyThere']], [33, 10]);
+  assert.equal(await event.get(), event.content);
+  await event.remove();
   await asUser(async (client) => {
     assert.deepEqual(await numbersIn(client, 'INBOX', BODY_BYTES), range(1, 40));
     assert.deepEqual(await numbersIn(client, 'Archive', LARGE_BYTES), [1000, 1001]);

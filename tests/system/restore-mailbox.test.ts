@@ -3,11 +3,13 @@
  * backup. What is missing comes back and nothing twice, also when the active host is killed in the middle; and the
  * mailbox as it was at an earlier point comes into a folder beside.
  */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Demo, NODES, STORAGE_GROUP } from '../support/demo.ts';
 import { appendNumbers, keepLogForBackups, numbersIn, range, signIn } from '../support/numbered-mail.ts';
+import { storedEvent } from '../support/stored-event.ts';
 import { waitFor } from '../support/wait.ts';
 
 const IN_FULL = 40;
@@ -31,11 +33,14 @@ test('restore: a mailbox comes back into the running system, without duplicates'
   let client = await signIn(demo);
   t.after(() => client.close());
   await appendNumbers(client, range(1, IN_FULL), BODY_BYTES);
+  const event = storedEvent(demo, 'meeting');
+  await event.put();
   const [full] = await demo.cmdlet('Backup-StorageGroup', { Identity: STORAGE_GROUP, Path });
   await appendNumbers(client, range(IN_FULL + 1, IN_FULL + IN_INCREMENTAL), BODY_BYTES);
   await demo.cmdlet('Backup-StorageGroup', { Identity: STORAGE_GROUP, Path, Type: 'Incremental' });
 
   // Ten go to the archive, thirty are gone, five are new.
+  await event.remove();
   await client.ok('SELECT INBOX');
   await client.ok('UID MOVE 1:10 Archive');
   await client.ok('UID STORE 21:50 +FLAGS.SILENT (\\Deleted)');
@@ -52,7 +57,7 @@ test('restore: a mailbox comes back into the running system, without duplicates'
   });
   await demo.kill(active);
   const [row] = await order;
-  assert.deepEqual([row?.['Restored'], row?.['AlreadyThere']], [30, 30]);
+  assert.deepEqual([row?.['Restored'], row?.['AlreadyThere']], [31, 30]);
   assert.equal(await demo.waitForActive(), other);
   client.close();
   client = await signIn(demo);
@@ -60,13 +65,14 @@ test('restore: a mailbox comes back into the running system, without duplicates'
   assert.deepEqual(await numbersIn(client, 'Archive', BODY_BYTES), range(1, 10));
 
   const [again] = await demo.cmdlet('Restore-Mailbox', { Identity, Path, Server: other });
-  assert.deepEqual([again?.['Restored'], again?.['AlreadyThere']], [0, total]);
+  assert.deepEqual([again?.['Restored'], again?.['AlreadyThere']], [0, total + 1]);
+  assert.equal(await event.get(), event.content);
 
   await demo.startHost(active);
   await demo.waitUntilHealthy();
   const earlier = { Identity, Path, RestorePoint: String(full?.['LastPosition']), TargetFolder: 'Old mail' };
   const [beside] = await demo.cmdlet('Restore-Mailbox', earlier);
-  assert.equal(beside?.['Restored'], IN_FULL);
+  assert.equal(beside?.['Restored'], IN_FULL + 1);
   assert.deepEqual(await numbersIn(client, 'Old mail/INBOX', BODY_BYTES), range(1, IN_FULL));
 
   // What came back is on the other copy as well.

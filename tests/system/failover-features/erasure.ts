@@ -1,4 +1,5 @@
 /** Erasure on real files: cut short by the kill, begun while a copy is down, and at the source of an earlier move. */
+
 import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,10 +7,11 @@ import { zstdDecompressSync } from 'node:zlib';
 import { type Demo, NODES } from '../../support/demo.ts';
 import { readMailbox } from '../../support/read-mail.ts';
 import { SmtpClient } from '../../support/smtp-client.ts';
+import { storedEvent } from '../../support/stored-event.ts';
 import { waitFor } from '../../support/wait.ts';
 import type { Feature } from './feature.ts';
 
-/** Each is in its user's address, subjects and texts. */
+/** Each is in its user's address, subjects, texts and event. */
 const [EARLY, LATE, KEPT] = ['zqearlyzq', 'zqlatezq', 'zqkeptzq'];
 const ZSTD_MAGIC = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
 const addressOf = (marker: string): string => `${marker}@example.test`;
@@ -56,6 +58,7 @@ export const erasure: Feature = async ({ t, demo }) => {
     });
     // Stored as it is, compressed, and in pieces.
     for (const lines of [1, 500, ...(marker === EARLY ? [50_000] : [])]) await send([marker], marker, lines);
+    await storedEvent(demo, marker, { address: addressOf(marker), password: 'a-long-secret' }).put();
   }
   await send([EARLY, LATE, KEPT], 'everyone', 500);
   const isEverywhere = (marker: string) =>
