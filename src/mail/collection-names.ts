@@ -44,6 +44,18 @@ export function collectionOf(folderName: string): CollectionName | undefined {
   return kind && name && isPathSegment(name, MAX_COLLECTION_NAME_BYTES) ? { kind, name } : undefined;
 }
 
+/** Restore-Mailbox -TargetFolder names its collections so. A hash follows. */
+export const RESTORED_PREFIX = 'restored-';
+
+/** It holds old versions of objects that may exist elsewhere, so scheduling and later restores disregard it. */
+export function isRestoredCopy({ name }: CollectionName): boolean {
+  return name.startsWith(RESTORED_PREFIX) && /^[0-9a-f]{24}$/.test(name.slice(RESTORED_PREFIX.length));
+}
+
+export function isScheduled(collection: CollectionName): boolean {
+  return collection.kind === 'calendar' && !isRestoredCopy(collection);
+}
+
 const DEFAULT_NAMES = { calendar: 'Calendar', addressBook: 'Contacts', scheduling: 'Inbox' };
 
 export function displayNameOf({ kind, name }: CollectionName, displayName: string | undefined): string {

@@ -1,10 +1,16 @@
 /** Events and contacts come back from the deleted items, from a backup and from a copy's quarantine. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
 import { cardText } from '../../src/dav/testing/dav-world.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
-import { DEFAULT_ADDRESS_BOOK, DEFAULT_CALENDAR, folderNameOf } from '../../src/mail/collection-names.ts';
+import {
+  DEFAULT_ADDRESS_BOOK,
+  DEFAULT_CALENDAR,
+  folderNameOf,
+  isRestoredCopy,
+} from '../../src/mail/collection-names.ts';
 import { returnMailTo } from '../../src/mailbox/returned-mail.ts';
 import { exportBranch, readExport } from '../../src/replication/history/branch-export.ts';
 import { partsOf, sendOne } from '../../src/replication/passive/mail-return.ts';
@@ -13,6 +19,7 @@ import { decodeFact } from '../../src/store/facts.ts';
 import { Queries } from '../../src/store/queries.ts';
 import { SIGNATURE } from '../../src/store/testing/store-world.ts';
 import { ANNA, BEN, CY, event, LOOK, PROJECTS, startCalendarWorld } from '../life-cycle/calendar-world.ts';
+import { BO, meetingText, startMeetings } from '../life-cycle/start-meetings.ts';
 import { replayed } from '../life-cycle/world/hosted-group.ts';
 
 type Story = Awaited<ReturnType<typeof startCalendarWorld>>;
@@ -157,6 +164,8 @@ test('restore: a target folder, or another mailbox: the objects go into collecti
   const old = collections.find(({ properties }) => properties['displayName'] === 'Old/Calendar') ?? assert.fail();
   assert.deepEqual([await read(old), old.properties['transparent']], [{ a: event('a'), b: event('b') }, 'true']);
   assert.equal((await read())['a'], event('a', 'newer'));
+  await dav('remove', { ...target(), name: 'a' });
+  assert.deepEqual(await restore(), [1, 4]);
   assert.deepEqual(await restore({ Identity: BEN, SourceMailbox: ANNA }), [5, 0]);
   assert.deepEqual(await read(PROJECTS, BEN), { b: event('b'), p: event('p') });
   for (const { store, id } of [at(ANNA), at(BEN)])
@@ -224,3 +233,47 @@ for (const source of ['log', 'database'])
       [3, []],
     );
   });
+
+test('meetings: recovered, restored, and changed in a restored copy: nobody gets a message', async (t) => {
+  const { world, run, put, remove, call, settle, targetOf, textOf, respond, answersOf, subjectsOf } =
+    await startMeetings(t);
+  await put(ANNA, meetingText('m', ANNA, [CY]));
+  await put(ANNA, meetingText('gone', ANNA, [CY]));
+  world.cluster.backups.set('/backup', world.cluster.hosted(GROUP).log);
+  await remove(ANNA, 'gone');
+  const before = subjectsOf(CY);
+  await run('Restore-RecoverableItems', { Identity: ANNA });
+  await run('Restore-Mailbox', { Identity: ANNA, Path: '/backup', TargetFolder: 'Old' });
+  await settle();
+  assert.notEqual(await textOf(ANNA, 'gone'), '');
+  await respond(CY, 'm', 'ACCEPTED');
+  assert.match(String(await answersOf(ANNA, 'm')), /cy ACCEPTED/);
+  const copy = targetOf(
+    ANNA,
+    ANNA,
+    (await call('home', targetOf(ANNA))).collections.find(isRestoredCopy) ?? assert.fail(),
+  );
+  await call('put', { ...copy, name: 'm.ics', text: meetingText('m', ANNA, [CY], 'LOCATION:Elsewhere') });
+  await call('remove', { ...copy, name: 'm.ics' });
+  assert.deepEqual(subjectsOf(CY), before);
+});
+
+test('meetings: an invitation that is still pending: is applied after a move, and not again by a restore', async (t) => {
+  const { world, run, put, remove, settle, textOf } = await startMeetings(t);
+  const source = world.cluster.hosted(GROUP);
+  const { id } = source.store.mailboxByAddress(BO) ?? assert.fail();
+  const blocked = Promise.withResolvers<void>();
+  const writer = source.store.collections.writers.run(id, () => blocked.promise);
+  await put(ANNA, meetingText('m', ANNA, [BO]));
+  assert.equal(await textOf(BO, 'm'), '');
+  const { log } = source;
+  await run('Move-Mailbox', { Identity: [BO], TargetDatabase: 'Second' });
+  blocked.resolve();
+  await Promise.all([writer, settle()]);
+  assert.notEqual(await textOf(BO, 'm'), '');
+  await remove(BO, 'm', true);
+  world.cluster.backups.set('/backup', log);
+  const [row] = await run('Restore-Mailbox', { Identity: BO, Path: '/backup' });
+  await settle();
+  assert.deepEqual([row?.['Restored'], row?.['InBackup'], await textOf(BO, 'm')], [0, 1, '']);
+});

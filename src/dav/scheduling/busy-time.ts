@@ -1,9 +1,11 @@
 /** Finds a mailbox's busy time. Every user of its customer may ask, and learns nothing but times. */
+
 import { Problem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import type { TimeRange } from '../../calendar/filter-schema.ts';
 import { type BusyPeriod, busyPeriods, mergePeriods } from '../../calendar/free-busy.ts';
+import { isScheduled } from '../../mail/collection-names.ts';
 import { type Handlers, MailboxContext, type OpenCollection, openMailbox } from '../service/context.ts';
 import { schedulingLimits as limits } from './limits.ts';
 
@@ -19,9 +21,9 @@ export const freeBusyHandlers = {
   },
 } satisfies Partial<Handlers>;
 
-/** All of the mailbox's calendars, whoever the user is. */
+/** All of the mailbox's calendars but restored copies, whoever the user is. */
 export function calendarsOf({ served, mailbox }: MailboxContext): OpenCollection[] {
-  return new MailboxContext(served, mailbox, mailbox).collections().filter(({ kind }) => kind === 'calendar');
+  return new MailboxContext(served, mailbox, mailbox).collections().filter(isScheduled);
 }
 
 /** All calendars of a room count. */

@@ -6,7 +6,7 @@
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject, printCalendar } from '../../calendar/calendar-object.ts';
-import { folderNameOf, isPathSegment } from '../../mail/collection-names.ts';
+import { folderNameOf, isPathSegment, isScheduled } from '../../mail/collection-names.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
@@ -28,16 +28,16 @@ export const writeHandlers = {
       const previous = index.get(name);
       if (previous?.requestKey === key) return resultOf(previous, text, request.ifMatch === undefined);
       checkWrite(collection, name, previous, request);
-      const object = collection.kind === 'calendar' ? parseCalendarObject(text) : undefined;
+      const object = isScheduled(collection) ? parseCalendarObject(text) : undefined;
       const write = { context, collection, key };
       const delivered = object && !previous ? await deliveredCopyOf(context, object) : undefined;
       if (object && delivered) return await takeOver(write, { index, name, text }, delivered, object);
-      const card = object ? undefined : newObject(collection, text);
-      const conflict = uidConflict(index, name, (object ?? present(card, 'It is a contact')).uid);
+      const plain = object ? undefined : newObject(collection, text);
+      const conflict = uidConflict(index, name, (object ?? present(plain, 'It is not scheduled')).uid);
       if (conflict !== undefined) return conflict;
       const { next, mails } = object
         ? await planPut(write, previous && { index, entry: previous }, object, text)
-        : { next: present(card, 'It is a contact'), mails: [] };
+        : { next: present(plain, 'It is not scheduled'), mails: [] };
       const writes = [{ name, previous, next: { ...next, requestKey: key } }];
       await served.store.collections.change(index, { writes, mails });
       return resultOf(present(index.get(name), 'It was just written'), text, previous === undefined);
@@ -52,8 +52,9 @@ export const writeHandlers = {
       if (index === undefined || previous === undefined) return request.isRetry ? undefined : objectNotFound();
       checkWrite(collection, name, previous, request);
       const write = { context, collection, key: request.key };
-      const mails =
-        collection.kind === 'calendar' ? await planRemoval(write, { index, entry: previous }, request.isSilent) : [];
+      const mails = isScheduled(collection)
+        ? await planRemoval(write, { index, entry: previous }, request.isSilent)
+        : [];
       await served.store.collections.change(index, { writes: [{ name, previous, next: undefined }], mails });
     }),
 

@@ -3,7 +3,7 @@
  * unchanged, and causes no scheduling message. Nothing is replaced: an object whose UID is in use stays out.
  */
 import { runInTurns } from '../../base/async/turns.ts';
-import type { CollectionKind, CollectionName } from '../../mail/collection-names.ts';
+import { type CollectionName, isRestoredCopy } from '../../mail/collection-names.ts';
 import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import type { ChangePort } from '../database/change-port.ts';
@@ -33,7 +33,7 @@ export interface ObjectMerge {
 export function mergeObjects(parts: CollectionParts, mailboxId: number, merge: ObjectMerge): Promise<boolean[]> {
   const { collections, port } = parts;
   return collections.writers.run(mailboxId, async () => {
-    const all = await indexesOf(parts, mailboxId, merge.collection.kind);
+    const all = await indexesOf(parts, mailboxId, merge.collection);
     const own = all.find(({ folderId }) => folderId === collections.find(mailboxId, merge.collection)?.folder.id);
     const writes = new Map<string, ObjectWrite>();
     const added = new Set<string>();
@@ -55,9 +55,12 @@ export function mergeObjects(parts: CollectionParts, mailboxId: number, merge: O
   });
 }
 
-export async function indexesOf({ collections, port }: CollectionParts, mailboxId: number, kind: CollectionKind) {
+/** Of the collections in which an object that belongs to `home` may be now. */
+export async function indexesOf({ collections, port }: CollectionParts, mailboxId: number, home: CollectionName) {
   const indexes: CollectionIndex[] = [];
-  for (const { folder } of collections.of(mailboxId).filter((each) => each.kind === kind))
+  const isRelated = (each: CollectionName): boolean =>
+    each.kind === home.kind && (each.name === home.name || !(isRestoredCopy(each) || isRestoredCopy(home)));
+  for (const { folder } of collections.of(mailboxId).filter(isRelated))
     indexes.push(await runInTurns(collections.index(folder), () => port.yieldTurn()));
   return indexes;
 }

@@ -26,7 +26,7 @@ export function returnObject(
     const isKnown = port.state().queries.delivery(message.returnId) !== undefined;
     if (isKnown || name.kind === 'scheduling' || header === undefined || header.isDeleted)
       return await drop(parts, mailboxId, message);
-    const all = await indexesOf(parts, mailboxId, name.kind);
+    const all = await indexesOf(parts, mailboxId, name);
     if (all.some((index) => index.withUid(header.uid)?.etag === header.etag))
       return await drop(parts, mailboxId, message);
     const { folder } = await collections.create(mailboxId, name);

@@ -5,7 +5,7 @@
 import { runToEnd } from '../../base/async/turns.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
-import { type CollectionName, collectionOf, displayNameOf } from '../../mail/collection-names.ts';
+import { type CollectionName, collectionOf, displayNameOf, RESTORED_PREFIX } from '../../mail/collection-names.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
 import { CollectionIndex } from '../../store/collections/collection-index.ts';
 import { type CollectionProperties, propertiesOf } from '../../store/collections/collections.ts';
@@ -37,8 +37,7 @@ export async function restoreCollections(
   let restored = 0;
   for (const { index, ...place } of saved) {
     const request = { address: nameInRequests(target), ...placeBelow(target.targetFolder, place) };
-    const isCopy = (uid: string): boolean =>
-      target.targetFolder !== null || saved.some((other) => other.index !== index && other.index.withUid(uid));
+    const isCopy = (uid: string): boolean => saved.some((other) => other.index !== index && other.index.withUid(uid));
     for (const batch of index.size === 0 ? [[]] : batchesOf([...index.entries()])) {
       const objects = batch.map(({ bodyId, uid }) => ({
         message: stored.body(bodyId).toString(),
@@ -57,7 +56,7 @@ function placeBelow(targetFolder: string | null, place: Place): Place {
   const { collection, properties } = place;
   const displayName = `${targetFolder}/${displayNameOf(collection, properties['displayName'])}`;
   return {
-    collection: { ...collection, name: `restored-${etagOf(`${targetFolder}/${collection.name}`)}` },
+    collection: { ...collection, name: RESTORED_PREFIX + etagOf(`${targetFolder}/${collection.name}`) },
     properties: { ...properties, displayName, ...(collection.kind === 'calendar' && { transparent: 'true' }) },
   };
 }
