@@ -23,6 +23,8 @@ export type BlockEvent = { kind: 'block'; block: Block } | { kind: 'header'; lin
 /** These never nest, so each begins a new block even if the previous one lacks its END. */
 const TOP_LEVEL = new Set(['vevent', 'vtodo', 'vjournal', 'vtimezone', 'vfreebusy', 'vcalendar']);
 const KEY = /^(UID|SUMMARY|LOCATION|SEQUENCE|RECURRENCE-ID|DTSTART|TZID)[;:]/i;
+/** A blank after one of these values would make it invalid or unknown. */
+const NOT_TEXT = /^(?:DT\w+|DUE|DURATION|EXDATE|RDATE|RECURRENCE-ID|TRIGGER|TZ\w+|STATUS|TRANSP)[;:]/i;
 /** Exchange omits the quotes around a name such as "(UTC+01:00) Amsterdam". */
 const UNQUOTED_ZONE = /^((?:DTSTART|DTEND|DUE|EXDATE|RDATE|RECURRENCE-ID);TZID=)([^";:]*:[^";:]*)(?=:\d{8}[\dTZ,]*$)/i;
 /** Exporters fold at or a little before 75 octets. */
@@ -63,7 +65,7 @@ function* repairedLines(text: string): Generator<Line | undefined> {
 }
 
 export function append(block: Block, line: string, isOwn: boolean): void {
-  const text = line.replace(UNQUOTED_ZONE, '$1"$2"');
+  const text = (NOT_TEXT.test(line) ? line.trimEnd() : line).replace(UNQUOTED_ZONE, '$1"$2"');
   const key = isOwn ? KEY.exec(text)?.[1]?.toLowerCase() : undefined;
   block.characters += text.length + 2;
   if (block.characters > calendarLimits.objectBytes || block.lines.length >= calendarLimits.lines) {

@@ -94,6 +94,12 @@ test('import: broken folding, control characters and a broken VTIMEZONE: repaire
   assert.deepEqual(values, [`${long}b c`, 'first\nsecond line\nhttps://a.test/', 'Room']);
 });
 
+test('import: a blank at the end of every line: the times and the status are read', () => {
+  const text = calendarText(exchangeZone(), event(`${CUSTOM}|DURATION:PT1H|STATUS:CANCELLED`)).replaceAll('\r', ' \r');
+  assert.deepEqual(startsOf(text), ['08:00']);
+  assert.equal(imported(text).objects[0]?.master?.getFirstPropertyValue('status'), 'CANCELLED');
+});
+
 test('import: a TZID with a colon and without quotes, as Exchange writes it: the zone applies', () => {
   const name = '(UTC+01:00) Own\\, Other';
   const lines = `DTSTART;TZID=${name}:20270704T090000|DTEND;TZID=${name}:20270704T100000`;
