@@ -47,18 +47,37 @@ test("import: an export of what clients have written: nothing changes, and the c
   }
 });
 
-test('import: a meeting, then a newer and an older version: the newer stays, and no invitation is sent', async (t) => {
-  const { world, anna, bring, calendar } = await start(t);
-  const people = ['ORGANIZER:mailto:anna@a.test', 'ATTENDEE;RSVP=TRUE:mailto:guest@b.test'];
-  const version = (sequence: number) => eventText('meeting', `SEQUENCE:${sequence}`, ...people);
-  assert.deepEqual(await bring(calendar, version(1).replaceAll('\n', '')), [1, 0, 0]);
-  assert.deepEqual(await bring(calendar, version(2)), [0, 1, 0]);
-  assert.deepEqual(await bring(calendar, version(0)), [0, 0, 0, '4: the calendar has a newer version of it']);
-  assert.match((await readAll(world, calendar)).map(({ text }) => text).join(), /SEQUENCE:2/);
-  assert.deepEqual(
-    anna.store.folders(anna.mailbox.id).filter(({ messageCount }) => messageCount > 0),
-    [],
-  );
+test('import: meetings that the user organises or attends, in several versions: nobody is mailed', async (t) => {
+  const { client, anna, bring, exported, calendar } = await start(t);
+  const future = 'DTSTART:29990104T090000Z';
+  const own = [
+    'ORGANIZER;CN="Berg, Anna":mailto:anna@a.test',
+    'ATTENDEE;CN=Guest;RSVP=TRUE:mailto:guest@b.test',
+    'ATTENDEE;CN="Former colleague";RSVP=TRUE:invalid:nomail',
+  ];
+  const invited = ['ORGANIZER:mailto:host@b.test', 'ATTENDEE;PARTSTAT=ACCEPTED;X-NUM-GUESTS=0:mailto:anna@a.test'];
+  const file = (sequence: number) =>
+    [own, invited].map((people, at) => eventText(`m${at}`, future, `SEQUENCE:${sequence}`, ...people)).join('');
+  const mailCount = () => anna.store.folders(anna.mailbox.id).reduce((sum, { messageCount }) => sum + messageCount, 0);
+  assert.deepEqual(await bring(calendar, file(1).replaceAll('\n', '')), [2, 0, 0]);
+  assert.deepEqual(await bring(calendar, file(2)), [0, 2, 0]);
+  assert.match((await bring(calendar, file(0))).join(), /^0,0,0,4: the calendar has a newer version of it,/);
+  assert.deepEqual((await exported(calendar, 'ics')).match(/SEQUENCE:\d/g), ['SEQUENCE:2', 'SEQUENCE:2']);
+  assert.equal(mailCount(), 0);
+  // A client's write of such a meeting does leave its invitation in Sent.
+  await client.call('put', { ...calendar, name: 'new', text: eventText('new', future, ...own) });
+  assert.equal(mailCount(), 1);
+});
+
+test('export: by a user with a share: private events are masked at every level', async (t) => {
+  const { world, client, anna, bring, exported, calendar } = await start(t);
+  const foreign = targetOf(await world.addUser('ben@a.test', 1), DEFAULT_CALENDAR, anna);
+  await bring(calendar, eventText('a', 'CLASS:CONFIDENTIAL', 'SUMMARY:Doctor') + eventText('b', 'SUMMARY:Lunch'));
+  for (const level of ['read', 'write', 'freeBusy'] as const) {
+    await client.share(calendar, 'ben@a.test', level);
+    const titles = (await exported(foreign, 'ics')).match(/(?<=SUMMARY:)\w+/g);
+    assert.deepEqual(titles, ['Private', level === 'freeBusy' ? 'Private' : 'Lunch']);
+  }
 });
 
 test('import: into a shared calendar: a private event is neither replaced nor confirmed', async (t) => {
