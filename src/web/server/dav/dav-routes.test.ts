@@ -105,6 +105,22 @@ test('DAV over HTTP: an object: keeps its bytes, and of two writers with one ETa
   assert.equal((await send('GET', path)).status, 404);
 });
 
+test('DAV over HTTP: a meeting: is rewritten and so gets a Schedule-Tag but no ETag', async (t) => {
+  const { anna } = await serveDav(t);
+  const path = `${anna.calendar}m.ics`;
+  const text = eventText('m', 'ORGANIZER:mailto:anna@a.test', 'ATTENDEE:mailto:ben@a.test');
+  const { status, headers } = await anna.send('PUT', path, text);
+  const tag = headers.get('schedule-tag') ?? assert.fail();
+  assert.deepEqual([status, headers.get('etag')], [201, null]);
+  assert.equal((await anna.send('GET', path)).headers.get('schedule-tag'), tag);
+  assert.deepEqual(await anna.find(path, 'C:schedule-tag'), { [path]: { 'C:schedule-tag': tag } });
+  await anna.send('MKCALENDAR', `${anna.home}other/`);
+  const copy = await anna.send('COPY', path, undefined, { destination: `${anna.home}other/m.ics` });
+  assert.equal(copy.outcome, '403 C:unique-scheduling-object-resource');
+  assert.equal((await anna.send('DELETE', path, undefined, { 'if-schedule-tag-match': '"old"' })).status, 412);
+  assert.equal((await anna.send('DELETE', path, undefined, { 'if-schedule-tag-match': tag })).status, 204);
+});
+
 test('DAV over HTTP: a PUT of bad input: is refused with its precondition', async (t) => {
   const { anna } = await serveDav(t);
   const { calendar, book, books, home, send } = anna;
