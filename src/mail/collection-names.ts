@@ -12,7 +12,7 @@ export const COLLECTION_KINDS = Object.keys(PREFIXES) as readonly CollectionKind
 
 export interface CollectionName {
   readonly kind: CollectionKind;
-  /** The last segment of its URL. It never changes; users see a display name. */
+  /** The last part of its URL. It never changes; users see a display name. */
   readonly name: string;
 }
 
@@ -41,7 +41,7 @@ export function folderNameOf({ kind, name }: CollectionName): string {
 export function collectionOf(folderName: string): CollectionName | undefined {
   const kind = COLLECTION_KINDS.find((each) => folderName.startsWith(PREFIXES[each]));
   const name = kind && folderName.slice(PREFIXES[kind].length);
-  return kind && name && isPathSegment(name, MAX_COLLECTION_NAME_BYTES) ? { kind, name } : undefined;
+  return kind && name && isUrlName(name, MAX_COLLECTION_NAME_BYTES) ? { kind, name } : undefined;
 }
 
 /** Restore-Mailbox -TargetFolder names its collections so. A hash follows. */
@@ -68,7 +68,8 @@ export function collectionPath({ kind, name }: CollectionName, displayName?: str
   return `\\${DEFAULT_NAMES[kind]}${name === 'default' ? '' : `\\${displayName ?? name}`}`;
 }
 
-export function isPathSegment(name: string, maxBytes: number): boolean {
+/** Whether it can stand between two slashes of a URL, once it is percent-encoded. */
+export function isUrlName(name: string, maxBytes: number): boolean {
   if (name === '' || name === '.' || name === '..' || Buffer.byteLength(name) > maxBytes) return false;
   return name.isWellFormed() && !name.includes('/') && !hasControl(name);
 }

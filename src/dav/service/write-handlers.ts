@@ -6,7 +6,7 @@
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject, printCalendar } from '../../calendar/calendar-object.ts';
-import { folderNameOf, isPathSegment, isScheduled } from '../../mail/collection-names.ts';
+import { folderNameOf, isScheduled, isUrlName } from '../../mail/collection-names.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
@@ -119,7 +119,7 @@ function checkWrite(
   previous: ObjectEntry | undefined,
   { ifMatch, ifNoneMatch, ifScheduleTagMatch }: Conditions,
 ): void {
-  if (!isPathSegment(name, collectionLimits.objectNameBytes))
+  if (!isUrlName(name, collectionLimits.objectNameBytes))
     throw new Problem(
       'ObjectNameInvalid',
       `Cannot use this name: it has a slash, a control character or over ${collectionLimits.objectNameBytes} bytes.`,

@@ -15,7 +15,7 @@ const FIELD = 'Holdfast-Object: ';
 export const COLLECTION_RECORD = '';
 
 const headerSchema = v.object({
-  /** The last segment of its URL. */
+  /** The last part of its URL. */
   name: v.string(),
   /** The iCalendar or vCard UID. */
   uid: v.string(),

@@ -27,7 +27,7 @@ const EXPAND =
 
 type Answer = Awaited<ReturnType<Awaited<ReturnType<typeof serveDav>>['anna']['send']>>;
 
-/** The last segments of the hrefs, with the status of those that have one. */
+/** The last parts of the hrefs, with the status of those that have one. */
 const namesIn = (answer: Answer) =>
   Object.entries(answer.listed()).map(([href, { status = '' }]) => `${href.split('/').at(-1)} ${status}`.trim());
 
