@@ -2,7 +2,7 @@
  * The requests for calendars and address books that a front end sends to an active copy. All can be repeated. A refusal
  * is a Problem whose code is a WebDAV precondition in lower case, such as 'valid-calendar-data', or one of
  * 'MailboxNotFound', 'CollectionNotFound', 'ObjectNotFound', 'CollectionExists', 'NotPermitted', 'PreconditionFailed',
- * 'ObjectNameInvalid', 'SyncTokenInvalid', and the store's (store/collections/collections.ts).
+ * 'ObjectNameInvalid', 'SyncTokenInvalid', 'RoomBooked', and the store's (store/collections/collections.ts).
  */
 import * as v from 'valibot';
 import { neededLevel } from '../base/format-levels.ts';

@@ -1,7 +1,9 @@
 /** The in-process product, with shorthands for scenarios about meetings. Its clock starts a year before them. */
+
 import type { TestContext } from 'node:test';
 import { present } from '../../src/base/assert.ts';
 import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
+import type { Jcal } from '../../src/calendar/jcal.ts';
 import { Meeting } from '../../src/calendar/scheduling/meeting.ts';
 import { addressOf, answerOf, attendeesOf, isCancelled } from '../../src/calendar/scheduling/parts.ts';
 import type { DavClient } from '../../src/dav/front/dav-client.ts';
@@ -33,6 +35,30 @@ export function imipMail(from: string, method: string, text: string): string {
 
 function subjectOf(bytes: Buffer): string {
   return /^Subject: (.*)/m.exec(String(bytes))?.[1] ?? '';
+}
+
+/** For the series and each override: "cancelled", or the attendees' local parts with their answers. */
+function answersIn(text: string): string[] {
+  const listed = (part: Jcal) => attendeesOf(part).map((line) => `${addressOf(line).split('@')[0]} ${answerOf(line)}`);
+  const parts = text === '' ? [] : [...Meeting.parse(text).parts.values()];
+  return parts.map((part) => (isCancelled(part) ? 'cancelled' : listed(part).join(', ')));
+}
+
+function mailShorthands(started: Awaited<ReturnType<typeof startWorld>>) {
+  const { world } = started;
+  return {
+    /** Over SMTP, without a login. */
+    receive: async (sender: string, to: string, mail: string) => {
+      await world.finish(world.frontEnd.connect('smtp').replyCodes(sender, [to], mail));
+      await world.deliverWaitingMail();
+    },
+    submit: async (user: string, to: string, mail: string) => {
+      await world.finish((await started.logIn(user)).replyCodes(user, [to], mail));
+      await world.deliverWaitingMail();
+    },
+    subjectsOf: (address: string, folderName?: string) => started.messagesOf(address, folderName).map(subjectOf),
+    left: (): string[] => world.frontEnd.left.get(FRIEND)?.map(subjectOf) ?? [],
+  };
 }
 
 export async function startMeetings(t: TestContext, hub: Parameters<World['start']>[0] = {}) {
@@ -76,34 +102,21 @@ export async function startMeetings(t: TestContext, hub: Parameters<World['start
   };
   return {
     ...started,
-    ...{ userAt, targetOf, settle, call, objectsOf, find, textOf, put },
+    userAt,
+    targetOf,
+    settle,
+    call,
+    objectsOf,
+    find,
+    textOf,
+    put,
     edit: async (owner: string, uid: string, from: string | RegExp, to: string) =>
       put(owner, (await textOf(owner, uid)).replace(from, to)),
     remove: async (owner: string, uid: string, isSilent = false) =>
       call('remove', { ...targetOf(owner), name: (await find(owner, uid))?.name ?? '', isSilent }),
     respond: (owner: string, uid: string, answer: 'ACCEPTED' | 'TENTATIVE' | 'DECLINED', more: object = {}) =>
       call('respond', { ...targetOf(owner), uid, answer, ...more }),
-    /** For the series and each override: "cancelled", or the attendees' local parts with their answers. */
-    answersOf: async (owner: string, uid: string) => {
-      const text = await textOf(owner, uid);
-      return [...(text === '' ? [] : Meeting.parse(text).parts.values())].map((part) =>
-        isCancelled(part)
-          ? 'cancelled'
-          : attendeesOf(part)
-              .map((line) => `${addressOf(line).split('@')[0]} ${answerOf(line)}`)
-              .join(', '),
-      );
-    },
-    /** Over SMTP, without a login. */
-    receive: async (sender: string, to: string, mail: string) => {
-      await world.finish(world.frontEnd.connect('smtp').replyCodes(sender, [to], mail));
-      await settle();
-    },
-    submit: async (user: string, to: string, mail: string) => {
-      await world.finish((await started.logIn(user)).replyCodes(user, [to], mail));
-      await settle();
-    },
-    subjectsOf: (address: string, folderName?: string) => started.messagesOf(address, folderName).map(subjectOf),
-    left: (): string[] => world.frontEnd.left.get(FRIEND)?.map(subjectOf) ?? [],
+    answersOf: async (owner: string, uid: string) => answersIn(await textOf(owner, uid)),
+    ...mailShorthands(started),
   };
 }

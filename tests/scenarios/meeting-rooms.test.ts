@@ -17,7 +17,7 @@ test('rooms: requests at once, a reschedule and a cancellation: one meeting has 
     world.dav.call('put', { ...targetOf(user), name: 'm.ics', text: meetingText(user, user, [ROOM], ...flags) });
   await world.finish(Promise.all([ANNA, BO, CY].map(book)));
   await settle();
-  const answers = await Promise.all([ANNA, BO, CY].map(async (user) => (await answersOf(user, user))[0]));
+  const answers = await Promise.all([ANNA, BO, CY].map(async (user) => (await answersOf(user, user)).join()));
   assert.deepEqual(answers.toSorted(), [ACCEPTED, DECLINED, DECLINED]);
   const [first = '', second = ''] = [ACCEPTED, DECLINED].map((answer) => [ANNA, BO, CY][answers.indexOf(answer)]);
   assert.match(String(messagesOf(second)), /not booked: it is already booked on 2027-01-04 at 09:00 UTC/);

@@ -104,11 +104,10 @@ export function applyCancel(stored: Meeting | undefined, message: Meeting, self:
     const earlier = stored?.at(id);
     if (isForOthers(given, earlier ?? stored?.main, self)) continue;
     const isOwnPart = earlier !== undefined && stored?.parts.has(id);
-    const order = isOwnPart ? compareVersions(given, earlier) : stampOf(given) - stampOf(earlier);
+    const order = isOwnPart ? compareVersions(given, earlier) : stampOf(given) - stampOf(earlier ?? stored?.master);
     if (order < 0 || (order === 0 && isCancelled(earlier))) continue;
-    if (earlier === undefined && stored?.master) continue;
-    // Without its series, a copy can hold no master that lacks a DTSTART. Its overrides carry the version then.
-    if (earlier !== undefined || id !== MASTER || stored === undefined) {
+    // A calendar cannot hold a master without DTSTART. The overrides carry the version then.
+    if (earlier !== undefined || id !== MASTER || stored === undefined || propertyOf(given, 'dtstart')) {
       const part = earlier ?? herCopyOf(given, undefined, self);
       const recurrenceId = propertyOf(given, 'recurrence-id');
       if (recurrenceId?.[1]['range']) setProperty(part, recurrenceId);

@@ -68,6 +68,10 @@ export class Meeting {
     return this.organiserLine && addressOf(this.organiserLine);
   }
 
+  get hasSeveralOrganisers(): boolean {
+    return new Set(this.parts.values().flatMap((part) => propertiesOf(part, 'organizer').map(addressOf))).size > 1;
+  }
+
   get attendees(): string[] {
     return [...new Set(this.parts.values().flatMap((part) => attendeesOf(part).map(addressOf)))];
   }
@@ -122,11 +126,10 @@ export class Meeting {
   }
 
   /** As a stored object. `others` may have further VTIMEZONEs. */
-  print(parts: Iterable<Jcal> = this.parts.values(), others: readonly Meeting[] = [], method?: string): string {
+  print(parts: Iterable<Jcal> = this.parts.values(), others: readonly Meeting[] = []): string {
     const all = [...parts];
     const zones = zonesUsedBy(all).flatMap((tzid) => definitionOf(tzid, [this, ...others]));
     const properties = jcalOf(this.object.root)[1].filter(([name]) => name !== 'method');
-    if (method !== undefined) properties.push(['method', {}, 'text', method]);
     return printJcal(['vcalendar', properties, [...zones, ...all]]);
   }
 

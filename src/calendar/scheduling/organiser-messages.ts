@@ -64,7 +64,7 @@ export function organiserMessages(
   const messages: Message[] = [];
   for (const group of cancels.values()) {
     const recipients = group.map(({ address }) => address);
-    const parts = group[0]?.cancelled.map((slot) => cancellation(slot, recipients)) ?? [];
+    const parts = group[0]?.cancelled.map((slot) => cancellation(slot, new Set(recipients))) ?? [];
     messages.push({ method: 'CANCEL', recipients, parts });
   }
   for (const group of requests.values()) {
@@ -129,13 +129,13 @@ function request(after: Meeting, slots: readonly Slot[]): Jcal[] {
 }
 
 /** If the part goes on without the recipients, it names only them and has no STATUS (RFC 5546 3.2.5). */
-function cancellation({ earlier, part }: Slot, recipients: readonly string[]): Jcal {
+function cancellation({ earlier, part }: Slot, recipients: ReadonlySet<string>): Jcal {
   const copy = publicPart(earlier as Jcal);
   setSequence(copy, Math.max(sequenceOf(earlier) + 1, sequenceOf(part)));
   if (part === undefined) setText(copy, 'status', 'CANCELLED');
   else
     copy[1] = copy[1].filter((each) =>
-      each[0] === 'attendee' ? recipients.includes(addressOf(each)) : each[0] !== 'status',
+      each[0] === 'attendee' ? recipients.has(addressOf(each)) : each[0] !== 'status',
     );
   return copy;
 }

@@ -29,7 +29,8 @@ export function isGuid(identity: string | undefined): identity is string {
 /** Undefined if the message must not change a calendar. */
 export function senderOf({ authors, envelopeSender, trace, isLocal }: Arrival): Sender | undefined {
   const [address, second] = authors.map(canonicalAddress);
-  if (address === undefined || second !== undefined) return undefined;
+  // A journal's copy has the null sender.
+  if (address === undefined || second !== undefined || envelopeSender === '') return undefined;
   const origin = originOf(trace);
   // The hub has checked that the user may send as the author. The GUID is that of the envelope sender.
   if (origin === 'login')

@@ -1,13 +1,12 @@
 /** Decides what is stored and sent when a client writes or deletes a calendar object (RFC 6638 3.2). */
 import { Problem } from '../../base/problem.ts';
 import type { CalendarObject } from '../../calendar/calendar-object.ts';
-import { propertiesOf, propertyOf, refusal } from '../../calendar/jcal.ts';
+import { propertyOf, refusal } from '../../calendar/jcal.ts';
 import { answerParts, changeAttendeeCopy, replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
 import { completeOrganiserCopy } from '../../calendar/scheduling/organiser-copy.ts';
 import { organiserMessages, recipientsOf } from '../../calendar/scheduling/organiser-messages.ts';
 import {
-  addressOf,
   answerIn,
   isServerScheduled,
   readdress,
@@ -110,8 +109,7 @@ async function planMeeting(
   text: string,
 ): Promise<Planned | undefined> {
   const { context } = write;
-  const organisers = [...after.parts.values()].flatMap((part) => propertiesOf(part, 'organizer').map(addressOf));
-  if (new Set(organisers).size > 1) throw refusal('it has several organisers', 'same-organizer-in-all-components');
+  if (after.hasSeveralOrganisers) throw refusal('it has several organisers', 'same-organizer-in-all-components');
   if (stored?.role.isOrganiser && after.organiser === undefined) {
     const mails = await endMeeting(write, stored, false);
     return { next: checkedCalendarObject(write.collection, after.object, text), mails };

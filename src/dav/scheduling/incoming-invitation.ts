@@ -160,8 +160,8 @@ async function removeIfFree(context: MailboxContext, { index, entry: { name } }:
 
 /** It comes before the change that it announces, because a second attempt would not find that change to make. */
 export async function fileInInbox(context: MailboxContext, { object }: Meeting): Promise<void> {
-  if (context.owner.type !== 'user') return;
   const text = printCalendar(object.root);
+  if (context.owner.type !== 'user' || text.length > limits.inboxCharacters) return;
   const write = { name: `${etagOf(text)}.ics`, next: calendarObjectOf(object, text) };
   try {
     await addBounded(context, SCHEDULING_INBOX, limits.inboxMessages, write);

@@ -2,13 +2,15 @@
  * Applies one delivered mail to its recipient's calendars (RFC 6638 4). A mail that must not change them, or cannot,
  * just stays mail. Applying a mail again changes nothing and sends nothing.
  */
+
 import { runToEnd } from '../../base/async/turns.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { applyReply, type Replier } from '../../calendar/scheduling/incoming-reply.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
-import { attendeeIn } from '../../calendar/scheduling/parts.ts';
+import { attendeeIn, setProperty, stampOf } from '../../calendar/scheduling/parts.ts';
 import { isGuid, type Sender, senderOf, speaksFor } from '../../calendar/scheduling/trust.ts';
+import { utcProperty } from '../../calendar/zones.ts';
 import { findCalendarPart } from '../../mail/message/calendar-part.ts';
 import { decodeCharset } from '../../mail/message/charset.ts';
 import { decodeTransferEncoding } from '../../mail/message/transfer-encoding.ts';
@@ -52,7 +54,10 @@ function readMessage({ served, store, owner }: MailboxContext, pending: PendingM
   const text = decodeCharset(bytes, part.parameters.find(({ name }) => name === 'charset')?.value);
   const object = parseCalendarObject(text, { allowMethod: true });
   const isSupported = object.componentType === 'VEVENT' || (object.componentType === 'VTODO' && owner.type !== 'room');
-  return isSupported ? { message: new Meeting(object), sender, isColleague } : undefined;
+  const message = new Meeting(object);
+  for (const each of message.parts.values())
+    if (stampOf(each) === 0) setProperty(each, utcProperty('dtstamp', pending.internalDateMs));
+  return isSupported && !message.hasSeveralOrganisers ? { message, sender, isColleague } : undefined;
 }
 
 async function receiveReply(context: MailboxContext, incoming: Incoming, arrivedMs: number): Promise<void> {
@@ -98,7 +103,7 @@ async function findReplier(
       'Busy',
       "Cannot apply the reply: a storage group with the sender's groups does not respond.",
     );
-  return listed || groups?.length ? { written, listed: listed ?? written, groups: groups ?? [] } : undefined;
+  return listed || groups?.length ? { written, listed: listed ?? sender.address, groups: groups ?? [] } : undefined;
 }
 
 /** Undefined if there is none so far, but not all storage groups have responded. */

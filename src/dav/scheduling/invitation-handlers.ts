@@ -112,7 +112,13 @@ async function meetingToAnswer(
   text: string | undefined,
 ) {
   const message = text === undefined ? undefined : Meeting.parse(text);
-  if (message && (message.object.uid !== uid || message.object.method !== 'REQUEST' || !message.organiser))
+  if (
+    message &&
+    (message.object.uid !== uid ||
+      message.object.method !== 'REQUEST' ||
+      !message.organiser ||
+      message.hasSeveralOrganisers)
+  )
     throw invalid('the message is no invitation to this meeting');
   const stored = place ? readMeeting(place) : message && (await findEnded(context, message));
   const [memory, kept] = [stored?.memory ?? new MeetingMemory(), place && stored?.meeting];

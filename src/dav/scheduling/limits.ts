@@ -1,5 +1,5 @@
 /** The bounds of scheduling in the active copy. Those of one meeting are in calendar/scheduling/limits.ts. */
-import { DAY_MS, HOUR_MS, MIB, SECOND_MS } from '../../base/units.ts';
+import { DAY_MS, HOUR_MS, KIB, MIB, SECOND_MS } from '../../base/units.ts';
 
 export const schedulingLimits = {
   freeBusyRangeMs: 800 * DAY_MS,
@@ -20,7 +20,10 @@ export const schedulingLimits = {
   reservedObjects: 5_000,
   /** The oldest are removed from the scheduling inbox, and from the deleted and declined meetings. */
   inboxMessages: 100,
-  endedMeetings: 1_000,
+  endedMeetings: 500,
+  /** Both count against the quota, so a larger message is left out of the inbox, and a larger outline is cut. */
+  inboxCharacters: 64 * KIB,
+  outlineCharacters: 4 * KIB,
   listedConflicts: 5,
   /** The mailboxes whose pending messages are applied at once. */
   parallelMailboxes: 4,

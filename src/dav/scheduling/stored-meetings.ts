@@ -2,14 +2,17 @@
  * Finds and writes a mailbox's meetings. A meeting that has left the calendars leaves an outline in a collection that
  * no client sees, so that a late message cannot bring it back, and a new meeting with its UID continues its SEQUENCE.
  */
+
 import { parseCalendarObject } from '../../calendar/calendar-object.ts';
-import type { Jcal } from '../../calendar/jcal.ts';
-import { Meeting } from '../../calendar/scheduling/meeting.ts';
-import { outlineOf } from '../../calendar/scheduling/parts.ts';
+import type { Jcal, JcalProperty } from '../../calendar/jcal.ts';
+import { Meeting, printMessage } from '../../calendar/scheduling/meeting.ts';
+import { outlineOf, sequenceOf, stampOf } from '../../calendar/scheduling/parts.ts';
+import { utcProperty } from '../../calendar/zones.ts';
 import { type CollectionName, ENDED_MEETINGS } from '../../mail/collection-names.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { etagOf, type NewObject } from '../../store/collections/object-message.ts';
 import type { CollectionChange, SchedulingMail } from '../../store/collections/plan-objects.ts';
+import { davLimits } from '../limits.ts';
 import type { MailboxContext, OpenCollection } from '../service/context.ts';
 import { calendarObjectOf } from '../service/new-objects.ts';
 import { calendarsOf } from './busy-time.ts';
@@ -72,11 +75,27 @@ export async function keepEnded(
 ): Promise<void> {
   const outlines = [...parts].map((part) => outlineOf(part, memory.self ?? '', ['status', 'rrule', 'rdate', 'exdate']));
   // A cancellation need not have a DTSTART.
-  const text = meeting.print(outlines, others, 'CANCEL');
+  const whole = printMessage('CANCEL', outlines, [meeting, ...others]);
+  const text =
+    whole.length <= schedulingLimits.outlineCharacters
+      ? whole
+      : printMessage('CANCEL', [versionOf(meeting, outlines)], []);
   const object = calendarObjectOf(Meeting.parse(text).object, text);
   const next = { ...object, scheduling: memory.print([meeting.organiser ?? '']) };
   const change = { mails, isAutomatic: true };
   await addBounded(context, ENDED_MEETINGS, schedulingLimits.endedMeetings, { name: endedName(meeting), next }, change);
+}
+
+/** The user cannot delete an outline, so of a large one only the newest version stays. */
+function versionOf({ object, organiser = '' }: Meeting, parts: readonly Jcal[]): Jcal {
+  const properties: JcalProperty[] = [
+    ['uid', {}, 'text', object.uid],
+    ['organizer', {}, 'cal-address', `mailto:${organiser.slice(0, davLimits.addressCharacters)}`],
+    ['status', {}, 'text', 'CANCELLED'],
+    ['sequence', {}, 'integer', sequenceOf(parts[0])],
+    utcProperty('dtstamp', Math.max(...parts.map(stampOf))),
+  ];
+  return [object.componentType.toLowerCase(), properties, []];
 }
 
 /** Replaces the object of that name, or else removes the oldest ones to stay within `limit`. */

@@ -45,9 +45,10 @@ export class PendingFiler {
     if (folder === undefined) this.#lacking.add(mailbox.id);
     if (folder === undefined || folder.messageCount >= collectionLimits.pendingMessages) return fate;
     // Nobody empties a room's inbox.
-    const filed = queries.settings.of(mailbox.id).isRoom
-      ? fate.filed.map((each) => (each.folder.mailboxId === mailbox.id ? { ...each, isDeleted: true } : each))
-      : fate.filed;
+    const filed =
+      queries.access.isShared(mailbox.id) && queries.settings.of(mailbox.id).isRoom
+        ? fate.filed.map((each) => (each.folder.mailboxId === mailbox.id ? { ...each, isDeleted: true } : each))
+        : fate.filed;
     return { ...fate, filed: [...filed, { folder, name: PENDING_FOLDER, flags: 0, keywords: [] }] };
   }
 

@@ -30,6 +30,7 @@ const BY_CODE: Readonly<Record<string, readonly [status: number, precondition?: 
   ObjectNotFound: [404, 'H:not-found'],
   MethodNotAllowed: [405],
   ParentMissing: [409],
+  RoomBooked: [409],
   PreconditionFailed: [412],
   RequestTooLarge: [413],
   MediaTypeUnsupported: [415],
