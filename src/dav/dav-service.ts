@@ -29,7 +29,7 @@ export class DavService {
 
   /** Applies the commit rule, to refusals too. */
   async #handle(name: keyof DavMethods, request: unknown): Promise<unknown> {
-    const { handlers } = await import('./service/handlers.ts');
+    const { handlers } = await import('./handlers.ts');
     const served = this.#served;
     if (served === undefined || served.store.formatLevel < neededLevel.calendars)
       throw temporaryProblem(

@@ -86,6 +86,11 @@ export function openMailbox(served: Served, { user, owner }: Access): MailboxCon
   throw temporaryProblem('MailboxMoved', 'Cannot open the mailbox: it is not in this storage group.');
 }
 
+/** Rights are checked after the wait. */
+export function asWriter<T>(served: Served, access: Access, work: (context: MailboxContext) => Promise<T>): Promise<T> {
+  return served.writers.run(openMailbox(served, access).mailbox.id, () => work(openMailbox(served, access)));
+}
+
 /** One user's view of one mailbox. */
 export class MailboxContext {
   readonly served: Served;

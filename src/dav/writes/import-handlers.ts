@@ -7,10 +7,9 @@ import { etagOf, type NewObject } from '../../store/collections/object-message.t
 import type { ObjectWrite } from '../../store/collections/plan-objects.ts';
 import type { ImportOutcome } from '../protocol.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
-import type { Handlers, OpenCollection } from './context.ts';
-import { newObject } from './new-objects.ts';
-import { isMasked } from './object-view.ts';
-import { asWriter } from './write-handlers.ts';
+import { asWriter, type Handlers, type OpenCollection } from '../service/context.ts';
+import { newObject } from '../service/new-objects.ts';
+import { isMasked } from '../service/object-view.ts';
 
 export const importHandlers = {
   importObjects: (served, request) =>

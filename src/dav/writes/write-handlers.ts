@@ -10,14 +10,13 @@ import { folderNameOf, isScheduled, isUrlName } from '../../mail/collection-name
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
-import type { Access, Conditions, WriteResult } from '../protocol.ts';
+import type { Conditions, WriteResult } from '../protocol.ts';
 import { deliveredCopyOf, planPut, planRemoval, type Write } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import type { Place } from '../scheduling/stored-meetings.ts';
-import type { Handlers } from './context.ts';
-import { type MailboxContext, notPermitted, type OpenCollection, openMailbox, type Served } from './context.ts';
-import { newObject } from './new-objects.ts';
-import { isMasked, visibleEtag } from './object-view.ts';
+import { asWriter, type Handlers, notPermitted, type OpenCollection } from '../service/context.ts';
+import { newObject } from '../service/new-objects.ts';
+import { isMasked, visibleEtag } from '../service/object-view.ts';
 
 export const writeHandlers = {
   put: (served, request) =>
@@ -105,11 +104,6 @@ async function takeOver(
   const writes = newName === entry.name ? [written] : [{ name: entry.name, previous: entry, next: undefined }, written];
   await context.store.collections.change(delivered.index, { writes, mails });
   return resultOf(present(delivered.index.get(newName), 'It was just written'), text, true);
-}
-
-/** Rights are checked after the wait. */
-export function asWriter<T>(served: Served, access: Access, work: (context: MailboxContext) => Promise<T>): Promise<T> {
-  return served.writers.run(openMailbox(served, access).mailbox.id, () => work(openMailbox(served, access)));
 }
 
 /** RFC 9110 13.2.2, RFC 6638 8.3 */

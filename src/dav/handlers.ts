@@ -1,0 +1,20 @@
+/** All handlers of the calendar service. This file and the libraries behind it are loaded for the first request. */
+
+import { freeBusyHandlers } from './scheduling/busy-time.ts';
+import { invitationHandlers } from './scheduling/invitation-handlers.ts';
+import { addressListHandlers } from './service/address-list-handlers.ts';
+import { collectionHandlers } from './service/collection-handlers.ts';
+import type { Handlers } from './service/context.ts';
+import { readHandlers } from './service/read-handlers.ts';
+import { importHandlers } from './writes/import-handlers.ts';
+import { writeHandlers } from './writes/write-handlers.ts';
+
+export const handlers: Handlers = {
+  ...invitationHandlers,
+  ...collectionHandlers,
+  ...readHandlers,
+  ...writeHandlers,
+  ...freeBusyHandlers,
+  ...importHandlers,
+  ...addressListHandlers,
+};
