@@ -43,7 +43,6 @@ export function ContactFields({ contact, onChange }: { contact: Contact; onChang
           autoCapitalize="none"
           spellcheck={false}
           aria-label={label}
-          placeholder={t.fields[name]}
           value={entry.value}
           onInput={(event) => set({ value: event.currentTarget.value })}
         />
@@ -107,6 +106,7 @@ function Entries<T extends { type: Type }>({ name, entries, empty, onChange, chi
   const types: Type[] = name === 'phones' ? (Object.keys(t.types) as Type[]) : ['work', 'home', 'other'];
   return (
     <div class="entries" ref={element}>
+      {name !== 'addresses' && entries.length > 0 && <p>{t.fields[name]}</p>}
       {entries.map((entry, index) => {
         const label = `${t.fields[name]} ${index + 1}`;
         const set = (change: object): void => onChange(entries.with(index, { ...entry, ...change }));
