@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
+import { runToEnd } from '../../src/base/async/turns.ts';
 import { cardText } from '../../src/dav/testing/dav-world.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
 import {
@@ -14,8 +15,14 @@ import {
 import { returnMailTo } from '../../src/mailbox/returned-mail.ts';
 import { exportBranch, readExport } from '../../src/replication/history/branch-export.ts';
 import { partsOf, sendOne } from '../../src/replication/passive/mail-return.ts';
+import { CollectionIndex } from '../../src/store/collections/collection-index.ts';
+import { changesSince } from '../../src/store/collections/sync-state.ts';
 import { DivergentTail, type TailRecord } from '../../src/store/delivery/divergent-tail.ts';
 import { decodeFact } from '../../src/store/facts.ts';
+import { checkRows } from '../../src/store/maintenance/check-database.ts';
+import { checkSums } from '../../src/store/maintenance/check-sums.ts';
+import { dropMessages, recount } from '../../src/store/maintenance/repair-rows.ts';
+import { StoredMessages } from '../../src/store/messages/stored-messages.ts';
 import { Queries } from '../../src/store/queries.ts';
 import { SIGNATURE } from '../../src/store/testing/store-world.ts';
 import { ANNA, BEN, CY, event, LOOK, PROJECTS, startCalendarWorld } from '../life-cycle/calendar-world.ts';
@@ -276,4 +283,28 @@ test('meetings: an invitation that is still pending: is applied after a move, an
   const [row] = await run('Restore-Mailbox', { Identity: BO, Path: '/backup' });
   await settle();
   assert.deepEqual([row?.['Restored'], row?.['InBackup'], await textOf(BO, 'm')], [0, 1, '']);
+});
+
+test('repair: the body of one event is lost: the rows check, the others stay, and a client lists again', async (t) => {
+  const { put, remove, at } = await startCalendarWorld(t);
+  for (const name of ['a', 'b', 'c']) await put(name, event(name));
+  await remove('c');
+  const { store, id, group } = at(ANNA);
+  const { folder } = store.collections.find(id, DEFAULT_CALENDAR) ?? assert.fail();
+  const { database, packs } = replayed(group.log);
+  database.commit();
+  const file = { connection: database.connection, name: 'database', sizeBytes: 0 };
+  assert.deepEqual([checkRows(file), checkSums(file)], [[], []]);
+  const lost = dropMessages(file.connection, new Map([[store.message(folder.id, 1)?.bodyId ?? 0, 'damaged']]));
+  recount(file.connection);
+  assert.deepEqual([lost.map((each) => each.folder), checkRows(file), checkSums(file)], [[folder.name], [], []]);
+  const queries = new Queries(database);
+  const stored = new StoredMessages(queries, packs);
+  const index = runToEnd(new CollectionIndex({ queries, body: stored.body.bind(stored) }, folder.id).catchUp());
+  assert.deepEqual(
+    [...index.entries()].map((entry) => index.text(entry)),
+    [event('b')],
+  );
+  const since = { token: store.collections.syncToken(folder), limit: 10 };
+  assert.equal(changesSince(queries, queries.folderById(folder.id) ?? assert.fail(), index, since), undefined);
 });
