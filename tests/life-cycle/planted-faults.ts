@@ -35,17 +35,17 @@ export interface PlantedFault {
 export const SEARCHED_SEEDS = 500;
 
 export const plantedFaults: readonly PlantedFault[] = [
-  { name: 'members are stored by address', breaks: ['receives'], seed: 15, plant: () => [targetsByAddress('group')] },
+  { name: 'members are stored by address', breaks: ['receives'], seed: 31, plant: () => [targetsByAddress('group')] },
   {
     name: 'forwarding targets are stored by address',
     breaks: ['receives'],
-    seed: 3257,
+    seed: 39,
     plant: () => [targetsByAddress('mailbox')],
   },
   {
     name: 'queued mail goes to an address',
     breaks: ['receives'],
-    seed: 10782,
+    seed: 39,
     plant: () => [
       replace(
         RecipientDirectory.prototype,
@@ -59,13 +59,13 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a bounce goes to an address',
     breaks: ['receives'],
-    seed: 1097,
+    seed: 34,
     plant: () => [replace(RecipientDirectory.prototype, 'guidFor', () => () => undefined)],
   },
   {
     name: 'a restore goes by address',
     breaks: ['command', 'receives'],
-    seed: 23421,
+    seed: 71,
     plant: () => [
       replace(
         Cluster.prototype,
@@ -80,7 +80,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'held mail leaves when its account is removed',
     breaks: ['held mail'],
-    seed: 9783,
+    seed: 116,
     plant: () => [
       replace(
         HostedGroup.prototype,
@@ -99,7 +99,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'the source of a move is listed as a deleted user',
     breaks: ['listing'],
-    seed: 18016,
+    seed: 1,
     plant: () => [
       intercept(recipientMethods.removedMailboxes, async (_, ask) => [
         ...(await ask(recipientMethods.removedMailboxes, undefined)),
@@ -110,7 +110,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'the source of a move comes back under the same GUID',
     breaks: ['unique'],
-    seed: 18016,
+    seed: 1,
     plant: () => [
       intercept(moveMethods.arriveMailbox, async (request, ask, cluster, storageGroup) => {
         const answer = await ask(moveMethods.arriveMailbox, request);
@@ -126,7 +126,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'an undeleted mailbox regains an alias that another storage group has given away',
     breaks: ['unique'],
-    seed: 21539,
+    seed: 57,
     plant: () => [
       intercept(claimMethods.claim, async (request, ask) =>
         (await ask(claimMethods.claim, request)).filter(({ address }) => address === request.addresses[0]),
@@ -136,7 +136,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a display name beats an alias',
     breaks: ['command', 'listing', 'reads', 'sends', 'receives'],
-    seed: 11716,
+    seed: 15,
     plant: () => [
       intercept(recipientMethods.namedMailboxes, async (request, ask) => {
         const { mailboxes } = await ask(recipientMethods.mailboxPage, { after: '', limit: 100, isBrief: false });
@@ -151,7 +151,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a move leaves a kind of data behind',
     breaks: ['listing', 'reads'],
-    seed: 18016,
+    seed: 4,
     plant: () => [
       intercept(moveMethods.describeMailbox, async (request, ask) => {
         const description = await ask(moveMethods.describeMailbox, request);
@@ -162,7 +162,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'Set-Mailbox is applied in part',
     breaks: ['listing', 'reads', 'receives'],
-    seed: 11161,
+    seed: 21,
     plant: () => [
       intercept(changeMailbox, async ({ parts }, ask) => {
         for (const { method, question } of requestsOf(parts)) await ask(method, question);
@@ -172,13 +172,13 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a hold does not keep deleted mail',
     breaks: ['hold'],
-    seed: 2697,
+    seed: 4,
     plant: () => [replace(SettingRows.prototype, 'isOnHold', () => () => false)],
   },
   {
     name: 'an erasure leaves the source of an earlier move',
     breaks: ['erasure'],
-    seed: 28726,
+    seed: 1,
     plant: () => [
       intercept(retentionMethods.erase, async (request, ask) => {
         if (request.isHome) await ask(retentionMethods.erase, request);
@@ -188,7 +188,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a move leaves the shares of a calendar behind',
     breaks: ['calendar'],
-    seed: 1,
+    seed: 17,
     plant: () => [
       intercept(moveMethods.describeMailbox, async (request, ask) => {
         const { mailbox, ...description } = await ask(moveMethods.describeMailbox, request);
@@ -200,7 +200,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a share shows private events',
     breaks: ['calendar'],
-    seed: 1,
+    seed: 2,
     plant: () => [
       replace(
         MailboxContext.prototype,
