@@ -72,7 +72,7 @@ export class Series {
     this.timing = master && timingOf(jcalOf(master), root);
     for (const override of overrides) {
       const property = propertyOf(jcalOf(override), 'recurrence-id');
-      if (property) this.overrideIds.set(override, instantOfTime(this.#aligned(property), UTC));
+      if (property) this.overrideIds.set(override, instantOfTime(this.aligned(property), UTC));
     }
     for (const id of this.overrideIds.values()) this.#removedIds.add(id);
     if (master === undefined || this.timing === undefined) return;
@@ -85,7 +85,7 @@ export class Series {
   }
 
   /** Clients write EXDATE, RDATE and RECURRENCE-ID in other forms than DTSTART. This gives them its form. */
-  #aligned(property: JcalProperty, value = property[3]): CalendarTime {
+  aligned(property: JcalProperty, value = property[3]): CalendarTime {
     const [time, start] = [readTime(property, this.root, value), this.timing?.start];
     if (start === undefined) return time;
     if (time.isDate) return { ...start, wallMs: time.wallMs + start.wallMs - startOfDay(start.wallMs) };
@@ -102,16 +102,16 @@ export class Series {
     for (const property of propertiesOf(master, 'rdate')) {
       for (const value of property.slice(3)) {
         const [first, end] = [value].flat();
-        const time = this.#aligned(property, first);
+        const time = this.aligned(property, first);
         const length =
-          end === undefined ? end : (parseDuration(end) ?? lengthBetween(time, this.#aligned(property, end)));
+          end === undefined ? end : (parseDuration(end) ?? lengthBetween(time, this.aligned(property, end)));
         this.dates.push({ start: time, length });
       }
     }
     this.dates.push({ start });
     for (const property of propertiesOf(master, 'exdate')) {
       for (const value of property.slice(3)) {
-        const time = this.#aligned(property, value);
+        const time = this.aligned(property, value);
         if (property[2] === 'date') this.#excludedDays.add(startOfDay(time.wallMs));
         else this.#removedIds.add(instantOfTime(time, UTC));
       }

@@ -1,0 +1,200 @@
+/** Creates, changes and deletes events. Every property that a change does not concern stays as it is. */
+import { SECOND_MS } from '../../base/units.ts';
+import { unlessTooMany } from '../budget.ts';
+import { type CalendarObject, parseCalendarObject, printCalendar } from '../calendar-object.ts';
+import { CALENDAR_HEADER, printJcal } from '../content-lines.ts';
+import { ALL_TIME } from '../filter-schema.ts';
+import { type Jcal, type JcalProperty, jcalOf, propertiesOf, propertyOf, textOf } from '../jcal.ts';
+import { overrideFor } from '../occurrences.ts';
+import { Series } from '../series.ts';
+import { instantOfTime, propertyLike, toWall, UTC, utcProperty } from '../zones.ts';
+import { invalidEvent, knownZone, place, placementOf, replaceProperties } from './event-times.ts';
+import type { EventChanges, Invitee } from './fields.ts';
+import { addressOf, ownTimeOf, remindersOf, standingOf } from './read-event.ts';
+import { type RuleParts, untilValue } from './repeat.ts';
+import { removeComponents, reschedule } from './reschedule.ts';
+
+export interface Editor {
+  /** Of the calendar. `addresses` are in lower case, the primary one first. */
+  readonly owner: { readonly name: string; readonly addresses: readonly string[] };
+  readonly viewerZone: string;
+  readonly nowMs: number;
+}
+
+/** With the scope 'series', a new time is that of the named occurrence, and the others move alike. */
+interface Selection<Scope> {
+  readonly scope: Scope;
+  readonly recurrenceIdMs?: number | undefined;
+}
+
+/** Each with the properties in which other clients repeat its value. */
+const TEXTS = [
+  ['title', 'summary'],
+  ['location', 'location', 'geo', 'x-apple-structured-location'],
+  ['notes', 'description', 'x-alt-desc'],
+] as const;
+
+const textProperty = (name: string, value: string): JcalProperty => [name, {}, 'text', value];
+
+/** What `editEvent` turns into a new event. */
+export function blankEvent(uid: string, nowMs: number): CalendarObject {
+  const properties = [textProperty('uid', uid), utcProperty('created', nowMs), utcProperty('dtstart', nowMs)];
+  return parseCalendarObject(printJcal(['vcalendar', [...CALENDAR_HEADER], [['vevent', properties, []]]]));
+}
+
+/** Returns the new text, and uses up `object`. */
+export function editEvent(
+  object: CalendarObject,
+  { scope, recurrenceIdMs }: Selection<'occurrence' | 'series'>,
+  changes: EventChanges,
+  editor: Editor,
+): string {
+  const { root } = object;
+  const isSingle = scope === 'occurrence' && recurrenceIdMs !== undefined;
+  const events = isSingle ? [detach(object, recurrenceIdMs)] : object.components.map(jcalOf);
+  const main = isSingle || object.master === undefined ? events[0]! : jcalOf(object.master);
+  const isMoved = changes.time !== undefined || changes.repeat !== undefined;
+  if (isMoved) {
+    const time = changes.time ?? ownTimeOf(main, root, knownZone(editor.viewerZone));
+    const placement = placementOf(time, main, root, editor.viewerZone);
+    if (isSingle) place(main, root, placement);
+    else if (object.master === undefined) throw invalidEvent('this calendar has single occurrences only. Change one');
+    else reschedule(object, { placement, anchorMs: changes.time && recurrenceIdMs, repeat: changes.repeat });
+  }
+  setTexts(main, events, changes);
+  for (const event of events) {
+    setOptions(event, changes);
+    setAttendees(event, changes, editor);
+    stamp(event, editor, isMoved);
+  }
+  // All components of a meeting have the same organiser (RFC 6638 3.2.4.2).
+  const organiser = propertyOf(main, 'organizer');
+  for (const event of object.components.map(jcalOf))
+    if (organiser && !propertyOf(event, 'organizer')) event[1].push(organiser);
+  return printCalendar(root);
+}
+
+/** The occurrence's override, as part of the object. */
+function detach(object: CalendarObject, recurrenceIdMs: number): Jcal {
+  const override = overrideFor(object, recurrenceIdMs);
+  if (new Series(object).stretches.has(override))
+    throw invalidEvent('another program has tied the following occurrences to this one. Change it there');
+  if (!object.overrides.includes(override)) jcalOf(object.root)[2].push(jcalOf(override));
+  return jcalOf(override);
+}
+
+/** An occurrence with a text of its own keeps it. */
+function setTexts(main: Jcal, events: readonly Jcal[], changes: EventChanges): void {
+  for (const [field, ...names] of TEXTS) {
+    const [value, before] = [changes[field]?.replace(/\r\n?/g, '\n'), textOf(main, names[0]) ?? ''];
+    if (value === undefined) continue;
+    for (const event of events.filter((each) => (textOf(each, names[0]) ?? '') === before))
+      replaceProperties(event, names, ...(value === '' ? [] : [textProperty(names[0], value)]));
+  }
+}
+
+function setOptions(event: Jcal, { isPrivate, isFree, reminderMinutes: minutes }: EventChanges): void {
+  if (isPrivate !== undefined)
+    replaceProperties(event, ['class'], ...(isPrivate ? [textProperty('class', 'PRIVATE')] : []));
+  if (isFree !== undefined) {
+    const transparency = textProperty('transp', isFree ? 'TRANSPARENT' : 'OPAQUE');
+    replaceProperties(event, ['transp', 'x-microsoft-cdo-busystatus'], transparency);
+  }
+  if (minutes === undefined) return;
+  const reminders = remindersOf(event);
+  if (minutes === null) {
+    const removed = new Set(reminders);
+    event[2] = event[2].filter((component) => !removed.has(component));
+    return;
+  }
+  const alarm = reminders[0] ?? [
+    'valarm',
+    [textProperty('action', 'DISPLAY'), textProperty('description', 'Reminder')],
+    [],
+  ];
+  const trigger = `${minutes > 0 ? '-' : ''}PT${Math.abs(minutes)}M`;
+  replaceProperties(alarm, ['trigger', 'acknowledged'], ['trigger', {}, 'duration', trigger]);
+  if (reminders.length === 0) event[2].push(alarm);
+}
+
+function person(
+  name: string,
+  who: Pick<Invitee, 'address' | 'name'>,
+  parameters: Record<string, string>,
+): JcalProperty {
+  return [name, { ...(who.name && { cn: who.name }), ...parameters }, 'cal-address', `mailto:${who.address}`];
+}
+
+function setAttendees(event: Jcal, { invite = [], uninvite = [] }: EventChanges, { owner }: Editor): void {
+  const removed = new Set(uninvite.map((address) => address.toLowerCase()));
+  event[1] = event[1].filter((property) => property[0] !== 'attendee' || !removed.has(addressOf(property)));
+  const guests = invite.filter(({ address }) => !owner.addresses.includes(address.toLowerCase()));
+  if (guests.length === 0) return;
+  const invited = new Map(propertiesOf(event, 'attendee').map((property) => [addressOf(property), property]));
+  const self = { name: owner.name, address: owner.addresses[0] ?? '' };
+  if (!propertyOf(event, 'organizer')) event[1].push(person('organizer', self, {}));
+  if (invited.size === 0) event[1].push(person('attendee', self, { role: 'CHAIR', partstat: 'ACCEPTED' }));
+  for (const guest of guests) {
+    const address = guest.address.toLowerCase();
+    const parameters = { ...(guest.isRoom && { cutype: 'ROOM' }), partstat: 'NEEDS-ACTION', rsvp: 'TRUE' };
+    const property = invited.get(address) ?? person('attendee', guest, parameters);
+    property[1]['role'] = guest.isOptional ? 'OPT-PARTICIPANT' : 'REQ-PARTICIPANT';
+    if (!invited.has(address)) event[1].push(property);
+    invited.set(address, property);
+  }
+}
+
+/** Only the organiser raises the SEQUENCE (RFC 5546 2.1.4). An event without a DTSTAMP is new. */
+function stamp(event: Jcal, { owner, nowMs }: Editor, isMoved: boolean): void {
+  if (standingOf(event, owner.addresses).isInvitation) return;
+  if (isMoved && propertyOf(event, 'dtstamp'))
+    replaceProperties(event, ['sequence'], ['sequence', {}, 'integer', (Number(textOf(event, 'sequence')) || 0) + 1]);
+  const names = ['dtstamp', 'last-modified'];
+  replaceProperties(event, names, ...names.map((name) => utcProperty(name, nowMs)));
+}
+
+/** Returns the new text, or undefined if no occurrence remains. It uses up `object`. */
+export function deleteOccurrences(
+  object: CalendarObject,
+  { scope, recurrenceIdMs: idMs }: Selection<'occurrence' | 'following' | 'series'>,
+  editor: Editor,
+): string | undefined {
+  if (scope === 'series' || idMs === undefined) return undefined;
+  const series = new Series(object);
+  const master = object.master && jcalOf(object.master);
+  const start = master && propertyOf(master, 'dtstart');
+  const isDeleted = (ms: number): boolean => (scope === 'following' ? ms >= idMs : ms === idMs);
+  const overrides = [...series.overrideIds].filter(([, ms]) => isDeleted(ms)).map(([override]) => jcalOf(override));
+  if (scope === 'occurrence') overrides.push(detach(object, idMs));
+  removeComponents(object, new Set(overrides));
+  if (master === undefined || start === undefined || series.timing === undefined)
+    return [...series.overrideIds.values()].every(isDeleted) ? undefined : printCalendar(object.root);
+  if (scope === 'occurrence') master[1].push(propertyLike(start, object.root, 'exdate', idMs));
+  else if (isDeleted(instantOfTime(series.timing.start, UTC))) return undefined;
+  else endBefore(master, series, idMs);
+  stamp(master, editor, true);
+  const text = printCalendar(object.root);
+  return isEmpty(parseCalendarObject(text)) ? undefined : text;
+}
+
+function endBefore(master: Jcal, series: Series, idMs: number): void {
+  const { start } = series.timing!;
+  const wallMs = toWall(start.zone ?? UTC, idMs);
+  for (const [at, property] of propertiesOf(master, 'rrule').entries()) {
+    if (series.rules[at]!.lastMs < wallMs) continue;
+    const { count: _, ...parts } = property[3] as RuleParts;
+    property[3] = { ...parts, until: untilValue(start, wallMs - SECOND_MS) };
+  }
+  master[1] = master[1].flatMap((property): JcalProperty[] => {
+    if (property[0] !== 'rdate') return [property];
+    const [name, parameters, type, ...values] = property;
+    const kept = values.filter((value) => instantOfTime(series.aligned(property, [value].flat()[0]), UTC) < idMs);
+    return kept.length === 0 ? [] : [[name, parameters, type, ...kept]];
+  });
+}
+
+function isEmpty(object: CalendarObject): boolean {
+  const series = new Series(object);
+  const hasNone = () => object.components.every((component) => series.touching(component, ALL_TIME).next().done);
+  return unlessTooMany(hasNone, () => false);
+}

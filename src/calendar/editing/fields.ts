@@ -1,0 +1,80 @@
+/** An event as a form shows and changes it. It imports no calendar library, so every process can load it. */
+import * as v from 'valibot';
+import type { Checked } from '../../base/wire/method.ts';
+import { list, mailAddress, text } from '../../base/wire/schemas.ts';
+import { editingLimits as limits } from './limits.ts';
+
+const between = (least: number, most: number) => v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
+export const instant = between(Date.UTC(1000, 0), Date.UTC(9999, 0));
+const line = text(limits.lineCharacters);
+
+/** The days of an all-day event begin at midnight in the viewer's zone. The end is exclusive. */
+const time = v.object({
+  startMs: instant,
+  endMs: instant,
+  isAllDay: v.boolean(),
+  /** An IANA name. Absent: the event keeps its zone, or gets the viewer's if it has none. */
+  zone: v.optional(line),
+});
+export type EventTime = Checked<typeof time>;
+
+const repeat = v.object({
+  frequency: v.picklist(['DAILY', 'WEEKLY', 'MONTHLY', 'YEARLY']),
+  interval: between(1, limits.interval),
+  /** For WEEKLY. Sunday is 0. */
+  weekdays: list(between(0, 6), 7),
+  /** For MONTHLY and YEARLY: like the start, on the 9th, on the second Tuesday, or on the last Tuesday. */
+  by: v.picklist(['date', 'weekday', 'lastWeekday']),
+  count: v.optional(between(1, limits.count)),
+  /** The last day. */
+  until: v.optional(v.pipe(v.string(), v.isoDate())),
+});
+export type Repeat = Checked<typeof repeat>;
+
+const invitee = v.object({ address: mailAddress, name: line, isRoom: v.boolean(), isOptional: v.boolean() });
+export type Invitee = Checked<typeof invitee>;
+
+/** Only what the user has changed. */
+export const eventChanges = v.partial(
+  v.object({
+    title: line,
+    location: line,
+    notes: text(limits.notesCharacters),
+    isPrivate: v.boolean(),
+    isFree: v.boolean(),
+    /** Before the start. */
+    reminderMinutes: v.nullable(between(-limits.reminderMinutes, limits.reminderMinutes)),
+    time: v.pipe(
+      time,
+      v.check(({ startMs, endMs }) => endMs >= startMs),
+    ),
+    repeat: v.nullable(repeat),
+    /** For one who is invited already, it changes the role. */
+    invite: list(invitee, limits.attendees),
+    uninvite: list(line, limits.attendees),
+  }),
+);
+export type EventChanges = Checked<typeof eventChanges>;
+
+export interface Attendee extends Invitee {
+  /** The PARTSTAT. */
+  readonly answer: string;
+  /** The SCHEDULE-STATUS says that the invitation has not arrived. */
+  readonly isUndelivered: boolean;
+}
+
+export interface EventFields {
+  readonly title: string;
+  readonly location: string;
+  readonly notes: string;
+  readonly isPrivate: boolean;
+  readonly isFree: boolean;
+  readonly reminderMinutes: number | null;
+  readonly time: EventTime;
+  readonly repeat: Repeat | null;
+  /** The parts of a recurrence that `repeat` cannot express, by their names in lower case. */
+  readonly customRule: Readonly<Record<string, readonly string[]>> | null;
+  readonly organiser: { readonly address: string; readonly name: string } | null;
+  /** Without the organiser. */
+  readonly attendees: readonly Attendee[];
+}

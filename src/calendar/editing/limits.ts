@@ -1,0 +1,12 @@
+/** The bounds of an event's form. */
+export const editingLimits = {
+  lineCharacters: 1_000,
+  notesCharacters: 100_000,
+  /** Added or removed in one change. */
+  attendees: 500,
+  interval: 999,
+  count: 9_999,
+  reminderMinutes: 1_000_000,
+  /** The alarms of one event that are read. */
+  alarms: 5,
+} as const;
