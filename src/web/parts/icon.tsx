@@ -42,6 +42,7 @@ const paths = {
   move: 'M3 5h6l2 3h10v11H3zM8 13.5h7M13 11l2.5 2.5L13 16',
   numbers: 'M11 6h9M11 12h9M11 18h9M4 5l2-1v6M4 15c2-2 5 0 0 5h3.5',
   picture: 'M3 5h18v14H3zM3 17l6-6 8 8M16 9.5h.5',
+  place: 'M12 21c-9-9-8-18 0-18s9 9 0 18M10 10a2 2 0 1 0 4 0 2 2 0 1 0-4 0',
   plus: 'M12 5v14M5 12h14',
   print: 'M7 8V3h10v5M7 17H3V8h18v9h-4M7 13h10v8H7z',
   prompt: 'M5 7l5 5-5 5M13 17h6',

@@ -7,6 +7,8 @@ import { t } from '../parts/texts/mail.ts';
 import { Settings, SignedIn } from '../self-service/self-service.tsx';
 import type { Mailbox } from '../self-service/server.ts';
 import { progress } from './actions/run.ts';
+import { CalendarView } from './calendar/calendar-view.tsx';
+import { Reminders } from './calendar/reminders.tsx';
 import { followChanges } from './client/accounts.ts';
 import { currentSession, loadSession } from './client/jmap.ts';
 import { useObserved } from './client/observable.ts';
@@ -56,8 +58,10 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
         </main>
       )}
       {route && hasMail && <MailView route={route} />}
+      {section === 'calendar' && hasMail && <CalendarView address={address} />}
       {section === 'contacts' && hasMail && <ContactsView address={address} />}
       {hasMail && <Composers />}
+      {hasMail && <Reminders />}
       <Activity />
       <Toasts />
       <CurrentDialog />

@@ -1,5 +1,6 @@
 /** What an action of the users' page is given. An entrance is one that needs no session. */
 import type { LastLogin, LoginAccount } from '../../../admin/recipients/login-methods.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Random } from '../../../base/random.ts';
 import type { AddressList } from '../../../dav/directory/address-list.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
@@ -21,6 +22,7 @@ export interface ActionParts {
   readonly dav: DavClient;
   readonly addressList: AddressList;
   readonly accountPolicy: () => AccountPolicy;
+  readonly clock: Clock;
   readonly random: Random;
   readonly keys: SecurityKeys;
   readonly site: PublicSite;

@@ -16,6 +16,7 @@ import { listNames } from '../../../mail/policy/sender-lists.ts';
 import { absenceSchema, simpleRuleLimits, simpleRulesSchema } from '../../../mail/sieve/simple-rules.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { collectionActions } from '../calendar/collection-actions.ts';
+import { eventActions } from '../calendar/event-actions.ts';
 import { contactActions } from '../contacts/contact-actions.ts';
 import { shareActions } from '../contacts/share-actions.ts';
 import { action, entrance, type Visit } from './action.ts';
@@ -196,6 +197,7 @@ export const actions = {
   ...accountActions,
   ...signInActions,
   ...collectionActions,
+  ...eventActions,
   ...contactActions,
   ...shareActions,
 };

@@ -48,6 +48,9 @@ test("self-service: every route: needs a session, and with Bo's shows and change
   const before = stateOf(store, anna);
   const collection = { owner: anna.guid, kind: 'calendar', name: 'default' } as const;
   const card = { collection: { ...collection, kind: 'addressBook' }, name: 'a.vcf' } as const;
+  const range = { startMs: 0, endMs: 1 };
+  const event = { collection, zone: 'UTC', name: 'a.ics' };
+  const change = { ...event, key: 'k'.repeat(16), version: '', scope: 'series' } as const;
   const inputs: { [N in keyof typeof actions]?: InputOf<N> } = {
     'set-absence': NO_ABSENCE,
     'set-forwarding': NO_RULES.forwarding,
@@ -67,6 +70,12 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     'create-collection': { collection },
     'change-collection': { collection },
     'delete-collection': { collection },
+    events: { collection, zone: 'UTC', range },
+    event,
+    'save-event': { ...change, changes: {} },
+    'delete-event': change,
+    'answer-event': { ...event, key: change.key, answer: 'ACCEPTED' },
+    availability: { addresses: [ANNA], range },
     contacts: { collection: card.collection },
     contact: card,
     'save-contact': { ...card, etag: null, key: 'k'.repeat(16), contact: emptyContact() },

@@ -1,10 +1,12 @@
-/** The calendar's URLs: `#calendar?view=week&date=2027-03-28`. */
+/** The calendar's URLs, such as `#calendar?view=week&date=2027-03-28`, and the days that each shows. */
+import { addDays, daysBetween, daysFrom, isDay, monthStart, weekStart } from './dates.ts';
+import { calendarLimits as limits } from './limits.ts';
 
 export const VIEWS = ['day', 'week', 'month', 'agenda'] as const;
 export type View = (typeof VIEWS)[number];
 
 /** The defaults are the view that was used last, and today. */
-export interface CalendarRoute {
+interface CalendarRoute {
   readonly view?: View | undefined;
   /** `YYYY-MM-DD` */
   readonly date?: string | undefined;
@@ -13,4 +15,23 @@ export interface CalendarRoute {
 export function calendarUrl({ view, date }: CalendarRoute): string {
   const query = new URLSearchParams({ ...(view && { view }), ...(date && { date }) }).toString();
   return query === '' ? '#calendar' : `#calendar?${query}`;
+}
+
+export function parseCalendarRoute(hash: string): CalendarRoute {
+  const values = new URLSearchParams(hash.slice('#calendar'.length));
+  const date = values.get('date') ?? '';
+  return { view: VIEWS.find((view) => view === values.get('view')), date: isDay(date) ? date : undefined };
+}
+
+export function daysOf(view: View, date: string, firstWeekday: number): string[] {
+  if (view === 'day') return [date];
+  if (view === 'agenda') return daysFrom(date, limits.agendaDays);
+  if (view === 'week') return daysFrom(weekStart(date, firstWeekday), 7);
+  const first = weekStart(monthStart(date), firstWeekday);
+  return daysFrom(first, Math.ceil(daysBetween(first, monthStart(date, 1)) / 7) * 7);
+}
+
+export function pageFrom(view: View, date: string, step: number): string {
+  if (view === 'month') return monthStart(date, step);
+  return addDays(date, step * { day: 1, week: 7, agenda: limits.agendaDays }[view]);
 }

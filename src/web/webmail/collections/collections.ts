@@ -28,7 +28,7 @@ class Collections extends Observable {
   /** Call it after each change. It never rejects. */
   async refresh(): Promise<void> {
     const number = ++this.#started;
-    const outcome = await callAction('collections', {}).then(
+    const outcome = await callAction('collections', {}, { mayBeSlow: true }).then(
       ({ collections, isComplete }) => ({ all: collections.toSorted(inListOrder), isComplete, error: undefined }),
       (error: unknown) => ({ error }),
     );

@@ -126,7 +126,7 @@ export function Recipients(props: { open: OpenDraft; field: RecipientField; chil
   );
 }
 
-function Suggestion(props: { id: string; address: EmailAddress; isSelected: boolean; onChoose: () => void }) {
+export function Suggestion(props: { id: string; address: EmailAddress; isSelected: boolean; onChoose: () => void }) {
   const { id, address, isSelected, onChoose } = props;
   return (
     <button

@@ -1,0 +1,121 @@
+/** The webmail's actions for events and collections, on two storage groups in memory. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { DAY_MS, HOUR_MS } from '../../../base/units.ts';
+import { eventText, readAll, targetOf } from '../../../dav/testing/dav-world.ts';
+import { DEFAULT_CALENDAR } from '../../../mail/collection-names.ts';
+import { startActionWorld } from '../contacts/testing/action-world.ts';
+import { collectionActions } from './collection-actions.ts';
+import { eventActions as actions } from './event-actions.ts';
+import { calendarActionLimits as limits } from './limits.ts';
+
+const MONDAY_MS = Date.UTC(2027, 0, 4, 9);
+const range = { startMs: Date.UTC(2027, 0), endMs: Date.UTC(2027, 1) };
+const keyOf = (word: string): string => word.padEnd(16, '-');
+const hourAt = (startMs: number) => ({ startMs, endMs: startMs + HOUR_MS, isAllDay: false });
+const repeat = { frequency: 'WEEKLY', interval: 1, weekdays: [1], by: 'date', count: 2 };
+
+async function start(t: TestContext) {
+  const started = await startActionWorld(t);
+  const { world, anna, run } = started;
+  const calendar = { collection: { ...DEFAULT_CALENDAR, owner: anna.user.guid }, zone: 'Europe/Berlin' };
+  const put = (name: string, ...lines: string[]) =>
+    world.client.call('put', { ...targetOf(anna), name, text: eventText(name, ...lines) });
+  const list = (user = anna, collection: object = calendar.collection) =>
+    run(user, actions.events, { ...calendar, collection, range });
+  const event = { ...calendar, name: 'new.ics', scope: 'series' };
+  const save = (key: string, version: string | null, more: object) =>
+    run(anna, actions['save-event'], { ...event, key: keyOf(key), version, ...more });
+  const twice = async <T>(work: () => Promise<T>): Promise<T> => {
+    await work();
+    world.failOver();
+    return await work();
+  };
+  return { ...started, calendar, event, put, list, save, twice };
+}
+
+test('event actions: each write is repeated after a failover: takes effect once', async (t) => {
+  const { world, anna, run, calendar, event, list, save, twice } = await start(t);
+  const other = { ...calendar.collection, name: 'other' };
+  await twice(() => run(anna, collectionActions['create-collection'], { collection: other, displayName: 'Other' }));
+  const created = await twice(() => save('a', null, { changes: { time: hourAt(MONDAY_MS), repeat } }));
+  const drag = { recurrenceIdMs: MONDAY_MS + 7 * DAY_MS, changes: { time: hourAt(MONDAY_MS + 8 * DAY_MS) } };
+  const dragged = await twice(() => save('b', created.version, drag));
+  const { version } = await twice(() => save('c', dragged.version, { changes: {}, moveTo: 'other' }));
+  const starts = async () => (await list(anna, other)).events.map(({ startMs }) => (startMs - MONDAY_MS) / DAY_MS);
+  assert.deepEqual([await starts(), await readAll(world, targetOf(anna))], [[1, 8], []]);
+  const one = { ...event, collection: other, scope: 'occurrence', recurrenceIdMs: MONDAY_MS + DAY_MS, version };
+  await twice(() => run(anna, actions['delete-event'], { ...one, key: keyOf('d') }));
+  assert.deepEqual(await starts(), [8]);
+  await twice(() => run(anna, collectionActions['delete-collection'], { collection: other }));
+  const { collections } = await run(anna, collectionActions.collections, {});
+  assert.deepEqual(
+    collections.map(({ displayName }) => displayName),
+    ['Calendar', 'Contacts'],
+  );
+});
+
+test('event actions: two edits of one version: the second is refused', async (t) => {
+  const { list, save } = await start(t);
+  const { version } = await save('a', null, { changes: { time: hourAt(MONDAY_MS) } });
+  const outcomes = await Promise.allSettled(['b', 'c'].map((title) => save(title, version, { changes: { title } })));
+  assert.deepEqual(
+    outcomes.map((each) => (each.status === 'rejected' ? each.reason.code : 'saved')),
+    ['saved', 'EventChanged'],
+  );
+  assert.equal((await list()).events[0]?.title, 'b');
+});
+
+test('event actions: a series that is too dense: is cut, and the other events are shown', async (t) => {
+  const { put, list } = await start(t);
+  await put('dense', 'RRULE:FREQ=MINUTELY;INTERVAL=20');
+  await put('plain');
+  const { events, isComplete } = await list();
+  assert.deepEqual([events.length, events.at(-1)?.name, isComplete], [limits.occurrencesOfSeries + 1, 'plain', false]);
+});
+
+test("event actions: another user's calendar: shows what is shared, and nothing of a private event", async (t) => {
+  const { world, anna, ben, eve, run, calendar, event, put, list, disabledProtocols } = await start(t);
+  await put('open', 'SUMMARY:Lunch');
+  await put('new.ics', 'SUMMARY:secret', 'LOCATION:secret', 'CLASS:PRIVATE');
+  for (const user of [ben, eve]) await assert.rejects(list(user), /Cannot/);
+  await world.client.share(targetOf(anna), ben.user.address, 'write');
+  const [{ events }, details] = [await list(ben), await run(ben, actions.event, { ...calendar, name: event.name })];
+  assert.deepEqual(
+    events.map(({ title, isMasked }) => [title, isMasked]),
+    [
+      ['Lunch', false],
+      ['Private', true],
+    ],
+  );
+  assert.doesNotMatch(JSON.stringify([events, details]), /secret/);
+  const change = { ...event, key: keyOf('a'), version: events[1]?.version, changes: { title: 'x' } };
+  await assert.rejects(run(ben, actions['save-event'], change), { code: 'NotPermitted' });
+  const asked = { addresses: [anna.user.address], range };
+  assert.equal((await run(ben, actions.availability, asked))[0]?.periods[0]?.startMs, MONDAY_MS);
+  assert.deepEqual(await run(eve, actions.availability, asked), [null]);
+  disabledProtocols.push('JMAP');
+  await assert.rejects(list(), { code: 'PermissionDenied' });
+});
+
+test('event actions: an attendee sets her reminder and answers, each twice: the meeting has both once', async (t) => {
+  const { anna, run, calendar, event, put, list, save, twice } = await start(t);
+  await put(
+    event.name,
+    'RRULE:FREQ=WEEKLY;COUNT=2',
+    'ORGANIZER:mailto:mara@c.test',
+    `ATTENDEE:mailto:${anna.user.address}`,
+  );
+  const { version } = (await list()).events[0]!;
+  await twice(() => save('a', version, { changes: { reminderMinutes: 60 } }));
+  const answer = { ...calendar, name: event.name, key: keyOf('b'), answer: 'DECLINED', recurrenceIdMs: MONDAY_MS };
+  await twice(() => run(anna, actions['answer-event'], answer));
+  const shown = (await list()).events.map(({ state, startMs, alarmsMs }) => [
+    state,
+    alarmsMs.map((ms) => startMs - ms),
+  ]);
+  assert.deepEqual(shown, [
+    ['declined', [HOUR_MS]],
+    ['unanswered', [HOUR_MS]],
+  ]);
+});

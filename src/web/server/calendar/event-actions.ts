@@ -1,0 +1,33 @@
+/** The webmail's actions for events. All can be repeated. The iCalendar libraries are loaded on first use. */
+import { list, text } from '../../../base/wire/schemas.ts';
+import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
+import { action, davUser } from './dav-user.ts';
+import { range, eventRequests as requests } from './event-requests.ts';
+import { calendarActionLimits as limits } from './limits.ts';
+
+const reading = () => import('./read-events.ts');
+const writing = () => import('./write-events.ts');
+
+export const eventActions = {
+  events: action(requests.list, async (visit, given) => (await reading()).listEvents(visit, given)),
+  event: action(requests.read, async (visit, given) => (await reading()).eventDetails(visit, given)),
+  'save-event': action(requests.save, async (visit, given) => (await writing()).saveEvent(visit, given)),
+  'delete-event': action(requests.remove, async (visit, given) => (await writing()).deleteEvent(visit, given)),
+  'answer-event': action(requests.respond, async (visit, given) => (await writing()).answerEvent(visit, given)),
+
+  /** In the order of the addresses. */
+  availability: action(
+    { addresses: list(text(MAX_ADDRESS_BYTES), limits.availabilityAddresses), range },
+    async (visit, given) => {
+      const found = await visit.dav.freeBusy(davUser(visit), given.addresses, given.range);
+      return found.map((each) =>
+        typeof each === 'string' ? null : { isRoom: each.principal.type === 'room', periods: each.periods },
+      );
+    },
+  ),
+  /** Those of the global address list. */
+  rooms: action({}, async (visit) => {
+    const found = await visit.addressList.search(davUser(visit), '', limits.rooms, 'room');
+    return found.map(({ address, name }) => ({ address: address.toLowerCase(), name }));
+  }),
+};

@@ -1,0 +1,37 @@
+/** The input of the webmail's actions for events. */
+import * as v from 'valibot';
+import type { Checked } from '../../../base/wire/method.ts';
+import { text } from '../../../base/wire/schemas.ts';
+import { eventChanges, instant } from '../../../calendar/editing/fields.ts';
+import { collectionRef, idempotencyKey } from './dav-user.ts';
+import { calendarActionLimits as limits } from './limits.ts';
+
+export const range = v.pipe(
+  v.object({ startMs: instant, endMs: instant }),
+  v.check(({ startMs, endMs }) => endMs > startMs && endMs - startMs <= limits.rangeMs),
+);
+
+/** `zone` is the browser's, in which dates and floating times are read. */
+const calendar = { collection: collectionRef, zone: text(200) };
+const event = { ...calendar, name: text(1_024), recurrenceIdMs: v.optional(instant) };
+/** `version` is the Schedule-Tag or the ETag that the user has seen. */
+const change = { ...event, key: idempotencyKey, version: text(200) };
+
+export const eventRequests = {
+  list: { ...calendar, range },
+  read: event,
+  save: {
+    ...change,
+    /** Null creates the event. Its name is then a random UID and ".ics". */
+    version: v.nullable(change.version),
+    scope: v.picklist(['occurrence', 'series']),
+    changes: eventChanges,
+    /** The name of another calendar of the same owner. */
+    moveTo: v.optional(collectionRef.entries.name),
+  },
+  remove: { ...change, scope: v.picklist(['occurrence', 'following', 'series']) },
+  respond: { ...event, key: idempotencyKey, answer: v.picklist(['ACCEPTED', 'TENTATIVE', 'DECLINED']) },
+};
+
+type Input<E> = E extends v.ObjectEntries ? Checked<v.StrictObjectSchema<E, undefined>> : never;
+export type EventRequest<K extends keyof typeof eventRequests> = Input<(typeof eventRequests)[K]>;

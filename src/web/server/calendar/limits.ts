@@ -1,0 +1,18 @@
+/** The bounds of the webmail's calendar actions. */
+import { DAY_MS } from '../../../base/units.ts';
+
+export const calendarActionLimits = {
+  rangeMs: 62 * DAY_MS,
+  /** One calendar's listing stops at any of these three, and says that it is incomplete. */
+  objects: 5_000,
+  occurrences: 5_000,
+  failedSeries: 20,
+  /** A denser series is cut, so that it does not displace the others. */
+  occurrencesOfSeries: 250,
+  /** Of a title or a place in a listing. */
+  shownCharacters: 200,
+  /** Replies may rewrite a meeting between the read and the write of a change. */
+  writeAttempts: 5,
+  availabilityAddresses: 50,
+  rooms: 100,
+} as const;

@@ -1,0 +1,154 @@
+/** The dialog that shows an event, with the commands that the user has for it. */
+import type { ComponentChildren } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { Icon, type IconName } from '../../parts/icon.tsx';
+import { Fault } from '../../parts/layout.tsx';
+import { t } from '../../parts/texts/calendar.ts';
+import type { OutputOf } from '../../self-service/server.ts';
+import { callAction } from '../client/actions.ts';
+import { useObserved } from '../client/observable.ts';
+import { errorText } from '../client/responses.ts';
+import { collections, idOf, labelOf } from '../collections/collections.ts';
+import { findLinks } from '../html/plain-text.ts';
+import { openDialog } from '../ui/dialogs.tsx';
+import { AnswerBadge, Person } from './attendees.tsx';
+import { answerEvent, askScope, deleteEvent, setReminder, titleOf } from './commands.tsx';
+import { browserZone, wallTimeIn } from './dates.ts';
+import type { EventFields } from './draft.ts';
+import { editEvent, ReminderField } from './editor.tsx';
+import { type CalendarEvent, eventRef, mayChange, mayEdit } from './events.ts';
+import { reminderText, repeatText, spanText } from './format.ts';
+
+export function openDetails(event: CalendarEvent): void {
+  void openDialog(titleOf(event), (close) => <Details listed={event} close={() => close()} />);
+}
+
+function Fact({ icon, children }: { icon: IconName; children: ComponentChildren }) {
+  if (!children) return null;
+  return (
+    <div class="event-fact">
+      <Icon name={icon} />
+      <div>{children}</div>
+    </div>
+  );
+}
+
+/** `findLinks` finds only http, https and mailto. */
+function withLinks(text: string): ComponentChildren {
+  let from = 0;
+  const parts = [...findLinks(text)].flatMap(({ start, end, url }) => {
+    const before = text.slice(from, start);
+    from = end;
+    const link = (
+      <a key={start} href={url} target="_blank" rel="noopener noreferrer">
+        {text.slice(start, end)}
+      </a>
+    );
+    return [before, link];
+  });
+  return text && [...parts, text.slice(from)];
+}
+
+function Details({ listed, close }: { listed: CalendarEvent; close: () => void }) {
+  const [stored, setStored] = useState<OutputOf<'event'>>();
+  const [fault, setFault] = useState('');
+  const load = (): Promise<void> =>
+    callAction('event', { ...eventRef(listed), recurrenceIdMs: listed.recurrenceIdMs }).then(
+      setStored,
+      (error: unknown) => setFault(errorText(error)),
+    );
+  const { syncToken } =
+    useObserved(collections)
+      .ofKind('calendar')
+      .find((each) => idOf(each) === idOf(listed.calendar)) ?? {};
+  useEffect(() => void (listed.isMasked || load()), [syncToken]);
+  const fields = stored && (listed.recurrenceIdMs === undefined ? stored.whole : stored.occurrence);
+  const event = { ...listed, ...fields?.time, version: stored?.version ?? listed.version };
+  const { state, calendar } = event;
+  const edit = async (): Promise<void> => {
+    const scope = await askScope(event, { title: t.editEvent, scopes: ['occurrence', 'series'] });
+    if (scope && stored && fields) editEvent(event, scope, (scope === 'series' && stored.whole) || fields);
+  };
+  const closeAnd = (work: () => Promise<void>) => () => {
+    close();
+    void work();
+  };
+  const mayAnswer = mayChange(event) && event.isInvitation && state !== 'cancelled';
+  return (
+    <>
+      <Fact icon="calendar">
+        {spanText(event)} {state !== 'confirmed' && <span class="badge weak">{t.states[state]}</span>}
+        <p class="quiet">
+          {[labelOf(calendar), event.isPrivate && calendar.access !== 'freeBusy' && t.private, fields?.isFree && t.free]
+            .filter(Boolean)
+            .join(' · ')}
+        </p>
+      </Fact>
+      {fields && <Facts fields={fields} whole={stored.whole ?? fields} hasReminder={!mayAnswer} />}
+      <Fault text={fields === null ? t.occurrenceGone : fault} />
+      {fields && mayAnswer && (
+        <ReminderField
+          value={fields.reminderMinutes}
+          onChange={(minutes) => {
+            setStored({
+              ...stored,
+              [listed.recurrenceIdMs === undefined ? 'whole' : 'occurrence']: { ...fields, reminderMinutes: minutes },
+            });
+            void setReminder(event, minutes).then(load);
+          }}
+        />
+      )}
+      {fields && mayChange(event) && (
+        <div class="actions">
+          <button type="button" class="danger" onClick={closeAnd(() => deleteEvent(event))}>
+            {t.delete}
+          </button>
+          {mayEdit(event) && (
+            <button type="submit" onClick={closeAnd(edit)}>
+              {t.edit}
+            </button>
+          )}
+          {mayAnswer &&
+            (['DECLINED', 'TENTATIVE', 'ACCEPTED'] as const).map((answer) => (
+              <button
+                key={answer}
+                type={answer === 'ACCEPTED' ? 'submit' : 'button'}
+                onClick={closeAnd(() => answerEvent(event, answer))}
+              >
+                {t.answerVerbs[answer]}
+              </button>
+            ))}
+        </div>
+      )}
+    </>
+  );
+}
+
+function Facts({ fields, whole, hasReminder }: { fields: EventFields; whole: EventFields; hasReminder: boolean }) {
+  const { organiser, attendees, reminderMinutes } = fields;
+  const firstDay = wallTimeIn(whole.time.zone ?? browserZone(), whole.time.startMs).slice(0, 10);
+  return (
+    <>
+      <Fact icon="refresh">{repeatText(whole, firstDay)}</Fact>
+      <Fact icon="place">{withLinks(fields.location)}</Fact>
+      <Fact icon="group">
+        {attendees.length > 0 && (
+          <ul class="event-people">
+            {organiser && (
+              <li>
+                <Person {...organiser} /> <span class="badge">{t.organiser}</span>
+              </li>
+            )}
+            {attendees.map((attendee) => (
+              <li key={attendee.address}>
+                <Person {...attendee} /> <AnswerBadge attendee={attendee} />
+              </li>
+            ))}
+          </ul>
+        )}
+      </Fact>
+      <Fact icon="bell">{hasReminder && reminderMinutes !== null && reminderText(reminderMinutes)}</Fact>
+      <Fact icon="list">{withLinks(fields.notes)}</Fact>
+    </>
+  );
+}

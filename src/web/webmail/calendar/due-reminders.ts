@@ -1,0 +1,34 @@
+/** Decides which reminders are due. */
+import { MINUTE_MS } from './dates.ts';
+import type { CalendarEvent } from './events.ts';
+
+/** What has happened to a reminder, by its id. The record can be dropped after `expiresMs`. */
+export type Handled = Readonly<
+  Record<string, { readonly expiresMs: number; readonly hiddenUntilMs?: number; readonly notifiedMs?: number }>
+>;
+
+/** A reminder stays until its event has ended, but at least this long. */
+const LEAST_SHOWN_MS = 15 * MINUTE_MS;
+
+/** For each event its latest alarm. The id has the event's start, so an event that is moved rings again. */
+export function dueReminders<T extends Pick<CalendarEvent, 'id' | 'state' | 'startMs' | 'endMs' | 'alarmsMs'>>(
+  events: readonly T[],
+  handled: Handled,
+  nowMs: number,
+) {
+  return events.flatMap((event) => {
+    const alarmMs = Math.max(...event.alarmsMs.filter((ms) => ms <= nowMs));
+    if (!Number.isFinite(alarmMs) || event.state === 'declined' || event.state === 'cancelled') return [];
+    const id = [event.id, event.startMs, alarmMs].join();
+    const { hiddenUntilMs = alarmMs, notifiedMs = Number.NEGATIVE_INFINITY, expiresMs: keptMs = 0 } = handled[id] ?? {};
+    const expiresMs = Math.max(event.endMs, alarmMs + LEAST_SHOWN_MS, keptMs);
+    return nowMs < hiddenUntilMs || nowMs >= expiresMs
+      ? []
+      : { id, event, expiresMs, isNotified: notifiedMs >= hiddenUntilMs };
+  });
+}
+
+export function withRecord(handled: Handled, id: string, record: Handled[string], nowMs: number): Handled {
+  const kept = Object.entries(handled).filter(([, { expiresMs }]) => expiresMs > nowMs);
+  return { ...Object.fromEntries(kept), [id]: { ...handled[id], ...record } };
+}

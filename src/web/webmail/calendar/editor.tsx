@@ -1,0 +1,182 @@
+/** The form that creates and changes an event. Neither an error nor closing it by accident loses the input. */
+import { useRef, useState } from 'preact/hooks';
+import { BusyButton } from '../../parts/focus.tsx';
+import { Fault } from '../../parts/layout.tsx';
+import { t } from '../../parts/texts/calendar.ts';
+import { t as names } from '../../parts/texts/collections.ts';
+import { t as common } from '../../parts/texts/common.ts';
+import { CheckField, ChoiceField, TextField } from '../../self-service/forms.tsx';
+import { callAction } from '../client/actions.ts';
+import { useObserved, Value } from '../client/observable.ts';
+import { errorText, isJmapError } from '../client/responses.ts';
+import { type Collection, collections, idOf, labelOf, mayWrite } from '../collections/collections.ts';
+import { openDialog } from '../ui/dialogs.tsx';
+import { showToast } from '../ui/toasts.tsx';
+import { Attendees } from './attendees.tsx';
+import { browserZone, type Span } from './dates.ts';
+import { blankFields, changesOf, type Draft, draftOf, type EventFields, sendsMail, spanOf } from './draft.ts';
+import { type CalendarEvent, eventRef, reloadEvents } from './events.ts';
+import { reminderText } from './format.ts';
+import { calendarLimits as limits } from './limits.ts';
+import { isShown, setShown } from './preferences.ts';
+import { RepeatFields, TimeFields } from './time-fields.tsx';
+
+/** It outlives its dialog. */
+interface Editing {
+  /** Undefined for a new event. */
+  readonly event: CalendarEvent | undefined;
+  readonly name: string;
+  readonly scope: 'occurrence' | 'series';
+  readonly before: Draft;
+  readonly draft: Value<Draft>;
+  readonly calendar: Value<Collection>;
+  readonly status: Value<{ readonly phase: 'editing' | 'saving' | 'saved'; readonly fault?: string }>;
+  version: string | null;
+  /** A request is repeated with its key, so that it takes effect once. */
+  last?: { readonly input: string; readonly key: string };
+  close?: (() => void) | undefined;
+}
+
+export function createEvent(span: Span): void {
+  const writable = collections.ofKind('calendar').filter(mayWrite);
+  const calendar = writable.find(isShown) ?? writable[0];
+  if (calendar) start(undefined, 'series', blankFields(span, limits.defaultReminderMinutes), calendar);
+}
+
+export function editEvent(event: CalendarEvent, scope: Editing['scope'], fields: EventFields): void {
+  start(event, scope, scope === 'occurrence' ? { ...fields, repeat: null, customRule: null } : fields, event.calendar);
+}
+
+function start(event: CalendarEvent | undefined, scope: Editing['scope'], fields: EventFields, to: Collection): void {
+  const before = draftOf(fields, browserZone());
+  const values = {
+    draft: new Value(before),
+    calendar: new Value(to),
+    status: new Value({ phase: 'editing' as const }),
+  };
+  const { name = `${crypto.randomUUID()}.ics`, version = null } = event ?? {};
+  void open({ event, name, version, scope, before, ...values });
+}
+
+async function open(editing: Editing): Promise<void> {
+  const { event, scope, draft, before, status } = editing;
+  const title = event
+    ? scope === 'series' && event.recurrenceIdMs !== undefined
+      ? t.editSeries
+      : t.editEvent
+    : t.newEvent;
+  await openDialog(title, (close) => {
+    editing.close = () => close();
+    return <EventForm editing={editing} />;
+  });
+  editing.close = undefined;
+  if (status.value.phase === 'editing' && draft.value !== before)
+    showToast({ text: t.discarded, undo: () => void open(editing) });
+}
+
+async function save(editing: Editing): Promise<void> {
+  const { event, name, scope, before, status, version } = editing;
+  const [draft, calendar] = [editing.draft.value, editing.calendar.value];
+  if (spanOf(draft) === undefined) return status.set({ phase: 'editing', fault: t.endBeforeStart });
+  const changes = changesOf(before, draft, event === undefined);
+  const moveTo = event && calendar.name !== event.calendar.name ? calendar.name : undefined;
+  const ref = {
+    ...eventRef(event ?? { calendar, name }),
+    recurrenceIdMs: scope === 'occurrence' ? event?.recurrenceIdMs : undefined,
+  };
+  const input = JSON.stringify([ref, changes, moveTo]);
+  if (editing.last?.input !== input) editing.last = { input, key: crypto.randomUUID() };
+  status.set({ phase: 'saving' });
+  try {
+    if (Object.keys(changes).length > 0 || moveTo !== undefined)
+      await callAction('save-event', { ...ref, scope, version, changes, moveTo, key: editing.last.key });
+  } catch (error) {
+    const current = isJmapError(error, 'EventChanged')
+      ? await callAction('event', ref).catch(() => undefined)
+      : undefined;
+    editing.version = current?.version ?? version;
+    status.set({ phase: 'editing', fault: current ? t.changedElsewhere : errorText(error) });
+    return editing.close ? undefined : await open(editing);
+  }
+  status.set({ phase: 'saved' });
+  editing.close?.();
+  if (!isShown(calendar)) setShown(calendar, true);
+  await reloadEvents(calendar);
+  // Rooms answer within moments.
+  if (draft.attendees.length > 0)
+    for (const delayMs of limits.answerPollsMs) setTimeout(() => void collections.refresh(), delayMs);
+}
+
+const REMINDER_MINUTES = [null, 0, 5, 10, 15, 30, 60, 120, 360, 1_440, 2_880, 10_080];
+
+export function ReminderField({ value, onChange }: { value: number | null; onChange: (to: number | null) => void }) {
+  const first = useRef(value).current;
+  const choices = [...new Set([...REMINDER_MINUTES, first])].map((each) => [String(each), reminderText(each)] as const);
+  const choose = (choice: string): void => onChange(choice === 'null' ? null : Number(choice));
+  return <ChoiceField label={t.reminder} choices={choices} value={String(value)} onChange={choose} />;
+}
+
+function EventForm({ editing }: { editing: Editing }) {
+  const { event, scope, before } = editing;
+  const [draft, calendar] = [useObserved(editing.draft).value, useObserved(editing.calendar).value];
+  const { phase, fault = '' } = useObserved(editing.status).value;
+  const update = (change: Partial<Draft>): void => editing.draft.set({ ...editing.draft.value, ...change });
+  const field = <K extends keyof Draft>(key: K) => ({
+    value: draft[key],
+    onChange: (value: Draft[K]) => update({ [key]: value }),
+  });
+  // An event moves only as a whole, and only within its mailbox.
+  const [calendars] = useState(() =>
+    collections.ofKind('calendar').filter((each) => mayWrite(each) && each.owner === (event?.calendar ?? each).owner),
+  );
+  const chooseCalendar = (id: string): void => {
+    editing.calendar.set(calendars.find((each) => idOf(each) === id)!);
+    if (!editing.calendar.value.isOwn) update({ isPrivate: false });
+  };
+  const sends = sendsMail(changesOf(before, draft, event === undefined), event?.notifies === true);
+  const submit = (submitted: Event): void => {
+    submitted.preventDefault();
+    if (phase === 'editing') void save(editing);
+  };
+  return (
+    <form class="event-form" onSubmit={submit}>
+      <div>
+        <TextField label={t.title} autoComplete="off" maxLength={limits.lineCharacters} {...field('title')} />
+        <TimeFields draft={draft} update={update} />
+        {scope === 'series' && <RepeatFields draft={draft} before={before} update={update} />}
+        <TextField label={t.location} autoComplete="off" maxLength={limits.lineCharacters} {...field('location')} />
+        <div class="field-row">
+          {scope === 'series' && (
+            <ChoiceField
+              label={names.calendar}
+              choices={calendars.map((each) => [idOf(each), labelOf(each)])}
+              value={idOf(calendar)}
+              onChange={chooseCalendar}
+            />
+          )}
+          <ReminderField {...field('reminderMinutes')} />
+        </div>
+        <div class="field-row">
+          <CheckField label={t.showAsFree} {...field('isFree')} />
+          {calendar.isOwn && scope === 'series' && <CheckField label={t.private} {...field('isPrivate')} />}
+        </div>
+      </div>
+      <div>
+        <Attendees draft={draft} before={before} update={update} calendar={calendar} event={event} />
+        <TextField label={t.notes} rows={5} maxLength={limits.notesCharacters} {...field('notes')} />
+      </div>
+      <div class="event-form-foot">
+        <Fault text={fault} />
+        <p class="quiet">{sends && (event?.notifies ? t.sendsUpdate : t.sendsInvitations)}</p>
+        <div class="actions">
+          <button type="button" onClick={() => editing.close?.()}>
+            {common.cancel}
+          </button>
+          <BusyButton type="submit" isBusy={phase !== 'editing'}>
+            {sends ? t.send : t.save}
+          </BusyButton>
+        </div>
+      </div>
+    </form>
+  );
+}

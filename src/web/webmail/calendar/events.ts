@@ -1,0 +1,109 @@
+/** Loads the occurrences of calendars, and loads them again when a calendar's sync token has changed. */
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import type { OutputOf } from '../../self-service/server.ts';
+import { callAction } from '../client/actions.ts';
+import { Observable, useObserved } from '../client/observable.ts';
+import { type Collection, collections, idOf, mayWrite, refOf } from '../collections/collections.ts';
+import { browserZone, spanOfDays } from './dates.ts';
+import { calendarLimits as limits } from './limits.ts';
+
+type Listed = OutputOf<'events'>;
+export type CalendarEvent = Listed['events'][number] & { readonly calendar: Collection; readonly id: string };
+
+interface Listing {
+  /** Of the last request, which may be under way. */
+  syncToken?: string | undefined;
+  response?: Listed;
+  error?: unknown;
+}
+
+const listings = new Map<string, Listing>();
+const loaded = new Observable();
+/** By owner. One request runs at a time, so that a mailbox that is offline delays no other. */
+const queues = new Map<string, Promise<void>>();
+
+function listingOf(calendar: Collection, days: readonly string[]): Listing {
+  const key = [idOf(calendar), days[0], days.length].join();
+  const listing = listings.get(key) ?? {};
+  listings.delete(key);
+  listings.set(key, listing);
+  if (listings.size > limits.cachedListings) listings.delete(listings.keys().next().value!);
+  return listing;
+}
+
+/** `isWanted` skips the pages that the user has already left. */
+function load(calendar: Collection, days: readonly string[], isWanted: () => boolean): void {
+  const listing = listingOf(calendar, days);
+  const request = async (): Promise<void> => {
+    if (!isWanted() || listing.syncToken === calendar.syncToken) return;
+    listing.syncToken = calendar.syncToken;
+    const { startMs, endMs } = spanOfDays(days[0]!, days.at(-1)!);
+    const input = { collection: refOf(calendar), zone: browserZone(), range: { startMs, endMs } };
+    try {
+      Object.assign(listing, { response: await callAction('events', input, { mayBeSlow: true }), error: undefined });
+    } catch (error) {
+      Object.assign(listing, { syncToken: undefined, error });
+    }
+    loaded.notify();
+  };
+  queues.set(calendar.owner, (queues.get(calendar.owner) ?? Promise.resolve()).then(request));
+}
+
+/** Resolves when the views show the server's present state of this calendar. */
+export async function reloadEvents({ owner }: Collection): Promise<void> {
+  await collections.refresh();
+  // The views render, and request what has changed.
+  await new Promise((resolve) => setTimeout(resolve));
+  await queues.get(owner);
+}
+
+/** In order of their start. A failed request is repeated with the next refresh of the collections. */
+export function useEvents(calendars: readonly Collection[], days: readonly string[]) {
+  const wanted = [collections.version, days[0], days.length, ...calendars.map(idOf)].join();
+  useLayoutEffect(() => {
+    let isWanted = true;
+    for (const calendar of calendars) load(calendar, days, () => isWanted);
+    return () => {
+      isWanted = false;
+    };
+  }, [wanted]);
+  return useMemo(() => {
+    const all = calendars.map((calendar) => ({ calendar, ...listingOf(calendar, days) }));
+    const events = all.flatMap(({ calendar, response }) =>
+      (response?.events ?? []).map((event) => ({
+        ...event,
+        calendar,
+        id: [idOf(calendar), event.name, event.recurrenceIdMs].join(),
+      })),
+    );
+    return {
+      events: events.sort((one, other) => one.startMs - other.startMs || Number(other.isAllDay) - Number(one.isAllDay)),
+      isLoading: all.some(({ response, error }) => response === undefined && error === undefined),
+      faulty: all.filter(({ response, error }) => error !== undefined || response?.isComplete === false),
+    };
+  }, [wanted, useObserved(loaded).version]);
+}
+
+/** How the server's actions name the event. */
+export function eventRef({ calendar, name }: Pick<CalendarEvent, 'calendar' | 'name'>) {
+  return { collection: refOf(calendar), name, zone: browserZone() };
+}
+
+export function mayChange({ calendar, isMasked }: CalendarEvent): boolean {
+  return mayWrite(calendar) && !isMasked;
+}
+
+/** Only the organiser changes a meeting. */
+export function mayEdit(event: CalendarEvent): boolean {
+  return mayChange(event) && !event.isInvitation;
+}
+
+/** The present time, kept up to date. */
+export function useNow(): number {
+  const [, render] = useState({});
+  useEffect(() => {
+    const timer = setInterval(() => render({}), limits.clockTickMs);
+    return () => clearInterval(timer);
+  }, []);
+  return Date.now();
+}

@@ -1,0 +1,32 @@
+/** The calendar's bounds and delays. */
+
+export const calendarLimits = {
+  /** Dragging and the arrow keys move in these steps. */
+  stepMinutes: 15,
+  newEventMinutes: 60,
+  defaultReminderMinutes: 15,
+  /** A shorter event is drawn this long, so that its title fits. */
+  shortestDrawnMinutes: 30,
+  agendaDays: 30,
+  /** A mouse drags after this distance. A finger drags after resting for this time, and scrolls otherwise. */
+  dragPixels: 5,
+  holdMs: 400,
+  /** Responses, each for one calendar and one range of days. */
+  cachedListings: 200,
+  allDayLanes: 4,
+  /** The server's bounds. */
+  availabilityAddresses: 50,
+  lineCharacters: 1_000,
+  notesCharacters: 100_000,
+  availabilityDays: 60,
+  /** Typing a date passes through several others. */
+  availabilityDelayMs: 150,
+  /** After a meeting is saved. */
+  answerPollsMs: [1_500, 4_000, 10_000],
+  clockTickMs: 15_000,
+  /** An alarm is shown at most this long before its event. */
+  reminderDays: 15,
+  reminderPollMs: 120_000,
+  snoozeMinutes: 5,
+  shownReminders: 3,
+} as const;

@@ -1,0 +1,95 @@
+/** Shows the due alarms of the user's own calendars in every view, and as the browser's notifications. */
+import { useEffect, useState } from 'preact/hooks';
+import { Icon } from '../../parts/icon.tsx';
+import { t } from '../../parts/texts/calendar.ts';
+import { useObserved } from '../client/observable.ts';
+import { collections } from '../collections/collections.ts';
+import { titleOf } from './commands.tsx';
+import { addDays, dayOf, daysFrom, MINUTE_MS } from './dates.ts';
+import { openDetails } from './details.tsx';
+import { dueReminders, type Handled, withRecord } from './due-reminders.ts';
+import { type CalendarEvent, useEvents, useNow } from './events.ts';
+import { spanText } from './format.ts';
+import { calendarLimits as limits } from './limits.ts';
+import { Stored } from './preferences.ts';
+
+type Reminder = ReturnType<typeof dueReminders<CalendarEvent>>[number];
+
+const handled = new Stored<Handled>('reminders', {});
+const permission = () => (typeof Notification === 'undefined' ? 'denied' : Notification.permission);
+
+function record({ id, expiresMs }: Reminder, change: Partial<Handled[string]>): void {
+  handled.set(withRecord(handled.value, id, { expiresMs, ...change }, Date.now()));
+}
+
+/** Two tabs may both get here before either has recorded it. The tag then makes them one notification. */
+function notify(reminder: Reminder): void {
+  const { id, event } = reminder;
+  record(reminder, { notifiedMs: Date.now() });
+  try {
+    const body = [spanText(event), event.location].join('\n').trim();
+    new Notification(titleOf(event), { body, tag: id }).addEventListener('click', () => focus());
+  } catch (error) {
+    // Chrome on Android allows notifications only from a service worker.
+    console.warn(error);
+  }
+}
+
+function snooze(reminder: Reminder): void {
+  const snoozeMs = limits.snoozeMinutes * MINUTE_MS;
+  const hiddenUntilMs = Date.now() + snoozeMs;
+  record(reminder, { hiddenUntilMs, expiresMs: Math.max(reminder.expiresMs, hiddenUntilMs + snoozeMs) });
+}
+
+export function Reminders() {
+  const nowMs = useNow();
+  useEffect(() => {
+    if (collections.all === undefined) void collections.refresh();
+    const timer = setInterval(() => void collections.refresh(), limits.reminderPollMs);
+    return () => clearInterval(timer);
+  }, []);
+  const calendars = useObserved(collections)
+    .ofKind('calendar')
+    .filter(({ isOwn }) => isOwn);
+  const { events } = useEvents(calendars, daysFrom(addDays(dayOf(nowMs), -1), limits.reminderDays + 2));
+  const due = dueReminders(events, useObserved(handled).value, nowMs);
+  useEffect(() => {
+    if (permission() === 'granted') for (const reminder of due) if (!reminder.isNotified) notify(reminder);
+  });
+  return (
+    <section class="reminders" aria-label={t.reminders} aria-live="polite">
+      {due.slice(0, limits.shownReminders).map((reminder) => (
+        <div key={reminder.id} class="reminder">
+          <Icon name="bell" />
+          <button type="button" class="bare" onClick={() => openDetails(reminder.event)}>
+            {titleOf(reminder.event)}
+          </button>
+          <p class="quiet">{[spanText(reminder.event), reminder.event.location].filter(Boolean).join(' · ')}</p>
+          <div class="actions">
+            <button type="button" class="small" onClick={() => snooze(reminder)}>
+              {t.snooze(limits.snoozeMinutes)}
+            </button>
+            <button type="button" class="small" onClick={() => record(reminder, { hiddenUntilMs: reminder.expiresMs })}>
+              {t.dismiss}
+            </button>
+          </div>
+        </div>
+      ))}
+    </section>
+  );
+}
+
+/** Browsers let a page ask only after a click. */
+export function NotificationSwitch() {
+  const [state, setState] = useState(permission);
+  if (state !== 'default') return null;
+  return (
+    <button
+      type="button"
+      class="bare allow-notifications"
+      onClick={() => void Notification.requestPermission().then(setState)}
+    >
+      <Icon name="bell" /> {t.allowNotifications}
+    </button>
+  );
+}
