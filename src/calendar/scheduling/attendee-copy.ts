@@ -28,7 +28,7 @@ const WRITABLE = [...PERSONAL, 'class', 'exdate', 'created', 'last-modified'];
 /** A change of these is refused. Clients drop or respell the rest, so there the stored values just stay. */
 const GUARDED = ['summary', 'location', 'description'];
 
-export interface AttendeeChange {
+interface AttendeeChange {
   readonly parts: Parts;
   /** The parts whose answer the organiser must learn. */
   readonly answered: readonly Jcal[];

@@ -17,7 +17,7 @@ const ANSWER_TITLES = new Map([
 const LISTED_OCCURRENCES = 10;
 const dayFormat = new Intl.DateTimeFormat('en-GB', { timeZone: 'UTC', dateStyle: 'full' });
 
-export interface MailFacts {
+interface MailFacts {
   /** Hex digits that no user can choose. */
   readonly id: string;
   readonly nowMs: number;

@@ -18,7 +18,7 @@ import type { Meeting } from './meeting.ts';
 const YEAR_MS = 371 * DAY_MS;
 const WEEKLY_PARTS = ['freq', 'interval', 'byday', 'wkst', 'until', 'count'];
 
-export interface RoomState {
+interface RoomState {
   readonly nowMs: number;
   /** The zone of floating times and of all-day events. */
   readonly zoneName: string | undefined;

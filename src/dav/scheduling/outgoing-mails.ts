@@ -13,7 +13,7 @@ import type { MailboxContext } from '../service/context.ts';
 import { schedulingLimits as limits } from './limits.ts';
 import { type MeetingMemory, ownAddresses } from './meeting-memory.ts';
 
-export interface Occasion {
+interface Occasion {
   /** The same when the change is made again. */
   readonly key: string;
   /** It learns the local recipients' GUIDs, and the last DTSTAMP. */
