@@ -95,6 +95,30 @@ test('objects: the log ends after any record of a write: the retry succeeds, and
   assert.equal(anna.store.settings.quota(anna.mailbox.id).usedMessages, 4);
 });
 
+test('objects: a move is retried after another client has written the old name: that write stays', async (t) => {
+  const { world, client, target } = await start(t);
+  const other = { kind: 'calendar', name: 'other' } as const;
+  await client.call('createCollection', { ...target, collection: other, properties: {} });
+  await client.call('put', { ...target, name: 'a', text: eventText('a') });
+  const move = { ...target, name: 'a', to: { collection: other, name: 'a', mayOverwrite: false }, key: 'move' };
+  await client.call('move', move);
+  await client.call('put', { ...target, name: 'a', text: eventText('b') });
+  await client.call('move', move);
+  assert.equal((await readAll(world, target))[0]?.text, eventText('b'));
+});
+
+test('objects: the log ends after any record of a rename: the object has one of the two names', async (t) => {
+  const { world, client, target } = await start(t);
+  for (let lost = 0; lost < 5; lost++) {
+    await client.call('put', { ...target, name: 'old', text: eventText('a') });
+    await client.call('move', { ...target, name: 'old', to: { ...target, name: 'new', mayOverwrite: false } });
+    world.failOver(lost, { isLossy: false });
+    const names = (await readAll(world, target)).map(({ name }) => name);
+    assert.match(names.join(), /^(old|new)$/, `${lost} lost`);
+    await client.call('remove', { ...target, name: names.join() });
+  }
+});
+
 test('sync: random writes, losses and deletions by an administrator: a follower converges', async (t) => {
   for (let seed = 1; seed <= 6; seed++) {
     const { world, anna, client, target } = await start(t);

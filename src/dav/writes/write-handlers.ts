@@ -66,6 +66,7 @@ export const writeHandlers = {
       const [source, index] = [await context.writableIndex(from), await context.writableIndex(target)];
       const [moved, replaced] = [source.get(name), index.get(to.name)];
       const { collections } = served.store;
+      const removal = { name, previous: moved, next: undefined };
       // If the log ends between the two changes, the object is in both collections until the retry.
       if (replaced?.requestKey !== key) {
         if (moved === undefined) return objectNotFound();
@@ -75,11 +76,12 @@ export const writeHandlers = {
         const conflict = uidConflict(index, to.name, next.uid);
         if (conflict !== undefined && !(isRename && replaced === undefined)) return conflict;
         await checkRoom(context, target, next);
-        await collections.change(index, { writes: [{ name: to.name, previous: replaced, next }] });
+        const written = { name: to.name, previous: replaced, next };
+        await collections.change(index, { writes: isRename ? [written, removal] : [written] });
       }
-      if (moved !== undefined)
-        await collections.change(source, { writes: [{ name, previous: moved, next: undefined }] });
       const entry = present(index.get(to.name), 'It was just written');
+      // Before a retry, another client may have written the old name.
+      if (!isRename && moved?.etag === entry.etag) await collections.change(source, { writes: [removal] });
       return resultOf(entry, index.text(entry), replaced === undefined || replaced.requestKey === key);
     }),
 } satisfies Partial<Handlers>;
