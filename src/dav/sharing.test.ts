@@ -38,6 +38,8 @@ test('sharing: each level: shows and allows no more than it says', async (t) => 
   await put('new');
   const refused = [
     () => put('secret'),
+    // Another refusal for a wrong hash would confirm a guess of the private text.
+    () => client.call('remove', { ...foreign, name: 'secret', ifScheduleTagMatch: 'guess' }),
     () => put('new', 'CLASS:PRIVATE'),
     () => client.call('remove', { ...foreign, name: 'secret' }),
     () => client.call('deleteCollection', foreign),

@@ -14,9 +14,12 @@ import type { Conditions, WriteResult } from '../protocol.ts';
 import { deliveredCopyOf, planPut, planRemoval, type Write } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import type { Place } from '../scheduling/stored-meetings.ts';
+
+
 import { asWriter, type Handlers, notPermitted, type OpenCollection } from '../service/context.ts';
 import { newObject } from '../service/new-objects.ts';
-import { isMasked, visibleEtag } from '../service/object-view.ts';
+import { isMasked } from '../service/object-view.ts';
+
 
 export const writeHandlers = {
   put: (served, request) =>
@@ -120,14 +123,15 @@ function checkWrite(
       'ObjectNameInvalid',
       `Cannot use this name: it has a slash, a control character or over ${collectionLimits.objectNameBytes} bytes.`,
     );
+  // This comes first, because a condition would confirm a guess of the private text.
+  if (previous !== undefined && isMasked(collection, previous))
+    throw new Problem('NotPermitted', "Cannot change the event: it is private. Ask the calendar's owner.");
   const matches = (etags: readonly string[]): boolean =>
-    previous !== undefined && (etags.includes('*') || etags.includes(visibleEtag(collection, previous)));
+    previous !== undefined && (etags.includes('*') || etags.includes(previous.etag));
   const isTagStale =
     ifScheduleTagMatch !== undefined && ifScheduleTagMatch !== (previous?.scheduling?.['tag'] ?? previous?.etag);
   if ((ifMatch && !matches(ifMatch)) || (ifNoneMatch && matches(ifNoneMatch)) || isTagStale)
     throw new Problem('PreconditionFailed', 'Cannot change the object: another client has changed it. Load it again.');
-  if (previous !== undefined && isMasked(collection, previous))
-    throw new Problem('NotPermitted', "Cannot change the event: it is private. Ask the calendar's owner.");
 }
 
 /** No two objects have one UID, and an object keeps its UID (RFC 4791 5.3.2.1, RFC 6352 6.3.2.1). */
