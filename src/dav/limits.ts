@@ -5,8 +5,8 @@ export const davLimits = {
   /** A response to a front end ends after this many objects, or with the object that exceeds `pageBytes`. */
   pageObjects: 2_000,
   pageBytes: MIB,
-  /** The objects that one request may parse. The front end then asks for the next page. */
-  parsedPerPage: 1_000,
+  /** It also ends after this time, however few objects have matched. */
+  pageMs: 5 * SECOND_MS,
   /** Objects in one request that imports them. */
   importedObjects: 100,
   /** The collections of other mailboxes that one storage group lists for a user. */

@@ -26,7 +26,7 @@ export function visibleText(view: View, index: CollectionIndex, entry: ObjectEnt
 }
 
 /** The hash of a private text would confirm a guess of it, so a masked object's ETag derives from its revision. */
-export function visibleEtag(view: View, entry: ObjectEntry): string {
+function visibleEtag(view: View, entry: ObjectEntry): string {
   return isMasked(view, entry) ? etagOf(`${entry.name} ${entry.revision}`) : entry.etag;
 }
 

@@ -1,5 +1,6 @@
 /** Handles the requests that read objects: queries, objects by name, and changes since a sync token. */
-import { Problem } from '../../base/problem.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { matchesFilter } from '../../calendar/filter.ts';
@@ -24,7 +25,7 @@ export const readHandlers = {
     const index = await context.index(collection);
     const objects: ListedObject[] = [];
     if (index === undefined) return { objects, next: null };
-    const page = new Page(collection, index, request);
+    const page = new Page(served.clock, collection, index, request);
     for (const entry of index.entries(request.after)) {
       const object = page.read(entry);
       if (object !== undefined) objects.push(object);
@@ -42,7 +43,7 @@ export const readHandlers = {
     const collection = context.open(request.collection);
     const index = await context.index(collection);
     if (index === undefined) return request.names.map(() => null);
-    const page = new Page(collection, index, request);
+    const page = new Page(served.clock, collection, index, request);
     const objects: (ListedObject | null)[] = [];
     for (const name of request.names) {
       objects.push(page.read(index.get(name)) ?? null);
@@ -79,16 +80,19 @@ export const readHandlers = {
 
 /** Reads the objects of one response, and counts the work. */
 class Page {
+  readonly #clock: Clock;
+  readonly #endMs: number;
   readonly #collection: OpenCollection;
   readonly #index: CollectionIndex;
   readonly #query: Query;
   readonly #preselection: ReturnType<typeof preselect> | undefined;
   readonly #zoneName: string;
   #objects = 0;
-  #parsed = 0;
   #characters = 0;
 
-  constructor(collection: OpenCollection, index: CollectionIndex, query: Query) {
+  constructor(clock: Clock, collection: OpenCollection, index: CollectionIndex, query: Query) {
+    this.#clock = clock;
+    this.#endMs = clock.monotonicMs() + davLimits.pageMs;
     this.#collection = collection;
     this.#index = index;
     this.#query = query;
@@ -97,8 +101,8 @@ class Page {
   }
 
   get isFull(): boolean {
-    const { pageObjects, parsedPerPage, pageBytes } = davLimits;
-    return this.#objects >= pageObjects || this.#parsed >= parsedPerPage || this.#characters >= pageBytes;
+    const { pageObjects, pageBytes } = davLimits;
+    return this.#objects >= pageObjects || this.#characters >= pageBytes || this.#clock.monotonicMs() >= this.#endMs;
   }
 
   /** Undefined if the user does not see the object, or if it does not match. */
@@ -107,10 +111,9 @@ class Page {
     const verdict = this.#verdictOfIndex(entry);
     if (verdict === 'no') return undefined;
     const { data } = this.#query;
-    const whole = data || verdict === 'unknown' ? visibleText(this.#collection, this.#index, entry) : undefined;
-    const isParsed = whole !== undefined && (verdict === 'unknown' || (data?.calendar ?? data?.card) !== undefined);
-    const text = isParsed ? this.#select(whole, verdict === 'yes') : whole;
-    if (isParsed && text === undefined) return undefined;
+    const needsText = data !== undefined || verdict === 'unknown';
+    const text = needsText ? this.#textOf(entry, verdict === 'yes') : undefined;
+    if (needsText && text === undefined) return undefined;
     this.#objects += 1;
     this.#characters += data ? (text?.length ?? 0) : 0;
     return listedObject(this.#collection, entry, data && text);
@@ -125,10 +128,23 @@ class Page {
     return isComplete && summary.isExact ? 'yes' : 'unknown';
   }
 
+  /** One object must not fail a listing. If it cannot be filtered or expanded, it matches and comes whole. */
+  #textOf(entry: ObjectEntry, isMatch: boolean): string | undefined {
+    const { data } = this.#query;
+    let whole: string | undefined;
+    try {
+      whole = visibleText(this.#collection, this.#index, entry);
+      return isMatch && (data?.calendar ?? data?.card) === undefined ? whole : this.#select(whole, isMatch);
+    } catch (error) {
+      // The parsers' codes are in lower case. A damaged body does fail it, or clients would delete their good copy.
+      if (isProblem(error) && /^[a-z]/.test(error.code)) return whole;
+      throw error;
+    }
+  }
+
   /** The requested part of the text, or undefined if it does not match. */
   #select(text: string, isMatch: boolean): string | undefined {
     const { data, calendarFilter, cardFilter } = this.#query;
-    this.#parsed += 1;
     if (this.#collection.kind === 'addressBook') {
       const card = parseCard(text);
       if (!isMatch && cardFilter && !matchesCard(card, cardFilter)) return undefined;
