@@ -22,7 +22,7 @@ class Follower {
 
   async sync({ client }: DavWorld, target: Target, maxPages = 1_000): Promise<void> {
     for (let page = 0; page < maxPages; page++) {
-      const changes = await client.call('changes', { ...target, token: this.#token, limit: 3 }).catch((error) => {
+      const changes = await client.call('changes', { ...target, token: this.#token, limit: 2 }).catch((error) => {
         assert.equal(error.code, 'SyncTokenInvalid');
       });
       this.#token = changes?.token;
@@ -31,6 +31,7 @@ class Follower {
         this.etags.clear();
         continue;
       }
+      assert.ok(changes.changed.length + changes.removed.length <= 2);
       for (const { name, etag } of changes.changed) this.etags.set(name, etag);
       for (const name of changes.removed) this.etags.delete(name);
       if (!changes.hasMore) return;

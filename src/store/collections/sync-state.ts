@@ -31,7 +31,7 @@ export function syncTokenOf(queries: Queries, { id, uidValidity, uidNext, messag
   return printToken([uidValidity, queries.removedNames.lastPosition(id), uidNext, messageCount, queries.uidTotal(id)]);
 }
 
-/** Undefined if the token is invalid. `limit` bounds the added messages; all removed names are on the first page. */
+/** Undefined if the token is invalid. A page has at most `limit` names, and the removed ones come first. */
 export function changesSince(
   queries: Queries,
   folder: Folder,
@@ -44,26 +44,30 @@ export function changesSince(
   if (!isInitial && (validity !== folder.uidValidity || uidNext > folder.uidNext)) return undefined;
   const added = queries.uidsBetween(folder.id, uidNext, MAX_UID);
   const removed = isInitial ? [] : queries.removedNames.after(folder.id, position);
-  const gone = [...new Set(removed.flatMap(({ uid }) => (uid < uidNext && !index.hasMessage(uid) ? uid : [])))];
-  const totalsWithout = (uids: readonly number[], more: readonly number[] = []) =>
-    [
-      folder.messageCount - uids.length + more.length,
-      (queries.uidTotal(folder.id) + 2 ** 32 - sumOf(uids) + sumOf(more)) % 2 ** 32,
+  /** The count and the sum of a client that has all UIDs below `end`, and has not seen these removals. */
+  const totalsOf = (end: number, unseen: typeof removed) => {
+    const gone = [...new Set(unseen.flatMap(({ uid }) => (uid < end && !index.hasMessage(uid) ? uid : [])))];
+    const unknown = added.filter((uid) => uid >= end);
+    return [
+      folder.messageCount - unknown.length + gone.length,
+      (queries.uidTotal(folder.id) + 2 ** 32 - sumOf(unknown) + sumOf(gone)) % 2 ** 32,
     ] as const;
-  const [knownCount, knownSum] = totalsWithout(added, gone);
+  };
+  const [knownCount, knownSum] = totalsOf(uidNext, removed);
   if (knownCount !== count || knownSum !== sum) return undefined;
-  const [page, rest] = [added.slice(0, limit), added.slice(limit)];
-  const names = new Set([...removed, ...page.flatMap((uid) => index.entryOf(uid) ?? [])].map(({ name }) => name));
-  names.delete('');
-  const pageEnd = rest[0] ?? folder.uidNext;
+  // A name that a new message has is listed with that message.
+  const isLeft = (name: string): boolean => name !== '' && (index.get(name)?.messageUid ?? 0) < uidNext;
+  const names = new Set<string>();
+  const cut = removed.findIndex(({ name }) => isLeft(name) && !names.has(name) && names.add(name).size > limit);
+  const unseen = cut === -1 ? [] : removed.slice(cut);
+  const page = added.slice(0, Math.max(0, limit - names.size));
+  for (const entry of page.flatMap((uid) => index.entryOf(uid) ?? []))
+    if (index.isCurrent(entry) || isLeft(entry.name)) names.add(entry.name);
+  const pageEnd = added[page.length] ?? folder.uidNext;
+  const nextPosition = queries.removedNames.lastPosition(folder.id) - unseen.length;
   return {
-    names: [...names].filter((name) => (index.get(name)?.messageUid ?? (isInitial ? pageEnd : 0)) < pageEnd),
-    token: printToken([
-      folder.uidValidity,
-      queries.removedNames.lastPosition(folder.id),
-      pageEnd,
-      ...totalsWithout(rest),
-    ]),
-    hasMore: rest.length > 0,
+    names: [...names].slice(0, limit),
+    token: printToken([folder.uidValidity, nextPosition, pageEnd, ...totalsOf(pageEnd, unseen)]),
+    hasMore: unseen.length > 0 || page.length < added.length,
   };
 }

@@ -82,8 +82,14 @@ test('DAV reports: sync-collection: lists each change once, in pages, and refuse
     [`${calendar}b`]: { 'C:calendar-data': eventText('b', 'SUMMARY:New') },
     [`${calendar}a`]: { status: '404' },
   });
-  assert.equal((await sync(second.token, atMost(1))).outcome, '507 D:number-of-matches-within-limits');
   assert.deepEqual(namesIn(await sync('')), ['c', 'd', 'e', 'b']);
+  for (const name of 'cd') await send('DELETE', calendar + name);
+  let pageToken = second.token;
+  for (const expected of [['a 404', '507'], ['c 404', '507'], ['d 404', '507'], ['b'], []]) {
+    const page = await sync(pageToken, atMost(1));
+    assert.deepEqual(namesIn(page), expected);
+    pageToken = page.token;
+  }
   for (const token of ['urn:other:1', second.token])
     assert.equal((await sync(token, ETAG, book)).outcome, '403 D:valid-sync-token');
   const thunderbird = { 'user-agent': 'Mozilla/5.0 Gecko/20100101 Thunderbird/153.0' };
@@ -98,6 +104,7 @@ test("DAV reports: the global address list and principals: are searched and sync
   const [annaCard, benCard] = [anna, ben].map(({ user }) => `${user.guid}.vcf`);
   const first = await xml('REPORT', directory, 'D:sync-collection', since(''));
   assert.deepEqual(namesIn(first), [annaCard, benCard]);
+  assert.equal((await xml('REPORT', directory, 'D:sync-collection', since('', atMost(1)))).status, 507);
   assert.deepEqual(namesIn(await xml('REPORT', directory, 'CARD:addressbook-query', byName('be'))), [benCard]);
   assert.match((await anna.send('GET', directory + benCard)).text, /EMAIL.*:ben@a\.test/);
   const found = await xml(

@@ -74,13 +74,10 @@ async function allChanges(source: Objects, since: string | undefined): Promise<C
   return { objects, token: page.token, hasMore: false };
 }
 
-/** A page has all removed names, so they take their share of the limit. */
 async function someChanges(source: Objects, since: string | undefined, limit: number): Promise<Changes> {
-  let page = await source.changes(since, limit);
-  const isTooLong = (): boolean => page.changed.length + page.removed.length > limit;
-  if (isTooLong() && page.removed.length > 0 && page.removed.length < limit)
-    page = await source.changes(since, limit - page.removed.length);
-  if (isTooLong()) throw cannotTruncate();
+  const page = await source.changes(since, limit);
+  // The global address list has no pages.
+  if (page.changed.length + page.removed.length > limit) throw cannotTruncate();
   return { objects: record(new Map(), page), token: page.token, hasMore: page.hasMore };
 }
 
