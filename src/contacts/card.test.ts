@@ -10,6 +10,7 @@ import { contactSchema, emptyContact } from './contact-schema.ts';
 import { matchesCard, selectCardData } from './filter.ts';
 import { type CardFilter, cardFilter } from './filter-schema.ts';
 import { contactLimits } from './limits.ts';
+import { asVersion3 } from './version-3.ts';
 
 const card = (...lines: string[]): string => ['BEGIN:VCARD', ...lines, 'END:VCARD', ''].join('\r\n');
 
@@ -146,4 +147,24 @@ test('address book query: many tests on many properties: each text is folded onc
 test('address book query: some properties, one without its value: only those and the version are returned', () => {
   const data = selectCardData(parseCard(APPLE), { properties: [{ name: 'fn' }, { name: 'PHOTO', noValue: true }] });
   assert.equal(data, card('VERSION:3.0', 'FN:Zoë Müller', 'PHOTO;ENCODING=b;TYPE=JPEG:'));
+});
+
+test('vCard 4.0: converted to 3.0: has the older forms, and keeps what 3.0 lacks', () => {
+  const lines = [
+    ['VERSION:4.0', 'VERSION:3.0'],
+    ['UID:a'],
+    ['FN:Berg; Anna'],
+    ['item1.TEL;VALUE=uri;TYPE="work,voice";PREF=1:tel:+1-555', 'item1.TEL;TYPE=work,voice;TYPE=pref:+1-555'],
+    ['EMAIL;PREF=2:a@a.test', 'EMAIL:a@a.test'],
+    ['ADR;LABEL="a;PREF=1":;;Road;;;;'],
+    ['BDAY;VALUE=date:--0412', 'BDAY;X-APPLE-OMIT-YEAR=1604:1604-04-12'],
+    ['PHOTO:data:image/png;base64\\,AAAA', 'PHOTO;ENCODING=b;TYPE=PNG:AAAA'],
+    ['LOGO;MEDIATYPE=image/png:https://a.test/l', 'LOGO;VALUE=uri:https://a.test/l'],
+    ['GEO:geo:1.5,-2', 'GEO:1.5;-2'],
+    ['KIND:group', 'X-ADDRESSBOOKSERVER-KIND:group'],
+    ['GENDER:F'],
+  ];
+  const converted = asVersion3(parseCard(card(...lines.map(([line = '']) => line))));
+  const expected = card(...lines.map((pair) => pair.at(-1) ?? ''), 'N:Berg\\; Anna;;;;');
+  assert.equal(selectCardData(converted, { properties: [] }), expected);
 });

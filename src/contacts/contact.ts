@@ -82,7 +82,7 @@ function textsOf(property: Property | undefined, count: number): string[] {
   return (count === 1 ? [property.value] : splitValue(property.value, ';').slice(0, count)).map(unescapeText);
 }
 
-function birthdayOf(value: string): string {
+export function birthdayOf(value: string): string {
   const [, year, month, day] = /^(\d{4}|--)-?(\d\d)-?(\d\d)(?:T|$)/.exec(value.trim()) ?? [];
   const birthday = `${year === '--' || year === NO_YEAR ? '-' : year}-${month}-${day}`;
   return v.is(contactSchema.entries.birthday, birthday) ? birthday : '';
@@ -109,7 +109,7 @@ function editSingle(name: string, contact: Contact, from: Property | undefined, 
   };
 }
 
-function birthdayProperty(birthday: string, version: Version): Property {
+export function birthdayProperty(birthday: string, version: Version): Property {
   if (version === '4.0') return newProperty('BDAY', birthday.replace(/(?<=\d)-/g, ''));
   if (!birthday.startsWith('--')) return newProperty('BDAY', birthday);
   return newProperty(`BDAY;X-APPLE-OMIT-YEAR=${NO_YEAR}`, `${NO_YEAR}${birthday.slice(1)}`);

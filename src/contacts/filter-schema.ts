@@ -48,5 +48,7 @@ export type CardFilter = Checked<typeof cardFilter>;
 /** Without properties it asks for the whole card. */
 export const cardRequest = v.object({
   properties: v.pipe(v.array(v.object({ name, noValue: flag })), v.maxLength(contactLimits.requestedProperties)),
+  /** The client cannot read vCard 4.0. */
+  needsVersion3: flag,
 });
 export type CardRequest = Checked<typeof cardRequest>;

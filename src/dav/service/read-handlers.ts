@@ -8,6 +8,7 @@ import { selectData } from '../../calendar/partial-data.ts';
 import { preselect } from '../../calendar/summary.ts';
 import { parseCard } from '../../contacts/card.ts';
 import { matchesCard, selectCardData } from '../../contacts/filter.ts';
+import { asVersion3 } from '../../contacts/version-3.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { EMPTY_TOKEN } from '../../store/collections/sync-state.ts';
 import { davLimits } from '../limits.ts';
@@ -148,7 +149,8 @@ class Page {
     if (this.#collection.kind === 'addressBook') {
       const card = parseCard(text);
       if (!isMatch && cardFilter && !matchesCard(card, cardFilter)) return undefined;
-      return data?.card ? selectCardData(card, data.card) : text;
+      if (data?.card?.needsVersion3 && card.version === '4.0') return selectCardData(asVersion3(card), data.card);
+      return data?.card?.properties.length ? selectCardData(card, data.card) : text;
     }
     const object = parseCalendarObject(text, { allowMethod: true });
     if (!isMatch && calendarFilter && !matchesFilter(object, calendarFilter, this.#zoneName)) return undefined;

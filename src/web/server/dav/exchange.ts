@@ -55,6 +55,15 @@ export function prefersMinimal(exchange: Exchange): boolean {
   return /\breturn ?[=-] ?"?minimal\b/i.test(prefer) || headerOf(exchange, 'brief')?.toLowerCase() === 't';
 }
 
+/**
+ * `version` is the vCard version that the request names. RFC 6352 10.4 makes 3.0 the default, but clients that write
+ * 4.0 name none either, and must get their own cards back unchanged. Apple's Contacts stops syncing at a vCard 4.0.
+ */
+export function readsOnlyVersion3(exchange: Exchange, version: string | undefined): boolean {
+  if (version !== undefined) return version === '3.0';
+  return /\b(?:AddressBook(?:Core)?|dataaccessd)\//.test(headerOf(exchange, 'user-agent') ?? '');
+}
+
 /** A weak tag never satisfies If-Match (RFC 9110 13.1.1). Some clients omit the quotes. */
 export function conditionsOf(exchange: Exchange): Conditions {
   const tags = (name: string) =>

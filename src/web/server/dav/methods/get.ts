@@ -1,7 +1,7 @@
 /** GET and HEAD, with the conditions of RFC 9110 13.2.2. */
 import { Problem } from '../../../../base/problem.ts';
 import { SECOND_MS } from '../../../../base/units.ts';
-import { conditionsOf, type DavResponse, type Exchange, headerOf, quotedTag } from '../exchange.ts';
+import { conditionsOf, type DavResponse, type Exchange, headerOf, quotedTag, readsOnlyVersion3 } from '../exchange.ts';
 import { contentTypeOf, lastModified } from '../properties.ts';
 import { objectsAt, readObject, resourceAt } from '../resources.ts';
 
@@ -13,7 +13,10 @@ export async function get(exchange: Exchange): Promise<DavResponse> {
     await resourceAt(exchange, path);
     return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: NOTE };
   }
-  const object = await readObject(await objectsAt(exchange, path), path.name, { data: {} });
+  const version = ['4.0', '3.0'].find((each) => headerOf(exchange, 'accept')?.includes(each));
+  const needsVersion3 = path.area === 'addressbooks' && readsOnlyVersion3(exchange, version);
+  const data = needsVersion3 ? { card: { properties: [], needsVersion3 } } : {};
+  const object = await readObject(await objectsAt(exchange, path), path.name, { data });
   const { ifMatch, ifNoneMatch } = conditionsOf(exchange);
   const matches = (etags: readonly string[]): boolean => etags.includes('*') || etags.includes(object.etag);
   if (ifMatch && !matches(ifMatch))

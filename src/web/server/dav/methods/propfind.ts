@@ -10,7 +10,7 @@ import { membersOf, resourceAt } from '../resources.ts';
 export async function propfind(exchange: Exchange): Promise<DavResponse> {
   const request = await readXml(exchange);
   if (request !== undefined && request.name !== 'D:propfind') throw badRequest('its root element is not DAV:propfind');
-  const [selection, reading] = [selectionOf(exchange, request), readingOf(request)];
+  const [selection, reading] = [selectionOf(exchange, request), readingOf(exchange, request)];
   const depth = depthOf(exchange) ?? 'infinity';
   const resource = await resourceAt(exchange, exchange.path, reading);
   if (depth === 'infinity' && ['folder', 'home', 'collection'].includes(resource.type))

@@ -22,7 +22,7 @@ type Scope = Collection | Resources['object'];
 
 export async function queryReport(exchange: Exchange, scope: Scope, request: XmlElement): Promise<DavResponse> {
   const filter = request.name === 'C:calendar-query' ? await calendarQueryOf(request) : cardQueryOf(request);
-  const [query, selection] = [{ ...readingOf(request), ...filter }, selectionOf(exchange, request)];
+  const [query, selection] = [{ ...readingOf(exchange, request), ...filter }, selectionOf(exchange, request)];
   // The collection itself never matches. A missing Depth means 0 too, but clients that omit it expect the members.
   if (scope.type === 'collection' && depthOf(exchange) === '0') return multistatus([]);
   return multistatus(matchingObjects(exchange, scope, query, selection, limitOf(request, 'CARD')));
@@ -49,7 +49,7 @@ export async function* matchingObjects(
 
 export function multigetReport(exchange: Exchange, scope: Scope, request: XmlElement): DavResponse {
   const parent = scope.type === 'object' ? scope.parent : scope;
-  const [reading, selection] = [readingOf(request), selectionOf(exchange, request)];
+  const [reading, selection] = [readingOf(exchange, request), selectionOf(exchange, request)];
   const hrefs = new Set(childrenOf(request, 'D:href').map((href) => textOf(href).trim()));
   if (hrefs.size === 0) throw badRequest('it names no href');
   const spelled = parsePath(parent.href);

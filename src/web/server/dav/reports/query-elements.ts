@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { Problem } from '../../../../base/problem.ts';
 import { ALL_TIME, calendarFilter, dataRequest, type TimeRange } from '../../../../calendar/filter-schema.ts';
 import { cardFilter, cardRequest } from '../../../../contacts/filter-schema.ts';
+import { type Exchange, readsOnlyVersion3 } from '../exchange.ts';
 import { COLLATIONS } from '../properties.ts';
 import { badRequest } from '../refusals.ts';
 import type { Query } from '../resources.ts';
@@ -152,11 +153,11 @@ function checkFormat({ attributes }: XmlElement, code: string, type: string, ver
 }
 
 /** Which text the request wants of each object. */
-export function readingOf(request: XmlElement | undefined): Query {
+export function readingOf(exchange: Exchange, request: XmlElement | undefined): Query {
   const prop = childOf(request, 'D:prop');
   const [calendar, card] = [childOf(prop, 'C:calendar-data'), childOf(prop, 'CARD:address-data')];
   if (calendar === undefined && card === undefined) return {};
-  return { data: { calendar: calendar && calendarDataOf(calendar), card: card && addressDataOf(card) } };
+  return { data: { calendar: calendar && calendarDataOf(calendar), card: card && addressDataOf(exchange, card) } };
 }
 
 /** Undefined for the whole text, which the copy then need not parse. */
@@ -172,10 +173,12 @@ function calendarDataOf(data: XmlElement) {
   return (comp ?? expand ?? limit) && checked(dataRequest, request, 'RequestInvalid');
 }
 
-function addressDataOf(data: XmlElement) {
+function addressDataOf(exchange: Exchange, data: XmlElement) {
   checkFormat(data, 'supported-address-data', 'text/vcard', ['3.0', '4.0']);
   const properties = selectedProperties(data, 'CARD:prop');
-  return properties.length === 0 ? undefined : checked(cardRequest, { properties }, 'RequestInvalid');
+  const needsVersion3 = readsOnlyVersion3(exchange, data.attributes.get('version'));
+  if (properties.length === 0 && !needsVersion3) return undefined;
+  return checked(cardRequest, { properties, needsVersion3 }, 'RequestInvalid');
 }
 
 /** The nresults of a limit element (RFC 5323 5.17). */

@@ -62,6 +62,30 @@ test('DAV reports: queries and multiget: find by time and text, and return the t
   assert.deepEqual(namesIn(await cards(atMost(1).replaceAll(/D:(?=limit|nresults)/g, 'CARD:'))), ['Ada', '507']);
 });
 
+test('DAV reports: a vCard 4.0: is converted for a client that reads only 3.0, and for no other', async (t) => {
+  const { book, send, xml } = (await serveDav(t)).anna;
+  const [path, old] = [`${book}new`, cardText('old', 'Bo').replaceAll('\r\n', '\n')];
+  const converted = cardText('new', 'Ada', 'N:Ada;;;;');
+  const stored = converted.replace('3.0', '4.0');
+  await send('PUT', path, stored);
+  await send('PUT', `${book}old`, old);
+  const apple = { 'user-agent': 'macOS/15.1 (24B83) AddressBookCore/2695' };
+  const cases = [
+    ['', {}, stored],
+    ['version="3.0"', {}, converted],
+    ['', apple, converted],
+    ['version="4.0"', apple, stored],
+  ] as const;
+  for (const [version, headers, expected] of cases) {
+    const request = `<D:prop><CARD:address-data ${version}/></D:prop><D:href>new</D:href><D:href>old</D:href>`;
+    assert.deepEqual((await xml('REPORT', book, 'CARD:addressbook-multiget', request, headers)).listed(), {
+      new: { 'CARD:address-data': expected },
+      old: { 'CARD:address-data': old },
+    });
+    assert.equal((await send('GET', path, undefined, { ...headers, accept: `text/vcard;${version}` })).text, expected);
+  }
+});
+
 test('DAV reports: sync-collection: lists each change once, in pages, and refuses a foreign token', async (t) => {
   const { anna, world } = await serveDav(t);
   const { calendar, book, send } = anna;

@@ -26,7 +26,7 @@ interface Changes {
 }
 
 export async function syncReport(exchange: Exchange, parent: Collection, request: XmlElement): Promise<DavResponse> {
-  const [reading, selection] = [readingOf(request), selectionOf(exchange, request)];
+  const [reading, selection] = [readingOf(exchange, request), selectionOf(exchange, request)];
   const level = textOf(childOf(request, 'D:sync-level')).trim();
   if (!['', '1', 'infinite', 'infinity'].includes(level)) throw badRequest('sync-level must be 1 or infinite');
   const changes = await changesOf(parent.objects, request).catch((error: unknown) => {
