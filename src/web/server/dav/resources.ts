@@ -170,7 +170,7 @@ async function homeMembers(exchange: Exchange, home: Resources['home']): Promise
   return [...own, ...shared.collections.filter(isListed).map((each) => member(each)), ...(last ? [last] : [])];
 }
 
-function unlessTemporary(error: unknown): undefined {
+export function unlessTemporary(error: unknown): undefined {
   if (!isProblem(error) || !error.temporary) throw error;
 }
 

@@ -1,6 +1,7 @@
 /** The reports that find principals (RFC 3744 9.3 to 9.5), and expand-property (RFC 3253 3.8). */
 import { Problem } from '../../../../base/problem.ts';
 import type { AddressEntry } from '../../../../dav/directory/entries.ts';
+import type { Principal } from '../../../../dav/protocol.ts';
 import { type DavResponse, depthOf, type Exchange, prefersMinimal } from '../exchange.ts';
 import { davHttpLimits as limits } from '../limits.ts';
 import {
@@ -15,7 +16,7 @@ import {
 } from '../multistatus.ts';
 import { livePropertiesOf, USER_TYPES } from '../properties.ts';
 import { badRequest } from '../refusals.ts';
-import { membersOf, type Resource, resourceAt, unlessMissing } from '../resources.ts';
+import { membersOf, type Resource, resourceAt, unlessMissing, unlessTemporary } from '../resources.ts';
 import { hrefOf, parsePath } from '../urls.ts';
 import { childOf, childrenOf, documentOf, element, textOf, XML_TYPE, type XmlElement } from '../xml.ts';
 import { checkedName } from '../xml-parser.ts';
@@ -26,6 +27,11 @@ const SEARCHABLE: Readonly<Record<string, readonly [string, (entry: AddressEntry
   'C:calendar-user-type': ['Type', ({ type }) => [USER_TYPES[type]]],
   'CS:email-address-set': ['Email address', ({ address }) => [address]],
 };
+
+interface Condition {
+  readonly name: string;
+  readonly match: XmlElement | undefined;
+}
 
 export function searchPropertySet(): DavResponse {
   const properties = Object.entries(SEARCHABLE).map(([name, [label]]) => {
@@ -39,8 +45,13 @@ export function searchPropertySet(): DavResponse {
 /** Searches the global address list, so it finds neither hidden entries nor those of another customer. */
 export async function propertySearch(exchange: Exchange, scope: Resource, request: XmlElement): Promise<DavResponse> {
   const selection = selectionOf(exchange, request);
-  const tests = childrenOf(request, 'D:property-search').flatMap(testsOf);
-  if (tests.length > limits.searchConditions) throw badRequest(`it has over ${limits.searchConditions} conditions`);
+  const conditions = childrenOf(request, 'D:property-search').flatMap((search) =>
+    childrenOf(childOf(search, 'D:prop')).map(({ name }) => ({ name, match: childOf(search, 'D:match') })),
+  );
+  if (conditions.length > limits.searchConditions)
+    throw badRequest(`it has over ${limits.searchConditions} conditions`);
+  const owners = await Promise.all(conditions.map((condition) => ownerOfAddress(exchange, condition)));
+  const tests = conditions.map((condition, at) => testOf(condition, owners[at]));
   const isAnyOf = request.attributes.get('test') === 'anyof' && tests.length > 0;
   const { entries } = await exchange.addressList.list(exchange.user);
   const found = entries
@@ -50,7 +61,7 @@ export async function propertySearch(exchange: Exchange, scope: Resource, reques
     .toArray();
   async function* responses(): AsyncGenerator<string> {
     for (const entry of found.slice(0, limits.foundPrincipals)) {
-      const principal = { ...entry, aliases: [] };
+      const principal = owners.find((owner) => owner?.guid === entry.guid) ?? { ...entry, aliases: [] };
       yield await describe(
         exchange,
         { type: 'principal', href: hrefOf('principals', entry.guid), principal },
@@ -62,17 +73,20 @@ export async function propertySearch(exchange: Exchange, scope: Resource, reques
   return multistatus(responses());
 }
 
+/** The list has no aliases, so a whole address is looked up. */
+async function ownerOfAddress({ dav, user }: Exchange, { name, match }: Condition): Promise<Principal | undefined> {
+  const address = /^(?:mailto:)?([^@\s]{1,64}@[^@\s]{1,255})$/i.exec(textOf(match))?.[1];
+  if (address === undefined || !(name in SEARCHABLE && name.endsWith('-address-set'))) return undefined;
+  return await dav.findPrincipal(user, address).catch(unlessTemporary);
+}
+
 /** Apple's Calendar adds a match-type. A property that cannot be searched matches nothing. */
-function testsOf(search: XmlElement): ((entry: AddressEntry) => boolean)[] {
-  const match = childOf(search, 'D:match');
+function testOf({ name, match }: Condition, owner: Principal | undefined): (entry: AddressEntry) => boolean {
   const [wanted, type] = [textOf(match).toLowerCase(), match?.attributes.get('match-type')];
   const matches = (value: string): boolean =>
     type === 'equals' ? value === wanted : type === 'starts-with' ? value.startsWith(wanted) : value.includes(wanted);
-  return childrenOf(childOf(search, 'D:prop')).map(
-    ({ name }) =>
-      (entry) =>
-        SEARCHABLE[name]?.[1](entry).some((value) => matches(value.toLowerCase())) ?? false,
-  );
+  return (entry) =>
+    entry.guid === owner?.guid || (SEARCHABLE[name]?.[1](entry).some((value) => matches(value.toLowerCase())) ?? false);
 }
 
 /** Older clients find the user's principal this way. */

@@ -150,6 +150,22 @@ test("DAV reports: the global address list and principals: are searched and sync
   assert.deepEqual(namesIn(second), [`${cara.user.guid}.vcf`]);
 });
 
+test('DAV reports: a principal search for an alias: finds its owner, unless that is hidden', async (t) => {
+  const { anna, ben, world, clock } = await serveDav(t);
+  const { store } = world.groups[1];
+  const { id } = store.recipients.withGuid(ben.user.guid) ?? assert.fail();
+  await store.recipients.rename(id, { added: ['sales@a.test'] });
+  const addresses = prop('C:calendar-user-address-set');
+  const request = `<D:property-search>${addresses}<D:match>mailto:Sales@a.test</D:match></D:property-search>`;
+  const find = async () => (await anna.xml('REPORT', '/dav/', 'D:principal-property-search', request + addresses)).listed();
+  assert.deepEqual(await find(), {
+    [ben.principal]: { 'C:calendar-user-address-set': 'mailto:ben@a.test mailto:sales@a.test' },
+  });
+  await store.settings.set(id, { isHidden: true });
+  await clock.advance(3_600_000);
+  assert.deepEqual(await find(), {});
+});
+
 test('DAV reports: free/busy: of a calendar and through the outbox, only for the own customer', async (t) => {
   const { anna, ben, addUser } = await serveDav(t);
   await addUser('cara@b.test');
