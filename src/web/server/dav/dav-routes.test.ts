@@ -5,6 +5,7 @@ import { calendarLimits } from '../../../calendar/limits.ts';
 import { davLimits } from '../../../dav/limits.ts';
 import { cardText, eventText } from '../../../dav/testing/dav-world.ts';
 import { DEFAULT_CALENDAR } from '../../../mail/collection-names.ts';
+import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
 import { davHttpLimits } from './limits.ts';
 import { prop, serveDav } from './testing/dav-http.ts';
 
@@ -119,6 +120,36 @@ test('DAV over HTTP: a meeting: is rewritten and so gets a Schedule-Tag but no E
   assert.equal(copy.outcome, '403 C:unique-scheduling-object-resource');
   assert.equal((await anna.send('DELETE', path, undefined, { 'if-schedule-tag-match': '"old"' })).status, 412);
   assert.equal((await anna.send('DELETE', path, undefined, { 'if-schedule-tag-match': tag })).status, 204);
+});
+
+test('DAV over HTTP: an attendee deletes a meeting: she declines it, unless Schedule-Reply is F', async (t) => {
+  const { anna, world } = await serveDav(t);
+  const { store } = world.groups[0];
+  const { id } = store.recipients.withGuid(anna.user.guid) ?? assert.fail();
+  const countSent = () => store.folders(id).find(({ specialUse }) => specialUse === '\\Sent')?.messageCount ?? 0;
+  for (const [value, mails] of Object.entries({ F: 0, T: 1 })) {
+    const path = anna.calendar + value;
+    await anna.send('PUT', path, eventText(value, 'ORGANIZER:mailto:ben@a.test', 'ATTENDEE:mailto:anna@a.test'));
+    const before = countSent();
+    assert.equal((await anna.send('DELETE', path, undefined, { 'schedule-reply': value })).status, 204);
+    assert.equal(countSent() - before, mails, value);
+  }
+});
+
+test('DAV over HTTP: an object that is damaged on disk: is 503 until its repair, and is never reported missing', async (t) => {
+  const { anna, world } = await serveDav(t);
+  const path = `${anna.calendar}a.ics`;
+  await anna.send('PUT', path, eventText('a', 'SUMMARY:Bad'));
+  world.failOver();
+  const read = Reflect.get(MemoryPacks.prototype, 'read');
+  function damaged(this: MemoryPacks, ...args: Parameters<typeof read>) {
+    return Buffer.from(Buffer.from(read.apply(this, args)).toString('latin1').replace('Bad', 'Bed'), 'latin1');
+  }
+  const { mock } = t.mock.method(MemoryPacks.prototype, 'read', damaged);
+  assert.equal((await anna.send('GET', path)).outcome, '503 H:unavailable');
+  assert.equal((await anna.send('PROPFIND', anna.calendar, '', { depth: '1' })).status, 503);
+  mock.restore();
+  assert.ok(path in (await anna.find(anna.calendar, 'D:getetag', '1')));
 });
 
 test('DAV over HTTP: a PUT of bad input: is refused with its precondition', async (t) => {

@@ -1,5 +1,5 @@
 /** Turns a failure into an HTTP status and a DAV:error that names the precondition (RFC 4918 16). */
-import { isProblem, Problem } from '../../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import { problemDetails } from '../jmap/problem-details.ts';
 import type { Failure } from '../jmap/user-requests.ts';
 import { documentOf, element, escaped, XML_TYPE } from './xml.ts';
@@ -61,7 +61,9 @@ export function describeFailure(error: unknown, isCardDav: boolean): Failure {
 }
 
 function classify(error: unknown, isCardDav: boolean): { status: number; precondition: string; message: string } {
-  const { status, detail } = problemDetails(error);
+  // The failed read has started a repair from another copy.
+  const isDamaged = isProblem(error, 'BodyDamaged');
+  const { status, detail } = problemDetails(isDamaged ? temporaryProblem('Busy', 'It is damaged') : error);
   if (!isProblem(error)) return { status, precondition: 'H:internal-error', message: detail };
   const { code, message } = error;
   const ownName = `H:${code.replace(/(?<=.)[A-Z]/g, '-$&').toLowerCase()}`;

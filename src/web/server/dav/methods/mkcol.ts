@@ -39,5 +39,6 @@ export async function makeCollection(exchange: Exchange): Promise<DavResponse> {
     Object.entries(stored).flatMap(([key, value]) => (value ? [[key, value]] : [])),
   );
   await dav.call('createCollection', { ...targetAt(exchange, path), properties });
-  return { status: 201 };
+  // RFC 4791 5.3.1
+  return { status: 201, headers: { 'cache-control': 'no-cache' } };
 }
