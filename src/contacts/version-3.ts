@@ -10,8 +10,7 @@ const GROUP_PROPERTIES = ['KIND', 'MEMBER'];
 export function asVersion3(card: Card): Card {
   const properties = card.properties.map(converted);
   const first = (wanted: string) => properties.find(({ name }) => name === wanted)?.value;
-  if (first('N') === undefined)
-    properties.push(newProperty('N', `${escapeText(unescapeText(first('FN') ?? ''))};;;;`));
+  if (first('N') === undefined) properties.push(newProperty('N', `${escapeText(unescapeText(first('FN') ?? ''))};;;;`));
   return { ...card, version: '3.0', properties };
 }
 

@@ -15,11 +15,9 @@ import { deliveredCopyOf, planPut, planRemoval, type Write } from '../scheduling
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import type { Place } from '../scheduling/stored-meetings.ts';
 
-
 import { asWriter, type Handlers, notPermitted, type OpenCollection } from '../service/context.ts';
 import { newObject } from '../service/new-objects.ts';
 import { isMasked } from '../service/object-view.ts';
-
 
 export const writeHandlers = {
   put: (served, request) =>

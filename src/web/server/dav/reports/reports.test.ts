@@ -157,7 +157,8 @@ test('DAV reports: a principal search for an alias: finds its owner, unless that
   await store.recipients.rename(id, { added: ['sales@a.test'] });
   const addresses = prop('C:calendar-user-address-set');
   const request = `<D:property-search>${addresses}<D:match>mailto:Sales@a.test</D:match></D:property-search>`;
-  const find = async () => (await anna.xml('REPORT', '/dav/', 'D:principal-property-search', request + addresses)).listed();
+  const find = async () =>
+    (await anna.xml('REPORT', '/dav/', 'D:principal-property-search', request + addresses)).listed();
   assert.deepEqual(await find(), {
     [ben.principal]: { 'C:calendar-user-address-set': 'mailto:ben@a.test mailto:sales@a.test' },
   });
