@@ -136,7 +136,7 @@ test('erasure: objects, and shares held in another storage group: no row has the
   for (const { log } of world.groups) {
     const { connection } = replayed(log).database;
     const tables = connection.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all();
-    const rows = tables.flatMap(({ name }) => connection.prepare(`SELECT * FROM ${name}`).all());
+    const rows = tables.flatMap(({ name }) => connection.prepare(`SELECT * FROM ${String(name)}`).all());
     assert.doesNotMatch(JSON.stringify(rows), /covert|anna@/);
     assert.deepEqual(connection.prepare('SELECT id FROM body').all(), []);
   }

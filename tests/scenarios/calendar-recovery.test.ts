@@ -35,7 +35,9 @@ const CARD = cardText('c', 'Jörg Berg');
 
 async function deletedItems({ run }: Story) {
   const rows = await run('Get-RecoverableItems', { Identity: ANNA });
-  return Object.fromEntries(rows.map((row) => [`${row['Folder']}: ${row['Subject']}`, row['Identity']]));
+  return Object.fromEntries(
+    rows.map((row) => [[row['Folder'], row['Subject']].map(String).join(': '), row['Identity']]),
+  );
 }
 
 const recover = async ({ run }: Story, parameters = {}) =>

@@ -119,7 +119,7 @@ export class CollectionIndex {
       return entry?.isDeleted ? this.versions(entry.name).map((each) => each.messageUid) : [messageUid];
     };
     const found = this.#superseded.values().take(limit).flatMap(all);
-    return [...found.filter((messageUid) => this.#superseded.has(messageUid))];
+    return found.filter((messageUid) => this.#superseded.has(messageUid)).toArray();
   }
 
   /** Call it in the same step as `isCurrent`. Problem('BodyDamaged') */
