@@ -51,11 +51,14 @@ const BY_CODE: Readonly<Record<string, readonly [status: number, precondition?: 
   'valid-scheduling-message': [400, 'C:valid-scheduling-message'],
 };
 
+/** No RFC has an element for the message. Apple's server uses this one, and any other may count as a precondition. */
+const DESCRIPTION = '{http://twistedmatrix.com/xml_namespace/dav/}error-description';
+
 /** `isCardDav`: both protocols have preconditions such as no-uid-conflict, each in its own namespace. */
 export function describeFailure(error: unknown, isCardDav: boolean): Failure {
   const { status, precondition, message } = classify(error, isCardDav);
   const details = error instanceof Refusal ? error.details : {};
-  const xml = element(precondition, details.xml) + element('H:message', escaped(message));
+  const xml = element(precondition, details.xml) + element(DESCRIPTION, escaped(message));
   const headers = { 'content-type': XML_TYPE, ...details.headers };
   return { status: details.status ?? status, headers, body: documentOf('D:error', xml) };
 }
