@@ -5,6 +5,7 @@ import { SeededRandom } from '../base/random.ts';
 import { DEFAULT_ADDRESS_BOOK, DEFAULT_CALENDAR } from '../mail/collection-names.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
+import { collectionLimits } from '../store/collections/limits.ts';
 import type { Target } from './protocol.ts';
 import { cardText, type DavWorld, eventText, readAll, startDavWorld, targetOf } from './testing/dav-world.ts';
 
@@ -118,6 +119,24 @@ test('objects: the log ends after any record of a rename: the object has one of 
     assert.match(names.join(), /^(old|new)$/, `${lost} lost`);
     await client.call('remove', { ...target, name: names.join() });
   }
+});
+
+test('sync: a client adds an object after its last sync, and another deletes it: the client is told', async (t) => {
+  const { world, client, target } = await start(t);
+  const follower = new Follower();
+  const addAndDelete = async (names: string) => {
+    await follower.sync(world, target);
+    for (const name of names) {
+      await client.call('put', { ...target, name, text: eventText(name) });
+      follower.etags.set(name, 'own');
+      await client.call('remove', { ...target, name });
+    }
+    await follower.sync(world, target);
+    return [follower.etags.size, follower.reloads];
+  };
+  assert.deepEqual(await addAndDelete('abc'), [0, 0], 'the calendar had no folder yet');
+  t.mock.property(collectionLimits, 'keptNames', 2);
+  assert.deepEqual(await addAndDelete('def'), [0, 1], 'the first name is no longer kept');
 });
 
 test('sync: random writes, losses and deletions by an administrator: a follower converges', async (t) => {

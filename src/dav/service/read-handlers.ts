@@ -66,14 +66,15 @@ export const readHandlers = {
     if (token === current) return { changed: [], removed: [], token: tokenFor(collection, token), hasMore: false };
     const index = await context.index(collection);
     const limit = Math.min(request.limit ?? davLimits.pageObjects, davLimits.pageObjects);
-    const changes = index && token !== undefined && served.store.collections.changes(index, { token, limit });
+    const since = { token: request.token === undefined ? undefined : token, limit };
+    const changes = index && token !== undefined && served.store.collections.changes(index, since);
     if (!changes)
       throw new Problem('SyncTokenInvalid', 'Cannot list the changes: the token is no longer valid. Sync without it.');
     const [changed, removed]: [ListedObject[], string[]] = [[], []];
     for (const name of changes.names) {
       const entry = index.get(name);
       if (isVisible(collection, entry)) changed.push(listedObject(collection, entry));
-      else if (token !== EMPTY_TOKEN) removed.push(name);
+      else if (request.token !== undefined) removed.push(name);
     }
     return { changed, removed, token: tokenFor(collection, changes.token), hasMore: changes.hasMore };
   },

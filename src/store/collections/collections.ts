@@ -31,7 +31,7 @@ import { collectionLimits as limits } from './limits.ts';
 import { COLLECTION_RECORD, printObject } from './object-message.ts';
 import { mergeObjects, type ObjectMerge } from './old-objects.ts';
 import { type CollectionChange, messagesOf, planChange } from './plan-objects.ts';
-import { type Changes, changesSince, syncTokenOf } from './sync-state.ts';
+import { type Changes, changesSince, type Since, syncTokenOf } from './sync-state.ts';
 
 export interface Collection extends CollectionName {
   readonly folder: Folder;
@@ -164,7 +164,7 @@ export class Collections {
   }
 
   /** Undefined if the token is invalid. Problem('FolderNotFound') */
-  changes(index: CollectionIndex, since: { readonly token: string; readonly limit: number }): Changes | undefined {
+  changes(index: CollectionIndex, since: Since): Changes | undefined {
     const state = this.#port.state();
     return changesSince(state.queries, folderOrProblem(state, index.folderId), runToEnd(index.catchUp()), since);
   }

@@ -13,8 +13,14 @@ import type { CollectionIndex } from './collection-index.ts';
 
 type SyncState = readonly [uidValidity: number, position: number, uidNext: number, count: number, sum: number];
 
-/** The token of a client that has nothing. It is valid for every collection, also one that has no folder yet. */
+/** The token of a collection that has no folder yet. It stays valid when the folder is created. */
 export const EMPTY_TOKEN = '0-0-0-0-0';
+
+export interface Since {
+  /** Undefined for a client's first sync. */
+  readonly token: string | undefined;
+  readonly limit: number;
+}
 
 export interface Changes {
   /** Those that the index has were added or changed, and the others removed. */
@@ -36,14 +42,17 @@ export function changesSince(
   queries: Queries,
   folder: Folder,
   index: CollectionIndex,
-  { token, limit }: { readonly token: string; readonly limit: number },
+  since: Since,
 ): Changes | undefined {
+  const { token = EMPTY_TOKEN, limit } = since;
   if (!/^[0-9a-z]{1,10}(-[0-9a-z]{1,10}){4}$/.test(token)) return undefined;
   const [validity, position = 0, uidNext = 0, count, sum] = token.split('-').map((each) => Number.parseInt(each, 36));
-  const isInitial = token === EMPTY_TOKEN;
-  if (!isInitial && (validity !== folder.uidValidity || uidNext > folder.uidNext)) return undefined;
+  if (token !== EMPTY_TOKEN && (validity !== folder.uidValidity || uidNext > folder.uidNext)) return undefined;
   const added = queries.uidsBetween(folder.id, uidNext, MAX_UID);
-  const removed = isInitial ? [] : queries.removedNames.after(folder.id, position);
+  const lastPosition = queries.removedNames.lastPosition(folder.id);
+  const removed = since.token === undefined ? [] : queries.removedNames.after(folder.id, position);
+  // The totals do not cover an object that the client itself has added since, so no name may be missing.
+  if (since.token !== undefined && position + removed.length < lastPosition) return undefined;
   /** The count and the sum of a client that has all UIDs below `end`, and has not seen these removals. */
   const totalsOf = (end: number, unseen: typeof removed) => {
     const gone = [...new Set(unseen.flatMap(({ uid }) => (uid < end && !index.hasMessage(uid) ? uid : [])))];
@@ -56,7 +65,7 @@ export function changesSince(
   const [knownCount, knownSum] = totalsOf(uidNext, removed);
   if (knownCount !== count || knownSum !== sum) return undefined;
   // A name that a new message has is listed with that message.
-  const isLeft = (name: string): boolean => name !== '' && (index.get(name)?.messageUid ?? 0) < uidNext;
+  const isLeft = (name: string): boolean => name !== '' && (index.get(name)?.messageUid ?? -1) < uidNext;
   const names = new Set<string>();
   const cut = removed.findIndex(({ name }) => isLeft(name) && !names.has(name) && names.add(name).size > limit);
   const unseen = cut === -1 ? [] : removed.slice(cut);
@@ -64,10 +73,9 @@ export function changesSince(
   for (const entry of page.flatMap((uid) => index.entryOf(uid) ?? []))
     if (index.isCurrent(entry) || isLeft(entry.name)) names.add(entry.name);
   const pageEnd = added[page.length] ?? folder.uidNext;
-  const nextPosition = queries.removedNames.lastPosition(folder.id) - unseen.length;
   return {
     names: [...names].slice(0, limit),
-    token: printToken([folder.uidValidity, nextPosition, pageEnd, ...totalsOf(pageEnd, unseen)]),
+    token: printToken([folder.uidValidity, lastPosition - unseen.length, pageEnd, ...totalsOf(pageEnd, unseen)]),
     hasMore: unseen.length > 0 || page.length < added.length,
   };
 }
