@@ -66,7 +66,7 @@ export const t = defineTexts({
   exportTitle: [(name: string) => `Export “${name}”`, (name: string) => `„${name}“ exportieren`],
   format: ['Format', 'Format'],
   formats: [
-    { ics: 'iCalendar (.ics)', vcf: 'vCard (.vcf), with all fields', csv: 'CSV, for Outlook and spreadsheets' },
-    { ics: 'iCalendar (.ics)', vcf: 'vCard (.vcf), mit allen Feldern', csv: 'CSV, für Outlook und Tabellen' },
+    { ics: 'iCalendar (.ics)', vcf: 'vCard (.vcf), with all fields', csv: 'Outlook CSV (.csv)' },
+    { ics: 'iCalendar (.ics)', vcf: 'vCard (.vcf), mit allen Feldern', csv: 'Outlook-CSV (.csv)' },
   ],
 });

@@ -1,5 +1,5 @@
 /** The dialogs that import a file into a calendar or an address book, and export one. */
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { useLostFocus } from '../../parts/focus.tsx';
 import { formatNumber } from '../../parts/texts/catalogue.ts';
 import { t as common } from '../../parts/texts/common.ts';
@@ -8,7 +8,7 @@ import { ChoiceField } from '../../self-service/forms.tsx';
 import type { ImportReport } from '../../self-service/server.ts';
 import { getBlob, postBlob, saveBlob } from '../client/blobs.ts';
 import { limits } from '../limits.ts';
-import { DialogForm } from '../ui/dialog-form.tsx';
+import { DialogForm, useClosingSignal } from '../ui/dialog-form.tsx';
 import { openDialog } from '../ui/dialogs.tsx';
 import { showError, showToast } from '../ui/toasts.tsx';
 import { type Collection, collections, idOf, labelOf, mayWrite, refOf } from './collections.ts';
@@ -92,12 +92,6 @@ function Import({ choices, readFile, close }: { choices: Collection[]; readFile?
       )}
     </DialogForm>
   );
-}
-
-function useClosingSignal(): AbortSignal {
-  const [closing] = useState(() => new AbortController());
-  useLayoutEffect(() => () => closing.abort(), []);
-  return closing.signal;
 }
 
 function summaryOf({ added, updated, unchanged, skippedCount }: ImportReport): string {
