@@ -31,8 +31,11 @@ function Shares({ shown }: { shown: Collection }) {
   const load = async () => setShares(await callAction('shares', { collection }));
   // In order, so that the last choice counts. After a refusal the list shows the old level again.
   const previous = useRef<Promise<unknown>>(Promise.resolve());
-  const change = (work: () => Promise<unknown>): void =>
-    run(() => (previous.current = previous.current.then(work, work).finally(load)));
+  const change = (work: () => Promise<unknown>): void => {
+    const changed = previous.current.then(work, work);
+    previous.current = changed.then(load, load);
+    run(() => Promise.all([changed, previous.current]));
+  };
   useLayoutEffect(() => run(load), []);
   const submit = (event: Event): void => {
     event.preventDefault();

@@ -31,8 +31,8 @@ export function editContact(version: Version, choices: Collection[] = []): Promi
 export async function createContact(preferred: Collection | undefined, contact = EMPTY_CONTACT) {
   const choices = collections.ofKind('addressBook').filter(mayWrite);
   const collection = preferred && mayWrite(preferred) ? preferred : choices[0];
-  if (collection === undefined) return void showError(collections.error);
-  return await editContact({ collection, name: `${crypto.randomUUID()}.vcf`, etag: null, contact }, choices);
+  if (collection === undefined) showError(collections.error);
+  return collection && (await editContact({ collection, name: `${crypto.randomUUID()}.vcf`, etag: null, contact }, choices));
 }
 
 export async function addToContacts({ name, email }: EmailAddress): Promise<void> {
