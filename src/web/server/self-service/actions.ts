@@ -18,6 +18,7 @@ import { UNLIMITED } from '../../../settings/setting.ts';
 import { collectionActions } from '../calendar/collection-actions.ts';
 import { eventActions } from '../calendar/event-actions.ts';
 import { contactActions } from '../contacts/contact-actions.ts';
+import { invitationActions } from '../contacts/invitation-actions.ts';
 import { shareActions } from '../contacts/share-actions.ts';
 import { action, entrance, type Visit } from './action.ts';
 import { selfServiceLimits as limits } from './limits.ts';
@@ -200,6 +201,7 @@ export const actions = {
   ...eventActions,
   ...contactActions,
   ...shareActions,
+  ...invitationActions,
 };
 
 type All = typeof actions & typeof entrances;

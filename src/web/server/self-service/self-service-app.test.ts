@@ -84,6 +84,8 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     shares: { collection },
     share: { collection, grantee: BO, level: 'read' },
     'end-share': { collection, granteeGuid: anna.guid },
+    invitation: { text: '', zone: 'UTC' },
+    'answer-invitation': { text: '', uid: '', answer: 'ACCEPTED', key: 'k'.repeat(16) },
   };
   const names = Object.keys(actions) as (keyof typeof actions)[];
   for (const name of [...names.filter((each) => each !== 'change-password'), 'change-password' as const]) {

@@ -28,7 +28,11 @@ export function Person({ name, address, isOptional }: { name: string; address: s
   );
 }
 
-export function AnswerBadge({ attendee: { answer, isUndelivered } }: { attendee: Attendee }) {
+export function AnswerBadge({
+  attendee: { answer, isUndelivered },
+}: {
+  attendee: { answer: string; isUndelivered?: boolean };
+}) {
   const known = (['ACCEPTED', 'TENTATIVE', 'DECLINED'] as const).find((each) => each === answer);
   if (known)
     return (

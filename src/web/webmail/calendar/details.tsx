@@ -23,7 +23,7 @@ export function openDetails(event: CalendarEvent): void {
   void openDialog(titleOf(event), (close) => <Details listed={event} close={() => close()} />);
 }
 
-function Fact({ icon, children }: { icon: IconName; children: ComponentChildren }) {
+export function Fact({ icon, children }: { icon: IconName; children: ComponentChildren }) {
   if (!children) return null;
   return (
     <div class="event-fact">
@@ -34,7 +34,7 @@ function Fact({ icon, children }: { icon: IconName; children: ComponentChildren 
 }
 
 /** `findLinks` finds only http, https and mailto. */
-function withLinks(text: string): ComponentChildren {
+export function withLinks(text: string): ComponentChildren {
   let from = 0;
   const parts = [...findLinks(text)].flatMap(({ start, end, url }) => {
     const before = text.slice(from, start);

@@ -32,7 +32,9 @@ export async function createContact(preferred: Collection | undefined, contact =
   const choices = collections.ofKind('addressBook').filter(mayWrite);
   const collection = preferred && mayWrite(preferred) ? preferred : choices[0];
   if (collection === undefined) showError(collections.error);
-  return collection && (await editContact({ collection, name: `${crypto.randomUUID()}.vcf`, etag: null, contact }, choices));
+  return (
+    collection && (await editContact({ collection, name: `${crypto.randomUUID()}.vcf`, etag: null, contact }, choices))
+  );
 }
 
 export async function addToContacts({ name, email }: EmailAddress): Promise<void> {

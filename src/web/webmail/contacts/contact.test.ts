@@ -17,11 +17,11 @@ test('contact form: two devices changed a contact: the result has the changes of
   };
   assert.deepEqual(mergeContacts(base, own, other), {
     ...EMPTY_CONTACT,
-      title: 'Director',
-      note: 'new',
-      nickname: 'Mine',
-      phones: entries('2', '4', '5'),
-      emails: entries('a@b.test'),
+    title: 'Director',
+    note: 'new',
+    nickname: 'Mine',
+    phones: entries('2', '4', '5'),
+    emails: entries('a@b.test'),
   });
 });
 

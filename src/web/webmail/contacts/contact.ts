@@ -5,9 +5,22 @@ export type Contact = OutputOf<'contact'>['contact'];
 export type TextName = { [Name in keyof Contact]: Contact[Name] extends string ? Name : never }[keyof Contact];
 
 export const EMPTY_CONTACT: Contact = {
-  fullName: '', prefix: '', givenName: '', middleName: '', familyName: '', suffix: '', nickname: '',
-  organisation: '', department: '', title: '', birthday: '', url: '', note: '',
-  emails: [], phones: [], addresses: [],
+  fullName: '',
+  prefix: '',
+  givenName: '',
+  middleName: '',
+  familyName: '',
+  suffix: '',
+  nickname: '',
+  organisation: '',
+  department: '',
+  title: '',
+  birthday: '',
+  url: '',
+  note: '',
+  emails: [],
+  phones: [],
+  addresses: [],
 };
 
 /** Reads the name as "Berg, Anna" or "Anna Berg". */

@@ -1,4 +1,5 @@
 /** The text, pictures and attachments of one message. */
+import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/message.ts';
@@ -19,6 +20,8 @@ interface BodyProps {
   /** Undefined if no more of a long message can be shown. */
   readonly onShowMore?: (() => void) | undefined;
   readonly onPreview: (file: StoredFile) => void;
+  /** Shown between the warnings and the text. */
+  readonly children?: ComponentChildren;
 }
 
 const FORWARDED = /^\s*(fwd?|wg):/i;
@@ -32,7 +35,7 @@ function renderForScreen(content: Content, pictures: Pictures | undefined, terms
   return rendered;
 }
 
-export function Body({ content, terms, onShowMore, onPreview }: BodyProps) {
+export function Body({ content, terms, onShowMore, onPreview, children }: BodyProps) {
   const { accountId, blobId } = content;
   const [allowsRemote, setAllowsRemote] = useState(remoteAllowed.has(blobId));
   const { value: pictures, status } = useLoaded((signal) => loadPictures(content, signal), [blobId]);
@@ -49,6 +52,7 @@ export function Body({ content, terms, onShowMore, onPreview }: BodyProps) {
   return (
     <>
       <SenderWarnings content={content} />
+      {children}
       {!allowsRemote && sections.some(({ html }) => html?.hasRemotePictures) && (
         <div class="letter-notice">
           <Icon name="shield" />

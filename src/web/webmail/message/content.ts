@@ -8,21 +8,24 @@ import type { Header } from './sender-checks.ts';
 export type Source = { readonly accountId: string } & ({ readonly emailId: string } | { readonly blobId: string });
 
 const ADDRESSES = ['from', 'sender', 'replyTo', 'to', 'cc', 'bcc'] as const;
-const PROPERTIES = [...ADDRESSES, 'subject', 'sentAt', 'blobId', 'size', 'bodyValues', 'attachments'] as const;
+const PROPERTIES = [...ADDRESSES, 'subject', 'sentAt', 'blobId', 'size', 'bodyValues'] as const;
+
+type Part = BodyPart & { readonly 'header:Content-Type': string | null };
 
 export interface Content extends Pick<Email, (typeof PROPERTIES)[number]> {
   readonly accountId: string;
   /** Absent for an attached message, whose sender has written all of them. */
   readonly headers?: readonly Header[];
   /** HTML where the message has it, otherwise plain text. */
-  readonly htmlBody: readonly (BodyPart & { readonly 'header:Content-Type': string | null })[];
+  readonly htmlBody: readonly Part[];
+  readonly attachments: readonly Part[];
 }
 
 export async function loadContent(source: Source, isLong: boolean, signal: AbortSignal): Promise<Content> {
   const { accountId } = source;
   const common = {
     accountId,
-    properties: [...PROPERTIES, 'htmlBody', ...('emailId' in source ? ['headers'] : [])],
+    properties: [...PROPERTIES, 'htmlBody', 'attachments', ...('emailId' in source ? ['headers'] : [])],
     bodyProperties: [
       'partId',
       'blobId',

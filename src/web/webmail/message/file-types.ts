@@ -53,6 +53,17 @@ export function isText({ type }: File): boolean {
   return /^text\/(plain|rfc822-headers)$|^message\/(delivery-status|disposition-notification)$/.test(type);
 }
 
+/** An invitation, a reply or the like (RFC 6047 2.4). A published event asks for no answer. */
+export function isSchedulingPart(part: File & { readonly 'header:Content-Type': string | null }): boolean {
+  return part.type === 'text/calendar' && /;\s*method\s*=\s*"?(?!publish)\w/i.test(part['header:Content-Type'] ?? '');
+}
+
+/** The kind of collection into which the file can be imported. */
+export function collectionKindOf({ name, type }: File): 'calendar' | 'addressBook' | undefined {
+  if (type === 'text/calendar' || /\.ics$/i.test(name ?? '')) return 'calendar';
+  return /^text\/(x-)?vcard$/.test(type) || /\.vcf$/i.test(name ?? '') ? 'addressBook' : undefined;
+}
+
 /** Direction marks are replaced, because they can make "fdp.exe" read as "exe.pdf". */
 export function fileName(file: File): string {
   return file.name?.replace(/[\p{Cc}\p{Bidi_Control}/\\]/gu, '_').trim() || `${t.attachment}${extensionOf(file)}`;

@@ -21,4 +21,8 @@ export const messageLimits = {
   printedMessages: 100,
   /** How long printing waits for remote pictures. */
   printWaitMs: 5_000,
+  /** A larger invitation would not fit a request, and gets no card. */
+  invitationBytes: 400 * 1024,
+  /** Attached calendar and contact files that get a button to import them. */
+  importableFiles: 10,
 } as const;

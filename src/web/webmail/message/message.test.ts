@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeText, fileName, mayBeInlinePicture, mayBeRaster, rasterType } from './file-types.ts';
+import { decodeText, fileName, isSchedulingPart, mayBeInlinePicture, mayBeRaster, rasterType } from './file-types.ts';
 import { messageLimits } from './limits.ts';
 import { initiallyExpanded, outline } from './outline.ts';
 import { differingSender } from './sender-checks.ts';
@@ -52,4 +52,11 @@ test('attachments: text with a right, wrong or unknown charset: is readable', ()
     ['\xfc', 'unknown-8bit', 'ü'],
   ] as const)
     assert.equal(decodeText(Buffer.from(bytes, 'latin1'), charset), text);
+});
+
+test('message: a calendar part: gets a card only with a method that is not PUBLISH', () => {
+  const hasCard = (parameters: string): boolean =>
+    isSchedulingPart({ name: null, type: 'text/calendar', 'header:Content-Type': ` text/calendar${parameters}` });
+  assert.ok([';method=REQUEST', '; charset=utf-8;\r\n METHOD="cancel"'].every(hasCard));
+  assert.ok(!['', '; method=PUBLISH', '; method="publish"', '; name="method=x.ics"'].some(hasCard));
 });

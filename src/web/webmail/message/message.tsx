@@ -13,6 +13,7 @@ import { actionIcons } from '../list/action-bar.tsx';
 import { Avatar, type Command, IconButton, MenuButton } from '../ui/controls.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
 import { Body } from './body.tsx';
+import { CollectionParts } from './collection-parts.tsx';
 import { type Content, loadContent } from './content.ts';
 import { messageFile, saveFile } from './files.ts';
 import { HeaderFields, namesOf, withoutDirectionMarks } from './headers.tsx';
@@ -88,7 +89,9 @@ function Expanded(props: MessageProps) {
             terms={terms}
             onShowMore={isLong ? undefined : () => setIsLong(true)}
             onPreview={(file) => openPreview(accountId, file)}
-          />
+          >
+            <CollectionParts email={email} content={content} />
+          </Body>
         )}
         {status}
       </div>
