@@ -1,7 +1,8 @@
 /** Scheduling while the log ends, the store refuses writes, no hub is reachable, or the mailbox moves. */
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { unsampledTest as test } from '../../src/base/testing/sample.ts';
 import { SCHEDULING_INBOX } from '../../src/mail/collection-names.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';
 import { ANNA, BO, CY, imipMail, meetingText, ROOM, startMeetings } from '../life-cycle/start-meetings.ts';

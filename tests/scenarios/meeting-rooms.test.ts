@@ -1,7 +1,7 @@
 /** Rooms that answer invitations, with the real hub and commands. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { neededLevel } from '../../src/base/format-levels.ts';
+import { unsampledTest as test } from '../../src/base/testing/sample.ts';
 import { eventText } from '../../src/dav/testing/dav-world.ts';
 import { ANNA, BO, CY, EVA, imipMail, meetingText, ROOM, startMeetings } from '../life-cycle/start-meetings.ts';
 import { startWorld } from '../life-cycle/start-world.ts';

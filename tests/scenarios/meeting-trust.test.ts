@@ -1,6 +1,6 @@
 /** Which delivered mail may change a calendar, with the real hub, filters and rules. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { unsampledTest as test } from '../../src/base/testing/sample.ts';
 import { schedulingLimits } from '../../src/dav/scheduling/limits.ts';
 import { SCHEDULING_INBOX } from '../../src/mail/collection-names.ts';
 import { ANNA, BO, CY, imipMail, meetingText, startMeetings } from '../life-cycle/start-meetings.ts';
