@@ -99,18 +99,18 @@ test('meetings: what needs no scheduling: is stored byte for byte, and sends not
   assert.deepEqual([subjectsOf(ANNA), subjectsOf(BO)], [['Invitation: m'], []]);
 });
 
-test('meetings: Thunderbird accepts before it has synchronised: the answer reaches the organiser', async (t) => {
+test('meetings: a client stores its answer under a name of its own: the delivered copy takes it', async (t) => {
   const { put, call, targetOf, answersOf, objectsOf } = await startMeetings(t);
-  await put(ANNA, meetingText('m', ANNA, [BO]));
-  const text = meetingText('m', ANNA, [], `ATTENDEE;PARTSTAT=ACCEPTED:mailto:${BO}`, 'X-MOZ-GENERATION:1');
-  const request = { ...targetOf(BO), name: 'm.ics', ifNoneMatch: ['*'] };
-  assert.ok('conflictsWith' in (await call('put', { ...request, text })));
-  await call('put', { ...request, text: text.replace('ORGANIZER', 'ORGANIZER;SCHEDULE-AGENT=CLIENT') });
-  assert.deepEqual(await answersOf(ANNA, 'm'), ['bo ACCEPTED']);
-  assert.deepEqual(
-    (await objectsOf(BO)).map(({ name }) => name),
-    ['m.ics'],
-  );
+  const clients = { thunderbird: 'ORGANIZER;SCHEDULE-AGENT=CLIENT', python: 'ORGANIZER' };
+  for (const [uid, organiser] of Object.entries(clients)) {
+    await put(ANNA, meetingText(uid, ANNA, [BO]));
+    const request = { ...targetOf(BO), name: `${uid}.ics` };
+    assert.ok('conflictsWith' in (await call('put', { ...request, text: meetingText(uid, ANNA, [BO]) })));
+    const text = meetingText(uid, ANNA, [], `ATTENDEE;PARTSTAT=ACCEPTED:mailto:${BO}`, 'X-MOZ-GENERATION:1');
+    await call('put', { ...request, text: text.replace('ORGANIZER', organiser) });
+    assert.deepEqual(await answersOf(ANNA, uid), ['bo ACCEPTED']);
+  }
+  assert.deepEqual((await objectsOf(BO)).map(({ name }) => name).sort(), ['python.ics', 'thunderbird.ics']);
 });
 
 test('meetings: through a group, a tag and a forwarding: all get it, and only those invited can answer', async (t) => {

@@ -20,6 +20,7 @@ import { etagOf, type NewObject } from '../../store/collections/object-message.t
 import type { SchedulingMail } from '../../store/collections/plan-objects.ts';
 import type { MailboxContext, OpenCollection } from '../service/context.ts';
 import { checkedCalendarObject } from '../service/new-objects.ts';
+import { isMasked } from '../service/object-view.ts';
 import { MeetingMemory, ownAddresses, type Role, roleIn } from './meeting-memory.ts';
 import { mailsOf } from './outgoing-mails.ts';
 import { checkRoom, makeOpaque } from './room-bookings.ts';
@@ -76,21 +77,39 @@ export async function planPut(
 /** The mails that the deletion causes. `isSilent`: an attendee does not reply. */
 export async function planRemoval(write: Write, previous: Previous, isSilent = false): Promise<SchedulingMail[]> {
   const stored = storedMeeting(write.context, previous);
-  return stored === undefined ? [] : await endMeeting(write, stored, isSilent);
+  if (stored === undefined || previous === undefined) return [];
+  // Deleting a second copy is tidying up. An imported one does not silence the copy that scheduling has written.
+  const twins = await twinsOf(write, previous.entry.uid);
+  const isSpare = twins.some(({ entry }) => entry.scheduling || !previous.entry.scheduling);
+  return isSpare ? [] : await endMeeting(write, stored, isSilent);
 }
 
 /**
- * When the user accepts a mail before the calendar is synchronised, Thunderbird creates the event as if the server
- * did no scheduling. Returns the copy that the server has delivered, to which that answer belongs.
+ * Some clients store an answer as a new event: python-caldav if it answers from the scheduling inbox, and Thunderbird,
+ * as if the server did no scheduling, if the user accepts a mail before the calendar is synchronised. Returns the copy
+ * that the server has delivered, to which that answer belongs.
  */
-export async function deliveredCopyOf(context: MailboxContext, object: CalendarObject): Promise<Place | undefined> {
-  const given = object.components.some((each) => each.hasProperty('organizer')) ? new Meeting(object) : undefined;
-  if (given === undefined || isServerScheduled(given.organiserLine)) return undefined;
-  const [place] = await placesOf(context, object.uid);
-  const stored = storedMeeting(context, place);
+export async function deliveredCopyOf(
+  { context, collection }: Write,
+  object: CalendarObject,
+): Promise<Place | undefined> {
+  const [place] = object.components.some((each) => each.hasProperty('organizer'))
+    ? await placesOf(context, object.uid)
+    : [];
+  const stored = place && mayChange(context, place) ? storedMeeting(context, place) : undefined;
   if (stored?.role.isOrganiser !== false || !isServerScheduled(stored.meeting.organiserLine)) return undefined;
+  const [given, { self }] = [new Meeting(object), stored.role];
+  const isAnswer = ![UNANSWERED, answerIn(stored.meeting.main, self)].includes(answerIn(given.main, self));
+  // In another calendar, it may be the first half of a move, after which the client deletes the delivered copy.
+  if (isServerScheduled(given.organiserLine) && !(isAnswer && place?.collection.name === collection.name))
+    return undefined;
   for (const part of given.parts.values()) setParameter(propertyOf(part, 'organizer'), 'schedule-agent', undefined);
   return place;
+}
+
+function mayChange(context: MailboxContext, { collection, entry }: Place): boolean {
+  const view = context.find(collection);
+  return (view?.access === 'write' || view?.access === 'manage') && !isMasked(view, entry);
 }
 
 function storedMeeting(context: MailboxContext, place: Previous): (StoredMeeting & { role: Role }) | undefined {
@@ -110,13 +129,13 @@ async function planMeeting(
 ): Promise<Planned | undefined> {
   const { context } = write;
   if (after.hasSeveralOrganisers) throw refusal('it has several organisers', 'same-organizer-in-all-components');
+  const role = stored?.role ?? roleIn(context, after, new MeetingMemory());
+  if (role === undefined) return undefined;
+  await checkUnique(write, after, stored !== undefined);
   if (stored?.role.isOrganiser && after.organiser === undefined) {
     const mails = await endMeeting(write, stored, false);
     return { next: checkedCalendarObject(write.collection, after.object, text), mails };
   }
-  const role = stored?.role ?? roleIn(context, after, new MeetingMemory());
-  if (role === undefined) return undefined;
-  if (stored === undefined) await checkUnique(write, after);
   const ended = stored ? undefined : await findEnded(context, after);
   const memory = stored?.memory ?? ended?.memory ?? new MeetingMemory();
   Object.assign(memory, { self: role.self, isUntouched: false });
@@ -128,12 +147,19 @@ async function planMeeting(
   return { next: meetingObject(planned.text, memory), mails: planned.mails };
 }
 
-async function checkUnique({ context, collection }: Write, { object }: Meeting): Promise<void> {
-  const others = (await placesOf(context, object.uid)).filter((place) => place.collection.name !== collection.name);
-  if (others.some((place) => storedMeeting(context, place)))
+/** The meeting's copies in other calendars, which an import or a recovery can add. */
+async function twinsOf({ context, collection }: Write, uid: string): Promise<Place[]> {
+  const places = await placesOf(context, uid);
+  return places.filter((place) => place.collection.name !== collection.name && storedMeeting(context, place));
+}
+
+/** Of several copies, only the one that gets the meeting's messages can be changed. */
+async function checkUnique(write: Write, { object: { uid } }: Meeting, isStored: boolean): Promise<void> {
+  if (isStored && (await placesOf(write.context, uid))[0]?.collection.name === write.collection.name) return;
+  if ((await twinsOf(write, uid)).length > 0)
     throw new Problem(
       'unique-scheduling-object-resource',
-      'Cannot store the meeting: another calendar of this mailbox has it. Move it from there.',
+      'Cannot store the meeting: another calendar of this mailbox has it. Change it there, or move it from there.',
     );
 }
 

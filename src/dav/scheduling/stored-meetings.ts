@@ -31,15 +31,19 @@ export interface StoredMeeting {
   readonly memory: MeetingMemory;
 }
 
-/** The objects with this UID in all calendars, those that scheduling has written first. */
+/**
+ * The objects with this UID in all calendars. The first is the meeting: the one that scheduling has written last, or
+ * else the oldest, so that a user who imports a second copy into a shared calendar does not get its messages.
+ */
 export async function placesOf(context: MailboxContext, uid: string): Promise<Place[]> {
   const places: Place[] = [];
   for (const collection of calendarsOf(context)) {
     const index = await context.index(collection);
     const entry = index?.withUid(uid);
-    if (index && entry) places[entry.scheduling ? 'unshift' : 'push']({ collection, index, entry });
+    if (index && entry) places.push({ collection, index, entry });
   }
-  return places;
+  const rankOf = ({ entry }: Place): number => (entry.scheduling ? -entry.revision : entry.revision);
+  return places.sort((one, other) => rankOf(one) - rankOf(other));
 }
 
 export function readMeeting({ index, entry }: Pick<Place, 'index' | 'entry'>): StoredMeeting {

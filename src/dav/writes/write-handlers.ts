@@ -30,7 +30,7 @@ export const writeHandlers = {
       checkWrite(collection, name, previous, request);
       const object = isScheduled(collection) ? parseCalendarObject(text) : undefined;
       const write = { context, collection, key };
-      const delivered = object && !previous ? await deliveredCopyOf(context, object) : undefined;
+      const delivered = object && !previous ? await deliveredCopyOf(write, object) : undefined;
       if (object && delivered) return await takeOver(write, { index, name, text }, delivered, object);
       const plain = object ? undefined : newObject(collection, text);
       const conflict = uidConflict(index, name, (object ?? present(plain, 'It is not scheduled')).uid);
@@ -100,7 +100,6 @@ async function takeOver(
   const { context, key } = write;
   const { entry } = delivered;
   const collection = context.open(delivered.collection, 'write');
-  checkWrite(collection, entry.name, entry, {});
   const { next, mails } = await planPut({ ...write, collection }, delivered, object, printCalendar(object.root));
   const newName = delivered.index.folderId === index.folderId ? name : entry.name;
   const written = { name: newName, previous: delivered.index.get(newName), next: { ...next, requestKey: key } };
