@@ -1,6 +1,7 @@
 /** Describes a mailbox's identities and held messages as entries of Get-MailboxAccess. */
 import type { AccessEntry } from '../../copy-api/review-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
+import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import type { CopyStore } from '../committed.ts';
 
@@ -23,7 +24,7 @@ export function sendingEntries(
     ...submissions
       .held(id)
       .flatMap(({ recipients, sendAtMs }) =>
-        entry('HeldMessage', recipients, `held until ${new Date(sendAtMs).toISOString()}`),
+        entry('HeldMessage', recipients.map(addressIn), `held until ${new Date(sendAtMs).toISOString()}`),
       ),
   ];
 }

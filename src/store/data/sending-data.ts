@@ -4,7 +4,7 @@ import { neededLevel } from '../../base/format-levels.ts';
 import { count } from '../../base/wire/schemas.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { objectIn, planObjects } from '../submissions/object-list.ts';
-import { divertingIdentities, failed, openSubmissions, SUBMISSION } from '../submissions/submissions.ts';
+import { divertingIdentities, failed, isHeld, openSubmissions, SUBMISSION } from '../submissions/submissions.ts';
 import { BY_MAILBOX, type DataKind, part, type Revocation } from './data-kind.ts';
 
 const REVOKED = '550 5.7.1 Access to the account was revoked while the message was waiting';
@@ -35,9 +35,9 @@ export const sendingData: DataKind = {
   // A restore must neither send a message again nor bring back an intruder's Bcc.
   restore: null,
   revoke: ({ queries }, { id }) => {
-    const held = openSubmissions(queries, id).flatMap((each) =>
-      each.undoStatus === 'pending' ? failed(each, REVOKED) : [],
-    );
+    const held = openSubmissions(queries, id)
+      .filter(isHeld)
+      .map((each) => failed({ ...each, ...(each.release && { mayHaveArrived: true }) }, REVOKED));
     const byUser = Map.groupBy(divertingIdentities(queries, id), ({ kind }) => kind);
     const identities = [...byUser].flatMap(([kind, found]) => {
       const cleared = found.map(({ identity }) => ({

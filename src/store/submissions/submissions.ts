@@ -122,7 +122,7 @@ export class Submissions {
   }
 
   held(mailboxId: number): Submission[] {
-    return openSubmissions(this.#port.state().queries, mailboxId).filter(({ undoStatus }) => undoStatus === 'pending');
+    return openSubmissions(this.#port.state().queries, mailboxId).filter(isHeld);
   }
 
   nextDue(limit: number): ReturnType<Queries['sending']['nextDue']> {
@@ -161,6 +161,11 @@ export class Submissions {
   note(facts: readonly Fact[]): void {
     if (facts.some(({ type }) => type === 'SendingRowsSet' || type === 'MailboxNamed')) this.sender?.wake();
   }
+}
+
+/** Whether a revocation stops it. A scheduling message is final from the start, but can wait for hours. */
+export function isHeld({ undoStatus, isScheduling, replies }: Submission): boolean {
+  return undoStatus === 'pending' || (isScheduling === true && replies === undefined);
 }
 
 /** Only the report to the user is left to do. */
