@@ -2,10 +2,17 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { silentLogger } from '../../src/base/logger.ts';
+import { temporaryProblem } from '../../src/base/problem.ts';
 import { unsampledTest as test } from '../../src/base/testing/sample.ts';
+import { schedulingLimits } from '../../src/dav/scheduling/limits.ts';
 import { SCHEDULING_INBOX } from '../../src/mail/collection-names.ts';
+import { Collections } from '../../src/store/collections/collections.ts';
+import { Queries } from '../../src/store/queries.ts';
+import { planAfterDataLoss } from '../../src/store/submissions/submissions.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';
 import { ANNA, BO, CY, imipMail, meetingText, ROOM, startMeetings } from '../life-cycle/start-meetings.ts';
+import { replayed } from '../life-cycle/world/hosted-group.ts';
 import { FRIEND, SECOND } from '../life-cycle/world/names.ts';
 import { replace } from '../life-cycle/world/replace.ts';
 import type { World } from '../life-cycle/world/world.ts';
@@ -153,4 +160,81 @@ test('meetings: no hub is reachable: the invitation waits, moves with its mailbo
   world.frontEnd.cutOffHub(false);
   for (let round = 0; round < 3; round++) await settle();
   assert.deepEqual([subjectsOf(CY), left(), subjectsOf(BO).length], [['Invitation: moved'], ['Invitation: moved'], 1]);
+});
+
+test('meetings: access is revoked while an invitation waits: it is listed and stopped, and the user gets a report', async (t) => {
+  const { world, run, put, settle, subjectsOf, messagesOf, left } = await startMeetings(t);
+  await put(ANNA, meetingText('m', ANNA, [CY]));
+  world.frontEnd.cutOffHub(true);
+  await put(ANNA, meetingText('m', ANNA, [CY, FRIEND], 'LOCATION:Oslo'));
+  const listed = JSON.stringify(await run('Get-MailboxAccess', { Identity: ANNA }));
+  assert.match(listed, /HeldMessage.*"cy@a.test"/);
+  await run('Revoke-MailboxAccess', { Identity: ANNA });
+  world.frontEnd.cutOffHub(false);
+  for (let round = 0; round < 3; round++) await settle();
+  assert.deepEqual([subjectsOf(CY), left()], [['Invitation: m'], []]);
+  assert.match(String(messagesOf(ANNA)), /cy@a.test\s+550 5.7.1 Access to the account was revoked/);
+});
+
+test('meetings: a pending message keeps failing: the log says so, and in the end the next one is applied', async (t) => {
+  const { world, receive, settle, answersOf } = await startMeetings(t);
+  const logs = [t.mock.method(silentLogger, 'warn'), t.mock.method(silentLogger, 'error')];
+  const logged = () =>
+    logs.map(({ mock }) => mock.calls.filter((each) => /scheduling:/.test(each.arguments[1])).length);
+  const undo = replace(
+    Collections.prototype,
+    'change',
+    (change) =>
+      function (this: Collections, index, planned) {
+        if (planned.writes.some(({ next }) => next?.uid === 'stuck')) throw temporaryProblem('Busy', 'It never ends.');
+        return change.call(this, index, planned);
+      },
+  );
+  t.after(undo);
+  for (const uid of ['stuck', 'next'])
+    await receive(FRIEND, BO, imipMail(FRIEND, 'REQUEST', meetingText(uid, FRIEND, [BO])));
+  world.clock.skip(schedulingLimits.warnAfterMs);
+  await settle();
+  assert.deepEqual([logged(), await answersOf(BO, 'next')], [[1, 0], []]);
+  world.clock.skip(schedulingLimits.giveUpAfterMs);
+  await settle();
+  assert.deepEqual([logged()[1], await answersOf(BO, 'next')], [1, ['bo NEEDS-ACTION']]);
+});
+
+test('meetings: the mailbox leaves while a pending message is being applied: the target applies it', async (t) => {
+  const { run, receive, settle, answersOf } = await startMeetings(t);
+  const moved = Promise.withResolvers<void>();
+  const undo = replace(
+    Collections.prototype,
+    'change',
+    (change) =>
+      async function (this: Collections, index, planned) {
+        undo();
+        await moved.promise;
+        return await change.call(this, index, planned);
+      },
+  );
+  t.after(undo);
+  await receive(FRIEND, BO, imipMail(FRIEND, 'REQUEST', meetingText('m', FRIEND, [BO])));
+  await run('Move-Mailbox', { Identity: [BO], TargetDatabase: SECOND });
+  moved.resolve();
+  await settle();
+  assert.deepEqual(await answersOf(BO, 'm'), ['bo NEEDS-ACTION']);
+});
+
+test('meetings: the store is restored with a waiting invitation: it is not sent, and the organiser gets a report', async (t) => {
+  const { world, put, settle, messagesOf, left } = await startMeetings(t);
+  const group = present(world.groups[0], 'There are two');
+  world.frontEnd.cutOffHub(true);
+  await put(ANNA, meetingText('m', ANNA, [FRIEND]));
+  const { database } = replayed(group.log);
+  const plan = (isRestored: boolean) => planAfterDataLoss(new Queries(database), isRestored, world.clock.wallMs());
+  assert.deepEqual(plan(false), [], 'after a lossy failover, a recent one is offered again under its delivery id');
+  group.appendUnapplied(plan(true));
+  database.close();
+  await world.failOver(group.name);
+  world.frontEnd.cutOffHub(false);
+  for (let round = 0; round < 3; round++) await settle();
+  assert.deepEqual([left(), group.store.submissions.nextDue(1)], [[], []]);
+  assert.match(String(messagesOf(ANNA)), /554 5.3.0 The server was restored/);
 });

@@ -1,5 +1,5 @@
 /** The bounds of scheduling in the active copy. Those of one meeting are in calendar/scheduling/limits.ts. */
-import { DAY_MS, HOUR_MS, KIB, MIB, SECOND_MS } from '../../base/units.ts';
+import { DAY_MS, HOUR_MS, KIB, MIB, MINUTE_MS, SECOND_MS } from '../../base/units.ts';
 
 export const schedulingLimits = {
   freeBusyRangeMs: 800 * DAY_MS,
@@ -28,6 +28,10 @@ export const schedulingLimits = {
   /** The mailboxes whose pending messages are applied at once. */
   parallelMailboxes: 4,
   pauseAfterErrorMs: 5 * SECOND_MS,
+  /** After failing for this long, a mailbox's pending messages are logged as stuck, and again at this interval. */
+  warnAfterMs: 10 * MINUTE_MS,
+  /** The age at which a stuck message stays mail. Waiting submissions, for which it may lack room, expire sooner. */
+  giveUpAfterMs: 6 * HOUR_MS,
   /** How long a reply waits for the storage groups that know whether its sender is in an invited group. */
   membershipWaitMs: HOUR_MS,
 };

@@ -4,7 +4,7 @@
  */
 import { Semaphore } from '../../base/async/semaphore.ts';
 import { sleep } from '../../base/clock.ts';
-import { isProblem, messageOf } from '../../base/problem.ts';
+import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import type { Served } from '../service/context.ts';
 import { schedulingLimits as limits } from './limits.ts';
 
@@ -36,37 +36,50 @@ export class PendingWorker {
     const { store, clock, logger, writers } = this.#served;
     if (this.#draining.has(mailboxId)) return;
     this.#draining.add(mailboxId);
+    let [progressMs, warnedMs] = [clock.wallMs(), Number.NEGATIVE_INFINITY];
     while (!this.#isClosed) {
+      const isStuck = clock.wallMs() - progressMs >= limits.warnAfterMs;
       try {
         // The caller may be running inside a change, and no other change may start there.
         await store.settled(mailboxId);
         if (store.pendingMessages.next(mailboxId) === undefined) break;
-        await writers.run(mailboxId, () => this.#slots.run(() => this.#applyNext(mailboxId)));
+        if (await writers.run(mailboxId, () => this.#slots.run(() => this.#applyNext(mailboxId, isStuck))))
+          progressMs = clock.wallMs();
       } catch (error) {
         if (this.#isClosed) break;
         if (!(isProblem(error) && error.temporary))
           logger.error({ mailboxId, error: messageOf(error) }, 'scheduling: a step failed, and is retried');
+        else if (isStuck && clock.wallMs() - warnedMs >= limits.warnAfterMs) {
+          logger.warn({ mailboxId, error: messageOf(error) }, 'scheduling: invitations are not reaching a calendar');
+          warnedMs = clock.wallMs();
+        }
         await sleep(clock, limits.pauseAfterErrorMs);
       }
     }
     this.#draining.delete(mailboxId);
   }
 
-  async #applyNext(mailboxId: number): Promise<void> {
-    const { store, logger } = this.#served;
+  /** False if the message stays mail. */
+  async #applyNext(mailboxId: number, isStuck: boolean): Promise<boolean> {
+    const { store, clock, logger } = this.#served;
     const { applyMessage } = await import('./incoming-message.ts');
     const message = this.#isClosed ? undefined : store.pendingMessages.next(mailboxId);
-    if (message === undefined) return;
+    if (message === undefined) return false;
+    let isApplied = true;
     try {
       await applyMessage(this.#served, message);
     } catch (error) {
-      if (isProblem(error) && error.temporary) throw error;
-      // Another attempt would fail too, and would block the mailbox's later messages.
-      logger[isProblem(error) ? 'info' : 'error'](
-        { mailboxId, error: messageOf(error) },
-        'scheduling: a message stays mail',
-      );
+      // It goes with its mailbox, and is still here if the move is undone.
+      if (isProblem(error, 'MailboxNotFound')) throw temporaryProblem('MailboxMoved', error.message);
+      const isTemporary = isProblem(error) && error.temporary;
+      const isOverdue = isStuck && clock.wallMs() - message.internalDateMs >= limits.giveUpAfterMs;
+      if (isTemporary && !isOverdue) throw error;
+      // Further attempts would block the mailbox's later messages.
+      const isRefusal = isProblem(error) && !isTemporary && error.code !== 'BodyDamaged';
+      logger[isRefusal ? 'info' : 'error']({ mailboxId, error: messageOf(error) }, 'scheduling: a message stays mail');
+      isApplied = false;
     }
     await store.pendingMessages.finish(message);
+    return isApplied;
   }
 }

@@ -12,7 +12,7 @@ import { Copies, type CopyHost } from '../../../src/mailbox/testing/copies.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
 import { Packs } from '../../../src/store/bodies/packs.ts';
 import { Database } from '../../../src/store/database/database.ts';
-import { encodeFact } from '../../../src/store/facts.ts';
+import { encodeFact, type Fact } from '../../../src/store/facts.ts';
 import { Replayer } from '../../../src/store/replay.ts';
 import { StorageGroup } from '../../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../../src/store/testing/memory-journal.ts';
@@ -97,6 +97,11 @@ export class HostedGroup {
   /** As if they had not reached the copy that takes over next. */
   loseLastRecords(count: number): void {
     this.#journal.records.splice(-count);
+  }
+
+  /** Only the copy that takes over next applies them, like the records with which an epoch starts. */
+  appendUnapplied(facts: readonly Fact[]): void {
+    for (const { kind, payload } of facts.map((fact) => encodeFact(fact))) this.#journal.append(kind, payload);
   }
 
   /** The active copy's host crashes. */
