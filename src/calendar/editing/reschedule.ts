@@ -77,7 +77,7 @@ function planRepeat(repeat: Repeat, before: Repeat | null, old: Series, shift: S
   const rule = ruleOf(repeat, to);
   // The start of the week decides which days of a fortnight belong together.
   if (repeat.frequency === 'WEEKLY' && repeat.interval > 1 && repeat.weekdays.length > 1) {
-    const hasMoved = before?.weekdays.toSorted().join() !== repeat.weekdays.toSorted().join();
+    const hasMoved = new Set(before?.weekdays).symmetricDifference(new Set(repeat.weekdays)).size > 0;
     rule['wkst'] = weekdayOf(((old.rules[0]?.rule.weekStart ?? 1) + 3) * DAY_MS + (hasMoved ? daysMs : 0)) + 1;
   }
   const isOneWeekday = repeat.weekdays.length === 1 && before?.weekdays.length === 1;

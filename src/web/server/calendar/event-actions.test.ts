@@ -108,7 +108,8 @@ test('event actions: an attendee sets her reminder and answers, each twice: the 
   );
   const { version } = (await list()).events[0]!;
   await twice(() => save('a', version, { changes: { reminderMinutes: 60 } }));
-  const answer = { ...calendar, name: event.name, key: keyOf('b'), answer: 'DECLINED', recurrenceIdMs: MONDAY_MS };
+  const { collection } = calendar;
+  const answer = { collection, name: event.name, key: keyOf('b'), answer: 'DECLINED', recurrenceIdMs: MONDAY_MS };
   await twice(() => run(anna, actions['answer-event'], answer));
   const shown = (await list()).events.map(({ state, startMs, alarmsMs }) => [
     state,

@@ -13,7 +13,8 @@ export const range = v.pipe(
 
 /** `zone` is the browser's, in which dates and floating times are read. */
 const calendar = { collection: collectionRef, zone: text(200) };
-const event = { ...calendar, name: text(1_024), recurrenceIdMs: v.optional(instant) };
+const occurrence = { collection: collectionRef, name: text(1_024), recurrenceIdMs: v.optional(instant) };
+const event = { ...calendar, ...occurrence };
 /** `version` is the Schedule-Tag or the ETag that the user has seen. */
 const change = { ...event, key: idempotencyKey, version: text(200) };
 
@@ -30,7 +31,7 @@ export const eventRequests = {
     moveTo: v.optional(collectionRef.entries.name),
   },
   remove: { ...change, scope: v.picklist(['occurrence', 'following', 'series']) },
-  respond: { ...event, key: idempotencyKey, answer: v.picklist(['ACCEPTED', 'TENTATIVE', 'DECLINED']) },
+  respond: { ...occurrence, key: idempotencyKey, answer: v.picklist(['ACCEPTED', 'TENTATIVE', 'DECLINED']) },
 };
 
 type Input<E> = E extends v.ObjectEntries ? Checked<v.StrictObjectSchema<E, undefined>> : never;

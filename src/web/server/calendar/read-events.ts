@@ -82,9 +82,10 @@ function expand(listed: ListedObject, view: { range: TimeRange; zone: Zone; addr
     };
   };
   const described = new Map(object.components.map((component) => [component, describe(jcalOf(component))]));
+  const hasSeries = object.components.length > object.overrides.length;
   const found = occurrences(object, view.range, view.zone).slice(0, limits.occurrencesOfSeries + 1);
   return found.map(({ component, ...span }) => {
     const { common, alarms } = described.get(component)!;
-    return { ...common, ...span, hasSeries: object.master !== undefined, alarmsMs: alarms(span) };
+    return { ...common, ...span, hasSeries, alarmsMs: alarms(span) };
   });
 }

@@ -77,7 +77,7 @@ export async function deleteEvent(visit: Visit, request: EventRequest<'remove'>)
   await rewrite(visit, request, (object, editor) => deleteOccurrences(object, request, editor));
 }
 
-export async function answerEvent(visit: Visit, { collection, name, zone: _, ...given }: EventRequest<'respond'>) {
+export async function answerEvent(visit: Visit, { collection, name, ...given }: EventRequest<'respond'>) {
   const target = targetOf(visit, collection);
   const { object } = (await findEvent(visit.dav, target, name)) ?? eventGone();
   await visit.dav.call('respond', { user: target.user, owner: target.owner, uid: object.uid, ...given });

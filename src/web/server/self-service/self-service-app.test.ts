@@ -74,7 +74,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
     event,
     'save-event': { ...change, changes: {} },
     'delete-event': change,
-    'answer-event': { ...event, key: change.key, answer: 'ACCEPTED' },
+    'answer-event': { collection, name: event.name, key: change.key, answer: 'ACCEPTED' },
     availability: { addresses: [ANNA], range },
     contacts: { collection: card.collection },
     contact: card,

@@ -49,18 +49,19 @@ interface Props extends DraftProps {
   readonly event: CalendarEvent | undefined;
 }
 
+/** A series may have begun long ago, so the day of the occurrence that the user has opened is checked. */
+function checkedSpan(draft: Draft, before: Draft, event: CalendarEvent | undefined): Span | undefined {
+  const [chosen, original] = [spanOf(draft), spanOf(before)];
+  if (!chosen || !original || !event || draft.startDay !== before.startDay) return chosen;
+  return moveSpan(chosen, daysBetween(dayOf(original.startMs), dayOf(event.startMs)), 0);
+}
+
 export function Attendees({ draft, before, update, calendar, event }: Props) {
   const { attendees } = draft;
   const self = { address: calendar.ownerAddress.toLowerCase(), name: calendar.ownerName };
   const [rooms, setRooms] = useState<OutputOf<'rooms'>>([]);
   useEffect(() => void callAction('rooms', {}).then(setRooms, console.warn), []);
-  // A series may have begun long ago, so the day of the occurrence that the user has opened is checked.
-  const [chosen, original] = [spanOf(draft), spanOf(before)];
-  const days =
-    event && original && draft.startDay === before.startDay
-      ? daysBetween(dayOf(original.startMs), dayOf(event.startMs))
-      : 0;
-  const span = chosen && (days === 0 ? chosen : moveSpan(chosen, days, 0));
+  const span = checkedSpan(draft, before, event);
   const known = useAvailability(attendees.length === 0 ? [] : [self, ...attendees].map(({ address }) => address), span);
   const add = (people: readonly EmailAddress[]): void => {
     const all = new Map(attendees.map((attendee) => [attendee.address, attendee]));

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { instantIn, isDay, MINUTE_MS, moveSpan, resizeSpan, type Span, spanOfDays, wallTimeIn } from './dates.ts';
 import { blankFields, changesOf, draftOf, spanOf, withStart } from './draft.ts';
 import { dueReminders, withRecord } from './due-reminders.ts';
+import { timesText } from './format.ts';
 import { fitRow, inColumn, inRow } from './layout.ts';
 import { daysOf, pageFrom, parseCalendarRoute } from './route.ts';
 
@@ -120,4 +121,12 @@ test('calendar reminders: are due from the alarm to the end, once, and never for
   );
   for (const state of ['declined', 'cancelled'] as const)
     assert.deepEqual(dueReminders([{ ...event, state }], {}, nowMs), []);
+});
+
+test("calendar formats: the device's zone changes: times follow", (t) => {
+  t.after(() => (process.env['TZ'] = ZONE));
+  const meeting = span('01-04T10:00', '01-04T11:00');
+  assert.match(timesText(meeting), /^10:00/);
+  process.env['TZ'] = 'Europe/London';
+  assert.match(timesText(meeting), /^9:00/);
 });

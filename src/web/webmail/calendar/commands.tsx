@@ -50,7 +50,10 @@ export async function askScope<S extends Scope>(
 
 /** Resolves with undefined after an error. */
 async function change<T>(event: CalendarEvent, work: Promise<T>): Promise<T | undefined> {
-  const result = await work.catch((error: unknown) => void showError(error));
+  const result = await work.catch((error: unknown) => {
+    showError(error);
+    return undefined;
+  });
   await reloadEvents(event.calendar);
   return result;
 }
@@ -87,7 +90,8 @@ export async function deleteEvent(event: CalendarEvent): Promise<void> {
 
 export async function answerEvent(event: CalendarEvent, answer: InputOf<'answer-event'>['answer']): Promise<void> {
   const scope = await askScope(event, { title: t.answerVerbs[answer], scopes: ['series', 'occurrence'] });
-  const request = { ...requestFor(event), answer, ...(scope === 'series' && { recurrenceIdMs: undefined }) };
+  const { collection, name, key, recurrenceIdMs } = requestFor(event);
+  const request = { collection, name, key, answer, ...(scope === 'occurrence' && { recurrenceIdMs }) };
   if (scope && (await change(event, callAction('answer-event', request)))) showToast({ text: t.answered });
 }
 

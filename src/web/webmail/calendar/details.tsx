@@ -49,7 +49,8 @@ export function withLinks(text: string): ComponentChildren {
   return text && [...parts, text.slice(from)];
 }
 
-function Details({ listed, close }: { listed: CalendarEvent; close: () => void }) {
+/** It loads the event again when its calendar changes, so that answers appear. */
+function useStored(listed: CalendarEvent) {
   const [stored, setStored] = useState<OutputOf<'event'>>();
   const [fault, setFault] = useState('');
   const load = (): Promise<void> =>
@@ -62,6 +63,11 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
       .ofKind('calendar')
       .find((each) => idOf(each) === idOf(listed.calendar)) ?? {};
   useEffect(() => void (listed.isMasked || load()), [syncToken]);
+  return { stored, setStored, fault, load };
+}
+
+function Details({ listed, close }: { listed: CalendarEvent; close: () => void }) {
+  const { stored, setStored, fault, load } = useStored(listed);
   const fields = stored && (listed.recurrenceIdMs === undefined ? stored.whole : stored.occurrence);
   const event = { ...listed, ...fields?.time, version: stored?.version ?? listed.version };
   const { state, calendar } = event;

@@ -1,5 +1,4 @@
 /** An event in any view. Its state shows in its pattern and in its name, not in colour alone. */
-import type { CSSProperties } from 'preact';
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/calendar.ts';
 import { colourOf, labelOf } from '../collections/collections.ts';
@@ -14,7 +13,7 @@ interface Props {
   readonly event: CalendarEvent;
   /** In a day's hours, in a row of days, or in the agenda. */
   readonly shape: 'box' | 'bar' | 'row';
-  readonly style?: CSSProperties;
+  readonly style?: Readonly<Record<string, string | number>>;
 }
 
 export function EventButton({ event, shape, style }: Props) {

@@ -4,7 +4,7 @@ import type { OutputOf } from '../../self-service/server.ts';
 import { callAction } from '../client/actions.ts';
 import { Observable, useObserved } from '../client/observable.ts';
 import { type Collection, collections, idOf, mayWrite, refOf } from '../collections/collections.ts';
-import { browserZone, spanOfDays } from './dates.ts';
+import { browserZone, spanOfDays, timeOn } from './dates.ts';
 import { calendarLimits as limits } from './limits.ts';
 
 type Listed = OutputOf<'events'>;
@@ -23,7 +23,7 @@ const loaded = new Observable();
 const queues = new Map<string, Promise<void>>();
 
 function listingOf(calendar: Collection, days: readonly string[]): Listing {
-  const key = [idOf(calendar), days[0], days.length].join();
+  const key = [idOf(calendar), timeOn(days[0]!), days.length].join();
   const listing = listings.get(key) ?? {};
   listings.delete(key);
   listings.set(key, listing);
@@ -59,7 +59,7 @@ export async function reloadEvents({ owner }: Collection): Promise<void> {
 
 /** In order of their start. A failed request is repeated with the next refresh of the collections. */
 export function useEvents(calendars: readonly Collection[], days: readonly string[]) {
-  const wanted = [collections.version, days[0], days.length, ...calendars.map(idOf)].join();
+  const wanted = [collections.version, timeOn(days[0]!), days.length, ...calendars.map(idOf)].join();
   useLayoutEffect(() => {
     let isWanted = true;
     for (const calendar of calendars) load(calendar, days, () => isWanted);

@@ -4,7 +4,20 @@ import { locale } from '../../parts/texts/catalogue.ts';
 import { addDays, DAY_MINUTES, isDay, lastDayOf, type Span, timeOn, weekdayOf } from './dates.ts';
 import type { EventFields, Repeat } from './draft.ts';
 
-const format = (options: Intl.DateTimeFormatOptions) => new Intl.DateTimeFormat(locale, options);
+/** An `Intl` format keeps the zone of its creation, but a laptop may change its zone while the page is open. */
+function format(options: Intl.DateTimeFormatOptions) {
+  const byOffsets = new Map<string, Intl.DateTimeFormat>();
+  const current = (): Intl.DateTimeFormat => {
+    const offsets = [0, 3, 6, 10].map((month) => new Date(2025, month).getTimezoneOffset()).join();
+    if (!byOffsets.has(offsets)) byOffsets.set(offsets, new Intl.DateTimeFormat(locale, options));
+    return byOffsets.get(offsets)!;
+  };
+  return {
+    format: (time: number | Date): string => current().format(time),
+    formatRange: (startMs: number, endMs: number): string => current().formatRange(startMs, endMs),
+  };
+}
+
 const DATE = { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric' } as const;
 
 export const formats = {
