@@ -34,7 +34,7 @@ test('queries: a private event past a limit, with or without its mask: fails no 
   t.mock.property(calendarLimits as { lines: number }, 'lines', eventText('', ...secret).split('\n').length - 1);
   const seen = await readAll(world, targetOf(ben, target.collection, anna), inJanuary);
   assert.deepEqual(
-    seen.map(({ name, text }) => `${name} ${/SUMMARY:\w+/.exec(text ?? '')}`),
+    seen.map(({ name, text }) => `${name} ${/SUMMARY:\w+/.exec(text ?? '')?.[0] ?? null}`),
     ['short SUMMARY:Private', 'open null'],
   );
   assert.equal((await readAll(world, target, inJanuary)).length, 3);

@@ -18,7 +18,7 @@ async function start(t: Parameters<typeof startDavWorld>[0]) {
   for (const [name, lines] of Object.entries(events))
     await world.client.call('put', { ...own, name, text: eventText(name, ...lines) });
   const seen = async () =>
-    (await readAll(world, foreign)).map(({ name, text }) => `${name} ${/Budget|Doctor/.exec(text ?? '')}`);
+    (await readAll(world, foreign)).map(({ name, text }) => `${name} ${/Budget|Doctor/.exec(text ?? '')?.[0] ?? null}`);
   return { world, client: world.client, anna, ben, own, foreign, seen };
 }
 
