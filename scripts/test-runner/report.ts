@@ -90,7 +90,10 @@ export class Report {
     return [
       `\n${columns([['most expensive files', 'wall s', 'CPU s'], ...slowest])}\n`,
       `${columns([['group', ...OUTCOMES, 'wall s', 'CPU s'], ...groups])}\n`,
-      ...this.#entries.flatMap((each) => (each.kind === 'skipped' ? `Skipped: ${each.name} (${each.detail})` : [])),
+      // Those that a sample leaves out have no reason, and are only counted.
+      ...this.#entries.flatMap((each) =>
+        each.kind === 'skipped' && each.detail ? `Skipped: ${each.name} (${each.detail})` : [],
+      ),
       ...this.#entries.flatMap((each) =>
         each.kind === 'failed' ? `Failed: ${each.name}\n${excerpt(each.detail)}` : [],
       ),

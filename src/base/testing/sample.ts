@@ -2,7 +2,7 @@
  * Expensive loops run a tenth of their rounds in `npm test`, and all of them otherwise. Import this from the test file
  * itself: by that import, the runner knows which files CI has to run again in full.
  */
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 
 /** For a loop that visits every position of something. */
 export const SAMPLE_STEP = process.env['HOLDFAST_SAMPLE'] === 'yes' ? 10 : 1;
@@ -13,4 +13,5 @@ export function sampled(count: number): number {
 }
 
 /** For a file whose tests are expensive and have no loop to shorten. Import it as `test`. */
-export const unsampledTest = SAMPLE_STEP > 1 ? test.skip : test;
+export const unsampledTest: (name: string, body: (t: TestContext) => Promise<void>) => unknown =
+  SAMPLE_STEP > 1 ? test.skip : test;
