@@ -4,7 +4,8 @@ import { text } from '../../../base/wire/schemas.ts';
 import { action, davUser, idempotencyKey } from '../calendar/dav-user.ts';
 import { eventRequests } from '../calendar/event-requests.ts';
 
-const { zone, answer, recurrenceIdMs } = eventRequests.respond;
+const { answer, recurrenceIdMs } = eventRequests.respond;
+const { zone } = eventRequests.read;
 
 export const invitationActions = {
   /** It compares the message with the user's own calendars. */
