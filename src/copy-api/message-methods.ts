@@ -39,7 +39,8 @@ export const messageMethods = {
       items: v.nullable(list(v.strictObject({ folderId: count, uid: count }), limits.maxItemsPerRequest)),
       folderName: v.nullable(folderName),
     }),
-    response: v.object({ restored: v.number() }),
+    /** `skipped`: the events and contacts whose UID is in use, and the bookings whose room is taken. */
+    response: v.object({ restored: v.number(), skipped: v.optional(v.object({ exists: count, collides: count })) }),
   }),
 
   /** A page: messages behind the one that is named, in the order of folders and UIDs. `withIds` needs level 8. */
@@ -83,7 +84,7 @@ export const messageMethods = {
     request: v.strictObject({ address, saved: savedDataSchema }),
     response: v.array(v.string()),
   }),
-  /** Events or contacts of a backup (store/collections/old-objects.ts). The response counts those that were added. */
+  /** Events or contacts of a backup (store/collections/old-objects.ts). The response has an outcome for each. */
   restoreObjects: defineMethod('restore-objects', {
     ...merging,
     level: neededLevel.calendars,
@@ -93,7 +94,7 @@ export const messageMethods = {
       properties: v.record(v.string(), v.string()),
       objects: list(v.strictObject({ message: v.string(), isCopy: v.boolean() }), collectionLimits.mergedObjects),
     }),
-    response: count,
+    response: v.array(v.picklist(['written', 'exists', 'collides'])),
   }),
   /** What an export has beside the mail. */
   exportFiles: defineMethod('export-files', {

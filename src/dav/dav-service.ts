@@ -23,8 +23,12 @@ export class DavService {
   serve(store: MailStore | undefined): void {
     if (this.#served?.store === store) return;
     this.#worker?.close();
-    this.#served = store && { ...this.#ports, store, writers: store.collections.writers };
-    this.#worker = this.#served && new PendingWorker(this.#served);
+    const served = store && { ...this.#ports, store, writers: store.collections.writers };
+    this.#served = served;
+    this.#worker = served && new PendingWorker(served);
+    if (served === undefined) return;
+    served.store.collections.collides = async (...booking) =>
+      (await import('./scheduling/room-bookings.ts')).collides(served, ...booking);
   }
 
   /** Applies the commit rule, to refusals too. */

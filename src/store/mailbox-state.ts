@@ -49,6 +49,9 @@ export interface DeletedItem {
 /** `collection`: a whole calendar or address book. `internal`: a message that only the server needed. */
 export type ItemKind = 'mail' | 'object' | 'collection' | 'internal';
 
+/** Counts the events and contacts that stay deleted items (collections/old-objects.ts). */
+export type SkippedItems = Record<'exists' | 'collides', number>;
+
 export interface DeletedItems {
   readonly objects: Pick<DeletedObjects, 'kindOf' | 'pathOf'>;
   /** Newest removal first. Without those of the scheduling inbox, which clients empty all the time. */
@@ -62,6 +65,7 @@ export interface DeletedItems {
     mailboxId: number,
     items: readonly Pick<DeletedItem, 'folderId' | 'uid'>[],
     folderName: string | null,
+    skipped?: SkippedItems,
   ): Promise<number>;
   /**
    * Records the time served since the last call or the start of the epoch. Only this ages deleted items

@@ -26,7 +26,7 @@ import { StoredMessages } from '../../src/store/messages/stored-messages.ts';
 import { Queries } from '../../src/store/queries.ts';
 import { SIGNATURE } from '../../src/store/testing/store-world.ts';
 import { ANNA, BEN, CY, event, LOOK, PROJECTS, startCalendarWorld } from '../life-cycle/calendar-world.ts';
-import { BO, meetingText, startMeetings } from '../life-cycle/start-meetings.ts';
+import { BO, meetingText, ROOM, startMeetings } from '../life-cycle/start-meetings.ts';
 import { replayed } from '../life-cycle/world/hosted-group.ts';
 
 type Story = Awaited<ReturnType<typeof startCalendarWorld>>;
@@ -285,6 +285,35 @@ test('meetings: an invitation that is still pending: is applied after a move, an
   const [row] = await run('Restore-Mailbox', { Identity: BO, Path: '/backup' });
   await settle();
   assert.deepEqual([row?.['Restored'], row?.['InBackup'], await textOf(BO, 'm')], [0, 1, '']);
+});
+
+test('rooms: a booking returns after its time was given away: it is skipped, and a free one comes back', async (t) => {
+  const { world, run, put, remove, objectsOf } = await startMeetings(t);
+  const group = world.cluster.hosted('Second');
+  const booked = async () => (await objectsOf(ROOM)).map(({ text }) => /^UID:(\w+)/m.exec(text ?? '')?.[1]).sort();
+  await put(ANNA, meetingText('first', ANNA, [ROOM]));
+  await put(ANNA, meetingText('free', ANNA, [ROOM], 'DTSTART:20270105T090000Z', 'DURATION:PT1H'));
+  world.cluster.backups.set('/backup', group.log);
+  for (const uid of ['first', 'free']) await remove(ROOM, uid);
+  await put(BO, meetingText('second', BO, [ROOM]));
+  const [row] = await run('Restore-Mailbox', { Identity: ROOM, Path: '/backup' });
+  assert.deepEqual([row?.['Restored'], row?.['AlreadyThere'], await booked()], [1, 0, ['free', 'second']]);
+
+  await remove(ROOM, 'second');
+  await run('Restore-RecoverableItems', { Identity: ROOM });
+  assert.deepEqual(await booked(), ['free', 'second'], 'two deleted bookings collide with each other too');
+  assert.match(world.cluster.progress.join(), /another version of 1 of .*not free for 1 of the bookings/);
+
+  const { store } = group;
+  const { id } = store.mailboxByAddress(ROOM) ?? assert.fail();
+  const deleted = store.deletedItems
+    .list(id, 100)
+    .filter((item) => store.deletedItems.objects.kindOf(item) === 'object');
+  const item = deleted.find(({ bodyId }) => store.body(bodyId).includes('UID:first')) ?? assert.fail();
+  const message = { bytes: store.body(item.bodyId), structure: store.structure(item.bodyId), flags: 0, keywords: [] };
+  const returned = { ...message, internalDateMs: item.internalDateMs, returnId: Buffer.alloc(16, 7) };
+  await world.finish(store.returnObject(id, DEFAULT_CALENDAR, returned));
+  assert.deepEqual(await booked(), ['free', 'second'], "nor does it return from a copy's quarantine");
 });
 
 test('repair: the body of one event is lost: the rows check, the others stay, and a client lists again', async (t) => {

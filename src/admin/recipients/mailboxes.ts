@@ -69,14 +69,14 @@ export async function listDeletedItems(
   return await context.askActiveCopy(group.name, messageMethods.deletedItems, request);
 }
 
-/** `items` null: all of them. Returns how many came back. */
+/** `items` null: all of them. */
 export async function restoreDeletedItems(
   context: AdminContext,
   { group, mailbox }: FoundMailbox,
   request: { items: readonly { folderId: number; uid: number }[] | null; folderName: string | null },
-): Promise<number> {
+): Promise<ResponseOf<typeof messageMethods.restoreItems>> {
   const question = { address: mailbox.address, ...request };
-  return (await context.askActiveCopy(group.name, messageMethods.restoreItems, question)).restored;
+  return await context.askActiveCopy(group.name, messageMethods.restoreItems, question);
 }
 
 export interface FoundMailbox {

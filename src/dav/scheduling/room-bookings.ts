@@ -4,8 +4,9 @@ import { type Jcal, keywordOf } from '../../calendar/jcal.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
 import { answerIn, isCancelled, setAnswer, setText } from '../../calendar/scheduling/parts.ts';
 import { bookingRange, refusedParts } from '../../calendar/scheduling/room.ts';
+import { type CollectionName, isScheduled } from '../../mail/collection-names.ts';
 import type { NewObject } from '../../store/collections/object-message.ts';
-import type { MailboxContext, OpenCollection } from '../service/context.ts';
+import { MailboxContext, type OpenCollection, type Served } from '../service/context.ts';
 import { busyTime, calendarsOf } from './busy-time.ts';
 
 /** For a manager's own change. Problem('RoomBooked') */
@@ -16,6 +17,21 @@ export async function checkRoom(context: MailboxContext, collection: OpenCollect
   const opaque = held.filter((part) => keywordOf(part, 'transp') !== 'TRANSPARENT');
   const [reason] = (await refusals(context, collection, meeting, opaque)).values();
   if (reason !== undefined) throw new Problem('RoomBooked', `Cannot book the room: ${reason}. Choose another time.`);
+}
+
+/** For an event that returns from the deleted items, a backup or a copy's quarantine. */
+export async function collides(served: Served, roomId: number, calendar: CollectionName, event: NewObject) {
+  const room = served.store.mailboxById(roomId);
+  const isOver = (event.summary?.endMs ?? 0) <= served.clock.wallMs();
+  if (room === undefined || isOver || !isScheduled(calendar)) return false;
+  const context = new MailboxContext(served, room, room);
+  try {
+    await checkRoom(context, context.open(calendar), event);
+    return false;
+  } catch (error) {
+    if (isProblem(error, 'RoomBooked')) return true;
+    throw error;
+  }
 }
 
 /** Answers in `meeting`, and returns the parts whose answer has changed. A declined one has its reason as COMMENT. */

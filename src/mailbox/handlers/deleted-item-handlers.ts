@@ -28,7 +28,9 @@ export const deletedItemHandlers: readonly CopyHandler[] = [
   committed(messageMethods.restoreItems, async (store, { address, items, folderName }) => {
     const { id } = mailboxAt(store, address);
     const wanted = items ?? store.deletedItems.list(id, directoryLimits.maxItemsPerRequest);
-    return { restored: await store.deletedItems.restore(id, wanted, folderName) };
+    const skipped = { exists: 0, collides: 0 };
+    const restored = await store.deletedItems.restore(id, wanted, folderName, skipped);
+    return { restored, ...(skipped.exists + skipped.collides > 0 && { skipped }) };
   }),
 ];
 

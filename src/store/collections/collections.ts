@@ -28,8 +28,8 @@ import { grantsOn } from '../sharing/folder-rights.ts';
 import type { GrantedRight } from '../sharing/granted-rights.ts';
 import { CollectionIndex } from './collection-index.ts';
 import { collectionLimits as limits } from './limits.ts';
-import { COLLECTION_RECORD, printObject } from './object-message.ts';
-import { mergeObjects, type ObjectMerge } from './old-objects.ts';
+import { COLLECTION_RECORD, type NewObject, printObject } from './object-message.ts';
+import { type MergeOutcome, mergeObjects, type ObjectMerge } from './old-objects.ts';
 import { type CollectionChange, messagesOf, planChange } from './plan-objects.ts';
 import { type Changes, changesSince, type Since, syncTokenOf } from './sync-state.ts';
 
@@ -45,6 +45,8 @@ export const PROPERTIES_ANNOTATION = '/vendor/holdfast/collection';
 export class Collections {
   /** By mailbox id. Whatever changes a mailbox's objects holds it from the first read to the write. */
   readonly writers = new KeyedSemaphore<number>();
+  /** Whether an old event would book a room twice. Set by the copy's calendar service, and called under `writers`. */
+  collides: ((roomId: number, calendar: CollectionName, object: NewObject) => Promise<boolean>) | undefined;
   readonly #port: ChangePort;
   readonly #stored: Pick<StoredMessages, 'body'>;
   /** By folder. An evicted index stays correct for the requests that still use it. */
@@ -108,9 +110,9 @@ export class Collections {
     await removeFolder(this.#port, () => ({ type: 'FoldersDeleted', folderIds: [folder.id] }));
   }
 
-  /** Returns how many objects were written. See old-objects.ts. */
-  async merge(mailboxId: number, merge: ObjectMerge): Promise<number> {
-    return (await mergeObjects({ port: this.#port, collections: this }, mailboxId, merge)).filter(Boolean).length;
+  /** See old-objects.ts. */
+  merge(mailboxId: number, merge: ObjectMerge): Promise<MergeOutcome[]> {
+    return mergeObjects({ port: this.#port, collections: this }, mailboxId, merge);
   }
 
   properties(folder: Folder): CollectionProperties {

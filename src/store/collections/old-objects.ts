@@ -1,6 +1,7 @@
 /**
  * Puts objects from a backup or from the deleted items back into a collection. Each is written again with its text
- * unchanged, and causes no scheduling message. Nothing is replaced: an object whose UID is in use stays out.
+ * unchanged, and causes no scheduling message. Nothing is replaced: an object whose UID is in use stays out, and so
+ * does a booking for a time at which its room is taken.
  */
 import { runInTurns } from '../../base/async/turns.ts';
 import { type CollectionName, isRestoredCopy } from '../../mail/collection-names.ts';
@@ -26,33 +27,45 @@ export interface ObjectMerge {
   readonly objects: readonly { readonly message: string; readonly isCopy: boolean }[];
 }
 
+/** `exists`: its UID is in use. `collides`: the room is taken. */
+export type MergeOutcome = 'written' | 'exists' | 'collides';
+
 /**
- * Returns for each object whether it was written. Without objects it only creates the collection.
+ * Returns an outcome for each object. Without objects it only creates the collection.
  * Problem('MailboxFull' | 'CollectionFull' | 'TooManyCollections' | 'MailboxNotFound')
  */
-export function mergeObjects(parts: CollectionParts, mailboxId: number, merge: ObjectMerge): Promise<boolean[]> {
+export function mergeObjects(parts: CollectionParts, mailboxId: number, merge: ObjectMerge): Promise<MergeOutcome[]> {
   const { collections, port } = parts;
   return collections.writers.run(mailboxId, async () => {
     const all = await indexesOf(parts, mailboxId, merge.collection);
     const own = all.find(({ folderId }) => folderId === collections.find(mailboxId, merge.collection)?.folder.id);
-    const writes = new Map<string, ObjectWrite>();
+    const writes = new Map<string, ObjectWrite & { readonly next: NewObject; readonly at: number }>();
     const added = new Set<string>();
-    const isWritten = merge.objects.map(({ message, isCopy }) => {
+    const outcomes = merge.objects.map(({ message, isCopy }, at): MergeOutcome => {
       const object = objectIn(message);
-      if (object === undefined || object.isDeleted || added.has(object.uid)) return false;
-      if ((isCopy ? [own] : all).some((index) => index?.withUid(object.uid))) return false;
+      if (object === undefined || object.isDeleted || added.has(object.uid)) return 'exists';
+      if ((isCopy ? [own] : all).some((index) => index?.withUid(object.uid))) return 'exists';
       let { name } = object;
       while (writes.has(name) || own?.get(name)) name = `${etagOf(name)}.${object.summary ? 'ics' : 'vcf'}`;
       added.add(object.uid);
-      writes.set(name, { name, previous: undefined, next: object });
-      return true;
+      writes.set(name, { name, previous: undefined, next: object, at });
+      return 'written';
     });
-    if (writes.size === 0 && isWritten.length > 0) return isWritten;
+    if (writes.size === 0 && outcomes.length > 0) return outcomes;
     const { folder } = await collections.create(mailboxId, merge.collection, merge.properties);
     const index = await runInTurns(collections.index(folder), () => port.yieldTurn());
-    if (writes.size > 0) await collections.change(index, { writes: [...writes.values()] });
-    return isWritten;
+    if (isRoom(parts, mailboxId)) {
+      // Each booking must see the earlier ones.
+      for (const write of writes.values())
+        if (await collections.collides?.(mailboxId, merge.collection, write.next)) outcomes[write.at] = 'collides';
+        else await collections.change(index, { writes: [write] });
+    } else if (writes.size > 0) await collections.change(index, { writes: [...writes.values()] });
+    return outcomes;
   });
+}
+
+export function isRoom({ port }: CollectionParts, mailboxId: number): boolean {
+  return port.state().queries.settings.of(mailboxId).isRoom === true;
 }
 
 /** Of the collections in which an object that belongs to `home` may be now. */

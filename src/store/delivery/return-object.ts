@@ -1,12 +1,13 @@
 /**
  * Returns a message of a calendar or address book from a copy's quarantine (plan-return.ts). It replaces an older
- * revision of the same object. If the object has changed or moved since, it becomes a deleted item instead.
+ * revision of the same object. If the object has changed or moved since, or if it would book a room twice, it becomes a
+ * deleted item instead.
  */
 import { runToEnd } from '../../base/async/turns.ts';
 import type { CollectionName } from '../../mail/collection-names.ts';
 import type { CollectionIndex } from '../collections/collection-index.ts';
 import { type ObjectHeader, parseObjectHeader } from '../collections/object-message.ts';
-import { type CollectionParts, indexesOf } from '../collections/old-objects.ts';
+import { type CollectionParts, indexesOf, isRoom, objectIn } from '../collections/old-objects.ts';
 import type { ReturnedMessage } from '../mail-store.ts';
 import { planFirstCount, rememberedFromMs } from '../messages/delivery-history.ts';
 import { folderOrProblem } from '../messages/plan-folders.ts';
@@ -31,7 +32,9 @@ export function returnObject(
       return await drop(parts, mailboxId, message);
     const { folder } = await collections.create(mailboxId, name);
     const index = all.find(({ folderId }) => folderId === folder.id) ?? runToEnd(collections.index(folder));
-    const isCurrent = isNewest(header, index, all);
+    const booking = isRoom(parts, mailboxId) && objectIn(message.bytes.toString());
+    const collides = booking && (await collections.collides?.(mailboxId, name, booking));
+    const isCurrent = !collides && isNewest(header, index, all);
     await port.bringIn([message], (state) => {
       const now = folderOrProblem(state, folder.id);
       const removal = isCurrent ? [] : [planRemoval(state, now, [{ first: now.uidNext, last: now.uidNext }])];

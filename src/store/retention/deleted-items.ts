@@ -52,6 +52,7 @@ export class StoredDeletedItems implements DeletedItems {
     mailboxId: number,
     items: readonly Pick<DeletedItem, 'folderId' | 'uid'>[],
     folderName: string | null,
+    skipped = { exists: 0, collides: 0 },
   ): Promise<number> {
     const wantedName = folderName === null ? null : validName(folderName);
     // Each once: the second of two equal ones would find nothing to bring back.
@@ -72,7 +73,7 @@ export class StoredDeletedItems implements DeletedItems {
         return mail.length;
       });
     }
-    return restored + (await this.objects.restore(mailboxId, objects));
+    return restored + (await this.objects.restore(mailboxId, objects, skipped));
   }
 
   async timePassed(passedMs: number): Promise<void> {

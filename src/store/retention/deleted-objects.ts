@@ -8,7 +8,7 @@ import type { CollectionProperties } from '../collections/collections.ts';
 import { collectionLimits } from '../collections/limits.ts';
 import { COLLECTION_RECORD, parseObjectHeader } from '../collections/object-message.ts';
 import { batchesOf, type CollectionParts, mergeObjects, objectIn } from '../collections/old-objects.ts';
-import type { DeletedItem, ItemKind } from '../mailbox-state.ts';
+import type { DeletedItem, ItemKind, SkippedItems } from '../mailbox-state.ts';
 import type { StoredMessages } from '../messages/stored-messages.ts';
 import { planPurge } from './plan-retention.ts';
 
@@ -40,7 +40,7 @@ export class DeletedObjects {
   }
 
   /** The last deleted version of an object wins. Returns how many items were restored; the others stay. */
-  async restore(mailboxId: number, items: readonly DeletedItem[]): Promise<number> {
+  async restore(mailboxId: number, items: readonly DeletedItem[], skipped: SkippedItems): Promise<number> {
     const newestFirst = items.toSorted((one, other) => other.removedMs - one.removedMs || other.uid - one.uid);
     let restored = 0;
     for (const [folderId, named] of Map.groupBy(newestFirst, (item) => item.folderId)) {
@@ -50,11 +50,10 @@ export class DeletedObjects {
       for (const batch of batchesOf(this.#withContents(named, records))) {
         const left = this.#existing(mailboxId, batch);
         const objects = left.map(({ bodyId }) => ({ message: this.#stored.body(bodyId).toString(), isCopy: false }));
-        const isWritten = left.length === 0 ? [] : await mergeObjects(this.#parts, mailboxId, { ...place, objects });
-        restored += await this.#purge(
-          mailboxId,
-          left.filter((_, at) => isWritten[at]),
-        );
+        const outcomes = left.length === 0 ? [] : await mergeObjects(this.#parts, mailboxId, { ...place, objects });
+        for (const outcome of outcomes) if (outcome !== 'written') skipped[outcome]++;
+        const written = left.filter((_, at) => outcomes[at] === 'written');
+        restored += await this.#purge(mailboxId, written);
         await this.#parts.port.yieldTurn();
       }
       if (records.length > 0) await mergeObjects(this.#parts, mailboxId, { ...place, objects: [] });
@@ -68,7 +67,9 @@ export class DeletedObjects {
     const oldest = records.at(-1);
     const all = oldest === undefined ? [] : this.#parts.port.state().mailboxState.itemsOf(oldest.folderId);
     const contents = all.filter(({ removedMs }) => removedMs >= (oldest?.internalDateMs ?? 0)).reverse();
-    return [...new Map([...contents, ...named].map((item) => [item.uid, item])).values()];
+    const objects = new Map([...contents, ...named].map((item) => [item.uid, item]));
+    for (const { uid } of records) objects.delete(uid);
+    return [...objects.values()];
   }
 
   #existing(mailboxId: number, items: readonly DeletedItem[]): DeletedItem[] {

@@ -10,7 +10,7 @@ import type { Packs } from '../../store/bodies/packs.ts';
 import { CollectionIndex } from '../../store/collections/collection-index.ts';
 import { type CollectionProperties, propertiesOf } from '../../store/collections/collections.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
-import { batchesOf } from '../../store/collections/old-objects.ts';
+import { batchesOf, type MergeOutcome } from '../../store/collections/old-objects.ts';
 import type { DataSource } from '../../store/data/data-kind.ts';
 import { StoredMessages } from '../../store/messages/stored-messages.ts';
 import { type MergePort, type MergeTarget, nameInRequests, withRetries } from '../merge/merge-mailbox.ts';
@@ -25,7 +25,7 @@ export async function restoreCollections(
   source: DataSource & { readonly packs: Packs; readonly mailboxId: number },
   target: MergeTarget,
   port: MergePort,
-): Promise<{ readonly restored: number; readonly inBackup: number }> {
+): Promise<Record<MergeOutcome, number>> {
   const { queries } = source;
   const stored = new StoredMessages(queries, source.packs);
   const saved = queries.folders(source.mailboxId).flatMap((folder) => {
@@ -34,7 +34,7 @@ export async function restoreCollections(
     const index = runToEnd(new CollectionIndex({ queries, body: stored.body.bind(stored) }, folder.id).catchUp());
     return { collection, properties: propertiesOf(source.mailboxState, folder), index };
   });
-  let restored = 0;
+  const counts = { written: 0, exists: 0, collides: 0 };
   for (const { index, ...place } of saved) {
     const request = { address: nameInRequests(target), ...placeBelow(target.targetFolder, place) };
     const isCopy = (uid: string): boolean => saved.some((other) => other.index !== index && other.index.withUid(uid));
@@ -44,10 +44,10 @@ export async function restoreCollections(
         isCopy: isCopy(uid),
       }));
       const send = () => call(port, messageMethods.restoreObjects, { ...request, objects });
-      restored += await withRetries(port.rest, send);
+      for (const outcome of await withRetries(port.rest, send)) counts[outcome]++;
     }
   }
-  return { restored, inBackup: saved.reduce((sum, { index }) => sum + index.size, 0) };
+  return counts;
 }
 
 /** A target folder gets separate collections, whose events do not count as busy time a second time. */

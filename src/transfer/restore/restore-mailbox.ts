@@ -96,16 +96,20 @@ async function mergeFrom(
   };
   const mail = backupMail(source, order.sourceGuid ?? order.source);
   const messages = await new MailboxMerger(mail, order, port).run(onProgress);
-  const objects = await restoreCollections({ ...source, mailboxId: mail.mailbox.id }, order, port);
-  if (objects.inBackup > 0) onProgress(`${objects.restored} of ${objects.inBackup} events and contacts were restored`);
+  const saved = { ...source, mailboxId: mail.mailbox.id };
+  const { written, exists, collides } = await restoreCollections(saved, order, port);
+  const objects = written + exists + collides;
+  if (objects > 0) onProgress(`${written} of ${objects} events and contacts were restored`);
+  if (collides > 0)
+    onProgress(`Warning: the room is not free for ${collides} of the bookings. Give -TargetFolder to see them.`);
   // With a target folder the administrator wants to look at mail, and not to change the mailbox.
   if (order.guid !== undefined && order.targetFolder === null) {
     const request = { address: order.guid, saved: savedData(source, mail.mailbox) };
     for (const note of await withRetries(port.rest, () => call(port, messageMethods.restoreData, request)))
       onProgress(note);
   }
-  const [restored, inBackup] = [messages.restored + objects.restored, messages.inBackup + objects.inBackup];
-  return { restored, alreadyThere: inBackup - restored, inBackup, lsn: copy.lsn };
+  const [restored, alreadyThere] = [messages.restored + written, messages.alreadyThere + exists];
+  return { restored, alreadyThere, inBackup: messages.inBackup + objects, lsn: copy.lsn };
 }
 
 /** What a backup that lacks the mailbox knows of it. */
