@@ -1,6 +1,7 @@
 /** Calendars and address books where they meet mail protocols, moves, searches, erasure and the commands for shares. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Client, literal, makeWorld } from '../../src/access/imap/testing/imap-world.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
 import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { DAY_MS } from '../../src/base/units.ts';
@@ -51,6 +52,36 @@ test('hidden: a sharee, a delegate and the owner: reach no event through mail fo
     assert.equal((await jmap.call(user, 'Mailbox/get', { accountId })).list.length, 6);
   }
   assert.equal(isTrash({ name: '/Calendars/trash', specialUse: null }), false);
+});
+
+test('hidden: IMAP commands that name the folder of a calendar: are refused, and change nothing', async () => {
+  const world = await makeWorld({ formatLevel: HIGHEST_LEVEL });
+  const { store, mailboxId } = world;
+  await store.migrate();
+  const { folder } = await store.collections.create(mailboxId, PROJECTS, LOOK);
+  const client = new Client(world);
+  const message = literal('Subject: a\r\n\r\nText\r\n');
+  assert.match(await client.say(`a APPEND INBOX ${message}`), /^a OK/m);
+  const state = () => [store.folders(mailboxId), store.collections.of(mailboxId), store.collections.properties(folder)];
+  const before = state();
+  const listed = await client.say('a LIST "" *', 'a LIST "/" *', 'a LIST "" "/%/%"', `a LIST "" "${folder.name}"`);
+  assert.match(listed, /INBOX/);
+  assert.doesNotMatch(listed, /Calendars/);
+  const commands = [
+    ...['SELECT', 'CREATE', 'DELETE', 'COPY 1', 'MOVE 1', 'RENAME Drafts', 'GETACL'].map((each) => `${each} NAME`),
+    'STATUS NAME (MESSAGES)',
+    'RENAME NAME Mail',
+    'RENAME /Calendars Mail',
+    `APPEND NAME ${message}`,
+    'SETACL NAME anyone lr',
+    'GETMETADATA (DEPTH infinity) NAME (/shared/vendor/holdfast)',
+    'SETMETADATA NAME (/shared/vendor/holdfast/collection NIL)',
+  ];
+  for (const command of commands) {
+    await client.say('a SELECT INBOX');
+    assert.match(await client.say(`b ${command.replace(' NAME', ` "${folder.name}"`)}`), /^b NO [^\n]*\n$/m, command);
+  }
+  assert.deepEqual(state(), before);
 });
 
 test('move: interrupted, there and back: keeps objects and shares without -Force, and no token is wrong', async (t) => {
@@ -187,12 +218,42 @@ test('share commands: names, customers, the lock and a removed user: each as the
   assert.deepEqual(await shares(), [...unshared, '\\Calendar\\twin']);
 });
 
-test('upgrade: at the previous format level: a share is refused and writes nothing, and works afterwards', async (t) => {
-  const { run, at, read } = await startCalendarWorld(t, HIGHEST_LEVEL - 1);
+test("a domain's next owner: gets no share of the earlier users, also when those are restored", async (t) => {
+  const { world, run, dav, target, read, at } = await startCalendarWorld(t);
+  const [OLGA, PIA, FORMER] = ['olga@b.test', 'pia@b.test', 'olga@a.test'];
+  const asCustomer = (command: string, Identity: string) => world.execute('b.test', command, { Identity });
+  for (const Identity of [OLGA, PIA]) await run('New-Mailbox', { Identity, StorageGroup: GROUP });
+  await dav('put', { ...target(DEFAULT_CALENDAR, OLGA), name: 'a', text: event('a') });
+  for (const user of [PIA, EVA]) await run(...share(OLGA, user));
+  const [olga, pia] = [at(OLGA).guid, at(PIA).guid];
+  for (const Identity of [OLGA, PIA, EVA]) await run('Remove-Mailbox', { Identity });
+  await run('Remove-AcceptedDomain', { Identity: 'b.test' });
+  await run('Add-AcceptedDomain', { DomainName: 'b.test' });
+  for (const user of [OLGA, EVA]) await asCustomer('New-Mailbox', user);
+  const shares = await asCustomer('Get-MailboxFolderPermission', OLGA);
+  assert.deepEqual([valuesOf(shares, 'User'), await read(DEFAULT_CALENDAR, OLGA)], [['', ''], {}]);
+
+  await run('Connect-Mailbox', { Identity: olga, User: FORMER });
+  await run('Connect-Mailbox', { Identity: pia, User: PIA });
+  for (const user of [PIA, EVA]) {
+    await assert.rejects(read(DEFAULT_CALENDAR, FORMER, user), { code: 'CollectionNotFound' });
+    assert.deepEqual((await world.finish(world.dav.shared({ guid: at(user).guid, address: user }))).collections, []);
+    assert.doesNotMatch(JSON.stringify(await asCustomer('Get-MailboxAccess', user)), /a\.test/);
+  }
+  // The removed user is not shown by her address, which is somebody else's now.
+  assert.doesNotMatch(JSON.stringify(await run('Get-MailboxAccess', { Identity: FORMER })), /eva@/);
+});
+
+test('upgrade: at the previous format level: a share is refused and writes nothing; shares and events work afterwards', async (t) => {
+  const { run, at, read, put, remove, dav, target } = await startCalendarWorld(t, HIGHEST_LEVEL - 1);
   const { nextLsn } = at(ANNA).group;
   await assert.rejects(run(...share(ANNA, CY)), { code: 'FormatLevelTooLow' });
   assert.equal(at(ANNA).group.nextLsn, nextLsn);
   await run('Set-ClusterVersion');
+  for (const name of ['a', 'b']) await put(name, event(name));
+  const { token } = await dav('changes', target());
+  await remove('b');
+  assert.deepEqual((await dav('changes', { ...target(), token })).removed, ['b']);
   await run(...share(ANNA, CY));
-  assert.deepEqual(await read(DEFAULT_CALENDAR, ANNA, CY), {});
+  assert.deepEqual(await read(DEFAULT_CALENDAR, ANNA, CY), { a: event('a') });
 });

@@ -76,7 +76,8 @@ async function withUserNames(context: AdminContext, entries: readonly AccessEntr
   const guids = [...new Set(entries.flatMap(({ guid }) => guid ?? []))];
   if (guids.length === 0) return entries;
   const users = await granteesWith(context, guids);
-  return entries.map((entry) => ({ ...entry, name: users.get(entry.guid ?? '')?.mailbox.address ?? entry.name }));
+  const nameOf = ({ guid, name }: AccessEntry) => (guid ? (users.get(guid)?.mailbox.address ?? guid) : name);
+  return entries.map((entry) => ({ ...entry, name: nameOf(entry) }));
 }
 
 export async function allAccess(context: AdminContext, found: FoundMailbox): Promise<readonly AccessEntry[]> {
