@@ -73,6 +73,21 @@ test('deleted items: the name or the UID is in use again: nothing is replaced, a
   assert.deepEqual(Object.keys(await deletedItems(story)), ['\\Calendar: moved', '\\Calendar: b']);
 });
 
+test('deleted items: an event that was moved, changed and deleted: its last version returns', async (t) => {
+  const story = await startCalendarWorld(t);
+  const { put, remove, read, dav, target, world } = story;
+  await story.createProjects();
+  for (const name of ['a', 'b']) await put(name, event(name));
+  await dav('move', { ...target(), name: 'a', to: { collection: PROJECTS, name: 'a', mayOverwrite: false } });
+  await put('a', event('a', 'newer'), PROJECTS);
+  world.clock.skip(1_000);
+  await remove('a', PROJECTS);
+  world.clock.skip(1_000);
+  await remove('b');
+  await recover(story);
+  assert.deepEqual([await read(), await read(PROJECTS)], [{ b: event('b') }, { a: event('a', 'newer') }]);
+});
+
 test('deleted items: a whole calendar on hold, after a move: its item restores what it had last', async (t) => {
   const story = await startCalendarWorld(t);
   const { put, remove, read, run, dav, target, world } = story;

@@ -43,8 +43,14 @@ export class DeletedObjects {
   async restore(mailboxId: number, items: readonly DeletedItem[], skipped: SkippedItems): Promise<number> {
     const newestFirst = items.toSorted((one, other) => other.removedMs - one.removedMs || other.uid - one.uid);
     let restored = 0;
-    for (const [folderId, named] of Map.groupBy(newestFirst, (item) => item.folderId)) {
-      const collection = present(collectionOf(named[0]?.folderName ?? ''), 'An object is in a collection');
+    // A moved object has deleted items in several collections, so the order is kept across them.
+    let run = 0;
+    const runs = Map.groupBy(newestFirst, (item, at) =>
+      item.folderId === newestFirst[at - 1]?.folderId ? run : ++run,
+    );
+    for (const named of runs.values()) {
+      const { folderId, folderName } = present(named[0], 'A run has an item');
+      const collection = present(collectionOf(folderName), 'An object is in a collection');
       const place = { collection, properties: this.#propertiesOf(folderId) };
       const records = this.#existing(mailboxId, named).filter((item) => this.kindOf(item) === 'collection');
       for (const batch of batchesOf(this.#withContents(named, records))) {
