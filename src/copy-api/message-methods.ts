@@ -92,6 +92,7 @@ export const messageMethods = {
       address,
       collection: v.strictObject({ kind: v.picklist(COLLECTION_KINDS), name: folderName }),
       properties: v.record(v.string(), v.string()),
+      isForeign: v.optional(v.boolean()),
       objects: list(v.strictObject({ message: v.string(), isCopy: v.boolean() }), collectionLimits.mergedObjects),
     }),
     response: v.array(v.picklist(['written', 'exists', 'collides'])),

@@ -282,6 +282,16 @@ test('meetings: recovered, restored, and changed in a restored copy: nobody gets
   assert.deepEqual(subjectsOf(CY), before);
 });
 
+test("meetings: restored into another user's mailbox: that user is not their organiser", async (t) => {
+  const { world, run, put, remove, subjectsOf } = await startMeetings(t);
+  await put(ANNA, meetingText('m', ANNA, [CY]));
+  world.cluster.backups.set('/backup', world.cluster.hosted(GROUP).log);
+  await run('Restore-Mailbox', { Identity: BO, Path: '/backup', SourceMailbox: ANNA });
+  const before = [subjectsOf(CY), subjectsOf(BO, 'Sent')];
+  await remove(BO, 'm');
+  assert.deepEqual([subjectsOf(CY), subjectsOf(BO, 'Sent')], before);
+});
+
 test('meetings: an invitation that is still pending: is applied after a move, and not again by a restore', async (t) => {
   const { world, run, put, remove, settle, textOf } = await startMeetings(t);
   const source = world.cluster.hosted(GROUP);

@@ -23,6 +23,8 @@ export interface ObjectMerge {
   readonly collection: CollectionName;
   /** They are used only if the collection has to be created. */
   readonly properties: CollectionProperties;
+  /** The objects were another mailbox's, so they forget under which address its owner took part in a meeting. */
+  readonly isForeign?: boolean | undefined;
   /** One batch. `isCopy`: the object may exist in another collection too. Otherwise it counts as moved there. */
   readonly objects: readonly { readonly message: string; readonly isCopy: boolean }[];
 }
@@ -48,7 +50,9 @@ export function mergeObjects(parts: CollectionParts, mailboxId: number, merge: O
       let { name } = object;
       while (writes.has(name) || own?.get(name)) name = `${etagOf(name)}.${object.summary ? 'ics' : 'vcf'}`;
       added.add(object.uid);
-      writes.set(name, { name, previous: undefined, next: object, at });
+      const { self: _, ...scheduling } = object.scheduling ?? {};
+      const next = merge.isForeign && object.scheduling ? { ...object, scheduling } : object;
+      writes.set(name, { name, previous: undefined, next, at });
       return 'written';
     });
     if (writes.size === 0 && outcomes.length > 0) return outcomes;

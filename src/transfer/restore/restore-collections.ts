@@ -12,6 +12,7 @@ import { type CollectionProperties, propertiesOf } from '../../store/collections
 import { etagOf } from '../../store/collections/object-message.ts';
 import { batchesOf, type MergeOutcome } from '../../store/collections/old-objects.ts';
 import type { DataSource } from '../../store/data/data-kind.ts';
+import type { Mailbox } from '../../store/mail-store.ts';
 import { StoredMessages } from '../../store/messages/stored-messages.ts';
 import { type MergePort, type MergeTarget, nameInRequests, withRetries } from '../merge/merge-mailbox.ts';
 
@@ -22,21 +23,22 @@ interface Place {
 
 /** Problem('MailboxFull' | 'TooManyCollections' | …): what was restored until then stays. */
 export async function restoreCollections(
-  source: DataSource & { readonly packs: Packs; readonly mailboxId: number },
+  source: DataSource & { readonly packs: Packs; readonly mailbox: Mailbox },
   target: MergeTarget,
   port: MergePort,
 ): Promise<Record<MergeOutcome, number>> {
   const { queries } = source;
   const stored = new StoredMessages(queries, source.packs);
-  const saved = queries.folders(source.mailboxId).flatMap((folder) => {
+  const saved = queries.folders(source.mailbox.id).flatMap((folder) => {
     const collection = collectionOf(folder.name);
     if (collection === undefined || collection.kind === 'scheduling') return [];
     const index = runToEnd(new CollectionIndex({ queries, body: stored.body.bind(stored) }, folder.id).catchUp());
     return { collection, properties: propertiesOf(source.mailboxState, folder), index };
   });
+  const isForeign = source.mailbox.guid !== target.guid;
   const counts = { written: 0, exists: 0, collides: 0 };
   for (const { index, ...place } of saved) {
-    const request = { address: nameInRequests(target), ...placeBelow(target.targetFolder, place) };
+    const request = { address: nameInRequests(target), isForeign, ...placeBelow(target.targetFolder, place) };
     const isCopy = (uid: string): boolean => saved.some((other) => other.index !== index && other.index.withUid(uid));
     for (const batch of index.size === 0 ? [[]] : batchesOf([...index.entries()])) {
       const objects = batch.map(({ bodyId, uid }) => ({

@@ -96,8 +96,7 @@ async function mergeFrom(
   };
   const mail = backupMail(source, order.sourceGuid ?? order.source);
   const messages = await new MailboxMerger(mail, order, port).run(onProgress);
-  const saved = { ...source, mailboxId: mail.mailbox.id };
-  const { written, exists, collides } = await restoreCollections(saved, order, port);
+  const { written, exists, collides } = await restoreCollections({ ...source, mailbox: mail.mailbox }, order, port);
   const objects = written + exists + collides;
   if (objects > 0) onProgress(`${written} of ${objects} events and contacts were restored`);
   if (collides > 0)
