@@ -29,6 +29,9 @@ const ARCHIVE_CLOCKS = 'src/transfer/restore/archive-clocks.test.ts';
 const FROM_ARCHIVE = 'src/transfer/restore/assemble-from-archive.test.ts';
 const JMAP = 'tests/scenarios/jmap.test.ts';
 const SENDING = 'tests/scenarios/jmap-sending.test.ts';
+const OBJECTS = 'src/dav/objects.test.ts';
+const MEETING_FAILOVER = 'tests/scenarios/meeting-failover.test.ts';
+const MEETING_TRUST = 'tests/scenarios/meeting-trust.test.ts';
 const ETCD = 'tests/scenarios/etcd.test.ts';
 const REAL_ETCD = 'tests/long/etcd.test.ts';
 const FORCED = 'tests/scenarios/forced-quorum.test.ts';
@@ -245,6 +248,17 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'src/service/host-config/host-list-watch.test.ts',
     'list of hosts: a host that missed two orders:',
   ],
+  ['Events, tasks and contacts have', OBJECTS, 'objects: an event and a card: come back byte for byte'],
+  ['A write takes effect once', OBJECTS, 'objects: the log ends after any record of a write:'],
+  ['Of two writers with one ETag', OBJECTS, 'objects: two writers with one ETag:'],
+  ['A client that follows sync tokens', OBJECTS, 'sync: random writes, losses and deletions'],
+  ['A token that cannot account', OBJECTS, 'sync: random writes, losses and deletions'],
+  ["A [meeting's]", MEETING_FAILOVER, 'meetings: a failover after every record of an invitation'],
+  ['None is sent for a change', MEETING_FAILOVER, 'meetings: the log ends before the event'],
+  ['Mail changes a meeting only', MEETING_TRUST, 'meetings: a sender who is not that party:'],
+  ['Spam never reaches a calendar', MEETING_TRUST, 'meetings: spam, blocked senders'],
+  ['A room accepts no booking', 'tests/scenarios/meeting-rooms.test.ts', 'rooms: requests at once'],
+  ['A [share]', 'src/dav/sharing.test.ts', 'sharing: each level:'],
   ['A created [submission]', SENDING, 'the node, the hub or the front end fails after any record:'],
   ['A created [submission]', SENDING, 'the mailbox moves before the hub has confirmed:'],
   ['A canceled one', SENDING, 'held: outlasts its email, a purge, a failover and a move, unless it is canceled'],
