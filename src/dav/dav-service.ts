@@ -42,6 +42,7 @@ export class DavService {
       );
     const { owner } = request as { readonly owner?: string };
     const ownerId = (): number | undefined => (owner ? served.store.recipients.withGuid(owner)?.id : 0);
+    const wasHere = ownerId() !== undefined;
     try {
       const response = await handlers[name](served, request as never);
       // What was read from a mailbox that has left meanwhile may be outdated.
@@ -51,6 +52,10 @@ export class DavService {
     } finally {
       await served.store.settled(ownerId() || undefined);
     }
-    throw temporaryProblem('MailboxMoved', 'Cannot open the mailbox: it is not in this storage group.');
+    // A write may have left with the mailbox, which the front end's next attempt must allow for.
+    throw temporaryProblem(
+      wasHere ? 'OutcomeUnknown' : 'MailboxMoved',
+      'Cannot open the mailbox: it is not in this storage group.',
+    );
   }
 }

@@ -101,6 +101,7 @@ test('move: interrupted, there and back: keeps objects and shares without -Force
   const [{ guid } = assert.fail()] = at(BEN).store.departing.all();
   for (const TargetDatabase of [SECOND, GROUP]) {
     await run('Move-Mailbox', { Identity: [guid], TargetDatabase });
+    await assert.rejects(remove('absent'), { code: 'ObjectNotFound' }, 'a stale route is no earlier attempt');
     assert.deepEqual((await dav('changes', target())).changed, before.changed);
     assert.deepEqual(
       [await read(DEFAULT_CALENDAR, ANNA, BEN), await read(DEFAULT_CALENDAR, BEN, ANNA)],

@@ -67,11 +67,17 @@ export class DavClient {
   /** Sends a request to the mailbox's active copy. It takes effect once, however often it is retried. */
   async call<K extends MailboxMethod>(name: K, request: Request<K>): Promise<ResponseOf<DavMethods[K]>> {
     const { user, owner, key = this.#options.random.bytes(16).toString('hex') } = request as Request<'home'>;
-    let attempts = 0;
+    let isRetry = false;
     const response = await this.#router.run({ guid: owner, address: user.address }, async (finder) => {
       const known = owner === user.guid ? user : await this.withGroups(user);
       const { rpc } = await this.#router.activeCopy(finder);
-      return await call(rpc, davMethods[name] as Method, { ...request, user: known, key, isRetry: attempts++ > 0 });
+      return await call(rpc, davMethods[name] as Method, { ...request, user: known, key, isRetry }).catch(
+        (error: unknown) => {
+          // A copy that lacks the mailbox has done nothing.
+          isRetry ||= !isProblem(error, 'MailboxMoved');
+          throw error;
+        },
+      );
     });
     return response as ResponseOf<DavMethods[K]>;
   }

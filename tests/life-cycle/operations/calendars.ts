@@ -124,8 +124,7 @@ async function checkAccess({ world }: Scene, user: Recipient, on: Recipient): Pr
       const seen = objects.map(({ name, text }) => (text?.includes(`SUMMARY:${name}`) ? name : `the time of ${name}`));
       return seen.sort().join();
     }, refusal),
-    // After a move the client retries, and a retried deletion of nothing succeeds.
-    world.dav.call('remove', { ...target, name: 'absent' }).then(() => 'ObjectNotFound', refusal),
+    world.dav.call('remove', { ...target, name: 'absent' }).then(() => 'a deletion', refusal),
   ]);
   const level = levelOf(user, on);
   const seesPrivate = on.isShared && holds(on.delegates, user);
