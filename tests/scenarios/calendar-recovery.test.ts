@@ -315,7 +315,8 @@ test('meetings: an invitation that is still pending: is applied after a move, an
 test('rooms: a booking returns after its time was given away: it is skipped, and a free one comes back', async (t) => {
   const { world, run, put, remove, objectsOf } = await startMeetings(t);
   const group = world.cluster.hosted('Second');
-  const booked = async () => (await objectsOf(ROOM)).map(({ text }) => /^UID:(\w+)/m.exec(text ?? '')?.[1]).sort();
+  const booked = async () =>
+    (await objectsOf(ROOM)).map(({ text }) => /^UID:(\w+)/m.exec(text ?? '')?.[1] ?? '').sort();
   await put(ANNA, meetingText('first', ANNA, [ROOM]));
   await put(ANNA, meetingText('free', ANNA, [ROOM], 'DTSTART:20270105T090000Z', 'DURATION:PT1H'));
   world.cluster.backups.set('/backup', group.log);
