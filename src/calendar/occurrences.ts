@@ -47,11 +47,6 @@ export function occurrenceAt(
   return new Series(object, floatingZone).at(recurrenceIdMs);
 }
 
-/** The id of each override, as `Occurrence` has it. Unlike `instantOf`, it allows for a form unlike the master's. */
-export function overrideIds(object: CalendarObject): ReadonlyMap<ICAL.Component, number> {
-  return new Series(object).overrideIds;
-}
-
 /** DTSTART and the end of an occurrence whose floating zone is UTC, in the form of its component. */
 function spanProperties({ component, startMs, endMs }: Occurrence, root: ICAL.Component): JcalProperty[] {
   const source = jcalOf(component);
