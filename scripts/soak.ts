@@ -34,7 +34,7 @@ const steps: readonly Step[] = [
   { name: 'tests with other seeds', minutes: 20, line: tests('fast', 'scenarios', 'readme', 'system', 'peers') },
   { name: 'container', minutes: 6, line: tests('container') },
   { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
-  { name: 'large', minutes: 12, line: tests('large') },
+  { name: 'large', minutes: 15, line: tests('large') },
   { name: 'ten rounds of kills', minutes: 10, line: tests('rounds') },
   { name: 'topologies', minutes: 15, line: tests('topologies') },
   { name: 'long stories, every crash', minutes: 35, line: tests('long', 'crash-every') },
