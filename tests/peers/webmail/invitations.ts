@@ -74,7 +74,7 @@ async function share(page: Page): Promise<void> {
 async function addAttachedEvent(page: Page): Promise<void> {
   await openMessage(page, 'Inbox', /Ticket/);
   await press(page, 'Add to calendar');
-  await press(page.locator('dialog'), 'Import');
+  await Promise.all([page.waitForRequest(/existing=keep/), press(page.locator('dialog'), 'Import')]);
   await page.getByText('1 added').waitFor();
   await press(page.locator('dialog'), 'Close');
 }

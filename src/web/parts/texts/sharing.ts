@@ -38,6 +38,16 @@ export const t = defineTexts({
       addressBook: 'Eine andere Fassung eines vorhandenen Kontakts ersetzt ihn.',
     },
   ],
+  attachmentHelp: [
+    {
+      calendar: 'Only new events are added. Existing ones stay as they are, and no invitations are sent.',
+      addressBook: 'Only new contacts are added. Existing ones stay as they are.',
+    },
+    {
+      calendar: 'Nur neue Termine werden hinzugefügt. Vorhandene bleiben unverändert, und niemand wird eingeladen.',
+      addressBook: 'Nur neue Kontakte werden hinzugefügt. Vorhandene bleiben unverändert.',
+    },
+  ],
   addTo: [
     { calendar: 'Add to calendar', addressBook: 'Add to contacts' },
     { calendar: 'Zum Kalender hinzufügen', addressBook: 'Zu Kontakten hinzufügen' },

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { silentLogger } from '../../../base/logger.ts';
 import { Problem } from '../../../base/problem.ts';
 import { stallProofClock } from '../../../base/testing/stall-proof-clock.ts';
-import { eventText, startDavWorld, targetOf } from '../../../dav/testing/dav-world.ts';
+import { cardText, eventText, startDavWorld, targetOf } from '../../../dav/testing/dav-world.ts';
 import { transferLimits } from '../../../dav/transfer/limits.ts';
 import { bearerTokenOf, openApp } from '../http.ts';
 import { addTransferRoutes } from './transfer-routes.ts';
@@ -45,6 +45,20 @@ test('transfer routes: a table of contacts is imported: it is exported as an att
     await (await send('anna', `export?${place}&format=csv`)).text(),
     /^First Name,.*\r\n,,,,,Zoë,.*z@a.test/,
   );
+});
+
+test('transfer routes: another version of a contact: replaces it, unless the import may only add', async (t) => {
+  const { send } = await start(t);
+  const place = 'kind=addressBook&name=default';
+  const names = async () => (await (await send('anna', `export?${place}`)).text()).match(/(?<=FN:)\w+/g)?.sort();
+  await send('anna', `import?${place}`, cardText('a', 'Old'));
+  const file = cardText('a', 'New') + cardText('b', 'Other');
+  const report = await (await send('anna', `import?${place}&existing=keep`, file)).json();
+  const skipped = [{ name: 'New', reason: 'the mailbox has another version of it, which is kept' }];
+  assert.partialDeepStrictEqual(report, { added: 1, updated: 0, skipped });
+  assert.deepEqual(await names(), ['Old', 'Other']);
+  await send('anna', `import?${place}`, file);
+  assert.deepEqual(await names(), ['New', 'Other']);
 });
 
 test('transfer routes: no session, no right, a wrong or oversized file: each is refused with its reason', async (t) => {

@@ -4,7 +4,8 @@
  *   POST /transfer/import?kind=calendar&name=default             the file's bytes; responds with an ImportReport
  *   GET  /transfer/export?kind=addressBook&name=default&format=csv
  *
- * `owner=GUID` selects another user's collection. Errors have the form of those of the page's actions.
+ * `owner=GUID` selects another user's collection. With `existing=keep` an import only adds. Errors have the form of
+ * those of the page's actions.
  */
 import { once } from 'node:events';
 import { pipeline } from 'node:stream/promises';
@@ -37,11 +38,12 @@ interface Exchange extends TransferOptions {
   readonly reply: FastifyReply;
   readonly target: Target;
   readonly format: keyof typeof MEDIA_TYPES;
+  readonly mayReplace: boolean;
 }
 
 const MEDIA_TYPES = { ics: 'text/calendar', vcf: 'text/vcard', csv: 'text/csv' };
 
-const place = { owner: v.optional(mailboxGuid), name: v.string() };
+const place = { owner: v.optional(mailboxGuid), name: v.string(), existing: v.optional(v.literal('keep')) };
 const querySchema = v.variant('kind', [
   v.object({ ...place, kind: v.literal('calendar'), format: v.optional(v.literal('ics'), 'ics') }),
   v.object({ ...place, kind: v.literal('addressBook'), format: v.optional(v.picklist(['vcf', 'csv']), 'vcf') }),
@@ -81,20 +83,20 @@ export function addTransferRoutes(app: FastifyInstance, options: TransferOptions
   });
 }
 
-function readQuery({ query }: FastifyRequest, user: DavUser): Pick<Exchange, 'target' | 'format'> {
+function readQuery({ query }: FastifyRequest, user: DavUser): Pick<Exchange, 'target' | 'format' | 'mayReplace'> {
   const parsed = v.safeParse(querySchema, query);
   if (!parsed.success)
     throw new Problem(
       'RequestInvalid',
       `Cannot read the request: ${v.getDotPath(parsed.issues[0])} is missing or wrong.`,
     );
-  const { owner = user.guid, kind, name, format } = parsed.output;
-  return { target: { user, owner, collection: { kind, name } }, format };
+  const { owner = user.guid, kind, name, format, existing } = parsed.output;
+  return { target: { user, owner, collection: { kind, name } }, format, mayReplace: existing !== 'keep' };
 }
 
-async function importFile({ request, reply, dav, target, logger }: Exchange): Promise<object> {
+async function importFile({ request, reply, dav, target, mayReplace, logger }: Exchange): Promise<object> {
   if (Number(request.headers['content-length']) > transferLimits.fileBytes) throw fileTooLarge();
-  const store = (texts: readonly string[]) => dav.call('importObjects', { ...target, texts, mayReplace: true });
+  const store = (texts: readonly string[]) => dav.call('importObjects', { ...target, texts, mayReplace });
   // The rights are checked before the file takes memory.
   await store([]);
   const body = new ByteWriter();

@@ -24,7 +24,7 @@ export function openImport(collection: Collection): void {
   void openDialog(t.importTitle(labelOf(collection)), (close) => <Import choices={[collection]} close={close} />);
 }
 
-/** For a file that the page has already, such as an attachment. The user chooses the collection. */
+/** For an attachment. It only adds, because any sender who knows a UID could otherwise change that object. */
 export async function openImportOf(kind: Collection['kind'], readFile: ReadFile): Promise<void> {
   await collections.refresh();
   const choices = collections.ofKind(kind).filter(mayWrite);
@@ -64,7 +64,8 @@ function Import({ choices, readFile, close }: { choices: Collection[]; readFile?
         if (fraction >= 1) signal.removeEventListener('abort', cancel);
       };
       const options = { signal: upload.signal, onProgress, idleMs: limits.importMs };
-      const result = await postBlob<ImportReport>(transferUrl('import', collection), file, options);
+      const url = transferUrl('import', collection, readFile && { existing: 'keep' });
+      const result = await postBlob<ImportReport>(url, file, options);
       if (signal.aborted) showToast({ text: summaryOf(result), isError: result.skippedCount > 0 });
       setReport(result);
     } finally {
@@ -83,7 +84,7 @@ function Import({ choices, readFile, close }: { choices: Collection[]; readFile?
           <input ref={input} type="file" required accept={kind === 'calendar' ? '.ics,.ical' : '.vcf,.vcard,.csv'} />
         </label>
       )}
-      <p class="quiet">{t.importHelp[kind]}</p>
+      <p class="quiet">{(readFile ? t.attachmentHelp : t.importHelp)[kind]}</p>
       {uploaded !== undefined && (
         <div class="field quiet" role="status">
           {uploaded < 1 ? t.uploading : t.importing}
