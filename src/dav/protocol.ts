@@ -130,8 +130,11 @@ const invitation = v.object({
   reply: v.optional(v.object({ address: v.string(), name: v.string(), answer: v.string() })),
   /** The user's present answer. Absent: none yet. */
   answer: v.optional(answer),
-  /** `outdated`: the calendar has a newer version. `foreign`: it has this UID from another organiser. */
-  state: v.picklist(['current', 'outdated', 'cancelled', 'foreign']),
+  /**
+   * `outdated`: the calendar has a newer version. `foreign`: it has this UID, and nothing proves that the text is from
+   * that organiser. `pending`: the same, but the proof may be among the messages that are not yet applied.
+   */
+  state: v.picklist(['current', 'outdated', 'cancelled', 'foreign', 'pending']),
   /** Where the event is, if it is in a calendar. */
   stored: v.optional(v.object({ collection: collectionName, name: v.string() })),
   canRespond: v.boolean(),

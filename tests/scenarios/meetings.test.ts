@@ -199,6 +199,25 @@ test('meetings: an invitation that stayed mail: the webmail shows it, and adds i
   }
 });
 
+test('meetings: an update is opened while messages are pending: it counts as foreign only after them', async (t) => {
+  const { world, put, targetOf, userAt, settle, receive } = await startMeetings(t);
+  await put(ANNA, meetingText('a', ANNA, [BO]));
+  const mail = imipMail(FRIEND, 'REQUEST', meetingText('m', FRIEND, [BO], 'SEQUENCE:1'));
+  const forged = imipMail(ANNA, 'REQUEST', meetingText('a', ANNA, [BO], 'SEQUENCE:1'));
+  const stateOf = async (message: string) => {
+    const text = message.slice(message.indexOf('BEGIN:'));
+    return (await world.finish(world.dav.call('invitation', { ...targetOf(BO), text }))).state;
+  };
+  const { store } = world.groups[0]!;
+  const release = Promise.withResolvers<void>();
+  void store.collections.writers.run(store.recipients.withGuid(userAt(BO).guid)!.id, () => release.promise);
+  await receive(FRIEND, BO, mail);
+  assert.equal(await stateOf(forged), 'pending');
+  release.resolve();
+  await settle();
+  assert.equal(await stateOf(forged), 'foreign');
+});
+
 test('free/busy: across storage groups: shows the times of opaque calendars, within the customer only', async (t) => {
   const { world, put, call, targetOf, userAt } = await startMeetings(t);
   await put(ANNA, meetingText('m', ANNA, [CY]));

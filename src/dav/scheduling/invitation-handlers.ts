@@ -80,6 +80,8 @@ export const invitationHandlers = {
     if (context.role !== 'owner' && context.role !== 'delegate') throw notPermitted();
     const message = Meeting.parse(request.text);
     const { uid, method = 'PUBLISH' } = message.object;
+    // Read before the calendar, because the worker may finish in between.
+    const hasPending = served.store.pendingMessages.next(context.mailbox.id) !== undefined;
     const [found] = await placesOf(context, uid);
     const isHidden = found !== undefined && isMasked(context.open(found.collection), found.entry);
     const place = isHidden ? undefined : found;
@@ -95,7 +97,7 @@ export const invitationHandlers = {
       ...describe(message),
       recurrenceIdMs: id === MASTER || message.parts.size > 1 ? undefined : id,
       answer: (['ACCEPTED', 'TENTATIVE', 'DECLINED'] as const).find((each) => each === given),
-      state,
+      state: state === 'foreign' && hasPending ? 'pending' : state,
       stored: place && { collection: { kind: 'calendar', name: place.collection.name }, name: place.entry.name },
       canRespond,
       conflicts: canRespond ? await conflictsOf(context, message) : [],
@@ -140,7 +142,7 @@ async function meetingToAnswer(
   return { meeting: Meeting.parse((kept ?? message).print(parts.values(), [message])), memory };
 }
 
-function stateOf(message: Meeting, stored: StoredMeeting | undefined, isInCalendar: boolean): Invitation['state'] {
+function stateOf(message: Meeting, stored: StoredMeeting | undefined, isInCalendar: boolean) {
   const { method } = message.object;
   if (stored === undefined) return method === 'CANCEL' ? 'cancelled' : 'current';
   const { meeting, memory } = stored;

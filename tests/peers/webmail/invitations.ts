@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import { eventText } from '../../../src/dav/testing/dav-world.ts';
-import { waitFor } from '../../support/wait.ts';
 import { callAction, chooseCommand, post } from '../../support/webmail/collections.ts';
 import { fillMailbox } from '../../support/webmail/sample-mail.ts';
 import { checkView, logIn, USER, type Walk, withWebmail } from '../../support/webmail/walk.ts';
@@ -42,7 +41,6 @@ export const walk: Walk = async (owner, demo) => {
     await answer(colleague, owner);
     await seeSharedCalendar(colleague);
     await cancel();
-    await untilCancelled(colleague);
     await openMessage(colleague, 'Inbox', /Cancel/);
     await cardOf(colleague, 'Cancellation').getByText('This event has been cancelled.').waitFor();
     await openMessage(colleague, 'Junk', /Prize/);
@@ -127,13 +125,4 @@ async function seeSharedCalendar(page: Page): Promise<void> {
 async function ownCalendar(page: Page) {
   const { collections } = await callAction(page, 'collections', {});
   return { collection: { owner: collections[0]!.owner, kind: 'calendar', name: 'default' }, zone: 'UTC' } as const;
-}
-
-/** The server applies a message to the calendar shortly after it has delivered it. */
-async function untilCancelled(page: Page): Promise<void> {
-  const request = { ...(await ownCalendar(page)), range: SPAN };
-  await waitFor('the meeting is cancelled', async () => {
-    const { events } = await callAction(page, 'events', request);
-    return events.every(({ title, state }) => title !== TITLE || state === 'cancelled') || undefined;
-  });
 }

@@ -13,12 +13,14 @@ export const t = defineTexts({
       cancelled: 'This event has been cancelled.',
       outdated: 'This message is out of date: the organiser has sent a newer one.',
       foreign: 'Your calendar has this event, but this message is not confirmed as coming from its organiser.',
+      pending: 'Your calendar is still being updated. Open this message again later.',
     },
     {
       cancelled: 'Dieser Termin wurde abgesagt.',
       outdated: 'Diese Nachricht ist veraltet: Der Organisator hat eine neuere gesendet.',
       foreign:
         'Der Termin steht in Ihrem Kalender, aber es ist nicht bestätigt, dass diese Nachricht vom Organisator stammt.',
+      pending: 'Ihr Kalender wird noch aktualisiert. Öffnen Sie diese Nachricht später erneut.',
     },
   ],
   conflicts: ['At the same time in your calendar:', 'Zur selben Zeit in Ihrem Kalender:'],

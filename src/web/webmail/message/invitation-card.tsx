@@ -13,12 +13,14 @@ import { calendarUrl } from '../calendar/route.ts';
 import { callAction } from '../client/actions.ts';
 import { download } from '../client/blobs.ts';
 import { isTemporary } from '../client/responses.ts';
+import { sleep } from '../client/transport.ts';
 import { collections } from '../collections/collections.ts';
 import { useRequest } from '../ui/dialog-form.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
 import { decodeText } from './file-types.ts';
 import type { StoredFile } from './files.ts';
 import { withoutDirectionMarks } from './headers.tsx';
+import { messageLimits } from './limits.ts';
 
 type Invitation = OutputOf<'invitation'>;
 
@@ -31,8 +33,14 @@ const ANSWERS = ['ACCEPTED', 'TENTATIVE', 'DECLINED'] as const;
 async function load(accountId: string, file: StoredFile, signal: AbortSignal) {
   const blob = await download(accountId, file.blobId ?? '', { signal });
   const text = decodeText(new Uint8Array(await blob.arrayBuffer()), file.charset);
+  const describe = () => callAction('invitation', { text, zone: browserZone() }, { signal });
   try {
-    return { text, invitation: await callAction('invitation', { text, zone: browserZone() }, { signal }) };
+    let invitation = await describe();
+    for (const pauseMs of messageLimits.invitationPollsMs) {
+      if (invitation.state !== 'pending') break;
+      invitation = await sleep(pauseMs).then(describe);
+    }
+    return { text, invitation };
   } catch (error) {
     if (isTemporary(error)) throw error;
     return null;

@@ -23,6 +23,8 @@ export const messageLimits = {
   printWaitMs: 5_000,
   /** A larger invitation would not fit a request, and gets no card. */
   invitationBytes: 400 * 1024,
+  /** The pauses between the requests of a card whose message has not reached the calendar yet. */
+  invitationPollsMs: [200, 500, 1_000, 2_000, 4_000, 8_000, 15_000],
   /** Attached calendar and contact files that get a button to import them. */
   importableFiles: 10,
 } as const;
