@@ -76,6 +76,8 @@ const listedObject = v.object({
   /** Without quotes, as is `scheduleTag`. */
   etag: v.string(),
   scheduleTag: v.optional(v.string()),
+  /** The owner's address in a meeting. It may have a tag, or be from before a rename. */
+  self: v.optional(v.string()),
   /** VEVENT, VTODO or VJOURNAL. */
   component: v.optional(v.string()),
   modifiedMs: count,

@@ -34,7 +34,8 @@ function visibleEtag(view: View, entry: ObjectEntry): string {
 export function listedObject(view: View, entry: ObjectEntry, text?: string): ListedObject {
   const { name, summary, revision: modifiedMs, sizeBytes, scheduling } = entry;
   const common = { name, etag: visibleEtag(view, entry), component: summary?.component, modifiedMs, text };
-  if (!isMasked(view, entry)) return { ...common, sizeBytes, scheduleTag: scheduling?.['tag'] };
+  if (!isMasked(view, entry))
+    return { ...common, sizeBytes, scheduleTag: scheduling?.['tag'], self: scheduling?.['self'] };
   return { ...common, isMasked: true, sizeBytes: text === undefined ? undefined : Buffer.byteLength(text) };
 }
 

@@ -120,3 +120,9 @@ test('event actions: an attendee sets her reminder and answers, each twice: the 
     ['unanswered', [HOUR_MS]],
   ]);
 });
+
+test('event actions: a meeting names the user with a tagged address: it is an invitation', async (t) => {
+  const { put, list } = await start(t);
+  await put('m', 'ORGANIZER:mailto:mara@c.test', 'ATTENDEE:mailto:anna+club@a.test');
+  assert.partialDeepStrictEqual((await list()).events, [{ isInvitation: true, state: 'unanswered' }]);
+});

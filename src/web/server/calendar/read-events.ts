@@ -73,11 +73,12 @@ export async function listEvents(visit: Visit, { collection, range, zone }: Even
 function expand(listed: ListedObject, view: { range: TimeRange; zone: Zone; addresses: readonly string[] }) {
   const object = parseCalendarObject(listed.text ?? '');
   const stored = { name: listed.name, version: versionOf(listed), isMasked: listed.isMasked === true };
+  const addresses = listed.self === undefined ? view.addresses : [listed.self];
   const describe = (event: Jcal) => {
     const shown = (name: string): string => textOf(event, name)?.slice(0, limits.shownCharacters) ?? '';
     const texts = { title: shown('summary'), location: shown('location'), isPrivate: isPrivate(event) };
     return {
-      common: { ...stored, ...texts, ...standingOf(event, view.addresses) },
+      common: { ...stored, ...texts, ...standingOf(event, addresses) },
       alarms: alarmReader(event, view.zone),
     };
   };

@@ -41,7 +41,8 @@ async function rewrite(visit: Visit, { collection, name, key, version, zone }: C
       return writtenVersion(await dav.call('put', repeated).catch(changedElsewhere));
     }
     replaceProperties(jcalOf(object.root), [LAST_CHANGE], [LAST_CHANGE, {}, 'unknown', key]);
-    const text = edit(object, editor);
+    const addresses = [...editor.owner.addresses, ...(stored?.self ? [stored.self] : [])];
+    const text = edit(object, { ...editor, owner: { ...editor.owner, addresses } });
     const request = { ...target, name, key, ...(stored ? { ifMatch: [stored.etag] } : { ifNoneMatch: ['*'] }) };
     try {
       if (text !== undefined) return writtenVersion(await dav.call('put', { ...request, text }));
