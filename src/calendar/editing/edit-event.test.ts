@@ -207,6 +207,12 @@ test('editing: a guest is invited to one occurrence: the series gets the organis
   assert.doesNotMatch(edit(text, 'series', undefined, { uninvite: ['Ben@a.test'] }), /ben@/);
 });
 
+test("editing: a guest is added to somebody else's event: is refused, because no invitation would be sent", () => {
+  const invite = [{ address: 'ben@a.test', name: '', isRoom: false, isOptional: false }];
+  const ticket = foreign('ORGANIZER:mailto:shop@c.test');
+  assert.throws(() => edit(ticket, 'series', undefined, { invite }), /only its organiser/);
+});
+
 test('editing: alarms: count days by the clock, and those that another client has dismissed are omitted', () => {
   const alarm = (...lines: string[]) => ['BEGIN:VALARM', 'ACTION:DISPLAY', ...lines, 'END:VALARM'];
   const alarms = [

@@ -132,7 +132,10 @@ function setAttendees(event: Jcal, { invite = [], uninvite = [] }: EventChanges,
   if (guests.length === 0) return;
   const invited = new Map(propertiesOf(event, 'attendee').map((property) => [addressOf(property), property]));
   const self = { name: owner.name, address: owner.addresses[0] ?? '' };
-  if (!propertyOf(event, 'organizer')) event[1].push(person('organizer', self, {}));
+  const organiser = propertyOf(event, 'organizer');
+  if (organiser === undefined) event[1].push(person('organizer', self, {}));
+  else if (!owner.addresses.includes(addressOf(organiser)))
+    throw invalidEvent('only its organiser can invite people. Remove them, or create an event of your own');
   if (invited.size === 0) event[1].push(person('attendee', self, { role: 'CHAIR', partstat: 'ACCEPTED' }));
   for (const guest of guests) {
     const address = guest.address.toLowerCase();
