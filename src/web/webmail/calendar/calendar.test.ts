@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instantIn, isDay, MINUTE_MS, moveSpan, resizeSpan, type Span, spanOfDays, wallTimeIn } from './dates.ts';
 import { blankFields, changesOf, draftOf, spanOf, withStart } from './draft.ts';
-import { dueReminders, withRecord } from './due-reminders.ts';
+import { DISMISSED, dueReminders, withRecord } from './due-reminders.ts';
 import { timesText } from './format.ts';
 import { fitRow, inColumn, inRow } from './layout.ts';
 import { daysOf, pageFrom, parseCalendarRoute } from './route.ts';
@@ -112,13 +112,16 @@ test('calendar reminders: are due from the alarm to the end, once, and never for
   );
   const nowMs = at('01-04T09:50');
   const { id, expiresMs } = dueReminders([event], {}, nowMs)[0]!;
-  const notified = withRecord({ old: { expiresMs: nowMs } }, id, { expiresMs, notifiedMs: nowMs }, nowMs);
+  const notified = withRecord({ old: { expiresMs: at('01-03T09:00') } }, id, { expiresMs, notifiedMs: nowMs }, nowMs);
   const snoozed = withRecord(notified, id, { expiresMs, hiddenUntilMs: at('01-04T09:55') }, nowMs);
   assert.deepEqual([Object.keys(snoozed), count('09:54', snoozed), count('09:55', snoozed)], [[id], 0, 1]);
   assert.deepEqual(
     [notified, snoozed].map((each) => dueReminders([event], each, at('01-04T09:56'))[0]?.isNotified),
     [true, false],
   );
+  const dismissed = withRecord({}, id, { expiresMs, ...DISMISSED }, nowMs);
+  const [extended, laterMs] = [{ ...event, endMs: at('01-04T12:00') }, at('01-04T11:30')];
+  assert.deepEqual(dueReminders([extended], withRecord(dismissed, 'b', { expiresMs }, laterMs), laterMs), []);
   for (const state of ['declined', 'cancelled'] as const)
     assert.deepEqual(dueReminders([{ ...event, state }], {}, nowMs), []);
 });

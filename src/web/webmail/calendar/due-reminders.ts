@@ -1,11 +1,13 @@
 /** Decides which reminders are due. */
-import { MINUTE_MS } from './dates.ts';
+import { DAY_MS, MINUTE_MS } from './dates.ts';
 import type { CalendarEvent } from './events.ts';
 
-/** What has happened to a reminder, by its id. The record can be dropped after `expiresMs`. */
+/** What has happened to a reminder, by its id. It stays a day beyond `expiresMs`: the event may get longer. */
 export type Handled = Readonly<
   Record<string, { readonly expiresMs: number; readonly hiddenUntilMs?: number; readonly notifiedMs?: number }>
 >;
+
+export const DISMISSED = { hiddenUntilMs: Number.MAX_SAFE_INTEGER };
 
 /** A reminder stays until its event has ended, but at least this long. */
 const LEAST_SHOWN_MS = 15 * MINUTE_MS;
@@ -29,6 +31,6 @@ export function dueReminders<T extends Pick<CalendarEvent, 'id' | 'state' | 'sta
 }
 
 export function withRecord(handled: Handled, id: string, record: Handled[string], nowMs: number): Handled {
-  const kept = Object.entries(handled).filter(([, { expiresMs }]) => expiresMs > nowMs);
+  const kept = Object.entries(handled).filter(([, { expiresMs }]) => expiresMs + DAY_MS > nowMs);
   return { ...Object.fromEntries(kept), [id]: { ...handled[id], ...record } };
 }

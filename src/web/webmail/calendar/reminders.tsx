@@ -7,7 +7,7 @@ import { collections } from '../collections/collections.ts';
 import { titleOf } from './commands.tsx';
 import { addDays, dayOf, daysFrom, MINUTE_MS } from './dates.ts';
 import { openDetails } from './details.tsx';
-import { dueReminders, type Handled, withRecord } from './due-reminders.ts';
+import { DISMISSED, dueReminders, type Handled, withRecord } from './due-reminders.ts';
 import { type CalendarEvent, useEvents, useNow } from './events.ts';
 import { spanText } from './format.ts';
 import { calendarLimits as limits } from './limits.ts';
@@ -69,7 +69,7 @@ export function Reminders() {
             <button type="button" class="small" onClick={() => snooze(reminder)}>
               {t.snooze(limits.snoozeMinutes)}
             </button>
-            <button type="button" class="small" onClick={() => record(reminder, { hiddenUntilMs: reminder.expiresMs })}>
+            <button type="button" class="small" onClick={() => record(reminder, DISMISSED)}>
               {t.dismiss}
             </button>
           </div>
