@@ -1,7 +1,17 @@
 /** Date arithmetic, layout, the form's values and reminders, in a zone with daylight-saving time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { instantIn, isDay, MINUTE_MS, moveSpan, resizeSpan, type Span, spanOfDays, wallTimeIn } from './dates.ts';
+import {
+  instantIn,
+  isDay,
+  MINUTE_MS,
+  moveSpan,
+  resizeSpan,
+  type Span,
+  spanAt,
+  spanOfDays,
+  wallTimeIn,
+} from './dates.ts';
 import { blankFields, changesOf, draftOf, spanOf, withStart } from './draft.ts';
 import { DISMISSED, dueReminders, withRecord } from './due-reminders.ts';
 import { timesText } from './format.ts';
@@ -28,6 +38,7 @@ test('calendar dates: across a change of the clocks: a moved event keeps its tim
     [47, 24],
   );
   assert.equal(hours(resizeSpan(span('03-27T10:00', '03-27T11:00'), 0, -120, 15)), 0.25);
+  assert.deepEqual(spanAt('2027-03-28', 165, 15), span('03-28T03:45', '03-28T04:00'));
 });
 
 test('calendar dates: times in another zone: convert both ways, also in a gap and in a repeated hour', () => {

@@ -69,6 +69,12 @@ export function spanOfDays(first: string, last: string): Span {
   return { startMs: timeOn(first), endMs: timeOn(addDays(last, 1)), isAllDay: true };
 }
 
+/** The length is exact, because the clock may skip the hour after the start. */
+export function spanAt(day: string, minutes: number, lengthMinutes: number): Span {
+  const startMs = timeOn(day, minutes);
+  return { startMs, endMs: startMs + lengthMinutes * MINUTE_MS, isAllDay: false };
+}
+
 function shifted(ms: number, days: number, minutes: number): number {
   return timeOn(addDays(dayOf(ms), days), minutesOf(ms) + minutes);
 }

@@ -3,7 +3,7 @@
  * those with `data-hours` also have times. A change is only a preview until it is dropped or confirmed.
  */
 import { Value } from '../client/observable.ts';
-import { DAY_MINUTES, daysBetween, moveSpan, resizeSpan, type Span, spanOfDays, timeOn } from './dates.ts';
+import { DAY_MINUTES, daysBetween, moveSpan, resizeSpan, type Span, spanAt, spanOfDays } from './dates.ts';
 import { type CalendarEvent, mayEdit } from './events.ts';
 import { calendarLimits as limits } from './limits.ts';
 
@@ -82,13 +82,13 @@ function drag(down: PointerEvent, previewAt: (from: Slot, to: Slot) => Preview):
 function selection(from: Slot, to: Slot): Span {
   if (from.minutes === undefined)
     return from.day < to.day ? spanOfDays(from.day, to.day) : spanOfDays(to.day, from.day);
-  const times = [from, to].map(({ day, minutes = 0 }) => timeOn(day, inSteps(minutes, Math.floor)));
-  const ends = [from, to].map(({ day, minutes = 0 }) => timeOn(day, inSteps(minutes, Math.floor) + limits.stepMinutes));
-  return { startMs: Math.min(...times), endMs: Math.max(...ends), isAllDay: false };
+  const stepAt = ({ day, minutes = 0 }: Slot): Span => spanAt(day, inSteps(minutes, Math.floor), limits.stepMinutes);
+  const [one, other] = [stepAt(from), stepAt(to)];
+  return { startMs: Math.min(one.startMs, other.startMs), endMs: Math.max(one.endMs, other.endMs), isAllDay: false };
 }
 
 export function newSpanAt(day: string, minutes: number): Span {
-  return { startMs: timeOn(day, minutes), endMs: timeOn(day, minutes + limits.newEventMinutes), isAllDay: false };
+  return spanAt(day, minutes, limits.newEventMinutes);
 }
 
 /** The handlers of an element that contains drop targets. */
