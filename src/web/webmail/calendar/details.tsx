@@ -55,7 +55,10 @@ function useStored(listed: CalendarEvent) {
   const [fault, setFault] = useState('');
   const load = (): Promise<void> =>
     callAction('event', { ...eventRef(listed), recurrenceIdMs: listed.recurrenceIdMs }).then(
-      setStored,
+      (loaded) => {
+        setStored(loaded);
+        setFault('');
+      },
       (error: unknown) => setFault(errorText(error)),
     );
   const { syncToken } =
