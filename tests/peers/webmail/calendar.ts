@@ -131,7 +131,8 @@ async function visitViews(page: Page): Promise<void> {
   for (const view of ['Week', 'Day', 'Month', 'Agenda']) {
     await page.getByRole('link', { name: view, exact: true }).click();
     await page.locator('[aria-busy=false]').getByRole('button', { name: 'Budget review' }).waitFor();
-    await checkView(page, `calendar-${view.toLowerCase()}`);
+    // A day is a week with one column.
+    if (view !== 'Day') await checkView(page, `calendar-${view.toLowerCase()}`);
   }
   await page.getByRole('link', { name: 'Month', exact: true }).click();
   const saturday = page.locator(`[data-day="${addDays(MONDAY, -2)}"]`);

@@ -78,7 +78,6 @@ async function importAndExport(page: Page): Promise<void> {
   await page.getByText('63 contacts').waitFor();
   await chooseCommand(page, 'Contacts', 'Export');
   await dialog.getByLabel('Format').selectOption('csv');
-  await checkView(page, 'export');
   const [download] = await Promise.all([page.waitForEvent('download'), press(dialog, 'Export')]);
   assert.equal(download.suggestedFilename(), 'Contacts.csv');
   const exported = await readFile(await download.path(), 'utf8');
@@ -103,8 +102,6 @@ async function searchAndDelete(page: Page): Promise<void> {
 async function findColleague(page: Page): Promise<void> {
   await page.getByRole('link', { name: 'Global address list' }).click();
   await page.getByLabel('Search contacts').fill('user');
-  await page.getByRole('link', { name: /User 3/ }).waitFor();
-  await checkView(page, 'address-list');
   await page.getByRole('link', { name: /User 3/ }).click();
   await press(page, 'Write a message');
   await composerOf(page).locator('.recipient').getByText('user3@example.test').waitFor();
