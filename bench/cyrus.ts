@@ -1,8 +1,8 @@
 /**
- * Debian's Cyrus on loopback, with IMAP and JMAP. Its packages conflict with Dovecot's, so they are unpacked into a
- * folder of their own. It needs root, to run as `nobody`.
+ * Debian's Cyrus on loopback, with IMAP and either JMAP or CalDAV. Its packages conflict with Dovecot's, so they are
+ * unpacked into a folder of their own. It needs root, to run as `nobody`.
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, type SpawnOptions, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,10 +24,25 @@ export interface Cyrus {
   /** Over TCP, Nagle's algorithm would add 40 ms to most of its responses. */
   readonly httpSocket: string;
   readonly password: string;
+  restart(): Promise<void>;
   stop(): Promise<void>;
 }
 
-function settings(folder: string): string {
+type HttpModule = 'jmap' | 'caldav';
+
+/** CalDAV needs none of these indexes, and is faster without them. */
+function jmapSettings(folder: string): string {
+  return `conversations: yes
+conversations_counted_flags: \\Draft \\Flagged $IsMailingList $IsNotification $HasAttachment
+search_engine: xapian
+defaultsearchtier: first
+firstsearchpartition-default: ${folder}/search
+jmap_querycache_max_age: 5m
+jmap_emailsearch_db_path: ${folder}/config/queries.db
+`;
+}
+
+function settings(folder: string, module: HttpModule): string {
   return `configdirectory: ${folder}/config
 defaultpartition: default
 partition-default: ${folder}/mail
@@ -39,18 +54,11 @@ sasl_pwcheck_method: auxprop
 sasl_auxprop_plugin: sasldb
 sasl_sasldb_path: ${folder}/sasldb
 sasl_mech_list: PLAIN
-httpmodules: jmap
-conversations: yes
-conversations_counted_flags: \\Draft \\Flagged $IsMailingList $IsNotification $HasAttachment
-search_engine: xapian
-defaultsearchtier: first
-firstsearchpartition-default: ${folder}/search
-jmap_querycache_max_age: 5m
-jmap_emailsearch_db_path: ${folder}/config/queries.db
-`;
+httpmodules: ${module}
+${module === 'jmap' ? jmapSettings(folder) : ''}`;
 }
 
-export async function startCyrus(parent: string, users: readonly string[]): Promise<Cyrus> {
+export async function startCyrus(parent: string, users: readonly string[], module: HttpModule): Promise<Cyrus> {
   if (process.getuid?.() !== 0) throw new Error('Cyrus needs root');
   provide(PACKAGES, CACHE);
   const folder = join(parent, 'cyrus');
@@ -69,7 +77,7 @@ export async function startCyrus(parent: string, users: readonly string[]): Prom
   const service = (name: string, listen: string): string =>
     `${name} cmd="${programs}/${name}d -C ${folder}/imapd.conf" listen="${listen}" prefork=1\n`;
   const services = service('imap', `${ADDRESS}:${imapPort}`) + service('http', httpSocket);
-  writeFileSync(join(folder, 'imapd.conf'), settings(folder));
+  writeFileSync(join(folder, 'imapd.conf'), settings(folder, module));
   writeFileSync(join(folder, 'cyrus.conf'), `SERVICES {\n${services}}\n`);
   for (const user of ['admin', ...users]) {
     const words = ['-p', '-c', '-f', join(folder, 'sasldb'), '-u', 'localhost', user];
@@ -81,24 +89,35 @@ export async function startCyrus(parent: string, users: readonly string[]): Prom
   // Without this recovery, Cyrus rewrites a user's conversations database for every request.
   execFileSync(join(programs, 'ctl_cyrusdb'), ['-C', `${folder}/imapd.conf`, '-r'], asNobody);
   const words = ['-C', `${folder}/imapd.conf`, '-M', `${folder}/cyrus.conf`, '-p', `${folder}/pid`, '-D'];
-  const child = spawn(join(programs, 'master'), words, asNobody);
-  const exited = once(child, 'exit');
-  const stop = async (): Promise<void> => {
-    child.kill();
-    await exited;
-  };
+  const start = () => startServer(join(programs, 'master'), words, asNobody);
+  let stop = start();
   try {
-    await createUsers(imapPort, users);
+    const admin = await logInAsAdmin(imapPort);
+    for (const user of users) await admin.run(`CREATE user/${user}`);
+    admin.close();
   } catch (error) {
     await stop();
     throw error;
   }
-  return { address: ADDRESS, imapPort, httpSocket, password: PASSWORD, stop };
+  const restart = async (): Promise<void> => {
+    await stop();
+    stop = start();
+    (await logInAsAdmin(imapPort)).close();
+  };
+  return { address: ADDRESS, imapPort, httpSocket, password: PASSWORD, restart, stop: () => stop() };
 }
 
-async function createUsers(port: number, users: readonly string[]): Promise<void> {
+/** Returns the function that stops it. */
+function startServer(program: string, words: readonly string[], options: SpawnOptions): () => Promise<void> {
+  const child = spawn(program, words, options);
+  const exited = once(child, 'exit');
+  return async () => {
+    child.kill();
+    await exited;
+  };
+}
+
+function logInAsAdmin(port: number): Promise<QuickImap> {
   const login = { address: ADDRESS, port, user: 'admin', password: PASSWORD };
-  const admin = await waitFor('Cyrus accepts a login', () => QuickImap.open(login));
-  for (const user of users) await admin.run(`CREATE user/${user}`);
-  admin.close();
+  return waitFor('Cyrus accepts a login', () => QuickImap.open(login));
 }

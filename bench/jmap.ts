@@ -140,7 +140,7 @@ export async function benchJmap(options: PartOptions): Promise<void> {
       inboxes.push(await Inbox.fill(server, index === 0 ? large / 10 : large));
     }
     if (options.withPeer) {
-      cyrus = await startCyrus(options.folder, ['large']);
+      cyrus = await startCyrus(options.folder, ['large'], 'jmap');
       const server = { ...cyrus, port: cyrus.imapPort, user: 'large', socketPath: cyrus.httpSocket };
       inboxes.push(await Inbox.fill({ ...server, sessionUrl: 'http://localhost/jmap/' }, large));
     }

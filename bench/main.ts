@@ -37,6 +37,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'processor time of each feature for one delivery, in a cold and in a warm cluster',
     run: async (options) => (await import('./budget.ts')).benchBudget(options),
   },
+  calendar: {
+    what: 'how long a CalDAV client waits for a month, a first sync and a change, with 10,000 events',
+    run: async (options) => (await import('./calendar.ts')).benchCalendar(options),
+  },
   cluster: {
     what: 'what a message, a login, a takeover and the register cost with 2, 4 and 8 nodes',
     run: async (options) => (await import('./cluster.ts')).benchCluster(options),
@@ -125,11 +129,12 @@ ${Object.entries(PARTS)
 
 Options
   --quick       fewer rows, shorter times
-  --peer        gives the same work to Dovecot (imap, delivery) or Cyrus (jmap); as root, after "npm run peers"
+  --peer        gives the same work to Dovecot (imap, delivery) or Cyrus (jmap, calendar);
+                as root, after "npm run peers"
   --busy        other programs compete for all cores (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
-  --only TEXT   only the rows whose names contain TEXT (cluster, failover, fairness, imap, rest, delivery with --peer);
-                separate several with |, as in 'pair|4 nodes'
+  --only TEXT   only the rows whose names contain TEXT (calendar, cluster, failover, fairness, imap, rest,
+                delivery with --peer); separate several with |, as in 'pair|4 nodes'
   --data DIR    measures the disk that holds DIR (default: the system's temporary folder)
   --baseline COMMIT
                 alternates with that commit, and prints both figures and their ratio (${COMPARABLE.join(', ')})
