@@ -1,4 +1,5 @@
 /** Waiting for a condition of the real world: looked at again and again, until it is so or the test counts as hung. */
+import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 
@@ -21,4 +22,12 @@ export async function waitFor<T>(what: string, look: () => Promise<T | undefined
     // An expensive poll would take the CPU from the work that it waits for.
     await pause(Math.min(MAX_PAUSE_MS, MIN_PAUSE_MS + 3 * (performance.now() - startMs)));
   }
+}
+
+/** If it never happens, the error shows the last difference. */
+export async function waitForEqual<T>(what: string, look: () => Promise<T>, expected: T): Promise<void> {
+  await waitFor(what, async () => {
+    assert.deepEqual(await look(), expected);
+    return true;
+  });
 }
