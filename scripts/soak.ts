@@ -33,6 +33,7 @@ const sim = (...options: string[]): Step['line'] => [node, 'scripts/sim.ts', ...
 const steps: readonly Step[] = [
   { name: 'tests with other seeds', minutes: 20, line: tests('fast', 'scenarios', 'readme', 'system', 'peers') },
   { name: 'container', minutes: 6, line: tests('container') },
+  { name: 'Thunderbird', minutes: 3, line: tests('thunderbird') },
   { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
   { name: 'large', minutes: 15, line: tests('large') },
   { name: 'ten rounds of kills', minutes: 10, line: tests('rounds') },

@@ -13,6 +13,8 @@ export interface TestGroup {
   readonly usesRealTime?: boolean;
   /** It uses the third-party programs of peers.ts. */
   readonly needsPeers?: boolean;
+  /** It also uses those that CI does not download. */
+  readonly needsSoakPeers?: boolean;
   /** Consecutive files share a process, up to about this duration, so that code is loaded and optimised once. */
   readonly batchSeconds?: number;
   /** It asserts failover times, or needs the whole machine: nothing runs beside its files. */
@@ -47,6 +49,7 @@ export const testGroups: readonly TestGroup[] = [
   // One process, so that the packages are built once.
   { ...inFolder('packages'), ...cluster, batchSeconds: Number.POSITIVE_INFINITY },
   { ...inFolder('container'), ...cluster, needsPeers: false, testTimeoutMinutes: 30 },
+  { ...inFolder('thunderbird'), ...cluster, needsSoakPeers: true },
   { ...inFolder('large'), ...cluster, isExclusive: true },
   { ...inFolder('topologies'), ...cluster, needsPeers: false, isExclusive: true },
   { ...inFolder('machines'), ...cluster, testTimeoutMinutes: 30, isExclusive: true },

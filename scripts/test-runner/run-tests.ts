@@ -20,8 +20,9 @@ const PREPARATION = { capture: true, limitMs: 15 * 60_000 };
 export async function runTests(selections: readonly Selection[], options: RunOptions = {}): Promise<boolean> {
   const jobs = planJobs(selections, readDurations());
   const report = new Report(jobs, options.verbose === true);
+  const soak = jobs.some(({ group }) => group.needsSoakPeers) ? ['soak'] : [];
   const unpacked: Promise<JobResult> = jobs.some(({ group }) => group.needsPeers)
-    ? runChild(process.execPath, ['scripts/peers.ts'], PREPARATION)
+    ? runChild(process.execPath, ['scripts/peers.ts', ...soak], PREPARATION)
     : Promise.resolve({ ok: true, output: '' });
   // This builds the program if it is out of date. Otherwise several jobs would do so at once.
   await runChild('bin/holdfast', ['--version'], PREPARATION);

@@ -1,0 +1,88 @@
+/** Debian's Thunderbird, headless and with a new profile. The calls are those of in-thunderbird.js. */
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
+import { Daemon, LOOPBACK, type Owner } from '../support/daemon.ts';
+import type { DavAccount } from '../support/dav/dav-account.ts';
+import { freePort } from '../support/free-ports.ts';
+import { Marionette } from './marionette.ts';
+
+/** It must contact nothing but the server under test, which has a numeric address. */
+const PREFERENCES = {
+  'network.dns.disabled': true,
+  'network.trr.mode': 5,
+  'network.proxy.type': 0,
+  'network.captive-portal-service.enabled': false,
+  'network.connectivity-service.enabled': false,
+  'app.update.disabledForTesting': true,
+  'extensions.update.enabled': false,
+  'extensions.blocklist.enabled': false,
+  'extensions.getAddons.cache.enabled': false,
+  'datareporting.policy.dataSubmissionEnabled': false,
+  'datareporting.healthreport.uploadEnabled': false,
+  'mail.inappnotifications.enabled': false,
+  'mailnews.start_page.enabled': false,
+  'mail.provider.suppress_dialog_on_startup': true,
+  'mail.shell.checkDefaultClient': false,
+  'security.OCSP.enabled': 0,
+  // Otherwise it works offline on a machine that has only loopback.
+  'network.manage-offline-status': false,
+  'offline.autoDetect': false,
+};
+
+interface Collection {
+  name: string;
+  isReadOnly: boolean;
+}
+
+interface Calls {
+  setUp(account: DavAccount, authority: string): null;
+  discoverCalendars(): Collection[];
+  discoverAddressBooks(): Collection[];
+  /** Starts a sync of the calendar, and waits for that of the address books. */
+  sync(): null;
+  addEvent(text: string, attendees: readonly string[]): null;
+  deleteEvent(uid: string): null;
+  accept(uid: string): null;
+  /** By UID, each attendee's answer. */
+  events(): Record<string, Record<string, string>>;
+  busyTimes(day: string, address: string): string[];
+  addCard(text: string): null;
+  cards(): { own: string[]; global: string[] };
+  /** A refusal is "STATUS METHOD PATH" of a request with credentials. */
+  observed(): { prompts: string[]; savedPasswords: number; refusals: string[]; origins: string[] };
+}
+
+export class Thunderbird {
+  readonly #marionette: Marionette;
+
+  private constructor(marionette: Marionette) {
+    this.#marionette = marionette;
+  }
+
+  static async start(t: Owner, account: DavAccount): Promise<Thunderbird> {
+    const [daemon, port] = [new Daemon(t, LOOPBACK), await freePort()];
+    const preferences = Object.entries({ ...PREFERENCES, 'marionette.port': port });
+    daemon.write('user.js', preferences.map(([name, value]) => `user_pref("${name}", ${value});\n`).join(''));
+    const options = ['--headless', '--marionette', '--remote-allow-system-access', '--profile', daemon.folder];
+    // Not /usr/bin/thunderbird, which is a script that migrates the home folder.
+    await daemon.start(['/usr/lib/thunderbird/thunderbird', ...options], /Listening on port/, { HOME: daemon.folder });
+    const marionette = await Marionette.connect(port);
+    t.after(async () => marionette.close());
+    await marionette.send('WebDriver:NewSession', { timeouts: { script: HANG_LIMIT_MS } });
+    await marionette.send('Marionette:SetContext', { value: 'chrome' });
+    const thunderbird = new Thunderbird(marionette);
+    await thunderbird.#run(readFileSync(new URL('./in-thunderbird.js', import.meta.url), 'utf8'), []);
+    await thunderbird.call('setUp', account, new X509Certificate(readFileSync(account.caFile)).raw.toString('base64'));
+    return thunderbird;
+  }
+
+  async call<Name extends keyof Calls>(name: Name, ...args: Parameters<Calls[Name]>): Promise<ReturnType<Calls[Name]>> {
+    return (await this.#run(`return globalThis.calls.${name}(...arguments);`, args)) as ReturnType<Calls[Name]>;
+  }
+
+  async #run(script: string, args: readonly unknown[]): Promise<unknown> {
+    const parameters = { script, args, sandbox: 'system', newSandbox: false };
+    return ((await this.#marionette.send('WebDriver:ExecuteScript', parameters)) as { value: unknown }).value;
+  }
+}
