@@ -30,7 +30,7 @@ async function world(active = true, mainDomain?: string, directory?: UserDirecto
   const authenticator = new Authenticator({ ...parts, ...people });
   const login = (user: string, password: string, remoteAddress = '192.0.2.1') =>
     advanceLogins(clock, 100, authenticator.verify({ user, password, remoteAddress }));
-  return { clock, copies, store, anna, login };
+  return { clock, copies, store, anna, authenticator, login };
 }
 
 test('password hash: the right password verifies, others and damaged hashes do not', async () => {
@@ -102,6 +102,16 @@ test('authentication: right, wrong, unknown, without a password', async () => {
 test('authentication: no copy is active: unavailable, and not a failure of the user', async () => {
   const { login } = await world(false);
   assert.deepEqual(await login('anna@example.com', 'secret'), { outcome: 'unavailable' });
+});
+
+test('authentication: a login that outlasts a failover: it waits for the next copy, but not forever', async () => {
+  const { clock, copies, store, authenticator } = await world(false);
+  const request = { user: 'anna@example.com', password: 'secret', remoteAddress: '', outlastsFailover: true };
+  assert.deepEqual(await advanceLogins(clock, 1_000, authenticator.verify(request)), { outcome: 'unavailable' });
+  const login = authenticator.verify(request);
+  await clock.advance(authenticationLimits.failoverMs / 2);
+  copies.activate('node1', store);
+  assert.equal((await advanceLogins(clock, 100, login)).outcome, 'ok');
 });
 
 test('authentication: the front end has not heard of a storage group: its people get in all the same', async () => {

@@ -79,6 +79,8 @@ export interface LoginRequest extends TypedNames {
   readonly remoteAddress: string;
   /** The web page asks for the second factor itself. Elsewhere, a user who needs one must give an app password. */
   readonly isForPage?: boolean;
+  /** The look-up of the user is repeated for as long as a failover may take. The password is still checked once. */
+  readonly outlastsFailover?: boolean;
 }
 
 export const authenticationLimits = {
@@ -93,6 +95,9 @@ export const authenticationLimits = {
   maxWaitingPerAddress: 64,
   /** How long a login waits for an active copy, and then for its answer. */
   waitForActiveMs: 3_000,
+  /** With `outlastsFailover`: for how long a new look-up starts, and the pause before it. */
+  failoverMs: 20_000,
+  retryPauseMs: 250,
 };
 
 /** An address is shorter. */
@@ -314,7 +319,7 @@ export class Authenticator {
   /** Whose password it is. A locked account answers like a wrong password, and no sooner: a thief learns nothing. */
   async #identify(request: LoginRequest): Promise<LoginMailbox | undefined | 'unavailable'> {
     const address = this.#addressOf(request.user);
-    const mailbox = await this.#find(address);
+    const mailbox = await (request.outlastsFailover ? this.#findAcrossFailover(address) : this.#find(address));
     if (mailbox === 'unavailable') return mailbox;
     const ofProvider = mailbox?.access?.isProviderOnly ? byAppPassword(mailbox, request) : undefined;
     if (isOpen(ofProvider)) return ofProvider;
@@ -412,6 +417,16 @@ export class Authenticator {
     const all = responses.filter((response) => typeof response === 'object');
     const known = all.find(hasPassword) ?? all[0];
     return known ?? (responses.includes('unavailable') ? 'unavailable' : undefined);
+  }
+
+  async #findAcrossFailover(user: string): Promise<LoginMailbox | undefined | 'unavailable'> {
+    const { clock } = this.#options;
+    const deadlineMs = clock.monotonicMs() + authenticationLimits.failoverMs;
+    for (;;) {
+      const mailbox = await this.#find(user);
+      if (mailbox !== 'unavailable' || clock.monotonicMs() >= deadlineMs) return mailbox;
+      await sleep(clock, authenticationLimits.retryPauseMs);
+    }
   }
 
   async #ask(finder: CopyFinder, user: string, userGuid?: string): Promise<LoginMailbox | undefined | 'unavailable'> {

@@ -65,7 +65,9 @@ function bySession(session: StoredSession | undefined, protocol: LoginProtocol):
 function passwordLogins({ authenticator, clock, onLogin, watch }: UserLoginsOptions) {
   const countedUntilMs = new BoundedMap<string, number>(limits.sessions);
   return async (request: LoginRequest, protocol: LoginProtocol): Promise<HttpLogin> => {
-    const login = authenticator.forProtocol(await authenticator.verify(request), protocol);
+    // After a 503, Thunderbird never sends a new contact again.
+    const verified = await authenticator.verify({ ...request, outlastsFailover: protocol === 'DAV' });
+    const login = authenticator.forProtocol(verified, protocol);
     const count = (): void => onLogin(login, { from: request.remoteAddress, protocol });
     if (login.outcome !== 'ok') {
       count();
