@@ -5,6 +5,8 @@
 import { SeededRandom } from '../src/base/random.ts';
 import { wordOf } from './prose.ts';
 
+const HEAD = ['BEGIN:VCALENDAR', 'VERSION:2.0', 'PRODID:-//Holdfast//Benchmark//EN'];
+const ALARM = ['BEGIN:VALARM', 'ACTION:DISPLAY', 'DESCRIPTION:Reminder', 'TRIGGER:-PT15M', 'END:VALARM'];
 const RULES = [
   'FREQ=WEEKLY',
   'FREQ=WEEKLY;INTERVAL=2',
@@ -75,12 +77,23 @@ function timesAt(start: Temporal.PlainDateTime, zone: string): readonly string[]
   return [`DTSTART;TZID=${zone}:${compact(start)}`, `DTEND;TZID=${zone}:${compact(start.add({ hours: 1 }))}`];
 }
 
+const mondayFrom = (day: Temporal.PlainDateTime) => day.add({ days: (8 - day.dayOfWeek) % 7 });
+
+/** The occurrence about that many months later. Cyrus takes any other UNTIL for one more occurrence. */
+function untilOf(rule: string, start: Temporal.PlainDateTime, months: number, zone: string): string {
+  let last = start.add({ months });
+  if (rule.includes('WEEKLY')) last = start.add({ weeks: 4 * months });
+  if (rule.includes('YEARLY')) last = start.add({ years: Math.ceil(months / 12) });
+  if (rule.includes('1MO')) last = mondayFrom(last.with({ day: 1 }));
+  return `${compact(last.toZonedDateTime(zone).withTimeZone('UTC').toPlainDateTime())}Z`;
+}
+
 /** The properties that differ between the components of a series. It starts on a month's first Monday. */
 function series(random: SeededRandom, zone: string): readonly (readonly string[])[] {
   const month = new Temporal.PlainDateTime(2016 + random.below(8), 1 + random.below(12), 1, 8 + random.below(9));
-  const start = month.add({ days: (8 - month.dayOfWeek) % 7 });
+  const start = mondayFrom(month);
   const rule = RULES[random.below(RULES.length)] ?? '';
-  const until = `;UNTIL=${compact(start.add({ months: 6 + random.below(90) }))}Z`;
+  const until = `;UNTIL=${untilOf(rule, start, 6 + random.below(90), zone)}`;
   const end = ['', '', until, `;COUNT=${20 + random.below(100)}`][random.below(4)];
   const main = [...timesAt(start, zone), `RRULE:${rule}${end}`];
   if (!rule.includes('WEEKLY') || random.below(2) === 0) return [main];
@@ -107,11 +120,11 @@ export function eventText(number: number, revision = 0): string {
     `LOCATION:${words(random, 2)}`,
     `DESCRIPTION:${words(random, 5 + random.below(80))}`,
     ...(random.below(2) === 0 ? people(random) : []),
-    ...['BEGIN:VALARM', 'ACTION:DISPLAY', 'DESCRIPTION:Reminder', 'TRIGGER:-PT15M', 'END:VALARM'],
+    ...ALARM,
   ];
   const components = number % 10 === 0 ? series(random, zone.name) : [single];
   return [
-    ...['BEGIN:VCALENDAR', 'VERSION:2.0', 'PRODID:-//Holdfast//Benchmark//EN'],
+    ...HEAD,
     ...(isAllDay ? [] : zone.lines),
     ...components.flatMap((times) => ['BEGIN:VEVENT', ...times, ...common, 'END:VEVENT']),
     'END:VCALENDAR\r\n',
