@@ -45,7 +45,7 @@ async function discover({ thunderbird, synced }: Scene): Promise<void> {
     { name: 'Global Address List', isReadOnly: true },
   ]);
   const everyone = [USER, COLLEAGUE, ROOM, 'user1@example.test'];
-  await waitForEqual('the address list arrives', async () => (await synced()).global, everyone);
+  await waitForEqual('the address list arrives', async () => (await synced()).global.sort(), everyone);
 }
 
 async function writeDuringFailover({ demo, thunderbird, colleague, synced }: Scene): Promise<void> {
@@ -85,7 +85,10 @@ async function exchangeCards({ phone, synced }: Scene): Promise<void> {
   });
   writeFileSync(join(contacts, 'from-phone.vcf'), cardText('from-phone', 'From the phone'));
   await phone.sync();
-  await waitForEqual('the card arrives', async () => (await synced()).own, ['From Thunderbird', 'From the phone']);
+  await waitForEqual('the card arrives', async () => (await synced()).own.sort(), [
+    'From Thunderbird',
+    'From the phone',
+  ]);
 }
 
 /** A failover is too short for a 503. */

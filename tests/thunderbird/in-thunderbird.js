@@ -122,7 +122,7 @@ globalThis.calls = {
   cards() {
     const own = ownBook().childCards.map(({ displayName }) => displayName);
     const global = books.flatMap((book) => (book.readOnly ? book.childCards : [])).map((card) => card.primaryEmail);
-    return { own: own.sort(), global: global.sort() };
+    return { own, global };
   },
 
   async observed() {
