@@ -50,7 +50,7 @@ test('shell: Get-Command and Get-Help: answered without a cluster', async () => 
   const help = (await shell(['Get-Help', 'New-Mailbox'])).out;
   assert.match(
     help,
-    /^New-Mailbox\n {2}Creates a user's mailbox or a shared one, or many from a CSV file or a Dovecot passwd-file\.\n\nSyntax\n/,
+    /^New-Mailbox\n {2}Creates a user's mailbox, a shared one or a room, or many from a CSV file or a Dovecot\s+passwd-file\.\n\nSyntax\n/,
   );
   assert.equal((await shell(['New-Mailbox', '-?'])).out, help);
   assert.match((await shell(['Get-Help', 'New-Mailbox', '-Format', 'List'])).out, /^Name +: New-Mailbox\n/);
