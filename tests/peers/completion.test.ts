@@ -50,6 +50,7 @@ for (const [shell, ask] of Object.entries(shells)) {
       'Get-MailboxAutoReplyConfiguration',
       'Get-MailboxDatabase',
       'Get-MailboxErasure',
+      'Get-MailboxFolderPermission',
       'Get-MailboxPermission',
       'Get-MailboxServer',
       'Get-MailboxStatistics',
