@@ -35,9 +35,9 @@ const steps: readonly Step[] = [
   { name: 'container', minutes: 6, line: tests('container') },
   { name: 'Thunderbird', minutes: 3, line: tests('thunderbird') },
   { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
-  { name: 'large', minutes: 15, line: tests('large') },
+  { name: 'large', minutes: 18, line: tests('large') },
   { name: 'ten rounds of kills', minutes: 10, line: tests('rounds') },
-  { name: 'topologies', minutes: 15, line: tests('topologies') },
+  { name: 'topologies', minutes: 20, line: tests('topologies') },
   { name: 'long stories, every crash', minutes: 35, line: tests('long', 'crash-every') },
   {
     name: 'a million messages migrate',

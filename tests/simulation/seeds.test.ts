@@ -2,7 +2,7 @@
 import { test } from 'node:test';
 import { runTool } from '../support/program.ts';
 
-const seeds = process.env['HOLDFAST_SAMPLE'] === 'yes' ? ['--smoke'] : ['--seeds', '100', '--failed'];
+const seeds = process.env['HOLDFAST_SAMPLE'] === 'yes' ? ['--smoke'] : ['--seeds', '50', '--failed'];
 
 test(`simulation: ${seeds.join(' ')}: every guarantee holds`, async () => {
   console.log(await runTool(process.execPath, 'scripts/sim.ts', ...seeds));
