@@ -13,7 +13,7 @@ const FOLD_OCTETS = 75;
 
 export interface Line {
   readonly text: string;
-  /** Of its first physical line, from 1. */
+  /** The number of its first physical line, from 1. */
   readonly number: number;
   /** That line is empty, so any text is a continuation that lost its line. */
   readonly startsBlank?: boolean;
@@ -78,7 +78,7 @@ function isValidValue(type: string, value: unknown): boolean {
 const NAME = /^(?!(?:begin|end)[;:])[\w.-]+/i;
 const PARAMETER = /;[\w.-]+=(?:"[^"]*"(?:,"[^";]*")*(?!,")|(?!"))[^;:]*/y;
 
-/** Of the colon before the value, or -1. ical.js searches the rest of the line for each parameter, hence the bound. */
+/** The index of the value's colon, or -1. ical.js searches the rest of the line for each parameter, hence the bound. */
 function colonIndex(line: string): number {
   let position = NAME.exec(line)?.[0].length ?? -1;
   for (let count = 0; line[position] === ';' && count < calendarLimits.parametersPerLine; count++) {

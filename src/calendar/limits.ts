@@ -12,7 +12,7 @@ export const calendarLimits = {
   nesting: 5,
   /** A series and its overrides. */
   components: 1_000,
-  /** Of one component. */
+  /** The attendees of one component. */
   attendees: 1_000,
   uidCharacters: 1_024,
   /** RDATEs, EXDATEs and other values with a TZID in one object. */

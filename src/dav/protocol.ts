@@ -258,7 +258,7 @@ export const davMethods = {
     }),
     response: writeResult,
   }),
-  /** Of all calendars that are not `transparent`, for any user of the customer; or of one that the user may see. */
+  /** The busy time of all opaque calendars, for any user of the customer; or of one that the user may see. */
   freeBusy: defineMethod('dav-free-busy', {
     ...common,
     request: v.object({ ...access, range: timeRange, collection: v.optional(collectionName) }),

@@ -15,7 +15,7 @@ import { type RuleParts, untilValue } from './repeat.ts';
 import { removeComponents, reschedule } from './reschedule.ts';
 
 export interface Editor {
-  /** Of the calendar. `addresses` are in lower case, the primary one first. */
+  /** The calendar's owner. `addresses` are in lower case, the primary one first. */
   readonly owner: { readonly name: string; readonly addresses: readonly string[] };
   readonly viewerZone: string;
   readonly nowMs: number;

@@ -57,7 +57,7 @@ export function standingOf(event: Jcal, addresses: readonly string[]) {
   return { state: stateOf(), isInvitation: own !== undefined, notifies } as const;
 }
 
-/** Those that the user sees or hears, unlike alarms by mail. */
+/** The alarms that show a text or play a sound, unlike alarms by mail. */
 export function remindersOf(event: Jcal): Jcal[] {
   return event[2].filter((one) => one[0] === 'valarm' && ['DISPLAY', 'AUDIO'].includes(keywordOf(one, 'action') ?? ''));
 }

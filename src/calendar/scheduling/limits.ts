@@ -10,8 +10,8 @@ export const meetingLimits = {
   derivedCharacters: 8 * MIB,
   /** How far ahead a room is booked. Only a series that is the same every week may go on beyond. */
   bookingHorizonMs: 730 * DAY_MS,
-  /** Of a mail's subject and of a name in its header. */
+  /** The length of a mail's subject and of a name in its header. */
   headerCharacters: 200,
-  /** Of the description in a mail's readable text. The calendar part has all of it. */
+  /** The length of the description in a mail's readable text. The calendar part has all of it. */
   descriptionCharacters: 10_000,
 };

@@ -8,7 +8,7 @@ export const UNANSWERED = 'NEEDS-ACTION';
 export const INTERNAL = 'x-holdfast-';
 const TIME_PROPERTIES = ['dtstart', 'dtend', 'due', 'duration', 'recurrence-id'];
 
-/** Of an ORGANIZER, an ATTENDEE or their URI. Anything but a mail address stays a URI, in lower case. */
+/** The address of an ORGANIZER, an ATTENDEE or their URI. Anything but a mail address stays a URI, in lower case. */
 export function addressOf(party: JcalProperty | string): string {
   const uri = String(typeof party === 'string' ? party : party[3]).trim();
   return canonicalAddress(uri.replace(/^mailto:/i, ''));

@@ -13,7 +13,7 @@ export const collectionLimits = {
   propertyBytes: 32 * KIB,
   /** A client that is behind by more removed or replaced objects must list the collection again. */
   keptNames: 2_000,
-  /** Of all collections in a copy's process. An entry takes about 600 bytes. */
+  /** The index entries of all collections in a copy's process. An entry takes about 600 bytes. */
   cachedEntries: 100_000,
   /** Headers that are read between two chances to yield. */
   headersPerStep: 25,

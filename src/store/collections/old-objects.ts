@@ -72,7 +72,7 @@ export function isRoom({ port }: CollectionParts, mailboxId: number): boolean {
   return port.state().queries.settings.of(mailboxId).isRoom === true;
 }
 
-/** Of the collections in which an object that belongs to `home` may be now. */
+/** The indexes of the collections in which an object that belongs to `home` may be now. */
 export async function indexesOf({ collections, port }: CollectionParts, mailboxId: number, home: CollectionName) {
   const indexes: CollectionIndex[] = [];
   const isRelated = (each: CollectionName): boolean =>

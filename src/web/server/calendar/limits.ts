@@ -9,7 +9,7 @@ export const calendarActionLimits = {
   failedSeries: 20,
   /** A denser series is cut, so that it does not displace the others. */
   occurrencesOfSeries: 250,
-  /** Of a title or a place in a listing. */
+  /** The length of a title or a place in a listing. */
   shownCharacters: 200,
   /** Replies may rewrite a meeting between the read and the write of a change. */
   writeAttempts: 5,

@@ -16,7 +16,7 @@ export const davHttpLimits = {
   nameCharacters: 256,
   /** In a multiget. The longest name of an object fits with every byte percent-encoded. */
   hrefCharacters: 5 * KIB,
-  /** Of one request. Apple's Calendar asks for about 50. */
+  /** The properties in one request. Apple's Calendar asks for about 50. */
   properties: 200,
   /** A longer response is streamed, in pieces of at least this size. */
   bufferedCharacters: 64 * KIB,

@@ -27,7 +27,7 @@ type Member = Omit<Target, 'user'> | 'outbox' | 'directory';
 const RESERVED = /^_*(?:inbox|outbox|directory|[0-9a-f]{32}_.+)$/s;
 const SHARED = /^([0-9a-f]{32})_(.+)$/s;
 
-/** Of an absolute URL too. Problem('NotFound' | 'RequestInvalid' | 'NameInvalid') */
+/** Accepts an absolute URL too. Problem('NotFound' | 'RequestInvalid' | 'NameInvalid') */
 export function parsePath(url: string): Path {
   const href = url.replace(/^https?:\/\/[^/]*/i, '').replace(/\?.*/s, '');
   const names = href.split('/').filter(Boolean).map(decoded);

@@ -95,7 +95,7 @@ export async function answerEvent(event: CalendarEvent, answer: InputOf<'answer-
   if (scope && (await change(event, callAction('answer-event', request)))) showToast({ text: t.answered });
 }
 
-/** Of the whole series. Returns the event's new version. */
+/** Sets the reminder of the whole series. Returns the event's new version. */
 export async function setReminder(event: CalendarEvent, reminderMinutes: number | null): Promise<string | undefined> {
   const request = { ...requestFor(event), version: event.version, changes: { reminderMinutes } };
   return (await change(event, callAction('save-event', { ...request, scope: 'series' })))?.version;

@@ -11,7 +11,7 @@ type Listed = OutputOf<'events'>;
 export type CalendarEvent = Listed['events'][number] & { readonly calendar: Collection; readonly id: string };
 
 interface Listing {
-  /** Of the last request, which may be under way. */
+  /** The token of the last request, which may be under way. */
   syncToken?: string | undefined;
   response?: Listed;
   error?: unknown;

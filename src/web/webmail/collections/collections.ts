@@ -16,7 +16,7 @@ class Collections extends Observable {
   all: readonly Collection[] | undefined;
   /** False while shared ones may be missing. */
   isComplete = true;
-  /** Of the last request. */
+  /** The error of the last request. */
   error: unknown;
   #started = 0;
   #applied = 0;
