@@ -180,6 +180,29 @@ test('editing: random daily and weekly series are dragged: every occurrence move
   }
 });
 
+test("editing: a series is moved to begin in spring's skipped hour: only that occurrence is an hour later", () => {
+  const text = create({ time: hourAt('03-27T10:00'), repeat: weekly([6], { count: 2 }) });
+  const expected = ['03-28T03:30 A', '04-04T02:30 A'];
+  const moved = edit(text, 'series', '04-03T10:00', { time: hourAt('04-04T02:30') });
+  assert.deepEqual(listed(moved), expected);
+  assert.match(moved, /DTSTART;TZID=Europe\/Berlin:20270328T023000\r\nDURATION:PT3600S/);
+  const time = hourAt('03-28T03:30');
+  assert.partialDeepStrictEqual(fieldsOf(moved).time, time);
+  assert.deepEqual(listed(edit(text, 'series', undefined, { time: { ...time, isStartSkipped: true } })), expected);
+  assert.deepEqual(listed(edit(text, 'series', undefined, { time })), ['03-28T03:30 A', '04-04T03:30 A']);
+  assert.deepEqual(listed(edit(moved, 'series', undefined, { repeat: weekly([0], { count: 2 }) })), expected);
+  const longer = { ...time, endMs: time.endMs + HOUR_MS };
+  assert.deepEqual(listed(edit(moved, 'series', '03-28T03:30', { time: longer })), expected);
+  assert.deepEqual(listed(remove(moved, 'occurrence', '03-28T03:30')), ['04-04T02:30 A']);
+});
+
+test("editing: a custom series is moved: an occurrence that was deleted in spring's skipped hour stays deleted", () => {
+  const text = foreign('RRULE:FREQ=HOURLY;INTERVAL=456;COUNT=3', 'EXDATE:20270328T080000Z');
+  const early = edit(text, 'series', undefined, { time: hourAt('03-09T02:30') });
+  const late = edit(early, 'series', undefined, { time: hourAt('03-09T11:00') });
+  assert.deepEqual(listed(late), ['03-09T11:00 A', '04-16T11:00 A']);
+});
+
 test('editing: an all-day event on the day with 23 hours: is one date', () => {
   const time = { startMs: at('03-28T00:00'), endMs: at('03-29T00:00'), isAllDay: true };
   const text = create({ time });

@@ -1,10 +1,10 @@
 /** Writes the start and the end of an event. */
 import type ICAL from 'ical.js';
 import { Problem } from '../../base/problem.ts';
-import { DAY_MS } from '../../base/units.ts';
+import { DAY_MS, SECOND_MS } from '../../base/units.ts';
 import { type Jcal, type JcalProperty, jcalOf, parameterOf, propertyOf, textOf } from '../jcal.ts';
-import { startOfDay } from '../wall-time.ts';
-import { propertyLike, readTime, toWall, vtimezoneOf, type Zone, zoneNamed } from '../zones.ts';
+import { printWall, startOfDay } from '../wall-time.ts';
+import { propertyLike, readTime, toInstant, toWall, UTC, vtimezoneOf, type Zone, zoneNamed } from '../zones.ts';
 import type { EventTime } from './fields.ts';
 
 /** `model` has the form and zone of a DTSTART. A date begins at midnight in UTC, as in a recurrence id. */
@@ -12,6 +12,7 @@ export interface Placement {
   readonly model: JcalProperty;
   readonly startMs: number;
   readonly lengthMs: number;
+  readonly isStartSkipped?: boolean | undefined;
 }
 
 export function invalidEvent(state: string): Problem {
@@ -35,7 +36,7 @@ export function placementOf(time: EventTime, event: Jcal, root: ICAL.Component, 
     const lengthMs = Math.max(DAY_MS, dayOf(time.endMs) - dayOf(time.startMs));
     return { model: ['dtstart', {}, 'date', '2000-01-01'], startMs: dayOf(time.startMs), lengthMs };
   }
-  const span = { startMs: time.startMs, lengthMs: time.endMs - time.startMs };
+  const span = { startMs: time.startMs, lengthMs: time.endMs - time.startMs, isStartSkipped: time.isStartSkipped };
   const start = propertyOf(event, 'dtstart');
   // A series in UTC would change its times with another zone. For a single event, UTC is only a notation.
   const hasZone = start && readTime(start, root).zone && (parameterOf(start, 'tzid') || propertyOf(event, 'rrule'));
@@ -55,4 +56,16 @@ export function place(event: Jcal, root: ICAL.Component, { model, startMs, lengt
   const end = lengthMs > 0 ? [propertyLike(model, root, 'dtend', startMs + lengthMs)] : [];
   const replaced = ['dtstart', 'dtend', 'duration', 'x-microsoft-cdo-alldayevent'];
   replaceProperties(event, replaced, propertyLike(model, root, 'dtstart', startMs), ...end);
+}
+
+/** Every occurrence takes its time of day from DTSTART, so `wallMs` is written even if the clock skips it. */
+export function placeSeries(master: Jcal, root: ICAL.Component, placement: Placement, wallMs: number): void {
+  const { model, lengthMs } = placement;
+  const { zone = UTC } = readTime(model, root);
+  const startMs = toInstant(zone, wallMs);
+  place(master, root, { ...placement, startMs });
+  if (toWall(zone, startMs) === wallMs) return;
+  // From a DTEND, clients would derive different lengths.
+  const duration: JcalProperty = ['duration', {}, 'duration', `PT${Math.round(lengthMs / SECOND_MS)}S`];
+  replaceProperties(master, ['dtstart', 'dtend'], ['dtstart', model[1], 'date-time', printWall(wallMs)], duration);
 }

@@ -13,6 +13,8 @@ const time = v.object({
   startMs: instant,
   endMs: instant,
   isAllDay: v.boolean(),
+  /** The user chose a time that the clock skips, such as 02:30, which has the same instant as 03:30. */
+  isStartSkipped: v.optional(v.boolean()),
   /** An IANA name. Absent: the event keeps its zone, or gets the viewer's if it has none. */
   zone: v.optional(line),
 });

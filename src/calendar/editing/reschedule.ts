@@ -8,7 +8,7 @@ import { lastTimeOf, ruleTimes } from '../rule-times.ts';
 import { Series } from '../series.ts';
 import { LAST_WALL_MS, parseWall, printWall, startOfDay, wallOfDate } from '../wall-time.ts';
 import { type CalendarTime, instantOfTime, propertyLike, readTime, toInstant, toWall, UTC } from '../zones.ts';
-import { invalidEvent, type Placement, place, replaceProperties } from './event-times.ts';
+import { invalidEvent, type Placement, place, placeSeries, replaceProperties } from './event-times.ts';
 import type { Repeat } from './fields.ts';
 import { ownTimeOf } from './read-event.ts';
 import { firstDayOf, monthOf, type RuleParts, recurrenceOf, ruleOf, untilValue, weekdayOf } from './repeat.ts';
@@ -43,9 +43,8 @@ export function reschedule(object: CalendarObject, { placement, anchorMs, repeat
   const [root, master] = [object.root, jcalOf(present(object.master, 'A series has a master'))];
   const old = new Series(object);
   const { start } = present(old.timing, 'An event has a start');
-  const form = readTime(placement.model, root);
-  const to = { ...form, wallMs: toWall(form.zone ?? UTC, placement.startMs) };
-  const fromMs = anchorMs === undefined ? start.wallMs : toWall(start.zone ?? UTC, anchorMs);
+  const fromMs = anchorMs === undefined ? start.wallMs : wallOfOccurrence(old, anchorMs);
+  const to = newStart(readTime(placement.model, root), placement, fromMs);
   const shift = { fromMs, to, daysMs: startOfDay(to.wallMs) - startOfDay(fromMs), hasAnchor: anchorMs !== undefined };
   const before = recurrenceOf(master, old);
   const wanted = repeat === undefined ? before.repeat && shifted(before.repeat, shift.daysMs) : repeat;
@@ -56,6 +55,21 @@ export function reschedule(object: CalendarObject, { placement, anchorMs, repeat
   }
   const plan = wanted ? planRepeat(wanted, before.repeat, old, shift) : planCustom(master, old, shift);
   apply(object, old, plan, { placement, anchorMs, repeat });
+}
+
+/** In the hour after the skipped one, two wall times have the same instant. `preferredMs` is used if it is one. */
+function wallOf({ zone = UTC }: CalendarTime, instantMs: number, preferredMs: number): number {
+  return toInstant(zone, preferredMs) === instantMs ? preferredMs : toWall(zone, instantMs);
+}
+
+function wallOfOccurrence({ timing }: Series, idMs: number): number {
+  const { start } = present(timing, 'An event has a start');
+  return wallOf(start, idMs, startOfDay(toWall(start.zone ?? UTC, idMs)) + start.wallMs - startOfDay(start.wallMs));
+}
+
+function newStart(form: CalendarTime, { startMs, isStartSkipped }: Placement, fromMs: number): CalendarTime {
+  const preferredMs = isStartSkipped ? toWall(form.zone ?? UTC, startMs - DAY_MS) + DAY_MS : fromMs;
+  return { ...form, wallMs: wallOf(form, startMs, preferredMs) };
 }
 
 export function removeComponents({ root }: CalendarObject, removed: ReadonlySet<Jcal>): void {
@@ -110,7 +124,7 @@ function planCustom(master: Jcal, old: Series, { fromMs, to, daysMs }: Shift): P
     const untilMs = old.rules[at]?.rule.untilMs ?? LAST_WALL_MS;
     return untilMs < LAST_WALL_MS ? { ...parts, until: untilValue(to, follow(untilMs)) } : parts;
   });
-  const dates = old.dates.slice(0, -1).map((date) => follow(toWall(start.zone ?? UTC, instantOfTime(date.start, UTC))));
+  const dates = old.dates.slice(0, -1).map((date) => follow(wallOfOccurrence(old, instantOfTime(date.start, UTC))));
   return { startMs: follow(start.wallMs), rules, dates, follow, reachMs: 0 };
 }
 
@@ -129,7 +143,7 @@ function successors(plan: Plan, rules: readonly Rule[], { budget }: Series): (wa
 function apply(object: CalendarObject, old: Series, plan: Plan, { placement, anchorMs }: Rescheduling): void {
   const [root, master] = [object.root, jcalOf(present(object.master, 'A series has a master'))];
   const { isDate, zone = UTC } = readTime(placement.model, root);
-  const [oldZone, oldTime] = [old.timing?.start.zone ?? UTC, ownTimeOf(master, root, UTC)];
+  const oldTime = ownTimeOf(master, root, UTC);
   const property = (name: string, wallMs: number) => propertyLike(placement.model, root, name, toInstant(zone, wallMs));
   const rrules = plan.rules.map((parts): JcalProperty => ['rrule', {}, 'recur', parts]);
   const rules = rrules.map((rrule) => readRule(rrule, { wallMs: plan.startMs, isDate }, (ms) => toWall(zone, ms)));
@@ -137,11 +151,11 @@ function apply(object: CalendarObject, old: Series, plan: Plan, { placement, anc
   const exclusions = propertiesOf(master, 'exdate').flatMap((exdate) =>
     exdate
       .slice(3)
-      .flatMap((value) => successor(toWall(oldZone, instantOfTime(old.aligned(exdate, value), UTC))) ?? []),
+      .flatMap((value) => successor(wallOfOccurrence(old, instantOfTime(old.aligned(exdate, value), UTC))) ?? []),
   );
   const [taken, orphans] = [new Set(exclusions), new Set<Jcal>()];
   for (const [component, idMs] of old.overrideIds) {
-    const [override, wallMs] = [jcalOf(component), successor(toWall(oldZone, idMs))];
+    const [override, wallMs] = [jcalOf(component), successor(wallOfOccurrence(old, idMs))];
     if (wallMs === undefined || taken.has(wallMs)) {
       orphans.add(override);
       continue;
@@ -156,7 +170,7 @@ function apply(object: CalendarObject, old: Series, plan: Plan, { placement, anc
     replaceProperties(override, ['recurrence-id'], id);
   }
   removeComponents(object, orphans);
-  place(master, root, { ...placement, startMs: toInstant(zone, plan.startMs) });
+  placeSeries(master, root, placement, plan.startMs);
   const dates = [...plan.dates.map((ms) => property('rdate', ms)), ...exclusions.map((ms) => property('exdate', ms))];
   replaceProperties(master, ['rrule', 'rdate', 'exdate'], ...rrules, ...dates);
 }

@@ -109,6 +109,15 @@ test('calendar form: a new start: takes the end and the weekday along, and only 
   assert.deepEqual(changesOf(before, after, false), expected);
 });
 
+test('calendar dates: a start is typed or dragged into the skipped hour: the server is told', () => {
+  const night = span('03-27T02:30', '03-27T03:00');
+  const expected = { ...span('03-28T03:30', '03-28T04:00'), isStartSkipped: true };
+  assert.deepEqual(moveSpan(night, 1, 0), expected);
+  assert.deepEqual(moveSpan(night, 1, 60), span('03-28T03:30', '03-28T04:00'));
+  const before = draftOf(blankFields(night, 15), ZONE);
+  assert.deepEqual(changesOf(before, withStart(before, { startDay: '2027-03-28' }, before), false), { time: expected });
+});
+
 test('calendar reminders: are due from the alarm to the end, once, and never for a declined event', () => {
   const event = {
     id: 'a',

@@ -9,6 +9,8 @@ export interface Span {
   readonly startMs: number;
   readonly endMs: number;
   readonly isAllDay: boolean;
+  /** The user chose a time that the clock skips. A series keeps that time on its other days. */
+  readonly isStartSkipped?: boolean | undefined;
 }
 
 const utcMs = (day: string): number => Date.parse(`${day}T00:00Z`);
@@ -83,7 +85,9 @@ function shifted(ms: number, days: number, minutes: number): number {
 export function moveSpan(span: Span, days: number, minutes: number): Span {
   if (span.isAllDay) return spanOfDays(addDays(dayOf(span.startMs), days), addDays(lastDayOf(span), days));
   const startMs = shifted(span.startMs, days, minutes);
-  return { startMs, endMs: startMs + span.endMs - span.startMs, isAllDay: false };
+  const isStartSkipped = (minutesOf(span.startMs) + minutes - minutesOf(startMs)) % DAY_MINUTES !== 0;
+  const endMs = startMs + span.endMs - span.startMs;
+  return { startMs, endMs, isAllDay: false, ...(isStartSkipped && { isStartSkipped }) };
 }
 
 /** Moves the end, but not below one day or `leastMinutes`. */

@@ -57,7 +57,8 @@ export function spanOf({ isAllDay, zone, startDay, startTime, endDay, endTime }:
   if (isAllDay) return spanOfDays(startDay, endDay);
   if (startTime === '' || endTime === '') return undefined;
   const [startMs, endMs] = [instantIn(zone, `${startDay}T${startTime}`), instantIn(zone, `${endDay}T${endTime}`)];
-  return endMs < startMs ? undefined : { startMs, endMs, isAllDay };
+  const isStartSkipped = wallTimeIn(zone, startMs) !== `${startDay}T${startTime}`;
+  return endMs < startMs ? undefined : { startMs, endMs, isAllDay, ...(isStartSkipped && { isStartSkipped }) };
 }
 
 /** Moves the start. The end and a single weekday follow from `valid`, the last draft whose times were complete. */

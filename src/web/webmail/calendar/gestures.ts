@@ -114,9 +114,9 @@ function changed(span: Span, isResize: boolean, days: number, minutes: number): 
 async function commit(event: CalendarEvent, span: Span | undefined, move: Move): Promise<void> {
   preview.set(undefined);
   if (span === undefined || (span.startMs === event.startMs && span.endMs === event.endMs)) return;
-  const { startMs, endMs, isAllDay } = span;
+  const { startMs, endMs, isAllDay, isStartSkipped } = span;
   preview.set({ startMs, endMs, isAllDay, event, by: 'saving' });
-  await move(event, { startMs, endMs, isAllDay }).finally(() => preview.set(undefined));
+  await move(event, { startMs, endMs, isAllDay, isStartSkipped }).finally(() => preview.set(undefined));
   // An event that has moved to another day is a new element.
   const element = document.querySelector<HTMLElement>(`[data-event="${CSS.escape(event.id)}"]`);
   if (document.activeElement === document.body) element?.focus({ preventScroll: true });
