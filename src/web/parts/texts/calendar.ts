@@ -88,7 +88,7 @@ export const t = defineTexts({
     'Beim Speichern erhalten die Teilnehmer eine Aktualisierung.',
   ],
   sendsCancellation: ['The attendees get a cancellation.', 'Die Teilnehmer erhalten eine Absage.'],
-  sendsDecline: ['The organiser is told that you decline.', 'Der Organisator erhält Ihre Ablehnung.'],
+  sendsDecline: ['The organiser will be told that you declined.', 'Der Organisator erhält Ihre Ablehnung.'],
   discarded: ['Changes discarded', 'Änderungen verworfen'],
   changedElsewhere: [
     'This event has been changed elsewhere. Save again to apply your changes to the new version.',
@@ -112,7 +112,7 @@ export const t = defineTexts({
 
   repeat: ['Repeat', 'Wiederholung'],
   noRepeat: ['Does not repeat', 'Keine'],
-  customRule: ['Keep the present rule', 'Bisherige Regel beibehalten'],
+  customRule: ['Keep the current rule', 'Bisherige Regel beibehalten'],
   frequencies: [
     { DAILY: 'Daily', WEEKLY: 'Weekly', MONTHLY: 'Monthly', YEARLY: 'Yearly' },
     { DAILY: 'Täglich', WEEKLY: 'Wöchentlich', MONTHLY: 'Monatlich', YEARLY: 'Jährlich' },
@@ -178,7 +178,7 @@ export const t = defineTexts({
     { ACCEPTED: 'Accept', TENTATIVE: 'Tentative', DECLINED: 'Decline' },
     { ACCEPTED: 'Zusagen', TENTATIVE: 'Mit Vorbehalt', DECLINED: 'Ablehnen' },
   ],
-  answered: ['Your answer is saved', 'Ihre Antwort ist gespeichert'],
+  answered: ['Your answer was saved', 'Ihre Antwort ist gespeichert'],
   availabilityOn: [(date: string) => `Availability on ${date}`, (date: string) => `Verfügbarkeit am ${date}`],
   available: ['Available', 'Verfügbar'],
   conflict: ['Conflict', 'Konflikt'],

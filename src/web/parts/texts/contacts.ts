@@ -3,7 +3,7 @@ import { defineTexts, plural } from './catalogue.ts';
 
 export const t = defineTexts({
   addressBooks: ['Address books', 'Adressbücher'],
-  sharedBooks: ['Shared with you', 'Für Sie freigegeben'],
+  sharedBooks: ['Shared with me', 'Für mich freigegeben'],
   addressList: ['Global address list', 'Globale Adressliste'],
   bookActions: [(name: string) => `Actions for ${name}`, (name: string) => `Aktionen für ${name}`],
   bookGone: ['This address book is no longer available.', 'Dieses Adressbuch ist nicht mehr verfügbar.'],
