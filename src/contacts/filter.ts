@@ -67,10 +67,13 @@ const COMPARISONS = {
 function textTests(): (match: TextMatch) => Test<readonly string[]> {
   const known = new Map<string, Map<string, string>>();
   return ({ collation = 'i;unicode-casemap', matchType = 'contains', negate = false, text }) => {
-    const folded = known.getOrInsert(collation, new Map());
-    const fold = (value: string): string => COLLATIONS[collation](unescapeText(value));
+    const folded = known.get(collation) ?? new Map<string, string>();
+    known.set(collation, folded);
+    const fold = (value: string): string => {
+      if (!folded.has(value)) folded.set(value, COLLATIONS[collation](unescapeText(value)));
+      return folded.get(value)!;
+    };
     const wanted = COLLATIONS[collation](text);
-    return (values) =>
-      values.some((value) => COMPARISONS[matchType](folded.getOrInsertComputed(value, fold), wanted)) !== negate;
+    return (values) => values.some((value) => COMPARISONS[matchType](fold(value), wanted)) !== negate;
   };
 }

@@ -1,4 +1,6 @@
 /** Events, tasks and cards with spellings that a server would change if it parsed and rewrote them. */
+import { DAY_MS } from '../../../src/base/units.ts';
+
 const AWKWARD = ['x-Kept;x-Quoted="a":Grüße & <b>]]> 🗓', 'X-FOLDED:after a few', '\t words'];
 
 const crlf = (lines: readonly string[]): string => lines.map((line) => `${line}\r\n`).join('');
@@ -38,7 +40,7 @@ export interface Meeting {
 }
 
 /** A day on which meetings are still ahead, so that a room accepts them. */
-export const MEETING_DAY = Temporal.Now.plainDateISO('UTC').add({ days: 7 }).toString().replaceAll('-', '');
+export const MEETING_DAY = new Date(Date.now() + 7 * DAY_MS).toISOString().slice(0, 10).replaceAll('-', '');
 
 /** It lasts an hour. `hour` has two digits. */
 export function meetingAt(uid: string, hour: number): Meeting {
