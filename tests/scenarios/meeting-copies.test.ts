@@ -63,3 +63,34 @@ test("meetings: a user with a share copies a hidden meeting's UID: she neither a
     await assert.rejects(call('put', { ...shared, name, text: each }), NOT_UNIQUE);
   assert.deepEqual([await objectsOf(ANNA, WORK), left()], [[original], []]);
 });
+
+test("meetings: a user with a share reuses a deleted invitation's UID: she does not get its updates", async (t) => {
+  const { world, call, targetOf, receive, remove, objectsOf, textOf } = await startMeetings(t);
+  const invite = (...lines: string[]) =>
+    receive(FRIEND, ANNA, imipMail(FRIEND, 'REQUEST', meetingText('m', FRIEND, [ANNA], ...lines)));
+  await call('createCollection', { ...targetOf(ANNA, ANNA, WORK), properties: {} });
+  await world.finish(world.dav.share(targetOf(ANNA, ANNA, WORK), CY, 'write'));
+  await world.finish(world.dav.share(targetOf(ANNA), CY, 'freeBusy'));
+  await invite();
+  await remove(ANNA, 'm');
+  const [shared, name] = [targetOf(CY, ANNA, WORK), 'm.ics'];
+  const assertRefused = async () => {
+    for (const text of [meetingText('m', FRIEND, [ANNA]), meetingText('m', FRIEND, [BO])]) {
+      await assert.rejects(call('put', { ...shared, name, text }), { code: 'NotPermitted' });
+      const outcomes = await call('importObjects', { ...shared, texts: [text], mayReplace: true });
+      assert.match(JSON.stringify(outcomes), /it was deleted/);
+    }
+  };
+  await assertRefused();
+  await call('put', { ...shared, name, text: meetingText('m', BO, []) });
+  await assertRefused();
+  await call('remove', { ...shared, name });
+  await invite('SEQUENCE:1', 'DTSTART:20270105T090000Z', 'DURATION:PT1H', 'LOCATION:X');
+  assert.match(await textOf(ANNA, 'm'), /LOCATION:X/);
+  assert.deepEqual(await objectsOf(ANNA, WORK), []);
+
+  await remove(ANNA, 'm');
+  await world.finish(world.dav.share(targetOf(ANNA), CY, 'read'));
+  await call('put', { ...shared, name, text: meetingText('m', FRIEND, [ANNA]) });
+  assert.equal((await objectsOf(ANNA, WORK)).length, 1);
+});

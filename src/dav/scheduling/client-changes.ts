@@ -16,6 +16,7 @@ import {
   setText,
   UNANSWERED,
 } from '../../calendar/scheduling/parts.ts';
+import { DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
 import { etagOf, type NewObject } from '../../store/collections/object-message.ts';
 import type { SchedulingMail } from '../../store/collections/plan-objects.ts';
 import type { MailboxContext, OpenCollection } from '../service/context.ts';
@@ -64,14 +65,36 @@ export async function planPut(
 ): Promise<Planned> {
   const { context, collection } = write;
   const plain = checkedCalendarObject(collection, object, text);
+  await checkNotEnded(context, object, previous);
   const stored = storedMeeting(context, previous);
-  const isMeeting = stored !== undefined || object.components.some((each) => each.hasProperty('organizer'));
+  const isMeeting = stored !== undefined || hasOrganiser(object);
   const planned = (isMeeting && (await planMeeting(write, stored, new Meeting(object), text))) || {
     next: plain,
     mails: [],
   };
   await checkRoom(context, collection, planned.next);
   return planned;
+}
+
+/**
+ * An update brings a deleted invitation back into the default calendar. A user who cannot read that one must not divert
+ * the update by storing the meeting's UID in a calendar that is shared with her. Problem('NotPermitted')
+ */
+export async function checkNotEnded(
+  context: MailboxContext,
+  object: CalendarObject,
+  previous: Previous,
+): Promise<void> {
+  if (!hasOrganiser(object) || (context.find(DEFAULT_CALENDAR)?.access ?? 'freeBusy') !== 'freeBusy') return;
+  const meeting = new Meeting(object);
+  const ended = await findEnded(context, meeting);
+  if (ended === undefined || ended.memory.self === meeting.organiser) return;
+  if (previous !== undefined && readMeeting(previous).meeting.organiser === meeting.organiser) return;
+  throw new Problem('NotPermitted', "Cannot store the meeting: it was deleted. Ask the calendar's owner to add it.");
+}
+
+function hasOrganiser({ components }: CalendarObject): boolean {
+  return components.some((each) => each.hasProperty('organizer'));
 }
 
 /** The mails that the deletion causes. `isSilent`: an attendee does not reply. */
@@ -93,9 +116,7 @@ export async function deliveredCopyOf(
   { context, collection }: Write,
   object: CalendarObject,
 ): Promise<Place | undefined> {
-  const [place] = object.components.some((each) => each.hasProperty('organizer'))
-    ? await placesOf(context, object.uid)
-    : [];
+  const [place] = hasOrganiser(object) ? await placesOf(context, object.uid) : [];
   const stored = place && mayChange(context, place) ? storedMeeting(context, place) : undefined;
   if (stored?.role.isOrganiser !== false || !isServerScheduled(stored.meeting.organiserLine)) return undefined;
   const [given, { self }] = [new Meeting(object), stored.role];

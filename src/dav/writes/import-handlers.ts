@@ -1,11 +1,13 @@
 /** Stores a batch of imported objects in the active copy. It bypasses scheduling, so an import sends no invitations. */
 
 import { isProblem, Problem } from '../../base/problem.ts';
+import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { boundaryOf, unfoldedLines } from '../../calendar/content-lines.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { etagOf, type NewObject } from '../../store/collections/object-message.ts';
 import type { ObjectWrite } from '../../store/collections/plan-objects.ts';
 import type { ImportOutcome } from '../protocol.ts';
+import { checkNotEnded } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import { asWriter, type Handlers, type OpenCollection } from '../service/context.ts';
 import { newObject } from '../service/new-objects.ts';
@@ -25,6 +27,8 @@ export const importHandlers = {
         if (writes.has(next.uid)) throw refusal('the file has another one with its UID');
         if (previous?.requestKey === key) return 'added';
         if (previous !== undefined && !isChange({ collection, index, mayReplace }, previous, text)) return 'unchanged';
+        if (context.role === 'colleague' && collection.kind === 'calendar')
+          await checkNotEnded(context, parseCalendarObject(text), previous && { index, entry: previous });
         const name = previous?.name ?? freeName(index, next, key);
         // Without its old Schedule-Tag, the object has its ETag as one.
         const { tag: _, ...scheduling } = previous?.scheduling ?? {};
