@@ -26,12 +26,16 @@ export async function runTests(selections: readonly Selection[], options: RunOpt
     : Promise.resolve({ ok: true, output: '' });
   // This builds the program if it is out of date. Otherwise several jobs would do so at once.
   await runChild('bin/holdfast', ['--version'], PREPARATION);
+  // CI's timeout must not hide the failures so far. The listener of child.ts exits, so this one comes first.
+  const onTerminated = (): void => console.log(`${report.summary()}\nThe run was terminated before its last file.`);
+  process.prependOnceListener('SIGTERM', onTerminated);
   await schedule(jobs, availableParallelism(), async (start) => {
     const { job } = start;
     report.onStart(job);
     if (job.group.needsPeers) await unpacked;
     report.onEnd(job, await runJob(start, (event) => report.onEvent(job, event)));
   });
+  process.off('SIGTERM', onTerminated);
   const peers = await unpacked;
   console.log(peers.output + report.summary());
   if (options.record) recordDurations(report.durations);
