@@ -11,6 +11,7 @@ const MAX_TOOL_OUTPUT_BYTES = 64 * 1024 * 1024;
 
 export interface Finished {
   readonly code: number | null;
+  readonly signal?: NodeJS.Signals | null;
   readonly stdout: Buffer;
   readonly stderr: string;
 }
@@ -45,9 +46,9 @@ export function runProgram(command: string, args: readonly string[], options: Ru
       clearTimeout(timer);
       reject(error);
     });
-    child.once('close', (code) => {
+    child.once('close', (code, signal) => {
       clearTimeout(timer);
-      resolve({ code, stdout: Buffer.concat(stdout), stderr: Buffer.concat(stderr).toString('utf8') });
+      resolve({ code, signal, stdout: Buffer.concat(stdout), stderr: Buffer.concat(stderr).toString('utf8') });
     });
     child.stdin.on('error', (error) => stderr.push(Buffer.from(`${error.message}\n`)));
     child.stdin.end(input);

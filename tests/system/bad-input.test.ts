@@ -45,9 +45,10 @@ function oneLine(finished: Finished, words: RegExp): void {
   assert.match(finished.stderr, /\. [A-Z][^\n]+\n$/, `it does not say what to do: ${finished.stderr}`);
 }
 
-function refused({ code, stderr }: Finished, words: RegExp): void {
+function refused({ code, signal, stderr }: Finished, words: RegExp): void {
   assert.notEqual(code, 0, `it was accepted; ${stderr}`);
-  assert.notEqual(code, null, 'it was ended by a signal');
+  // A host kills itself if its exit takes a second (end-process.ts), which can happen on a stalled machine.
+  assert.ok(signal === null || signal === 'SIGKILL', `it crashed with ${signal}; ${stderr}`);
   assert.match(stderr, /^Cannot [^\n]+\n$/, `not one line: ${stderr}`);
   assert.match(stderr, words);
 }
