@@ -31,6 +31,7 @@ const tests = (...groups: string[]): Step['line'] => [node, 'scripts/test.ts', .
 const sim = (...options: string[]): Step['line'] => [node, 'scripts/sim.ts', ...options];
 
 const steps: readonly Step[] = [
+  { name: 'seeds that once failed', minutes: 4, line: sim('--failed', '--seeds', '1') },
   { name: 'tests with other seeds', minutes: 20, line: tests('fast', 'scenarios', 'readme', 'system', 'peers') },
   { name: 'container', minutes: 6, line: tests('container') },
   { name: 'Thunderbird', minutes: 3, line: tests('thunderbird') },
@@ -67,7 +68,7 @@ function seedsFrom(first: number, leftMinutes: number): Step {
 async function run({ name, minutes, line: [command, ...words], env }: Step, seed: number): Promise<readonly string[]> {
   console.log(`\n=== ${name} (HOLDFAST_SEED=${seed})`);
   const limitMs = HANG_FACTOR * minutes * MINUTE_MS;
-  const options = { capture: false, limitMs, env: { ...env, HOLDFAST_SEED: String(seed) } };
+  const options = { capture: false, limitMs, env: { ...env, HOLDFAST_DISK: 'real', HOLDFAST_SEED: String(seed) } };
   const { ok, seconds } = await runChild(command, words, options);
   return [name, ok ? 'ok' : 'FAILED', (seconds / 60).toFixed(1)];
 }

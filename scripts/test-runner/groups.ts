@@ -1,7 +1,7 @@
 /**
  * The groups of tests, and what their files need. Timeouts only end a hung test: they leave room for a slow machine.
  */
-import { folderInMemory } from '../../tests/support/memory-folder.ts';
+import { folderForClusters, folderInMemory } from '../../tests/support/memory-folder.ts';
 
 export interface TestGroup {
   readonly name: string;
@@ -31,6 +31,8 @@ const inFolder = (name: string) => ({ name, files: [`tests/${name}/**/*.test.ts`
 const cpuOnly = { isCpuOnly: true, testTimeoutMinutes: 60 };
 const unit = { isCpuOnly: true, testTimeoutMinutes: 15, batchSeconds: 60 };
 const cluster = { needsPeers: true, testTimeoutMinutes: 15 };
+/** A killed process loses no page cache, so syncs to a real disk would only cost these tests a fifth of their time. */
+const clusterInMemory = { ...cluster, environment: { TMPDIR: folderForClusters() } };
 /** These tests inject failures into system calls, so a real disk would only slow them down. */
 const crash = { ...inFolder('crash'), ...cpuOnly, needsPeers: true, environment: { TMPDIR: folderInMemory() } };
 
@@ -43,9 +45,9 @@ export const testGroups: readonly TestGroup[] = [
   // It runs at low priority beside the cluster tests, so it may last as long as all of them.
   { ...inFolder('simulation'), ...cpuOnly, testTimeoutMinutes: 85 },
   crash,
-  { ...inFolder('system'), ...cluster },
-  { ...inFolder('peers'), ...cluster },
-  { ...inFolder('long'), ...cluster },
+  { ...inFolder('system'), ...clusterInMemory },
+  { ...inFolder('peers'), ...clusterInMemory },
+  { ...inFolder('long'), ...clusterInMemory },
   // One process, so that the packages are built once.
   { ...inFolder('packages'), ...cluster, batchSeconds: Number.POSITIVE_INFINITY },
   { ...inFolder('container'), ...cluster, needsPeers: false, testTimeoutMinutes: 30 },

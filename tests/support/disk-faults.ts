@@ -18,7 +18,7 @@ import {
 } from './faulty-disk.ts';
 import { inParallel } from './in-parallel.ts';
 import { runProgram } from './program.ts';
-import { sampleOf } from './sample.ts';
+import { SAMPLE_STEP, sampleOf } from './sample.ts';
 
 const STORY = fileURLToPath(new URL('./storage-program.ts', import.meta.url));
 const SUFFERER = fileURLToPath(new URL('./failing-disk-program.ts', import.meta.url));
@@ -56,7 +56,8 @@ export interface EachCall {
 
 interface WatchedDisk {
   readonly disk: FaultyDisk;
-  readonly counts: ReadonlyMap<string, number>;
+  /** The calls of a run without faults, each as its kind and its file. */
+  readonly trace: readonly string[];
 }
 
 /** The same for all tests of a file. */
@@ -69,44 +70,42 @@ after(async () => {
 
 async function watchDisk(): Promise<WatchedDisk> {
   const disk = buildFaultyDisk();
-  return { disk, counts: await countCalls(disk) };
+  return { disk, trace: await traceCalls(disk) };
 }
 
 /** Runs the story with every one of these faults and asserts that each ended well; what did not is told all at once. */
 export async function sufferEach(title: string, calls: readonly EachCall[]): Promise<void> {
   watched ??= watchDisk();
-  const { disk, counts } = await watched;
-  const faults = calls.flatMap((each) => sampleOf(faultsOf(each, counts.get(each.kind) ?? 0)));
+  const { disk, trace } = await watched;
+  const faults = calls.flatMap((each) => faultsOf(each, trace));
   const outcomes = (await inParallel(portions(faults), (portion) => suffer(disk, portion))).flat();
   const refused = outcomes.filter(({ code }) => code !== undefined).length;
   console.log(`${title}: ${faults.length} faults, ${refused} ended in a refusal`);
   assert.deepEqual(verdict(outcomes), []);
 }
 
-function faultsOf({ kind, actions, ever }: EachCall, count: number): Fault[] {
-  assert.ok(count > 0, `the story makes no call of the kind ${kind}`);
-  const numbers = Array.from({ length: count }, (_, index) => index + 1);
-  return numbers.map((number) => ({
+function faultsOf({ kind, actions, ever }: EachCall, trace: readonly string[]): Fault[] {
+  // "any" stands for all calls that a read-only disk refuses.
+  const isCounted = (call: string) => (kind === 'any' ? !/^(read|sync) /.test(call) : call.startsWith(`${kind} `));
+  const calls = [...trace.entries()].filter(([, call]) => isCounted(call));
+  assert.ok(calls.length > 0, `the story makes no call of the kind ${kind}`);
+  // Most calls are SQLite's loops over pages, which grow with every table. A sample draws from the ends of each loop.
+  const numbers = calls.flatMap(([at, call], index) =>
+    SAMPLE_STEP > 1 && trace[at - 1] === call && trace[at + 1] === call ? [] : index + 1,
+  );
+  return sampleOf(numbers).map((number, index) => ({
     point: kind,
     number,
-    action: actions[(number - 1) % actions.length] ?? 'EIO',
+    action: actions[index % actions.length] ?? 'EIO',
     ever,
   }));
 }
 
-/** How often the story passes each kind of calls; "any": all that a read-only disk refuses. */
-async function countCalls(disk: FaultyDisk): Promise<Map<string, number>> {
+async function traceCalls(disk: FaultyDisk): Promise<string[]> {
   const root = mkdtempSync(join(disk.folder, 'watched-'));
   const trace = join(disk.folder, 'trace');
   await runProgram(process.execPath, [STORY, root], { env: faultyEnvironment(disk, root, { trace }) });
-  const counts = new Map<string, number>();
-  const count = (kind: string): void => void counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  for (const line of readFileSync(trace, 'utf8').trim().split('\n')) {
-    const [kind = ''] = line.split(' ');
-    count(kind);
-    if (kind !== 'read' && kind !== 'sync') count('any');
-  }
-  return counts;
+  return readFileSync(trace, 'utf8').trim().split('\n');
 }
 
 function portions(faults: readonly Fault[]): Fault[][] {
