@@ -177,6 +177,8 @@ export class StorageUnderTest {
   async backUp(): Promise<string> {
     const upkeep = new CopyHousekeeping({
       ...this.#options,
+      // A backup retries a failing disk for two minutes.
+      clock: { ...machineClock, after: (delayMs, fire) => machineClock.after(delayMs / 1000, fire) },
       host: 'node1',
       storageGroup: 'First Storage Group',
       files: this.files,
