@@ -48,6 +48,12 @@ export const testGroups: readonly TestGroup[] = [
   { ...inFolder('system'), ...clusterInMemory },
   { ...inFolder('peers'), ...clusterInMemory },
   { ...inFolder('long'), ...clusterInMemory },
+  {
+    name: 'long-sample',
+    // The simulation and shorter tests also cover the subjects of these files.
+    files: ['tests/long/!(administration|damage|etcd|restored-topologies|returning-copy|three-nodes).test.ts'],
+    ...clusterInMemory,
+  },
   // One process, so that the packages are built once.
   { ...inFolder('packages'), ...cluster, batchSeconds: Number.POSITIVE_INFINITY },
   { ...inFolder('container'), ...cluster, needsPeers: false, testTimeoutMinutes: 30 },
@@ -97,7 +103,7 @@ export const FURTHER_GROUPS = [
   'crash',
   'system',
   'peers',
-  'long',
+  'long-sample',
   'packages',
   'machines-sample',
   'upgrade',

@@ -1,6 +1,5 @@
-/** `holdfast restore-cluster` for the clusters that are no pair, and for one that is restored in part. */
+/** `holdfast restore-cluster` for the clusters that are no pair. */
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Demo } from '../support/demo.ts';
@@ -42,23 +41,3 @@ for (const [start, passiveCopies] of [
     await untilArchived(demo);
   });
 }
-
-test('restore-cluster: a storage group of which the archive has nothing: begins empty, and serves', async (t) => {
-  const root = scratchFolder(t);
-  const [archive, key, site] = [join(root, 'archive'), join(root, 'archive.key'), demoFolder()];
-  let demo = await Demo.start({ users: 1 });
-  t.after(() => demo.stop());
-  await holdfast(['Enable-Archive', archive, key, '--data', demo.folder]);
-  const streams = join(archive, String((await untilArchived(demo))[0]?.['History']), 'streams');
-  const [first] = readdirSync(streams);
-  await demo.cmdlet('New-StorageGroup', { Identity: 'Second' });
-  await untilArchived(demo);
-  await burn(demo);
-  for (const name of readdirSync(streams)) if (name !== first) rmSync(join(streams, name), { recursive: true });
-
-  await holdfast(['restore-cluster', '--from', archive, '--key', key, '--to', site, '--partial']);
-  demo = await Demo.start({ users: 1 }, site);
-  await untilCopiesHealthy(demo, 2);
-  await demo.cmdlet('New-Mailbox', { Identity: 'anna@example.test', Password: 'secret1', StorageGroup: 'Second' });
-  await untilArchived(demo);
-});

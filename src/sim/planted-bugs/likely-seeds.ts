@@ -7,7 +7,7 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'recovery forgives damage': 8,
   'damage not noted': 11,
   'last common file removed': 5,
-  'closed log truncated': 11,
+  'closed log truncated': 14,
   'votes in memory': 2,
   'vote accepts below its promise': 15,
   'empty vote counts': 11,
