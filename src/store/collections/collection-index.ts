@@ -124,7 +124,8 @@ export class CollectionIndex {
 
   /** Call it in the same step as `isCurrent`. Problem('BodyDamaged') */
   text({ bodyId, headerBytes, sizeBytes }: ObjectEntry): string {
-    return this.#source.body(bodyId, headerBytes, headerBytes + sizeBytes).toString();
+    // Whole-message reads bypass the body cache, from which a first sync would evict everything else.
+    return this.#source.body(bodyId, 0, headerBytes + sizeBytes).toString('utf8', headerBytes);
   }
 
   #add(row: MessageRow): void {

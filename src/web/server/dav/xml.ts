@@ -57,11 +57,13 @@ export function textOf(parent: XmlElement | undefined): string {
   return parent?.content.filter((each) => typeof each === 'string').join('') ?? '';
 }
 
-const REFERENCES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '\r': '&#13;' };
+const REFERENCES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
 
 /** A parser would drop a bare CR. Characters that XML cannot carry become U+FFFD. */
 export function escaped(text: string): string {
-  return text.replace(/[^\t\n -%'-;=?-\ufffd]/g, (character) => REFERENCES[character] ?? '\ufffd');
+  const safe = text.replace(/[^\t\n\r -%'-;=?-\ufffd]/g, (character) => REFERENCES[character] ?? '\ufffd');
+  // Every line of an object has a CR, so a callback for each would be slow.
+  return safe.replaceAll('\r', '&#13;');
 }
 
 function quoted(value: string): string {
