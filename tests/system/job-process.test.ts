@@ -3,12 +3,15 @@
  * copy: the job's next change is then logged but not acknowledged, so the job cannot know whether it took effect.
  */
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
 import { eventText } from '../../src/dav/testing/dav-world.ts';
+import { closedGeneration, decodeHeader, emptyLogFile, OPEN_NAME } from '../../src/log/log-file.ts';
+import { scanRecords } from '../../src/log/scan.ts';
 import { hostFiles } from '../../src/platform/config/cluster-files.ts';
+import { type FactType, factIfKnown } from '../../src/store/facts.ts';
 import { type Demo, NODES } from '../support/demo.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
 import { processOf } from '../support/role-processes.ts';
@@ -21,15 +24,36 @@ const [FIRST, SECOND] = ['First Storage Group', 'Target Of Jobs'];
 const BODY_BYTES = 100_000;
 const NUMBERS = range(1, 25);
 
-/** Kills the job process of `host` while the command waits for its first change to the first storage group. */
-async function killDuring(demo: Demo, host: string, command: () => Promise<unknown>, message: RegExp): Promise<void> {
-  const log = join(hostFiles.copy(demo.hostFolder(ACTIVE), FIRST), 'log', 'E00.log');
+/** The LSN of the last record of this type in the active copy's newest log files, or 0. */
+function lastLogged(demo: Demo, type: FactType): number {
+  const folder = join(hostFiles.copy(demo.hostFolder(ACTIVE), FIRST), 'log');
+  const closed = readdirSync(folder).filter((name) => closedGeneration(name) !== undefined);
+  let lsn = 0;
+  for (const name of [...closed.sort().slice(-1), OPEN_NAME]) {
+    const bytes = readFileSync(join(folder, name));
+    scanRecords(bytes, emptyLogFile(present(decodeHeader(bytes), 'The file has a header'), name), (record) => {
+      if (factIfKnown(record)?.type === type) lsn = record.lsn;
+    });
+  }
+  return lsn;
+}
+
+/**
+ * Kills the job process of `host` while the command waits for its first change to the first storage group. The change
+ * is recognised by its type, because the copy also logs records of its own, even before the job has started.
+ */
+async function killDuring(
+  demo: Demo,
+  { host, change }: { host: string; change: FactType },
+  command: () => Promise<unknown>,
+  message: RegExp,
+): Promise<void> {
   const passive = present(processOf(demo.processGroup(PASSIVE), 'copy', FIRST), 'The passive copy runs');
-  const before = readFileSync(log);
+  const before = await waitFor('the log is readable', async () => lastLogged(demo, change));
   process.kill(passive, 'SIGSTOP');
   try {
     const kill = async (): Promise<void> => {
-      await waitFor('a change is logged', async () => (readFileSync(log).equals(before) ? undefined : true));
+      await waitFor(`${change} is logged`, async () => lastLogged(demo, change) > before || undefined);
       process.kill(present(processOf(demo.processGroup(host), 'jobs'), 'The job has a process'), 'SIGKILL');
     };
     await Promise.all([assert.rejects(command(), { code: 'JobFailed', message }), kill()]);
@@ -46,13 +70,14 @@ test('job process: killed during an import: no failover, and a second run import
   t.after(() => client.close());
   await appendNumbers(client, NUMBERS, BODY_BYTES);
   await demo.cmdlet('Export-Mailbox', { Identity, To: From });
-  await client.ok('SELECT INBOX');
-  await client.ok('UID STORE 1:* +FLAGS.SILENT (\\Deleted)');
-  await client.ok('EXPUNGE');
+  // This empties INBOX. A SELECT would log its \Recent mark later, and the job would wait for that record instead.
+  await client.ok('RENAME INBOX Exported');
+  await client.ok('DELETE Exported');
   const failovers = await demo.cmdlet('Get-FailoverHistory');
 
   const run = () => demo.cmdlet('Import-Mailbox', { Identity, From, Server: ACTIVE });
-  await killDuring(demo, ACTIVE, run, /the job process on mbx01-node1 has exited \(SIGKILL\)\. .* imports the rest/);
+  const message = /the job process on mbx01-node1 has exited \(SIGKILL\)\. .* imports the rest/;
+  await killDuring(demo, { host: ACTIVE, change: 'MessagesAppended' }, run, message);
   const [row] = await run();
   assert.ok(Number(row?.['AlreadyThere']) > 0 && Number(row?.['Imported']) > 0, JSON.stringify(row));
   await waitFor('the job process is listed', async () =>
@@ -89,12 +114,15 @@ test('job process: killed when a mailbox has left its source: the mailbox arrive
   const before = await signIn(demo);
   t.after(() => before.close());
   await appendNumbers(before, NUMBERS, BODY_BYTES);
+  // This starts the job process now, so that the passive copy is not stopped for so long that its host replaces it.
+  await demo.cmdlet('Export-Mailbox', { Identity: anna, To: join(demo.folder, 'before-a-move'), Server: PASSIVE });
   const failovers = () => demo.cmdlet('Get-FailoverHistory').then((rows) => rows.length);
   const run = (TargetDatabase: string) => demo.cmdlet('Move-Mailbox', { Identity: [anna], TargetDatabase });
   await demo.waitUntilHealthy();
   const failoversBefore = await failovers();
 
-  await killDuring(demo, PASSIVE, () => run(SECOND), /has exited \(SIGKILL\)\. No mail is lost/);
+  const message = /has exited \(SIGKILL\)\. No mail is lost/;
+  await killDuring(demo, { host: PASSIVE, change: 'MailboxRemoved' }, () => run(SECOND), message);
   await waitFor('it arrives', async () => (await demo.cmdlet('Get-Mailbox', { StorageGroup: SECOND }))[0]);
   assert.deepEqual(await run(SECOND), []);
   const after = await signIn(demo);
