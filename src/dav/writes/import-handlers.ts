@@ -10,7 +10,7 @@ import type { ImportOutcome } from '../protocol.ts';
 import { checkNotEnded } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import { asWriter, type Handlers, type OpenCollection } from '../service/context.ts';
-import { newObject } from '../service/new-objects.ts';
+import { checkedCalendarObject, newObject } from '../service/new-objects.ts';
 import { isMasked } from '../service/object-view.ts';
 
 export const importHandlers = {
@@ -22,13 +22,14 @@ export const importHandlers = {
       const index = await context.writableIndex(collection);
       const writes = new Map<string, ObjectWrite>();
       const plan = async (text: string): Promise<ImportOutcome> => {
-        const next = { ...newObject(collection, text), requestKey: key };
+        const object = collection.kind === 'calendar' ? parseCalendarObject(text) : undefined;
+        const checked = object ? checkedCalendarObject(collection, object, text) : newObject(collection, text);
+        const next = { ...checked, requestKey: key };
         const previous = index.withUid(next.uid);
         if (writes.has(next.uid)) throw refusal('the file has another one with its UID');
         if (previous?.requestKey === key) return 'added';
         if (previous !== undefined && !isChange({ collection, index, mayReplace }, previous, text)) return 'unchanged';
-        if (context.role === 'colleague' && collection.kind === 'calendar')
-          await checkNotEnded(context, parseCalendarObject(text), previous && { index, entry: previous });
+        if (object) await checkNotEnded(context, object, previous && { index, entry: previous });
         const name = previous?.name ?? freeName(index, next, key);
         // Without its old Schedule-Tag, the object has its ETag as one.
         const { tag: _, ...scheduling } = previous?.scheduling ?? {};
