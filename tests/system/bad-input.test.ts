@@ -45,10 +45,15 @@ function oneLine(finished: Finished, words: RegExp): void {
   assert.match(finished.stderr, /\. [A-Z][^\n]+\n$/, `it does not say what to do: ${finished.stderr}`);
 }
 
+/** A host kills itself if its exit takes a second (end-process.ts), which can happen on a stalled machine. */
+async function runHost(...args: string[]): Promise<Finished> {
+  const finished = await runHoldfast(['host', ...args]);
+  return finished.signal === 'SIGKILL' ? { ...finished, signal: null } : finished;
+}
+
 function refused({ code, signal, stderr }: Finished, words: RegExp): void {
   assert.notEqual(code, 0, `it was accepted; ${stderr}`);
-  // A host kills itself if its exit takes a second (end-process.ts), which can happen on a stalled machine.
-  assert.ok(signal === null || signal === 'SIGKILL', `it crashed with ${signal}; ${stderr}`);
+  assert.equal(signal, null, `it crashed with ${signal}; ${stderr}`);
   assert.match(stderr, /^Cannot [^\n]+\n$/, `not one line: ${stderr}`);
   assert.match(stderr, words);
 }
@@ -89,8 +94,7 @@ test('bad input: the folder is in use: the second demo is refused, the first goe
     /already runs|still run/,
   );
   oneLine(await runHoldfast(['demo', '--data', demo.folder, '--fresh']), /already runs|still run/);
-  const host = await runHoldfast(['host', '--data', demo.hostFolder(NODES[0])]);
-  oneLine(host, /already runs/);
+  oneLine(await runHost('--data', demo.hostFolder(NODES[0])), /already runs/);
   oneLine(await runHoldfast(['demo', 'start-host', NODES[0], '--data', demo.folder]), /runs already/);
   await demo.waitUntilHealthy();
 });
@@ -133,14 +137,14 @@ for (const [name, spoil, words] of spoilings) {
       writeFileSync(file, spoil(readFileSync(file, 'utf8')));
     });
     await refusesDemo(folder, words);
-    oneLine(await runHoldfast(['host', '--data', join(folder, NODES[0])]), words);
+    oneLine(await runHost('--data', join(folder, NODES[0])), words);
   });
 }
 
 test('bad input: a configuration that is not there: says so', async () => {
   const folder = spoiled('no config', (path) => renameSync(join(path, HOST_CONFIG), join(path, 'elsewhere.yaml')));
   await refusesDemo(folder, /holdfast\.yaml/);
-  oneLine(await runHoldfast(['host', '--data', join(scratch, 'nothing')]), /holdfast\.yaml/);
+  oneLine(await runHost('--data', join(scratch, 'nothing')), /holdfast\.yaml/);
 });
 
 test('bad input: a damaged cluster.json: is refused', async () => {
@@ -167,9 +171,9 @@ test('bad input: words that mean nothing: one line that says what could stand th
     [['Get-StorageGroupCopyStatus', '-Colour', 'red', '--data', demo.folder], /Colour/],
     [['Get-StorageGroupCopyStatus', '--data', folder], /find a cluster/],
     [['Move-ClusteredMailboxServer', 'mbx01', '--data', demo.folder], /TargetMachine/],
-    [['host'], /--data/],
   ];
   for (const [words, said] of cases) refused(await runHoldfast(words), said);
+  refused(await runHost(), /--data/);
   assert.deepEqual(fingerprint(folder), []);
 });
 
