@@ -52,7 +52,8 @@ function Reader({ controller, threadId }: { controller: ListController; threadId
   useLayoutEffect(() => {
     if (onePane.matches) body.current?.focus();
   }, []);
-  const visible = visibleEmails(thread ?? [], scope, cache.mailboxes);
+  const matchId = scope.isSearch ? page.rows.find((row) => row.threadId === threadId)?.id : undefined;
+  const visible = visibleEmails(thread ?? [], scope, cache.mailboxes, matchId);
   // An old link still shows a conversation that is now in the trash.
   const emails = visible.length > 0 ? visible : (thread ?? []);
   useMarkRead(controller, emails);
@@ -61,7 +62,6 @@ function Reader({ controller, threadId }: { controller: ListController; threadId
     run: (action, some) => controller.run(action, some),
     blockSender: cache.accountId === ownAccountId() ? blockSender : undefined,
   };
-  const matchId = scope.isSearch ? page.rows.find((row) => row.threadId === threadId)?.id : undefined;
   return (
     <>
       <div class="pane-bar">

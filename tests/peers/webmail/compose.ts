@@ -50,6 +50,7 @@ export const walk: Walk = async (page, demo) => {
   await forwardAndUndo(page, demo);
   await writeReply(page);
   await sendReply(page, demo);
+  await writeToOneself(page, demo);
   await surviveFailures(page, demo);
   // Chromium also reports the requests that the reader's frame blocks. The editor must not even try.
   for (const request of remote)
@@ -164,6 +165,24 @@ async function sendReply(page: Page, demo: Demo): Promise<void> {
     ['plot.png', 'pasted.gif', FILE.name],
   );
   assert.equal(await submissionCount(page, USER), 2, 'The cancelled forward, and this reply');
+}
+
+/** The README's first step. */
+async function writeToOneself(page: Page, demo: Demo): Promise<void> {
+  await startMessage(page, USER, 'Only once');
+  await press(composerOf(page), 'Send');
+  await untilStored(demo, USER, 'Only once', ['INBOX', 'Sent']);
+  for (const [folder, names] of [
+    [/^Sent/, 'To: me'],
+    [/^Inbox/, 'me'],
+  ] as const) {
+    await page.getByRole('link', { name: folder }).click();
+    const row = page.getByRole('link', { name: /Only once/ }).filter({ has: page.getByText(names, { exact: true }) });
+    await row.click();
+    await page.getByRole('heading', { name: 'Only once' }).waitFor();
+    assert.deepEqual([await page.locator('.letter').count(), await row.locator('.row-tag').count()], [1, 0]);
+  }
+  await checkView(page, 'sent-to-oneself');
 }
 
 async function surviveFailures(page: Page, demo: Demo): Promise<void> {

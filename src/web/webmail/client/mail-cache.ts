@@ -25,7 +25,15 @@ interface CachedThread {
   shown?: { readonly version: number; readonly emails: readonly EmailSummary[] };
 }
 
-const NO_CONTENT = { from: null, to: null, subject: null, receivedAt: '', preview: '', hasAttachment: false };
+const NO_CONTENT = {
+  messageId: null,
+  from: null,
+  to: null,
+  subject: null,
+  receivedAt: '',
+  preview: '',
+  hasAttachment: false,
+};
 const SUMMARY_PROPERTIES = [...STATE_PROPERTIES, ...Object.keys(NO_CONTENT)];
 
 /** False if only its folders and keywords are loaded. */

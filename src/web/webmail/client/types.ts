@@ -54,6 +54,7 @@ export interface EmailSummary {
   readonly threadId: string;
   readonly mailboxIds: IdSet;
   readonly keywords: IdSet;
+  readonly messageId: readonly string[] | null;
   readonly from: readonly EmailAddress[] | null;
   readonly to: readonly EmailAddress[] | null;
   readonly subject: string | null;
@@ -76,7 +77,6 @@ export interface BodyPart {
 export interface Email extends EmailSummary {
   readonly blobId: string;
   readonly size: number;
-  readonly messageId: readonly string[] | null;
   readonly inReplyTo: readonly string[] | null;
   readonly references: readonly string[] | null;
   readonly sender: readonly EmailAddress[] | null;

@@ -27,7 +27,7 @@ interface Props {
 export function ListRow({ controller, route, row, index, isSelected, tabIndex }: Props) {
   const { list } = controller;
   const { threadId } = row;
-  const emails = visibleEmails(list.cache.thread(threadId) ?? [], list.scope, list.cache.mailboxes);
+  const emails = visibleEmails(list.cache.thread(threadId) ?? [], list.scope, list.cache.mailboxes, row.id);
   const own = { address: session().username, sentId: list.cache.withRole('sent')?.id };
   const summary = summarise(emails, row.id, list.scope, own);
   if (summary === undefined) return null;

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasContent, MailCache } from '../client/mail-cache.ts';
+import type { EmailSummary } from '../client/types.ts';
 import { limits } from '../limits.ts';
 import { email, mailboxes } from '../testing/fixtures.ts';
 import { LargeInbox } from '../testing/large-inbox.ts';
 import { ListWindow, rowShift } from './list-window.ts';
-import { folderScope } from './search.ts';
+import { folderScope, type Scope } from './search.ts';
 import { ALL, isSelected, NONE, selectedCount, withSelected } from './selection.ts';
 import { visibleEmails } from './summary.ts';
 
@@ -86,4 +87,25 @@ test('webmail list: a conversation: includes sent mail, and keeps the trash apar
   const thread = ['inbox', 'sent', 'trash'].map((folder) => email(folder, [folder]));
   const shownIn = (folder: string) => visibleEmails(thread, folderScope(folder), mailboxes).map(({ id }) => id);
   assert.deepEqual([shownIn('inbox'), shownIn('trash')], [['inbox', 'sent'], ['trash']]);
+});
+
+test('webmail list: a message and its sent copy: show as one, which is the copy that the user looks for', () => {
+  const copy = (id: string, folder: string, messageId = 'm@x', author = 'me@x') => ({
+    ...email(id, [folder]),
+    messageId: [messageId],
+    from: [{ name: null, email: author }],
+  });
+  const [sent, received] = [copy('sent', 'sent'), copy('received', 'inbox')];
+  const search = { ...folderScope('inbox'), folderId: undefined, isSearch: true };
+  const shown = (thread: EmailSummary[], scope: Scope = folderScope('inbox'), matchId?: string) =>
+    visibleEmails(thread, scope, mailboxes, matchId).map(({ id }) => id);
+  assert.deepEqual(shown([sent, received]), ['received']);
+  assert.deepEqual(shown([sent, received], folderScope('sent')), ['sent']);
+  assert.deepEqual(shown([sent, received, copy('reply', 'work', 'r@x')], folderScope('work')), ['received', 'reply']);
+  assert.deepEqual(shown([sent, received], search, 'received'), ['received']);
+  assert.deepEqual(shown([sent, received], search, 'sent'), ['sent']);
+  assert.deepEqual(shown([sent, copy('deleted', 'trash'), copy('reply', 'inbox', 'r@x')]), ['sent', 'reply']);
+  assert.deepEqual(shown([sent, received, copy('duplicate', 'inbox')]), ['received', 'duplicate']);
+  assert.deepEqual(shown([sent, copy('other author', 'inbox', 'm@x', 'you@x')]), ['sent', 'other author']);
+  assert.deepEqual(shown([email('a', ['sent']), email('b', ['inbox'])]), ['a', 'b'], 'without a Message-ID');
 });

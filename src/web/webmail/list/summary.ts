@@ -4,11 +4,42 @@ import { isTrashOrJunk } from '../client/folder-tree.ts';
 import type { EmailAddress, EmailSummary, Mailbox } from '../client/types.ts';
 import { isInScope, type Scope } from './search.ts';
 
-/** A conversation includes its emails in other folders, such as Sent. Trash and Junk are kept apart from the rest. */
-export function visibleEmails(thread: readonly EmailSummary[], scope: Scope, mailboxes: readonly Mailbox[] = []) {
+/**
+ * A conversation includes its emails in other folders, such as Sent. Trash and Junk are kept apart from the rest.
+ * `matchId` is the email that a search has found.
+ */
+export function visibleEmails(
+  thread: readonly EmailSummary[],
+  scope: Scope,
+  mailboxes: readonly Mailbox[] = [],
+  matchId?: string,
+): readonly EmailSummary[] {
   const apart = new Set<string | undefined>(mailboxes.filter(isTrashOrJunk).map(({ id }) => id));
   const isRegular = ({ mailboxIds }: EmailSummary): boolean => Object.keys(mailboxIds).some((id) => !apart.has(id));
-  return thread.filter((email) => isInScope(scope, email) || (!apart.has(scope.folderId) && isRegular(email)));
+  const emails = thread.filter((email) => isInScope(scope, email) || (!apart.has(scope.folderId) && isRegular(email)));
+  const sentId = mailboxes.find(({ role }) => role === 'sent')?.id ?? '';
+  const hidden = new Set(sameMessages(emails).flatMap((copies) => hiddenCopies(copies, sentId, scope, matchId)));
+  return emails.filter((email) => !hidden.has(email));
+}
+
+/** Groups the emails by Message-ID and author. */
+function sameMessages(emails: readonly EmailSummary[]): readonly EmailSummary[][] {
+  const comparable = emails.filter(({ messageId, keywords }) => messageId?.length && !keywords['$draft']);
+  const keyOf = ({ messageId, from }: EmailSummary): string => `${messageId} ${from?.[0]?.email.toLowerCase()}`;
+  return [...Map.groupBy(comparable, keyOf).values()];
+}
+
+/**
+ * A message that the user has also received is stored twice, because delivery adds header fields. The received copy is
+ * shown, unless the user is looking for the sent one. Two received copies both stay: they are real duplicates.
+ */
+function hiddenCopies(copies: readonly EmailSummary[], sentId: string, scope: Scope, matchId: string | undefined) {
+  const { sent, received } = Object.groupBy(copies, ({ mailboxIds }) => (mailboxIds[sentId] ? 'sent' : 'received'));
+  if (sent === undefined || received === undefined) return [];
+  const isListed = (emails: readonly EmailSummary[]): boolean => emails.some((email) => isInScope(scope, email));
+  const showsSent =
+    isListed(sent) && (!isListed(received) || (scope.isSearch && sent.some(({ id }) => id === matchId)));
+  return showsSent ? received : sent;
 }
 
 interface Own {

@@ -20,5 +20,5 @@ export const mailboxes = [
 export function email(id: string, folders: readonly string[], keywords: readonly string[] = []): EmailSummary {
   const setOf = (keys: readonly string[]) => Object.fromEntries(keys.map((key) => [key, true]));
   const content = { from: null, to: null, subject: id, receivedAt: '', preview: '', hasAttachment: false };
-  return { id, threadId: 'thread', mailboxIds: setOf(folders), keywords: setOf(keywords), ...content };
+  return { id, threadId: 'thread', mailboxIds: setOf(folders), keywords: setOf(keywords), messageId: null, ...content };
 }
