@@ -247,5 +247,5 @@ export const neededLevel = {
   calendars: 8,
 };
 
-/** This version of the software writes at any level up to it. */
-export const HIGHEST_LEVEL = Math.max(...Object.values(neededLevel));
+/** This version of the software writes at any level up to it. The lower levels are released, and never change. */
+export const HIGHEST_LEVEL = 9;

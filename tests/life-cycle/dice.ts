@@ -14,7 +14,7 @@ export type Step = (scene: Scene) => Promise<void>;
 export interface Operation {
   /** How often it is drawn, relative to the others. */
   readonly weight: number;
-  /** It is also drawn before the upgrade, in a sequence that starts at the previous format level. */
+  /** It is also drawn before the upgrade, in a sequence that starts at an earlier format level. */
   readonly precedesUpgrade?: boolean;
   /** Undefined: it makes no sense now. The step must not keep an object of this model. */
   readonly draw: (dice: Dice, model: Model) => Step | undefined;

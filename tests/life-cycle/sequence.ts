@@ -28,7 +28,10 @@ export interface Failure {
 /** Changes the product, and returns how to undo that. */
 export type Plant = () => readonly Undo[];
 
-/** Every fifth sequence starts at the previous format level. */
+/** The last level at which rights and recipients were stored by address. */
+const UPGRADED_FROM_LEVEL = 7;
+
+/** Every fifth sequence starts at an earlier format level. */
 export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefined> {
   const upgrades = seed % 5 === 0;
   return run((model) => drawSteps(new Dice(seed, model), model, upgrades), upgrades, plant);
@@ -93,7 +96,7 @@ async function run(
   plant?: Plant,
 ): Promise<Failure | undefined> {
   const undos = [...withoutCryptography(), ...(plant?.() ?? [])];
-  const scene = new Scene(new World(upgrades ? HIGHEST_LEVEL - 1 : HIGHEST_LEVEL));
+  const scene = new Scene(new World(upgrades ? UPGRADED_FROM_LEVEL : HIGHEST_LEVEL));
   const steps: Step[] = [];
   try {
     await scene.world.start();
@@ -108,7 +111,7 @@ async function run(
     return undefined;
   } catch (error) {
     const { transcript } = scene;
-    if (upgrades) transcript.unshift(`The cluster starts at format level ${HIGHEST_LEVEL - 1}`);
+    if (upgrades) transcript.unshift(`The cluster starts at format level ${UPGRADED_FROM_LEVEL}`);
     if (upgrades && !steps.includes(upgrade)) steps.push(upgrade);
     if (error instanceof Mismatch) return { rule: error.rule, message: error.message, steps, transcript };
     return { rule: 'error', message: error instanceof Error ? String(error.stack) : String(error), steps, transcript };

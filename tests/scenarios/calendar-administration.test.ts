@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client, literal, makeWorld } from '../../src/access/imap/testing/imap-world.ts';
 import { GROUP } from '../../src/admin/testing/fake-cluster.ts';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
+import { HIGHEST_LEVEL, neededLevel } from '../../src/base/format-levels.ts';
 import { DAY_MS } from '../../src/base/units.ts';
 import { moveMethods } from '../../src/copy-api/move-methods.ts';
 import { cardText } from '../../src/dav/testing/dav-world.ts';
@@ -246,7 +246,7 @@ test("a domain's next owner: gets no share of the earlier users, also when those
 });
 
 test('upgrade: at the previous format level: a share is refused and writes nothing; shares and events work afterwards', async (t) => {
-  const { run, at, read, put, remove, dav, target } = await startCalendarWorld(t, HIGHEST_LEVEL - 1);
+  const { run, at, read, put, remove, dav, target } = await startCalendarWorld(t, neededLevel.calendars - 1);
   const { nextLsn } = at(ANNA).group;
   await assert.rejects(run(...share(ANNA, CY)), { code: 'FormatLevelTooLow' });
   assert.equal(at(ANNA).group.nextLsn, nextLsn);

@@ -11,15 +11,15 @@ import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { parseArguments } from '../../src/admin/arguments.ts';
 import { registry } from '../../src/admin/registry.ts';
-import { isProblem } from '../../src/base/problem.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
-import { Demo, type Row } from '../support/demo.ts';
+import { Demo, NODES, type Row } from '../support/demo.ts';
 import { sha256Of } from '../support/history.ts';
 import { ImapClient, type Untagged } from '../support/imap-client.ts';
 import { LineSocket } from '../support/line-socket.ts';
 import { demoFolder, holdfast } from '../support/lost-site.ts';
 import { beginningAt } from '../support/other-date.ts';
 import { runHoldfast } from '../support/program.ts';
+import { assertSecondFactor, assertWeb, passwordOf, type ReleasedWeb } from '../support/released-web.ts';
 import { waitFor } from '../support/wait.ts';
 
 const RELEASED = fileURLToPath(new URL('../released/', import.meta.url));
@@ -28,8 +28,8 @@ const STARTED_AT: Readonly<Record<string, string>> = {
   c0bb041: '2026-12-18T17:00:00Z',
   '95774a1': '2026-12-27T04:30:00Z',
   c177deaa: '2026-12-30T14:00:00Z',
+  dbcddf6e: '2027-01-02T08:00:00Z',
 };
-const PASSWORDS: Readonly<Record<string, string>> = { 'anna@example.test': 'secret1' };
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-released-'));
 after(() => rmSync(root, { recursive: true, force: true }));
@@ -49,12 +49,17 @@ interface StoredMailbox {
   readonly subscribed: readonly string[];
 }
 
+type Mailboxes = Readonly<Record<string, StoredMailbox>>;
+
 function read(release: string, name: string): string {
   return readFileSync(join(RELEASED, release, name), 'utf8');
 }
 
-function releaseDay(release: string): NodeJS.ProcessEnv {
-  return beginningAt(STARTED_AT[release] ?? assert.fail(`STARTED_AT has no time for ${release}`));
+/** The environment for a cluster that starts at the release's time, and a reader of that cluster's clock. */
+function releaseDay(release: string): { readonly env: NodeJS.ProcessEnv; readonly now: () => number } {
+  const time = STARTED_AT[release] ?? assert.fail(`STARTED_AT has no time for ${release}`);
+  const offsetMs = Date.parse(time) - Date.now();
+  return { env: beginningAt(time), now: () => Date.now() + offsetMs };
 }
 
 /** The folder that the archive holds. */
@@ -68,7 +73,7 @@ async function readMailbox(demo: Demo, address: string): Promise<StoredMailbox> 
   const { ports, address: host } = demo.description;
   const client = await ImapClient.open(host, ports.imap);
   try {
-    await client.login(address, PASSWORDS[address] ?? 'demo');
+    await client.login(address, passwordOf(address));
     const folders: Record<string, StoredMailbox['folders'][string]> = {};
     for (const name of await namesOf(client, 'LIST')) {
       const { untagged } = await client.ok(`EXAMINE "${name}"`);
@@ -189,12 +194,23 @@ async function assertMetrics(demo: Demo, release: string): Promise<void> {
   });
 }
 
-async function raiseFormatLevel(demo: Demo): Promise<void> {
-  try {
-    await demo.cmdlet('Set-ClusterVersion');
-  } catch (error) {
-    // The last release may have the level of this version.
-    if (!isProblem(error, 'FormatLevelNotRaised')) throw error;
+/**
+ * A copy whose peer starts too late serves without comparing their logs, and its UIDs skip ahead. Whether that happens
+ * depends on the machine's speed.
+ */
+function hasStartedUnverified(demo: Demo): boolean {
+  return NODES.some((node) => demo.hostLog(node).includes('logs were not compared'));
+}
+
+/** With `maySkip`, the next UID of a folder may be higher than it was. */
+async function assertMailboxes(demo: Demo, expected: Mailboxes, maySkip: boolean): Promise<void> {
+  for (const [address, mailbox] of Object.entries(expected)) {
+    const found = await readMailbox(demo, address);
+    const folders = Object.entries(found.folders).map(([name, folder]) => {
+      const before = mailbox.folders[name]?.uidNext ?? 0;
+      return [name, maySkip ? { ...folder, uidNext: Math.min(folder.uidNext, before) } : folder];
+    });
+    assert.deepEqual({ ...found, folders: Object.fromEntries(folders) }, mailbox, address);
   }
 }
 
@@ -218,28 +234,31 @@ async function assertFurtherPorts(demo: Demo): Promise<void> {
 }
 
 for (const release of readdirSync(RELEASED)) {
-  const expected = JSON.parse(read(release, 'expected.json')) as Record<string, StoredMailbox>;
+  const expected = JSON.parse(read(release, 'expected.json')) as Mailboxes;
   const has = (name: string): boolean => existsSync(join(RELEASED, release, name));
+  const web = has('web.json') ? (JSON.parse(read(release, 'web.json')) as ReleasedWeb) : undefined;
 
   for (const [name, how] of [
     ['demo', 'stopped in good order'],
     ['killed', 'killed at once'],
   ] as const) {
     test(`released: the cluster of ${release}, ${how}: goes on, whole, also at the highest format level and on the other node`, async (t) => {
-      const env = releaseDay(release);
+      const { env, now } = releaseDay(release);
       // The demo makes one more user, whichever storage groups there are.
       const demo = await Demo.start({ users: 4, env }, unpack(release, name));
       t.after(() => demo.stop());
       const active = await demo.waitUntilHealthy();
-      for (const [address, mailbox] of Object.entries(expected)) {
-        assert.deepEqual(await readMailbox(demo, address), mailbox, address);
-      }
+      const assertClientsSeeTheSame = async (): Promise<void> => {
+        await assertMailboxes(demo, expected, hasStartedUnverified(demo));
+        if (web) await assertWeb(demo, web, hasStartedUnverified(demo));
+      };
+      await assertClientsSeeTheSame();
       if (has('described.json')) {
         await demo.cmdlet('Remove-Mailbox', { Identity: 'user4@example.test' });
         await assertDescribed(demo, release);
       }
       if (has('metrics.txt')) await assertMetrics(demo, release);
-      await raiseFormatLevel(demo);
+      await demo.cmdlet('Set-ClusterVersion');
       await demo.waitUntilHealthy();
       await waitFor('the copies are equal behind their migrations', async () => {
         const rows = await demo.cmdlet('Test-StorageGroupCopy');
@@ -251,16 +270,15 @@ for (const release of readdirSync(RELEASED)) {
       await (has('identities.json') ? assertIdentities(demo, release) : assertFurtherPorts(demo));
       await demo.kill(active);
       await demo.waitForActive();
-      for (const [address, mailbox] of Object.entries(expected).slice(0, 2)) {
-        assert.deepEqual(await readMailbox(demo, address), mailbox, address);
-      }
+      await assertClientsSeeTheSame();
       if (has('identities.json')) await assertIdentities(demo, release);
+      if (web) await assertSecondFactor(demo, web, now);
     });
   }
 
   if (has('archive.tar.xz'))
     test(`released: the archive of ${release}: restores a cluster with the same mail, settings and ids`, async (t) => {
-      const env = releaseDay(release);
+      const { env, now } = releaseDay(release);
       const archive = unpack(release, 'archive');
       const site = demoFolder();
       await holdfast(
@@ -270,12 +288,11 @@ for (const release of readdirSync(RELEASED)) {
       const demo = await Demo.start({ users: 0, env, takeover: 'long' }, site);
       t.after(() => demo.stop());
       // A restore skips the UIDs that the lost cluster may have assigned after its last archived record.
-      const withoutUidNext = (mailbox: StoredMailbox): unknown =>
-        JSON.parse(JSON.stringify(mailbox), (key, value) => (key === 'uidNext' ? undefined : value));
-      for (const [address, mailbox] of Object.entries(expected))
-        assert.deepEqual(withoutUidNext(await readMailbox(demo, address)), withoutUidNext(mailbox), address);
+      await assertMailboxes(demo, expected, true);
       await assertDescribed(demo, release);
       await assertIdentities(demo, release);
+      if (web) await assertWeb(demo, web, true);
+      if (web) await assertSecondFactor(demo, web, now);
     });
 
   test(`released: a backup of ${release}: a mailbox comes out of it, whole`, async () => {
