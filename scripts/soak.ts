@@ -1,68 +1,18 @@
 /**
- * `npm run soak`: what CI has no time for, and what it must not take because the answer may differ: new seeds, and
- * every exhaustive run. It goes round its steps for as long as it is given. A step that would not end in time is left
- * out, and seeds take its place.
+ * `npm run soak`: new seeds, whose result may differ from run to run, and the exhaustive runs that are too long for CI.
+ * It cycles through its steps until the time is up. A step that would not end in time is replaced by more seeds.
  *
- *   --minutes N   how long (240)        --from N   the first seed (by the clock; printed)
+ *   --minutes N   how long (240)        --from N   the first seed, which also picks the first step (by the clock)
  */
 
 import { parseArgs } from 'node:util';
 import { MINUTE_MS } from '../src/base/units.ts';
 import { runChild } from './child.ts';
 import { columns } from './columns.ts';
-import { WITH_PEERS } from './peers.ts';
-
-interface Step {
-  readonly name: string;
-  /** What it usually takes on two cores. */
-  readonly minutes: number;
-  readonly line: readonly [command: string, ...words: string[]];
-  readonly env?: NodeJS.ProcessEnv;
-}
+import { SEEDS, type Step, seedsFrom, stepsFrom } from './soak-steps.ts';
 
 /** A step hangs when it takes so many times its usual time. */
 const HANG_FACTOR = 6;
-/** Of the simulation, before each other step. */
-const SEEDS = 500;
-const SEEDS_MINUTES = 10;
-
-const node = process.execPath;
-const tests = (...groups: string[]): Step['line'] => [node, 'scripts/test.ts', ...groups];
-const sim = (...options: string[]): Step['line'] => [node, 'scripts/sim.ts', ...options];
-
-const steps: readonly Step[] = [
-  { name: 'seeds that once failed', minutes: 4, line: sim('--failed', '--seeds', '1') },
-  { name: 'tests with other seeds', minutes: 20, line: tests('fast', 'scenarios', 'readme', 'system', 'peers') },
-  { name: 'container', minutes: 6, line: tests('container') },
-  { name: 'Thunderbird', minutes: 3, line: tests('thunderbird') },
-  { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
-  { name: 'large', minutes: 18, line: tests('large') },
-  { name: 'ten rounds of kills', minutes: 10, line: tests('rounds') },
-  { name: 'topologies', minutes: 20, line: tests('topologies') },
-  { name: 'long stories, every crash', minutes: 35, line: tests('long', 'crash-every') },
-  {
-    name: 'a million messages migrate',
-    minutes: 15,
-    line: [node, '--test', 'tests/topologies/migration.test.ts'],
-    env: { HOLDFAST_MESSAGES: '1000000' },
-  },
-  { name: 'account life cycle', minutes: 8, line: [node, 'scripts/life-cycle.ts', '--sequences', '2000'] },
-  { name: 'every decision', minutes: 15, line: sim('--seeds', '1000', '--coverage') },
-  { name: 'planted bugs on etcd', minutes: 10, line: sim('--planted', '--register', 'etcd') },
-  { name: 'every state of the rules', minutes: 15, line: sim('--exhaustive') },
-  {
-    name: '200 kills while mail leaves',
-    minutes: 25,
-    line: [WITH_PEERS, node, '--test', 'tests/long/outgoing.test.ts'],
-    env: { HOLDFAST_ROUNDS: '200' },
-  },
-];
-
-function seedsFrom(first: number, leftMinutes: number): Step {
-  const minutes = String(Math.min(SEEDS_MINUTES, Math.ceil(leftMinutes)));
-  const line = sim('--from', String(first), '--seeds', String(SEEDS), '--minutes', minutes);
-  return { name: `new seeds from ${first}`, minutes: SEEDS_MINUTES, line };
-}
 
 /** Its row of the summary. */
 async function run({ name, minutes, line: [command, ...words], env }: Step, seed: number): Promise<readonly string[]> {
@@ -83,6 +33,8 @@ async function main(): Promise<boolean> {
     return false;
   }
   console.log(`The same again: npm run soak -- --from ${from} --minutes ${minutes}`);
+  const steps = stepsFrom(from);
+  console.log(`The steps, in this order: ${steps.map(({ name }) => name).join('; ')}`);
   const endMs = performance.now() + minutes * MINUTE_MS;
   const leftMinutes = (): number => (endMs - performance.now()) / MINUTE_MS;
   const rows: (readonly string[])[] = [];
