@@ -3,9 +3,12 @@
  * `--no-tests` runs only the static checks.
  */
 import { parseArgs } from 'node:util';
-import { sampled, select } from './test-runner/plan.ts';
+import { quickPart, sampled, select } from './test-runner/plan.ts';
 import { runTests } from './test-runner/run-tests.ts';
 
 const { values } = parseArgs({ options: { tests: { type: 'boolean', default: true } }, allowNegative: true });
-const names = ['checks', ...(values.tests ? ['fast', 'tests/simulation/seeds.test.ts'] : [])];
-process.exitCode = (await runTests(names.flatMap(select).map(sampled))) ? 0 : 1;
+const tests = [
+  ...select('fast').map((selection) => quickPart(selection)),
+  ...select('tests/simulation/seeds.test.ts').map(sampled),
+];
+process.exitCode = (await runTests([...select('checks'), ...(values.tests ? tests : [])])) ? 0 : 1;

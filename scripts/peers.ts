@@ -4,7 +4,6 @@
  * script of a package runs, and root is not needed. SeaweedFS, which Debian lacks, comes from conda-forge where there
  * is micromamba. It prints what is still missing and how to get it.
  *
- * `peers.ts soak` adds the programs that only the soak uses.
  * `peers.ts etcd` is for the demo: it brings that program alone, and prints its path.
  */
 import { spawnSync } from 'node:child_process';
@@ -82,10 +81,8 @@ const peers: readonly Peer[] = [
   { command: 'gcc', debianPackages: ['gcc', 'libc6-dev'] },
   { command: 'ip', debianPackages: ['iproute2'] },
   { command: 'ndisc6', debianPackages: ['ndisc6'] },
+  { command: 'thunderbird', debianPackages: ['thunderbird'] },
 ];
-
-/** Only the soak uses these, and they are large. */
-const soakPeers: readonly Peer[] = [{ command: 'thunderbird', debianPackages: ['thunderbird'] }];
 
 /** Among those from conda-forge, on the PATH, or among the servers, which not everybody has on it. */
 export function programPath(command: string): string | undefined {
@@ -215,8 +212,7 @@ function provideSeaweed(): boolean {
 
 /** Whether all are there afterwards. */
 function provideDebianPeers(): boolean {
-  const wanted = process.argv[2] === 'soak' ? [...peers, ...soakPeers] : peers;
-  const missing = wanted.filter((peer) => !isUsable(peer));
+  const missing = peers.filter((peer) => !isUsable(peer));
   const packages = missing.flatMap(({ debianPackages }) => debianPackages);
   if (packages.length === 0 && process.env['HOLDFAST_WITH_PEERS'] === undefined)
     rmSync(FOLDER, { recursive: true, force: true });

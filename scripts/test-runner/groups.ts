@@ -13,15 +13,11 @@ export interface TestGroup {
   readonly usesRealTime?: boolean;
   /** It uses the third-party programs of peers.ts. */
   readonly needsPeers?: boolean;
-  /** It also uses those that CI does not download. */
-  readonly needsSoakPeers?: boolean;
   /** Consecutive files share a process, up to about this duration, so that code is loaded and optimised once. */
   readonly batchSeconds?: number;
-  /** It asserts failover times, or needs the whole machine: nothing runs beside its files. */
-  readonly isExclusive?: boolean;
+  /** A glob pattern. These files assert failover times or need the whole machine, so nothing runs beside them. */
+  readonly exclusiveFiles?: string;
   readonly testTimeoutMinutes: number;
-  /** Selects tests by name. */
-  readonly namePattern?: string;
   readonly environment?: NodeJS.ProcessEnv;
 }
 
@@ -36,7 +32,16 @@ const clusterInMemory = { ...cluster, environment: { TMPDIR: folderForClusters()
 /** These tests inject failures into system calls, so a real disk would only slow them down. */
 const crash = { ...inFolder('crash'), ...cpuOnly, needsPeers: true, environment: { TMPDIR: folderInMemory() } };
 
-/** A file that is named on the command line runs in the first group that has it. */
+/** Parts of the names in tests/machines/faults.ts and hangs.ts. */
+const SAMPLED_FAULTS = [
+  'serves: all cables',
+  'serves: the power',
+  'serves: the disk of its copy',
+  'serves: its hub',
+  'async: the disk of its queue',
+];
+
+/** A file that is named on the command line runs in the first group that has it, which is also its group in CI. */
 export const testGroups: readonly TestGroup[] = [
   { name: 'fast', files: ['src/**/*.test.ts', 'tests/tidy/**/*.test.ts'], ...unit, usesRealTime: true },
   { ...inFolder('scenarios'), ...unit },
@@ -46,45 +51,30 @@ export const testGroups: readonly TestGroup[] = [
   { ...inFolder('simulation'), ...cpuOnly, testTimeoutMinutes: 85 },
   crash,
   { ...inFolder('system'), ...clusterInMemory },
+  { ...inFolder('upgrade'), ...cluster, needsPeers: false },
   { ...inFolder('peers'), ...clusterInMemory },
   { ...inFolder('long'), ...clusterInMemory },
-  {
-    name: 'long-sample',
-    // The simulation and shorter tests also cover the subjects of these files.
-    files: ['tests/long/!(administration|damage|etcd|restored-topologies|returning-copy|three-nodes).test.ts'],
-    ...clusterInMemory,
-  },
   // One process, so that the packages are built once.
   { ...inFolder('packages'), ...cluster, batchSeconds: Number.POSITIVE_INFINITY },
   { ...inFolder('container'), ...cluster, needsPeers: false, testTimeoutMinutes: 30 },
-  { ...inFolder('thunderbird'), ...cluster, needsSoakPeers: true },
-  { ...inFolder('large'), ...cluster, isExclusive: true },
-  { ...inFolder('topologies'), ...cluster, needsPeers: false, isExclusive: true },
-  { ...inFolder('machines'), ...cluster, testTimeoutMinutes: 30, isExclusive: true },
+  { ...inFolder('thunderbird'), ...cluster },
+  { ...inFolder('large'), ...cluster },
+  { ...inFolder('topologies'), ...cluster, needsPeers: false, exclusiveFiles: '**/nine-nodes.test.ts' },
   {
+    ...inFolder('machines'),
     name: 'machines-sample',
-    files: ['tests/machines/{dumpster,hangs,moving-address}.test.ts', 'tests/topologies/losses.test.ts'],
     ...cluster,
-    namePattern: 'plug of the node|under load each process|cables are pulled|^two disks|^shared storage, async',
-    environment: {
-      HOLDFAST_FAULTS: 'serves: all cables,serves: the power,serves: the disk of its copy,serves: its hub',
-      HOLDFAST_ROUNDS: '1',
-      HOLDFAST_TIMED: 'no',
-    },
+    exclusiveFiles: '**/busy.test.ts',
+    environment: { HOLDFAST_FAULTS: SAMPLED_FAULTS.join(), HOLDFAST_ROUNDS: '1', HOLDFAST_TIMED: 'no' },
   },
-  {
-    name: 'upgrade',
-    files: ['tests/topologies/side-by-side.test.ts'],
-    ...cluster,
-    needsPeers: false,
-    namePattern: 'c177deaa',
-  },
+  { ...inFolder('machines'), ...cluster, testTimeoutMinutes: 30, exclusiveFiles: '**' },
   {
     name: 'rounds',
     files: [
       'tests/long/outgoing.test.ts',
       'tests/peers/mail-clients.test.ts',
       'tests/system/{failover,two-disks}.test.ts',
+      'tests/topologies/losses.test.ts',
     ],
     ...cluster,
     testTimeoutMinutes: 30,
@@ -93,18 +83,16 @@ export const testGroups: readonly TestGroup[] = [
   { ...crash, name: 'crash-every', environment: { ...crash.environment, HOLDFAST_CRASH: 'every' } },
 ];
 
-/** `npm test` runs these, sampled. */
+/** `npm test` runs the cheap files of these, sampled. */
 export const QUICK_GROUPS = ['fast', 'scenarios', 'readme'];
 
-/** `npm test -- all` adds these. */
-export const FURTHER_GROUPS = [
-  'checks',
-  'simulation',
-  'crash',
-  'system',
-  'peers',
-  'long-sample',
-  'packages',
-  'machines-sample',
-  'upgrade',
+/** These run files of other groups with more rounds or faults. They belong to the soak, and not to `all`. */
+export const SOAK_GROUPS = ['machines', 'rounds', 'crash-every'];
+
+/** Glob patterns. CI runs these files after `npm test`, however long they take. */
+export const CORE_FILES = [
+  'tests/checks/*',
+  'tests/simulation/seeds.test.ts',
+  'tests/system/{failover,released}.test.ts',
+  'tests/upgrade/*',
 ];

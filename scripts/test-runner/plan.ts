@@ -1,8 +1,8 @@
 /** Turns the names on the command line into jobs. A job is one process that runs one or more test files. */
 import { globSync, readFileSync } from 'node:fs';
-import { relative } from 'node:path';
-import type { Durations } from './durations.ts';
-import { FURTHER_GROUPS, QUICK_GROUPS, type TestGroup, testGroups } from './groups.ts';
+import { matchesGlob, relative } from 'node:path';
+import { type Durations, readDurations } from './durations.ts';
+import { QUICK_GROUPS, SOAK_GROUPS, type TestGroup, testGroups } from './groups.ts';
 
 export interface Selection {
   readonly group: TestGroup;
@@ -13,10 +13,17 @@ export interface Selection {
 
 export interface Job extends Selection {
   readonly expectedSeconds: number;
+  readonly isExclusive: boolean;
 }
 
 /** For files without a recorded duration. */
-const DEFAULT_SECONDS = { unit: 0.3, other: 30 };
+const DEFAULT_SECONDS = { unit: 0.3, other: 60 };
+/** From this recorded cost on, a file of the quick groups belongs to `rest`. */
+const HEAVY_SECONDS = 3;
+/** The README's commands and the project's own rules are checked at any cost. */
+const ALWAYS_QUICK = 'tests/{readme,tidy}/**';
+/** A longer job would seldom fit into the time that a CI run has left. */
+const SHARED_CLUSTER_SECONDS = 300;
 
 function imports(file: string, module: string): boolean {
   return readFileSync(file, 'utf8').includes(`/${module}';`);
@@ -26,19 +33,36 @@ function whole(group: TestGroup): Selection {
   return { group, files: globSync([...group.files]).sort(), isSampled: false };
 }
 
+export function withFiles(selection: Selection, isWanted: (file: string) => boolean): Selection {
+  return { ...selection, files: selection.files.filter(isWanted) };
+}
+
 export function sampled(selection: Selection): Selection {
   return { ...selection, isSampled: true };
 }
 
-/** The files of which a sampled run has left something out. */
-function remainder(selection: Selection): Selection {
-  return { ...selection, files: selection.files.filter((file) => imports(file, 'testing/sample.ts')) };
+const hasSample = (file: string): boolean => imports(file, 'testing/sample.ts');
+
+/** The recorded cost is that of a full run, so it says nothing about a file's sample. */
+function isHeavy(file: string, durations: Durations): boolean {
+  return (durations[file] ?? 0) >= HEAVY_SECONDS && !hasSample(file) && !matchesGlob(file, ALWAYS_QUICK);
+}
+
+/** What `npm test` runs of one of the quick groups. */
+export function quickPart(selection: Selection, durations = readDurations()): Selection {
+  return sampled(withFiles(selection, (file) => !isHeavy(file, durations)));
+}
+
+/** The files that `npm test` has left out, or of which it has run only a sample. */
+function restOf(selection: Selection, durations = readDurations()): Selection {
+  if (!QUICK_GROUPS.includes(selection.group.name)) return selection;
+  return withFiles(selection, (file) => isHeavy(file, durations) || hasSample(file));
 }
 
 /** `name` is `all`, `rest`, a group or a test file. The result is empty for any other name. */
 export function select(name: string): readonly Selection[] {
-  if (name === 'all') return [...QUICK_GROUPS, ...FURTHER_GROUPS].flatMap(select);
-  if (name === 'rest') return [...QUICK_GROUPS.flatMap(select).map(remainder), ...FURTHER_GROUPS.flatMap(select)];
+  if (name === 'all') return testGroups.filter((group) => !SOAK_GROUPS.includes(group.name)).map(whole);
+  if (name === 'rest') return select('all').map((selection) => restOf(selection));
   const group = testGroups.find((each) => each.name === name);
   if (group !== undefined) return [whole(group)];
   const file = relative('.', name);
@@ -46,31 +70,39 @@ export function select(name: string): readonly Selection[] {
   return owner === undefined ? [] : [{ ...owner, files: [file] }];
 }
 
-/** Longest first, so that short jobs fill the end of the run. A file that is selected twice in a group runs once. */
+/**
+ * Exclusive jobs come first, while the machine is empty, and CPU-only jobs last, because they also run beside clusters.
+ * Within each kind the longest is first, so that short jobs fill the end. A file that is selected twice runs once.
+ */
 export function planJobs(selections: readonly Selection[], durations: Durations): readonly Job[] {
   const jobs = [...Map.groupBy(selections, ({ group }) => group)].flatMap(([group, parts]) => {
     const files = [...new Set(parts.flatMap((part) => part.files))];
     const fallback = group.isCpuOnly && group.batchSeconds ? DEFAULT_SECONDS.unit : DEFAULT_SECONDS.other;
     const secondsOf = (batch: readonly string[]) => batch.reduce((sum, file) => sum + (durations[file] ?? fallback), 0);
-    const isSampled = parts.every((part) => part.isSampled);
-    return batchesOf(files, group.batchSeconds ?? 0, secondsOf).map((batch) => ({
+    // A shared cluster belongs to a process, so the files that use it are batched in any group.
+    const sharing = files.filter((file) => imports(file, 'shared-demo.ts'));
+    const others = files.filter((file) => !sharing.includes(file));
+    return [
+      ...batchesOf(sharing, SHARED_CLUSTER_SECONDS, secondsOf),
+      ...batchesOf(others, group.batchSeconds ?? 0, secondsOf),
+    ].map((batch) => ({
       group,
       files: batch,
-      isSampled,
+      isSampled: parts.every((part) => part.isSampled),
       expectedSeconds: secondsOf(batch),
+      isExclusive: batch.some((file) => matchesGlob(file, group.exclusiveFiles ?? '')),
     }));
   });
-  return jobs.toSorted((one, other) => other.expectedSeconds - one.expectedSeconds);
+  const rankOf = (job: Job): number => (job.isExclusive ? 0 : job.group.isCpuOnly ? 2 : 1);
+  return jobs.toSorted((one, other) => rankOf(one) - rankOf(other) || other.expectedSeconds - one.expectedSeconds);
 }
 
-/** A shared cluster belongs to a process, so all files that use it form one batch. */
 function batchesOf(files: readonly string[], limitSeconds: number, secondsOf: (batch: string[]) => number): string[][] {
-  const sharing = files.filter((file) => imports(file, 'shared-demo.ts'));
   const batches: string[][] = [];
-  for (const file of files.filter((each) => !sharing.includes(each))) {
+  for (const file of files) {
     const last = batches.at(-1);
     if (last !== undefined && secondsOf([...last, file]) <= limitSeconds) last.push(file);
     else batches.push([file]);
   }
-  return sharing.length > 0 ? [sharing, ...batches] : batches;
+  return batches;
 }

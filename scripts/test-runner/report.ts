@@ -1,4 +1,5 @@
 /** What a test run prints: a line for each file as it finishes, failures at once, and a summary. */
+import { basename, dirname } from 'node:path';
 import { columns } from '../columns.ts';
 import type { Durations } from './durations.ts';
 import type { Job } from './plan.ts';
@@ -29,17 +30,28 @@ function excerpt(detail: string): string {
   return detail.split('\n').slice(0, EXCERPT_LINES).join('\n').slice(0, EXCERPT_CHARACTERS);
 }
 
+export function describeNotRun(jobs: readonly Job[]): readonly string[] {
+  const files = jobs.flatMap((job) => job.files).sort();
+  if (files.length === 0) return [];
+  const lines = [...Map.groupBy(files, dirname)].map(
+    ([folder, paths]) => `  ${folder}: ${paths.map((path) => basename(path, '.test.ts')).join(', ')}`,
+  );
+  return [`Not run for lack of time: ${files.length} files. To run one: npm test -- FOLDER/NAME.test.ts`, ...lines, ''];
+}
+
 const filesIn = (entries: readonly Entry[]) => entries.filter((entry) => entry.kind === 'file');
 const count = (entries: readonly Entry[], kind: Entry['kind']) => entries.filter((each) => each.kind === kind).length;
 
 export class Report {
   readonly #entries: Entry[] = [];
   readonly #running = new Set<Job>();
+  readonly #notStarted: Set<Job>;
   readonly #fileCount: number;
   readonly #isVerbose: boolean;
   readonly #heartbeat = setInterval(() => this.#printRunning(), HEARTBEAT_MS).unref();
 
   constructor(jobs: readonly Job[], isVerbose: boolean) {
+    this.#notStarted = new Set(jobs);
     this.#fileCount = jobs.flatMap(({ files }) => files).length;
     this.#isVerbose = isVerbose;
     console.log(`Running ${this.#fileCount} test files.\n  time     file  wall s   CPU s`);
@@ -58,6 +70,7 @@ export class Report {
   }
 
   onStart(job: Job): void {
+    this.#notStarted.delete(job);
     this.#running.add(job);
   }
 
@@ -90,6 +103,7 @@ export class Report {
     return [
       `\n${columns([['most expensive files', 'wall s', 'CPU s'], ...slowest])}\n`,
       `${columns([['group', ...OUTCOMES, 'wall s', 'CPU s'], ...groups])}\n`,
+      ...describeNotRun([...this.#notStarted]),
       // Those that a sample leaves out have no reason, and are only counted.
       ...this.#entries.flatMap((each) =>
         each.kind === 'skipped' && each.detail ? `Skipped: ${each.name} (${each.detail})` : [],

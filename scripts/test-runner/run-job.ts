@@ -21,12 +21,11 @@ const LARGE_NURSERY = ['--min-semi-space-size=32', '--max-semi-space-size=64'];
 const TIMEOUTS_PER_JOB = 3;
 
 function commandOf(job: Job): readonly string[] {
-  const { needsPeers, isCpuOnly, namePattern } = job.group;
+  const { needsPeers, isCpuOnly } = job.group;
   return [
     ...(needsPeers ? [WITH_PEERS] : []),
     process.execPath,
     ...(isCpuOnly ? LARGE_NURSERY : []),
-    ...(namePattern === undefined ? [] : [`--test-name-pattern=${namePattern}`]),
     WORKER,
     JSON.stringify(job),
   ];

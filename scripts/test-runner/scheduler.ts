@@ -1,6 +1,6 @@
 /**
- * Decides which job starts when. Each core carries one job, and cluster jobs go first. Clusters spend part of their
- * time waiting, so while they hold every core, one CPU-only job runs beside them at low priority.
+ * Decides which job starts when. Jobs start in the given order, and each core carries one. Clusters spend part of their
+ * time waiting, so while they hold every core, the next CPU-only job runs beside them at low priority.
  *
  * A job with a core of its own keeps the normal priority. Otherwise any busy program on the machine would starve it.
  */
@@ -15,35 +15,41 @@ export interface Start {
 }
 
 function nextStart(waiting: readonly Job[], running: readonly Start[], cores: number): Start | undefined {
-  if (running.some(({ job }) => job.group.isExclusive)) return undefined;
+  const [first] = waiting;
+  if (first === undefined || running.some(({ job }) => job.isExclusive)) return undefined;
+  if (first.isExclusive && running.length > 0) return undefined;
   const clusters = running.filter(({ job }) => !job.group.isCpuOnly);
-  const cluster = waiting.find(({ group }) => !group.isCpuOnly && (!group.isExclusive || running.length === 0));
-  if (cluster !== undefined && clusters.length < Math.min(cores, PORT_RANGES)) {
+  const hasFreeCore = running.length < cores;
+  if (first.group.isCpuOnly) {
+    if (hasFreeCore) return { job: first, isLowPriority: false };
+  } else if (clusters.length < PORT_RANGES && running.filter((each) => !each.isLowPriority).length < cores) {
     let portRange = 0;
     while (clusters.some((each) => each.portRange === portRange)) portRange++;
-    return { job: cluster, isLowPriority: false, portRange };
+    return { job: first, isLowPriority: false, portRange };
   }
-  const isLowPriority = running.length >= cores;
-  if (isLowPriority && running.length > clusters.length) return undefined;
-  const job = waiting.find(({ group }) => group.isCpuOnly && !(isLowPriority && group.usesRealTime));
-  return job && { job, isLowPriority };
+  if (!hasFreeCore && running.length > clusters.length) return undefined;
+  const job = waiting.find(({ group }) => group.isCpuOnly && (hasFreeCore || !group.usesRealTime));
+  return job && { job, isLowPriority: !hasFreeCore };
 }
 
-/** Jobs of each kind start in the given order. */
+/** A job is left out if `mayStart` refuses it while it waits. */
 export async function schedule(
   jobs: readonly Job[],
   cores: number,
   run: (start: Start) => Promise<void>,
+  mayStart: (job: Job) => boolean,
 ): Promise<void> {
-  const waiting = new Set(jobs);
+  let waiting = jobs;
   const running = new Map<Start, Promise<unknown>>();
-  while (waiting.size + running.size > 0) {
-    const start = nextStart([...waiting], [...running.keys()], cores);
+  for (;;) {
+    waiting = waiting.filter(mayStart);
+    const start = nextStart(waiting, [...running.keys()], cores);
     if (start === undefined) {
+      if (running.size === 0) return;
       await Promise.race(running.values());
       continue;
     }
-    waiting.delete(start.job);
+    waiting = waiting.filter((job) => job !== start.job);
     const finished = run(start).then(() => running.delete(start));
     running.set(start, finished);
   }

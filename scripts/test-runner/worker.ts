@@ -5,13 +5,14 @@
 import { createHook } from 'node:async_hooks';
 import { writeSync } from 'node:fs';
 import { relative } from 'node:path';
-import { beforeEach, run } from 'node:test';
+import { after, beforeEach, run } from 'node:test';
 import { inspect } from 'node:util';
 import fc from 'fast-check';
 import '../../tests/support/caller-proxy.ts';
 import { SEED } from '../../tests/support/seed.ts';
 import { CpuMeter } from './cpu-meter.ts';
 import type { Job } from './plan.ts';
+import { TimerTracker } from './timer-tracker.ts';
 
 export interface FileTimes {
   readonly file: string;
@@ -26,9 +27,14 @@ export type WorkerEvent =
 
 const { group, files } = JSON.parse(process.argv[2] ?? '') as Job;
 const timeoutMs = group.testTimeoutMinutes * 60_000;
+/** From the last test to the exit: 15 s in most groups. It only has to cover the closing of sockets and children. */
+const exitLimitMs = timeoutMs / 60;
 const meter = new CpuMeter();
-/** With the totals at its start. The first file is also charged for loading the whole batch. */
-let current: FileTimes = { file: relative('.', files[0] ?? ''), wallSeconds: 0, cpuSeconds: 0 };
+/** With the totals at its start. It has no name while the files are being loaded. */
+let current: FileTimes = { file: '', wallSeconds: 0, cpuSeconds: 0 };
+/** Each file's equal share of the loading, so that its recorded cost does not depend on its place in the batch. */
+let loading = { wallSeconds: 0, cpuSeconds: 0 };
+const timers = new TimerTracker(() => current.file || 'the top level of a module');
 
 function send(event: WorkerEvent): void {
   writeSync(3, `${JSON.stringify(event)}\n`);
@@ -38,8 +44,22 @@ function switchTo(file: string): void {
   if (file === current.file) return;
   const previous = current;
   current = { file, wallSeconds: process.uptime(), cpuSeconds: Math.max(meter.seconds(), previous.cpuSeconds) };
-  const wallSeconds = current.wallSeconds - previous.wallSeconds;
-  send({ kind: 'file', file: previous.file, wallSeconds, cpuSeconds: current.cpuSeconds - previous.cpuSeconds });
+  const wallSeconds = current.wallSeconds - previous.wallSeconds + loading.wallSeconds;
+  const cpuSeconds = current.cpuSeconds - previous.cpuSeconds + loading.cpuSeconds;
+  if (previous.file !== '') send({ kind: 'file', file: previous.file, wallSeconds, cpuSeconds });
+  else loading = { wallSeconds: wallSeconds / files.length, cpuSeconds: cpuSeconds / files.length };
+}
+
+function failAsStillAlive(name: string): never {
+  const resources = `These keep the process alive: ${process.getActiveResourcesInfo().join(', ')}.`;
+  const detail = [resources, ...timers.files().map((file) => `A pending timer was set by ${file}.`)].join('\n');
+  send({ kind: 'failed', name, detail });
+  process.exit(1);
+}
+
+/** The timer is unreferenced, so it fires only if something else keeps the process alive. */
+function expectExit(): void {
+  setTimeout(() => failAsStillAlive(`the process outlives its last test, in ${current.file}`), exitLimitMs).unref();
 }
 
 /**
@@ -59,15 +79,17 @@ function skipNextAsyncHook(): void {
 fc.configureGlobal({ seed: SEED });
 skipNextAsyncHook();
 const events = run({ files, isolation: 'none', timeout: timeoutMs });
-// A hook, because events are delivered only after the next test has begun.
+// A hook, because results are delivered only after the next test has begun.
 events.once('test:enqueue', () => beforeEach((t) => switchTo(relative('.', t.filePath ?? current.file))));
+// All files are loaded when the first test starts, so this hook runs after their own final hooks.
+events.once('test:dequeue', () => {
+  switchTo(relative('.', files[0] ?? ''));
+  after(expectExit);
+});
 process.once('exit', () => switchTo(''));
 
-// A test that has timed out, or has leaked a socket, keeps the process alive.
-const watchdog = setTimeout(() => {
-  console.log('No test finishes any more. These keep the process alive:', process.getActiveResourcesInfo());
-  process.exit(1);
-}, timeoutMs * 1.2).unref();
+// A hook that hangs is not ended by the timeout of the tests.
+const watchdog = setTimeout(() => failAsStillAlive(`no test finishes in ${current.file}`), timeoutMs * 1.2).unref();
 
 events.on('test:complete', () => watchdog.refresh());
 events.on('test:pass', ({ name, skip, details }) => {

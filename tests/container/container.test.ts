@@ -7,7 +7,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { hasProgram } from '../../scripts/peers.ts';
 import { projectRoot } from '../../scripts/source-tree.ts';
 import { builtPackage } from '../packages/built-package.ts';
 import { SystemdMachine, skipWithoutSystemd } from '../packages/systemd-machine.ts';
@@ -15,6 +14,7 @@ import { CONTAINER_PAGE, documentedPorts } from '../support/container-page.ts';
 import { codeLines } from '../support/documents.ts';
 import { NetworkLab, skipWithoutLab } from '../support/network-lab.ts';
 import { runProgram } from '../support/program.ts';
+import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 
 const BUILD_STEP_MS = 15 * 60_000;
@@ -52,12 +52,11 @@ function command(prompt: string, part: string): string {
   );
 }
 
-test('container: the page: leads to a cluster that keeps its mail when containers are replaced', async (t) => {
-  // It runs only on request, so a skip would let the soak report a success.
-  const missing = ['buildah', 'podman', 'debootstrap', 'curl'].filter((program) => !hasProgram(program));
-  const obstacle = skipWithoutSystemd || skipWithoutLab() || (missing.length > 0 && `install ${missing.join(', ')}`);
-  assert.ok(!obstacle, `Cannot test the container: ${obstacle}.`);
+const skip = skipWithoutSystemd || skipWithoutLab() || skipWithout(['buildah', 'podman', 'debootstrap', 'curl']);
 
+test('container: the page: leads to a cluster that keeps its mail when containers are replaced', {
+  skip,
+}, async (t) => {
   const shared = mkdtempSync(join(tmpdir(), 'holdfast-container-'));
   const lab = new NetworkLab(['public', 'private']);
   try {

@@ -1,4 +1,4 @@
-/** Whole clusters in simulation, with fixed seeds. `npm run soak` runs new seeds, and those that once failed. */
+/** Whole clusters in simulation, with fixed seeds. `npm run soak` runs new ones. */
 import { test } from 'node:test';
 import { runTool } from '../support/program.ts';
 

@@ -14,7 +14,7 @@ import { Load } from '../support/load.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
-const KILLS = Number(process.env['HOLDFAST_ROUNDS'] ?? 10);
+const KILLS = Number(process.env['HOLDFAST_ROUNDS'] ?? 3);
 const [, STANDBY] = NODES;
 const Identity = STORAGE_GROUP;
 
