@@ -253,6 +253,7 @@ for (const release of readdirSync(RELEASED)) {
         if (web) await assertWeb(demo, web, hasStartedUnverified(demo));
       };
       await assertClientsSeeTheSame();
+      if (hasStartedUnverified(demo)) t.diagnostic('It has started unverified, so its UIDs may have skipped ahead.');
       if (has('described.json')) {
         await demo.cmdlet('Remove-Mailbox', { Identity: 'user4@example.test' });
         await assertDescribed(demo, release);

@@ -179,7 +179,7 @@ async function writeToOneself(page: Page, demo: Demo): Promise<void> {
     await page.getByRole('link', { name: folder }).click();
     const row = page.getByRole('link', { name: /Only once/ }).filter({ has: page.getByText(names, { exact: true }) });
     await row.click();
-    await page.getByRole('heading', { name: 'Only once' }).waitFor();
+    await page.locator('.letter').last().frameLocator('.mail-frame').getByText('About Only once').waitFor();
     assert.deepEqual([await page.locator('.letter').count(), await row.locator('.row-tag').count()], [1, 0]);
   }
   await checkView(page, 'sent-to-oneself');
