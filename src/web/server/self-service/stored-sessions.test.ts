@@ -136,8 +136,12 @@ test('HTTP logins: Basic and tokens: one hash for many requests, and neither ope
 test('HTTP logins: CalDAV and CardDAV: follow their switches, and need an app password beside a second factor', async () => {
   const world = await pageWorld(8);
   const { app, done, pageSettings, site, first, anna } = world;
-  const ask = (url: string, authorization = basic(ANNA, PASSWORD)) =>
-    done(app.inject({ method: 'OPTIONS', url, headers: { host: HOST, authorization } }));
+  const ask = async (url: string, authorization = basic(ANNA, PASSWORD)) => {
+    const response = await done(app.inject({ method: 'OPTIONS', url, headers: { host: HOST, authorization } }));
+    // An injected response ends its timeout only when a body is written, and these have none.
+    clearTimeout((response.raw.res as { timeoutHandle?: NodeJS.Timeout }).timeoutHandle);
+    return response;
+  };
   assert.equal((await ask('/dav/')).statusCode, 404);
   pageSettings.isDavEnabled = true;
   Object.assign(site, { hasDav: () => true });
