@@ -277,8 +277,11 @@ test('hosting: a name of the other domain in any parameter: the answer is that f
 });
 
 test('hosting: every change that is open to her works on her own, and nothing of the other domain has changed', async () => {
+  // A revocation also ends the shares that the Remove- commands need.
   const order = (name: string): number =>
-    Number(name.startsWith('Remove')) + Number(/^Remove-(Mailbox|DistributionGroup)$/.test(name));
+    [/^Remove/, /^Revoke-MailboxAccess$/, /^Remove-(Mailbox|DistributionGroup)$/].findLastIndex((kind) =>
+      kind.test(name),
+    );
   for (const command of changing.toSorted((one, other) => order(one.name) - order(other.name))) {
     const { name } = command;
     // Nothing is held here. tests/scenarios/spam-quarantine.test.ts runs these for two customers.
@@ -323,7 +326,7 @@ async function routeTable(): Promise<readonly (readonly [method: string, url: st
       routes.push(...[method].flat().map((each): [string, string] => [each, url]));
     });
   channel('fastify.initialization').subscribe(listen);
-  const app = createAdminApi({ administrators: {}, console: {}, site: {} } as AdminApiOptions);
+  const app = createAdminApi({ administrators: {}, console: { script: '', style: '' }, site: {} } as AdminApiOptions);
   await app.ready();
   await app.close();
   channel('fastify.initialization').unsubscribe(listen);
