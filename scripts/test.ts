@@ -1,6 +1,6 @@
 /**
- * `npm test`: the cheap unit tests and scenarios, sampled, and one real cluster. docs/internals/testing.md describes the
- * arguments.
+ * `npm test`: the cheap unit tests and scenarios, sampled, and one real cluster. docs/internals/testing.md describes
+ * the arguments.
  */
 import { parseArgs } from 'node:util';
 import { QUICK_GROUPS, testGroups } from './test-runner/groups.ts';

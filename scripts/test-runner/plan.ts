@@ -20,8 +20,10 @@ export interface Job extends Selection {
 const DEFAULT_SECONDS = { unit: 0.3, other: 60 };
 /** From this recorded cost on, a file of the quick groups belongs to `rest`. */
 const HEAVY_SECONDS = 3;
-/** The README's commands and the project's own rules are checked at any cost. */
-const ALWAYS_QUICK = 'tests/{readme,tidy}/**';
+/** The recorded cost is that of a full run. A sample is taken to cost this share of it. */
+const SAMPLE_SHARE = 0.1;
+/** `npm test` checks the README, the project's own rules and the main guarantees at any cost. */
+const ALWAYS_QUICK = ['tests/{readme,tidy}/*', 'tests/scenarios/guarantees.test.ts'];
 /** A longer job would seldom fit into the time that a CI run has left. */
 const SHARED_CLUSTER_SECONDS = 300;
 
@@ -43,9 +45,9 @@ export function sampled(selection: Selection): Selection {
 
 const hasSample = (file: string): boolean => imports(file, 'testing/sample.ts');
 
-/** The recorded cost is that of a full run, so it says nothing about a file's sample. */
 function isHeavy(file: string, durations: Durations): boolean {
-  return (durations[file] ?? 0) >= HEAVY_SECONDS && !hasSample(file) && !matchesGlob(file, ALWAYS_QUICK);
+  const seconds = (durations[file] ?? 0) * (hasSample(file) ? SAMPLE_SHARE : 1);
+  return seconds >= HEAVY_SECONDS && !ALWAYS_QUICK.some((pattern) => matchesGlob(file, pattern));
 }
 
 /** What `npm test` runs of one of the quick groups. */

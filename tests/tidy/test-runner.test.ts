@@ -45,12 +45,12 @@ test('test plan: npm test and the rest: together are all, and only sampled files
   assert.ok(quick.every(({ group }) => !group.needsPeers));
 });
 
-test('test plan: a high recorded cost: moves a file out of npm test, unless it has a sample or checks the project', () => {
-  const kept = ['src/mail/message/corpus.test.ts', 'tests/tidy/layers.test.ts', 'tests/readme/readme.test.ts'];
-  const files = ['tests/scenarios/moves.test.ts', ...kept];
+test('test plan: a high recorded cost: moves a file out of npm test, and a higher one also a sampled file', () => {
+  const kept = ['tests/tidy/layers.test.ts', 'tests/readme/readme.test.ts'];
+  const files = ['tests/scenarios/moves.test.ts', 'src/mail/message/corpus.test.ts', ...kept];
   const quickAt = (seconds: number) =>
     filesOf(files.flatMap(select).map((selection) => quickPart(selection, { [selection.files[0]!]: seconds })));
-  assert.deepEqual([quickAt(1), quickAt(60)], [files, kept]);
+  assert.deepEqual([quickAt(1), quickAt(10), quickAt(60)], [files, files.slice(1), kept]);
 });
 
 test('test plan: each job of the pool: is recorded below ten minutes, so that it often fits into a CI run', () => {
