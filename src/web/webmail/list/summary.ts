@@ -25,7 +25,7 @@ export function visibleEmails(
 /** Groups the emails by Message-ID and author. */
 function sameMessages(emails: readonly EmailSummary[]): readonly EmailSummary[][] {
   const comparable = emails.filter(({ messageId, keywords }) => messageId?.length && !keywords['$draft']);
-  const keyOf = ({ messageId, from }: EmailSummary): string => `${messageId} ${from?.[0]?.email.toLowerCase()}`;
+  const keyOf = ({ messageId, from }: EmailSummary): string => `${messageId?.[0]} ${from?.[0]?.email.toLowerCase()}`;
   return [...Map.groupBy(comparable, keyOf).values()];
 }
 
