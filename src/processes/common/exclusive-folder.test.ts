@@ -16,24 +16,27 @@ async function within<T>(first: Promise<T>, limitMs: number, value: T): Promise<
   return await Promise.race([first, pause(limitMs, value, { ref: false })]);
 }
 
-/** Ends with the test, also when it is stopped. */
-function start(t: TestContext, role: string, folder: string): { child: ChildProcess; taken: Promise<unknown> } {
-  const child = spawn(process.execPath, [PROGRAM, role, folder], { stdio: ['ignore', 'pipe', 'inherit'] });
-  t.after(() => child.kill('SIGKILL'));
-  return { child, taken: once(child.stdout ?? assert.fail(), 'data') };
-}
-
-function folderOf(t: TestContext): string {
+/** The processes are killed first, also stopped ones: one that waits for the folder keeps creating a file in it. */
+function newFolder(t: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-sole-'));
-  t.after(() => rmSync(folder, { recursive: true }));
-  return folder;
+  const children: ChildProcess[] = [];
+  t.after(async () => {
+    await Promise.all(children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')));
+    rmSync(folder, { recursive: true });
+  });
+  const start = (role: string) => {
+    const child = spawn(process.execPath, [PROGRAM, role, folder], { stdio: ['ignore', 'pipe', 'inherit'] });
+    children.push(child);
+    return { child, taken: once(child.stdout, 'data') };
+  };
+  return { start };
 }
 
 test('role process: the one before it still ends: waits for its end, and only then has the folder', async (t) => {
-  const folder = folderOf(t);
-  const before = start(t, 'copy', folder);
+  const folder = newFolder(t);
+  const before = folder.start('copy');
   await before.taken;
-  const next = start(t, 'copy', folder);
+  const next = folder.start('copy');
   const taken = next.taken.then(() => true);
   assert.equal(await within(taken, 1_000, false), false);
   before.child.kill('SIGTERM');
@@ -47,12 +50,12 @@ test('role process: the one before it is stopped and never ends: it is killed, b
     ['copy', true],
     ['eseutil', false],
   ] as const) {
-    const folder = folderOf(t);
-    const before = start(t, role, folder);
+    const folder = newFolder(t);
+    const before = folder.start(role);
     await before.taken;
     before.child.kill('SIGSTOP');
     const ended = once(before.child, 'exit').then(() => true);
-    const next = start(t, 'copy', folder);
+    const next = folder.start('copy');
     assert.equal(await within(ended, isKilled ? HANG_LIMIT_MS : 5_000, false), isKilled, role);
     if (isKilled) await next.taken;
   }
