@@ -64,10 +64,7 @@ export function runChild(command: string, args: readonly string[], options: Chil
   return new Promise((resolve) => {
     const end = (ok: boolean): void => {
       clearTimeout(limit);
-      if (pid !== undefined) {
-        killGroup(pid);
-        groups.delete(pid);
-      }
+      if (pid !== undefined) groups.delete(pid);
       if (note !== '' && !options.capture) process.stdout.write(note);
       const output = Buffer.concat(chunks).toString('utf8') + note;
       resolve({ ok, output, seconds: (performance.now() - started) / 1000 });
@@ -76,6 +73,8 @@ export function runChild(command: string, args: readonly string[], options: Chil
       note = `Cannot start ${command}: ${error.message}\n`;
       end(false);
     });
+    // A process that it has left behind would keep the pipes open, and 'close' would never come.
+    child.on('exit', () => pid !== undefined && killGroup(pid));
     child.on('close', (code) => end(code === 0 && note === ''));
   });
 }

@@ -198,6 +198,12 @@ test('test job: a timer outlives the last test: it fails, and names the file tha
   assert.match(failures.join(), /^the process outlives its last test.*set by \S+\/0\.mjs\.$/s);
 });
 
+test("test job: a child process outlives the last test and holds the job's output: the job ends, and fails", async (t) => {
+  const child = "spawn(process.execPath, ['-e', 'setInterval(() => {}, 99)'], { stdio: 'inherit' })";
+  const leaks = `import { spawn } from 'node:child_process'; test('leaks', () => void ${child});`;
+  assert.equal((await runSources(t, { testTimeoutMinutes: 1 }, leaks)).ok, false);
+});
+
 test('test job: a final hook takes longer than an exit may: it passes', async (t) => {
   const slowHook = 'after(() => new Promise((resolve) => setTimeout(resolve, 1_500)));';
   assert.ok((await runSources(t, { testTimeoutMinutes: 1 }, PASSES, slowHook + PASSES)).ok);
