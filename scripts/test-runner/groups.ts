@@ -17,6 +17,8 @@ export interface TestGroup {
   readonly batchSeconds?: number;
   /** A glob pattern. These files assert failover times or need the whole machine, so nothing runs beside them. */
   readonly exclusiveFiles?: string;
+  /** Jobs with the same lock never run at the same time. */
+  readonly lock?: string;
   readonly testTimeoutMinutes: number;
   readonly environment?: NodeJS.ProcessEnv;
 }
@@ -29,6 +31,8 @@ const unit = { isCpuOnly: true, testTimeoutMinutes: 15, batchSeconds: 60 };
 const cluster = { needsPeers: true, testTimeoutMinutes: 15 };
 /** A killed process loses no page cache, so syncs to a real disk would only cost these tests a fifth of their time. */
 const clusterInMemory = { ...cluster, environment: { TMPDIR: folderForClusters() } };
+/** Each such job replaces the folder packages/, and names its machines' control groups alike. */
+const packaged = { ...cluster, lock: 'packages' };
 /** These tests inject failures into system calls, so a real disk would only slow them down. */
 const crash = { ...inFolder('crash'), ...cpuOnly, needsPeers: true, environment: { TMPDIR: folderInMemory() } };
 
@@ -55,8 +59,8 @@ export const testGroups: readonly TestGroup[] = [
   { ...inFolder('peers'), ...clusterInMemory },
   { ...inFolder('long'), ...clusterInMemory },
   // One process, so that the packages are built once.
-  { ...inFolder('packages'), ...cluster, batchSeconds: Number.POSITIVE_INFINITY },
-  { ...inFolder('container'), ...cluster, needsPeers: false, testTimeoutMinutes: 30 },
+  { ...inFolder('packages'), ...packaged, batchSeconds: Number.POSITIVE_INFINITY },
+  { ...inFolder('container'), ...packaged, needsPeers: false, testTimeoutMinutes: 30 },
   { ...inFolder('thunderbird'), ...cluster },
   { ...inFolder('large'), ...cluster },
   { ...inFolder('topologies'), ...cluster, needsPeers: false, exclusiveFiles: '**/nine-nodes.test.ts' },

@@ -14,7 +14,9 @@ export interface Start {
   readonly portRange?: number;
 }
 
-function nextStart(waiting: readonly Job[], running: readonly Start[], cores: number): Start | undefined {
+function nextStart(jobs: readonly Job[], running: readonly Start[], cores: number): Start | undefined {
+  const locks = running.flatMap(({ job }) => job.group.lock ?? []);
+  const waiting = jobs.filter(({ group }) => group.lock === undefined || !locks.includes(group.lock));
   const [first] = waiting;
   if (first === undefined || running.some(({ job }) => job.isExclusive)) return undefined;
   if (first.isExclusive && running.length > 0) return undefined;

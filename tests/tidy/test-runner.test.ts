@@ -157,6 +157,11 @@ test('scheduler: a job with real timeouts: waits for a core', async () => {
   assert.deepEqual(await scheduleOf(...jobs), ['A0', 'A0 B1', 'B1 x']);
 });
 
+test('scheduler: two jobs with one lock: run one after the other, and a later job uses the free core', async () => {
+  const jobs = [job({ lock: 'packages' }, 'A'), job({ lock: 'packages' }, 'B'), job({}, 'C')];
+  assert.deepEqual(await scheduleOf(...jobs), ['A0', 'A0 C1', 'C1 B0']);
+});
+
 test('scheduler: an exclusive job: runs alone, and later jobs do not overtake it', async () => {
   const alone = (name: string) => ({ ...job({}, name), isExclusive: true });
   const jobs = [alone('A'), job({}, 'B'), alone('C'), job({ isCpuOnly: true }, 'x')];
