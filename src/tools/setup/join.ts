@@ -30,7 +30,7 @@ import { greetAt } from '../../service/join/reachability-check.ts';
 import { parseArguments, usageError, type Values } from './arguments.ts';
 import { askCluster, ownAddress } from './join-client.ts';
 import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, saveKeys } from './join-folder.ts';
-import { OwnCluster, type Print } from './own-cluster.ts';
+import { OwnCluster, type Print, repeatIfUnanswered } from './own-cluster.ts';
 import { obstaclesTo, refuseObstacles } from './preflight-checks.ts';
 import { isOwnOnly } from './setup-answers.ts';
 import { dataFolderFrom, isSystemService, keepRunning, startService } from './start-service.ts';
@@ -223,8 +223,9 @@ async function finish({ dataFolder, print }: Joining, { storageGroups, kind }: A
 async function takeCopies(cluster: OwnCluster, host: string, storageGroups: readonly string[], print: Print) {
   const has = (row: Row | undefined, column: string): boolean => [row?.[column]].flat().includes(host);
   for (const Identity of storageGroups) {
+    const enable = () => cluster.run('Enable-StorageGroupCopy', { Identity, StandbyMachine: host }, print);
     try {
-      await cluster.run('Enable-StorageGroupCopy', { Identity, StandbyMachine: host }, print);
+      await repeatIfUnanswered(machineClock, enable, print);
     } catch (error) {
       if (!isProblem(error, 'CopyRefused')) throw error;
       if (!has((await cluster.run('Get-StorageGroup', { Identity }))[0], 'Copies')) throw error;

@@ -1,13 +1,29 @@
 /** Commands that `setup` and `join` give to the cluster, as its administrator, from the folder of their host. */
 import type { Row } from '../../admin/command.ts';
+import { isUnanswered } from '../../admin/unreachable-errors.ts';
 import { pollUntil } from '../../base/async/poll.ts';
+import { retry } from '../../base/async/retry.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { AdminClient, findCluster } from '../shell/admin-client.ts';
 
 const WAIT = { limitMs: 5 * 60_000, pauseMs: 250 };
+const REPEAT = { times: 3, pauseMs: 2_000 };
 
 export type Print = (line: string) => void;
+
+/**
+ * For a step that is safe to repeat. The other hosts may notice the end of an interrupted run only after the next run
+ * has started, and then drop their new connections to this host.
+ */
+export function repeatIfUnanswered<T>(clock: Clock, step: () => Promise<T>, print: Print): Promise<T> {
+  return retry(clock, step, (error, retries) => {
+    if (!isUnanswered(error) || retries >= REPEAT.times) return undefined;
+    print('A host did not answer. Trying again');
+    return REPEAT.pauseMs;
+  });
+}
 
 export class OwnCluster {
   readonly #dataFolder: string;
