@@ -56,6 +56,8 @@ export const hostFiles = {
   copies: (dataFolder: string) => join(dataFolder, 'copies'),
   /** The secret by which hosts of this cluster know each other's heartbeats. */
   heartbeatKey: (dataFolder: string) => join(dataFolder, 'heartbeat.key'),
+  /** The keys that seal the register's secrets. A pure witness has none. */
+  secretsKey: (dataFolder: string) => join(dataFolder, 'secrets.key'),
   /** Log and database of one storage group. */
   copy: (dataFolder: string, storageGroup: string) => join(dataFolder, 'copies', storageGroup),
   /** Logs of messages that a hub has answered for. */

@@ -22,6 +22,7 @@ import { identityFolders, keyOfCertificate, readIdentity } from '../../platform/
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { readMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
 import { loadConfig, placesIn } from '../../platform/config/config.ts';
+import { readSecretsKeys } from '../../platform/config/secrets-key.ts';
 import { FileAcceptor } from '../../platform/disk/file-acceptor.ts';
 import { FOLDER_LOCK_NAME, lockFolder } from '../../platform/disk/folder-lock.ts';
 import { ShareAcceptor } from '../../platform/disk/share-acceptor.ts';
@@ -319,4 +320,12 @@ test('form: every host has the same key for heartbeats, and nobody else may read
   );
   assert.equal(new Set(paths.map((path) => readFileSync(path, 'hex'))).size, 1);
   assert.deepEqual(new Set(paths.map((path) => statSync(path).mode & 0o777)), new Set([0o600]));
+});
+
+test('form: the hosts that handle mail share one key for secrets, and nobody else may read it', () => {
+  const folders = ['mbx01-node1', 'mbx01-node2', 'hub1'].map((host) => clusterFiles.host(formed, host));
+  const [first, ...others] = folders.map(readSecretsKeys);
+  assert.equal(first?.length, 1);
+  assert.deepEqual(others, [first, first]);
+  for (const folder of folders) assert.equal(statSync(hostFiles.secretsKey(folder)).mode & 0o777, 0o600);
 });

@@ -40,7 +40,8 @@ import {
 } from '../../platform/certificates/identity.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { type ClusterMarker, readMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
-import { type HostConfig, parseConfig } from '../../platform/config/config.ts';
+import { type HostConfig, hostEntry, parseConfig } from '../../platform/config/config.ts';
+import { holdsSecretsKey, type KeyRing, newKey, writeKeyRing } from '../../platform/config/secrets-key.ts';
 import { FOLDER_LOCK_NAME } from '../../platform/disk/folder-lock.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
@@ -95,6 +96,7 @@ export interface Founding {
   /** Absent: a new one. */
   readonly authority?: CertificateAuthority | undefined;
   readonly heartbeatKey?: Buffer | undefined;
+  readonly secretsKeys?: KeyRing | undefined;
 }
 
 /** Forms the cluster in `folder`, which is absolute, and ours or empty. The caller holds the folder's lock. */
@@ -171,6 +173,7 @@ async function fill(folder: string, founding: Founding): Promise<void> {
   const authority = founding.authority ?? (await createAuthority(clusterName, clusterId, machineClock.wallMs()));
   const token = randomBytes(TOKEN_BYTES).toString('base64url');
   const heartbeatKey = founding.heartbeatKey ?? randomBytes(HEARTBEAT_KEY_BYTES);
+  const secretsKeys = founding.secretsKeys ?? { current: newKey(), others: [] };
   await makeAuthorityAndAdministrator(folder, clusterName, authority, token);
   const { witness, quorumDisk } = present(configurations[0], 'A cluster has hosts');
   const votes = witness !== undefined && 'share' in witness ? witness.share : quorumDisk;
@@ -186,6 +189,7 @@ async function fill(folder: string, founding: Founding): Promise<void> {
     const dataFolder = clusterFiles.host(folder, config.host);
     await makeHost(dataFolder, config, { issue, tokenSha256, addresses });
     writeFileSync(hostFiles.heartbeatKey(dataFolder), heartbeatKey, { mode: 0o600 });
+    if (holdsSecretsKey(hostEntry(config, config.host))) writeKeyRing(hostFiles.secretsKey(dataFolder), secretsKeys);
     keys.set(config.host, keyIn(dataFolder));
   }
   for (const config of configurations) writeConfiguration(folder, withKeys(config, keys));

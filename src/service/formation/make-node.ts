@@ -1,6 +1,6 @@
 /**
  * Creates the folder of a host that is added later: a configuration derived from an up-to-date host's, a certificate
- * from the cluster's authority, the heartbeat key and the set of votes. The host starts without a vote or a copy.
+ * from the cluster's authority, the shared keys and the set of votes. The host starts without a vote or a copy.
  */
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
@@ -8,6 +8,7 @@ import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { Identity } from '../../platform/certificates/identity.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { type HostConfig, type HostEntry, hostEntry } from '../../platform/config/config.ts';
+import { holdsSecretsKey } from '../../platform/config/secrets-key.ts';
 import { clientPortsOf } from './cluster-specification.ts';
 import { issuedBy, makeHostFolder } from './form-cluster.ts';
 import { etcdIn, presentEtcd, withEtcd } from './reach-etcd.ts';
@@ -40,6 +41,9 @@ export async function makeNodeFolder(dataFolder: string, node: NewNode, origin: 
   await makeHostFolder(dataFolder, config, issuedBy(origin.authority), tokenSha256);
   for (const file of [hostFiles.heartbeatKey, hostFiles.votes])
     copyFileSync(file(origin.knownFolder), file(dataFolder));
+  const secretsKey = hostFiles.secretsKey(origin.knownFolder);
+  if (holdsSecretsKey(hostEntry(config, config.host)) && existsSync(secretsKey))
+    copyFileSync(secretsKey, hostFiles.secretsKey(dataFolder));
 }
 
 /** Like that of a host which knows the cluster as it is now. Problem('NoNodeToBeLike') */

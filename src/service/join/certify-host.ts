@@ -11,7 +11,8 @@ import {
   signCertificate,
 } from '../../platform/certificates/certificates.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
-import type { HostConfig } from '../../platform/config/config.ts';
+import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
+import { holdsSecretsKey, readKeyRing } from '../../platform/config/secrets-key.ts';
 import { administratorRequest, clientsRequest } from '../formation/form-cluster.ts';
 import { type NewNode, nodeConfiguration } from '../formation/make-node.ts';
 import type { CertifiedHost, JoinRequest } from './join-protocol.ts';
@@ -34,6 +35,8 @@ export async function certifyHost(order: HostToCertify): Promise<CertifiedHost> 
   const sign = async (proof: string, request: CertificateRequest): Promise<string> =>
     await signCertificate(authority, request, (await provenKey(proof)).publicKey, nowMs);
   const token = hostFiles.apiTokenSha256(known.dataFolder);
+  const isEntitled = holdsSecretsKey(hostEntry(configuration, node.name));
+  const secretsKeys = isEntitled ? readKeyRing(hostFiles.secretsKey(known.dataFolder)) : undefined;
   return {
     certificates: {
       host: await sign(proofs.host, { name: node.name, role: 'host', alternativeNames: [] }),
@@ -42,6 +45,7 @@ export async function certifyHost(order: HostToCertify): Promise<CertifiedHost> 
     authority: authority.certificate,
     configuration,
     heartbeatKey: readFileSync(hostFiles.heartbeatKey(known.dataFolder)).toString('hex'),
+    ...(secretsKeys && { secretsKeys }),
     votes: readFileSync(hostFiles.votes(known.dataFolder), 'utf8'),
     ...(existsSync(token) ? { tokenSha256: readFileSync(token, 'utf8').trim() } : {}),
     ...(order.administers && { administration: await administrationFor(order) }),

@@ -13,6 +13,7 @@ import { MINUTE_MS } from '../../base/units.ts';
 import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
 import { JOIN_SECRET_BYTES } from '../../cluster/join/join-token.ts';
 import { etcdSchema, hostNameSchema } from '../../platform/config/config.ts';
+import { keyRingSchema } from '../../platform/config/secrets-key.ts';
 import { byName } from '../../platform/config/written-values.ts';
 
 export const joinLimits = {
@@ -83,6 +84,8 @@ export const certifiedSchema = v.object({
   /** holdfast.yaml as JSON. The joining machine validates it before writing it. */
   configuration: v.unknown(),
   heartbeatKey: v.pipe(v.string(), v.length(2 * HEARTBEAT_KEY_BYTES)),
+  /** Absent for a pure witness, and in a cluster that has none yet. */
+  secretsKeys: v.optional(keyRingSchema),
   /** The file votes.json. */
   votes: v.string(),
   /** The digest of the HTTP interface's token. Absent if the responding host has none. */

@@ -11,6 +11,7 @@ import { type RequestedKey, requestKey } from '../../platform/certificates/certi
 import { type Identity, writeIdentity } from '../../platform/certificates/identity.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { type HostConfig, loadConfig, parseConfig } from '../../platform/config/config.ts';
+import { writeKeyRing } from '../../platform/config/secrets-key.ts';
 import { FOLDER_LOCK_NAME } from '../../platform/disk/folder-lock.ts';
 import { removeFile } from '../../platform/disk/folders.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
@@ -83,6 +84,7 @@ export function joinedHost(dataFolder: string): HostConfig | undefined {
 export async function fillJoinFolder(dataFolder: string, keys: JoinKeys, certified: CertifiedHost): Promise<void> {
   const { certificates, authority, configuration, heartbeatKey, votes, tokenSha256 } = certified;
   writeFileSync(hostFiles.heartbeatKey(dataFolder), Buffer.from(heartbeatKey, 'hex'), { mode: 0o600 });
+  if (certified.secretsKeys) writeKeyRing(hostFiles.secretsKey(dataFolder), certified.secretsKeys);
   writeFileSync(hostFiles.votes(dataFolder), votes, { mode: 0o600 });
   const config = parseConfig(JSON.stringify(configuration), hostFiles.config(dataFolder));
   const issue = async ({ role }: { readonly role: string }): Promise<Identity> => {
