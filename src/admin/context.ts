@@ -193,6 +193,14 @@ export interface FrontEndReport {
   readonly spamFilter?: SpamFilterReport | undefined;
 }
 
+/** The alerts of a witness without an access process. */
+export interface AlarmReport extends Pick<FrontEndReport, 'sendsAlerts' | 'alertFile'> {
+  /** False until it has met a node, and while the nodes may still be booting. */
+  readonly expectsNodes: boolean;
+  /** It has reported that no node answers, and not yet the end of that. */
+  readonly hasRaised: boolean;
+}
+
 /** A test read from a storage group through one front end. */
 export interface FrontEndProbe {
   readonly role: FrontEndReport['role'];
@@ -221,6 +229,7 @@ export interface HostCondition {
   readonly freeMemoryBytes?: number;
   readonly certificates: readonly CertificateReport[];
   readonly doors: readonly FrontEndReport[];
+  readonly alarm?: AlarmReport | undefined;
   /** Edits of its holdfast.yaml that the cluster has not applied, with reasons. Earlier versions omit it. */
   readonly configFaults?: readonly string[];
   /** Why this host cannot use etcd, if the register is stored there. */

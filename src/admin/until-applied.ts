@@ -49,9 +49,11 @@ export async function untilServed(
   for (const state of await untilSettled(context, names, look)) context.reportProgress(`Warning: ${state}. ${NEXT}`);
 }
 
-/** Makes the hosts apply changed settings now. A host that does not confirm reads them later by itself. */
-export async function untilSettingsApplied(context: AdminContext): Promise<void> {
-  const hosts = context.configuration.hosts.filter(({ roles }) => roles.some((role) => role !== 'witness'));
+/** Makes `hosts` apply changed settings now. A host that does not confirm reads them later by itself. */
+export async function untilSettingsApplied(
+  context: AdminContext,
+  hosts: readonly ConfiguredHost[] = context.configuration.hosts.filter(hasFrontEndsOrCopies),
+): Promise<void> {
   const tell = async ({ name }: ConfiguredHost): Promise<void> => {
     try {
       await context.askHost(name, descriptionMethods.learnSettings, undefined);
@@ -64,6 +66,10 @@ export async function untilSettingsApplied(context: AdminContext): Promise<void>
     }
   };
   await Promise.all(hosts.map(tell));
+}
+
+function hasFrontEndsOrCopies({ roles }: ConfiguredHost): boolean {
+  return roles.some((role) => role !== 'witness');
 }
 
 /** Returns what was still pending at the timeout. */

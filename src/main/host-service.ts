@@ -4,6 +4,7 @@
  * it cannot delay a lease renewal. Nor does the mail of imports, exports and moves, which the job process handles.
  */
 import { existsSync, readFileSync } from 'node:fs';
+import { uptime } from 'node:os';
 import { storageMethods } from '../admin/storage-methods.ts';
 import { AgeLedger } from '../base/age-ledger.ts';
 import type { PeriodicTask } from '../base/async/periodic-task.ts';
@@ -44,6 +45,7 @@ import { watchHostList } from '../service/host-config/host-list-watch.ts';
 import { JobSupervisor } from '../service/jobs/job-supervisor.ts';
 import { MailboxMoves } from '../service/jobs/mailbox-moves.ts';
 import { JoinListener } from '../service/join/join-listener.ts';
+import { WitnessAlarm } from '../service/monitoring/witness-alarm.ts';
 import { HostAddresses } from '../service/network/host-addresses.ts';
 import { openHostNetworks } from '../service/network/host-networks.ts';
 import { watchHostReach } from '../service/network/host-reach.ts';
@@ -153,18 +155,19 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
   const sources = { links, jobs, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
+  const alarm = new WitnessAlarm({ ...parts, links, networks, uptimeMs: () => uptime() * 1_000, clock: machineClock });
   const reports = reportsOf(config, votes, cluster, () => tasks);
-  const conditions = new HostConditions({ config, dataFolder, ...sources, ...reports, clock: machineClock });
+  const conditions = new HostConditions({ config, dataFolder, ...sources, ...reports, alarm, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const settings = new LocalSettingsWriter(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
-    for (const part of [frontEnds, settings, votes, tasks.internet]) part.seen(document);
+    for (const part of [frontEnds, settings, votes, tasks.internet, alarm]) part.seen(document);
     void copyMoves.seen(document);
     forgetOldTokens(document, register);
   };
   const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
-  const administration = openAdministration({ ...served, jobs, onChanged: onSeen });
+  const administration = openAdministration({ ...served, jobs, alarm, onChanged: onSeen });
   const { tasks, copyMoves } = administration;
   const edited = openEdited(parts, hostList, administration);
   const stopListening = listenForRequests(parts, administration, copies, { network, local });
@@ -181,6 +184,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
         watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
       }
       frontEnds.start();
+      alarm.start();
       const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
       watches.push(watchHostList(watched, () => void settings.written.then(() => frontEnds.onRegisterPolled())));
       watches.push(watchForForcedQuorum(watched));
@@ -191,7 +195,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       // Hand off first. Until then the front ends stay open, and this host still sends heartbeats and votes.
       if (isMailboxHost) await cluster.stop(() => copies.stop());
       await addresses.stop();
-      await Promise.all([frontEnds.stop(), jobs.stop()]);
+      await Promise.all([frontEnds.stop(), jobs.stop(), alarm.stop()]);
       await copies.stop();
       stopListening();
       networks.stop();

@@ -1,6 +1,7 @@
 /** The alert settings in the hosts' holdfast.yaml, as the commands show them. */
 import { type AlertSettings, type FileAlertSettings, isOverridden } from '../../settings/alert-settings.ts';
 import type { HostCondition } from '../context.ts';
+import { alertReportOf } from './alarm-hosts.ts';
 
 export interface FileSetting {
   readonly host: string;
@@ -12,8 +13,8 @@ export interface FileSetting {
 const keys = ['mail', 'relay', 'webhook', 'command'] as const;
 
 export function fileSettingsOf(conditions: readonly HostCondition[], cluster: AlertSettings): readonly FileSetting[] {
-  return conditions.flatMap(({ host, doors: frontEnds }) => {
-    const file = frontEnds.find(({ role }) => role === 'access')?.alertFile ?? {};
+  return conditions.flatMap(({ host, ...condition }) => {
+    const file = alertReportOf(condition).alertFile ?? {};
     return keys
       .filter((key) => file[key] !== undefined)
       .map((key) => ({ host, key, value: [file[key]].flat().join(' '), isOverridden: isOverridden(key, cluster) }));

@@ -3,7 +3,7 @@
  * Every host with a destination keeps this state, but only the first reachable one sends. If it fails, the next
  * continues without repeating alerts. Hosts that cannot reach each other both send, since twice is better than never.
  */
-import type { ClusterOverview, HealthIssue } from './cluster-overview.ts';
+import type { ClusterOverview, HealthIssue, HostOverview } from './cluster-overview.ts';
 
 export const alertLimits = {
   /** Shorter problems, such as a failover or a restart, raise no alert. */
@@ -12,6 +12,12 @@ export const alertLimits = {
   overMs: 60_000,
   intervalMs: 10_000,
 };
+
+/** The part of the cluster's overview from which alerts are made. */
+export interface AlertOverview extends Pick<ClusterOverview, 'atMs' | 'seenBy' | 'headline' | 'troubles'> {
+  readonly servers: readonly { readonly name: string }[];
+  readonly hosts: readonly Pick<HostOverview, 'name' | 'isReachable' | 'sendsAlerts' | 'hasAlertFile'>[];
+}
 
 export interface Alert {
   readonly kind: 'began' | 'ended';
@@ -35,7 +41,7 @@ export interface AlertDecision {
 }
 
 /** `nowMs` is on the monotonic clock. */
-export function decideAlerts(known: readonly KnownIssue[], picture: ClusterOverview, nowMs: number): AlertDecision {
+export function decideAlerts(known: readonly KnownIssue[], picture: AlertOverview, nowMs: number): AlertDecision {
   const present = worthTelling(picture);
   const stillKnown = known.map((each) => {
     const trouble = present.find(({ title }) => title === each.trouble.title);
@@ -63,13 +69,13 @@ export function decideAlerts(known: readonly KnownIssue[], picture: ClusterOverv
 }
 
 /** An outage for users is reported in addition to its cause. */
-function worthTelling({ headline, troubles }: ClusterOverview): readonly HealthIssue[] {
+function worthTelling({ headline, troubles }: AlertOverview): readonly HealthIssue[] {
   if (headline.level !== 'bad') return troubles;
   const page = 'docs/failures/README.md';
   return [{ title: 'Users cannot reach their mail', next: headline.text, page, details: [], places: [] }, ...troubles];
 }
 
-export function isSender(host: string, { hosts }: Pick<ClusterOverview, 'hosts'>): boolean {
+export function isSender(host: string, { hosts }: Pick<AlertOverview, 'hosts'>): boolean {
   return hosts.find(({ isReachable, sendsAlerts }) => isReachable && sendsAlerts)?.name === host;
 }
 
@@ -79,10 +85,7 @@ export interface AlertText {
   readonly text: string;
 }
 
-export function alertText(
-  { kind, trouble, sinceMs }: Alert,
-  { headline, servers, seenBy }: ClusterOverview,
-): AlertText {
+export function alertText({ kind, trouble, sinceMs }: Alert, { headline, servers, seenBy }: AlertOverview): AlertText {
   const { title, next, page, details } = trouble;
   const name = ['Holdfast', ...servers.map((server) => server.name)].join(' ');
   const since = new Date(sinceMs)

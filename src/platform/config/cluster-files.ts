@@ -111,6 +111,8 @@ export const hostFiles = {
   alertSettings: (dataFolder: string) => join(dataFolder, 'alert-settings.json'),
   /** The alerts that were sent. */
   alerts: (dataFolder: string) => join(dataFolder, 'alerts.json'),
+  /** On a witness: an empty file that exists once a node has answered. */
+  nodeContact: (dataFolder: string) => join(dataFolder, 'node-contact'),
   /** SHA-256 of the token of the HTTP API, as hex. */
   apiTokenSha256: (dataFolder: string) => join(dataFolder, 'api-token.sha256'),
   /** The process group that the demo started for it last. */

@@ -75,11 +75,15 @@ export class LocalSettingsWriter {
       domainAdministrators,
       administrators,
     };
-    for (const name of Object.keys(notes) as (keyof typeof notes)[]) {
-      const [path, text] = [hostFiles[name](dataFolder), `${JSON.stringify(notes[name])}\n`];
-      if (text !== readText(path)) await replaceFileOnPool(path, text);
-    }
+    for (const name of Object.keys(notes) as (keyof typeof notes)[])
+      await saveLocalSettings(hostFiles[name](dataFolder), notes[name]);
   }
+}
+
+/** Writes the file only if its content differs. */
+export async function saveLocalSettings(path: string, settings: unknown): Promise<void> {
+  const text = `${JSON.stringify(settings)}\n`;
+  if (text !== readText(path)) await replaceFileOnPool(path, text);
 }
 
 function readText(path: string, absent = '{}\n'): string {

@@ -2,7 +2,12 @@
  * The table of requests that a host's service handles (admin/host-methods.ts). They come from commands, which may run
  * on any host, and from the front ends.
  */
-import { testAlertMethod } from '../../admin/alerts/alert-methods.ts';
+import {
+  alertSenderMethod,
+  alertSettingsMethod,
+  testAlertMethod,
+  testWitnessAlertMethod,
+} from '../../admin/alerts/alert-methods.ts';
 import { etcdMethods } from '../../admin/cluster/etcd-methods.ts';
 import { descriptionMethods, hostMethods } from '../../admin/host-methods.ts';
 import { ClusterWatch } from '../../admin/monitoring/cluster-watch.ts';
@@ -17,6 +22,7 @@ import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
 import { queryDirectory } from '../../integrations/ldap/directory-query.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { FileDirectoryCache } from '../../platform/disk/directory-cache.ts';
+import { rereadSettings } from '../../processes/common/local-settings.ts';
 import type { BackgroundTasks } from '../background-tasks.ts';
 import type { RequestHandler } from '../commands/admin-service.ts';
 import type { CommandContextOptions, CommandContexts } from '../commands/command-context.ts';
@@ -26,6 +32,7 @@ import { learnDescription, learnHosts, learnMailScope } from '../host-config/hos
 import { jobHandlers } from '../jobs/job-handlers.ts';
 import type { JobSupervisor } from '../jobs/job-supervisor.ts';
 import type { MailboxMoves } from '../jobs/mailbox-moves.ts';
+import { alertSenderOf, type WitnessAlarm } from '../monitoring/witness-alarm.ts';
 import type { HostAddresses } from '../network/host-addresses.ts';
 import { etcdWarnings } from '../register/etcd-warnings.ts';
 import { forcedQuorumHandlers } from '../register/forced-quorum.ts';
@@ -49,6 +56,7 @@ export interface HandlerParts
   readonly copyMoves: CopyMoves;
   readonly hostList: HostList;
   readonly addresses: Pick<HostAddresses, 'handlers'>;
+  readonly alarm: Pick<WitnessAlarm, 'test'>;
 }
 
 export function hostHandlers(parts: HandlerParts): readonly RequestHandler[] {
@@ -84,6 +92,9 @@ function statusHandlers(parts: HandlerParts): readonly RequestHandler[] {
     handler(openSessionsMethod, ({ guid }) => frontEnds.openSessions(guid)),
     handler(recentLoginsMethod, (account) => frontEnds.recentLogins(account)),
     handler(testAlertMethod, () => frontEnds.testAlert()),
+    handler(testWitnessAlertMethod, () => parts.alarm.test()),
+    handler(alertSenderMethod, async () => alertSenderOf(await parts.conditions.own())),
+    handler(alertSettingsMethod, async () => (await contexts.peekRegister()).alerts ?? {}),
   ];
 }
 
@@ -116,6 +127,7 @@ function configHandlers(parts: HandlerParts): readonly RequestHandler[] {
       parts.onChanged(await contexts.peekRegister());
       await Promise.all([parts.settings.written, tasks.internet.filesWritten()]);
       await Promise.all([parts.frontEnds.rereadSettings(), parts.copies.rereadSettings()]);
+      rereadSettings();
       parts.conditions.invalidate();
     }),
     handler(descriptionMethods.mailScope, () => learnMailScope(parts)),

@@ -1,7 +1,7 @@
 /**
- * Sends alerts (admin/monitoring/alerts.ts). It runs in the access process, to keep this work out of the service that
- * holds the lease. Sent alerts are recorded in a file, so that a restart repeats none. When the destinations in
- * holdfast.yaml change, each gets a first message, which shows the administrator that it works.
+ * Sends alerts (admin/monitoring/alerts.ts). It runs in the access process or on a witness, to keep this work out of a
+ * service that holds a lease. Sent alerts are recorded in a file, so that a restart repeats none. When the destinations
+ * in holdfast.yaml change, each gets a first message, which shows the administrator that it works.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -9,6 +9,7 @@ import * as v from 'valibot';
 import { TEST_ALERT_MS, type TestAlertResults } from '../../admin/alerts/alert-methods.ts';
 import type { FrontEndReport } from '../../admin/context.ts';
 import {
+  type AlertOverview,
   type AlertText,
   alertLimits,
   alertText,
@@ -16,7 +17,6 @@ import {
   isSender,
   type KnownIssue,
 } from '../../admin/monitoring/alerts.ts';
-import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import { withDeadline } from '../../base/async/timeout.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -43,7 +43,9 @@ export interface AlertNotifierOptions {
   readonly ways: () => readonly AlertChannel[];
   /** The section of holdfast.yaml, as it stands there. */
   readonly file: FileAlertSettings | undefined;
-  readonly picture: () => Promise<ClusterOverview>;
+  readonly picture: () => Promise<AlertOverview>;
+  /** Makes the checks share the wake-ups of other periodic work. */
+  readonly ticks?: { readonly phaseMs: number } | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -72,8 +74,8 @@ export class AlertNotifier {
       this.#send({ subject: `Holdfast ${host}: alerts come here`, text }, fromFile(options.ways()));
     }
     this.#write();
-    const name = 'alerts';
-    this.#work = runPeriodically({ clock, logger, name, intervalMs: alertLimits.intervalMs }, () => this.#check());
+    const period = { clock, logger, name: 'alerts', intervalMs: alertLimits.intervalMs, ...options.ticks };
+    this.#work = runPeriodically(period, () => this.#check());
   }
 
   async stop(): Promise<void> {
@@ -84,6 +86,16 @@ export class AlertNotifier {
   report(): Pick<FrontEndReport, 'sendsAlerts' | 'alertFile'> {
     const { ways, file } = this.#options;
     return { sendsAlerts: ways().length > 0, ...(file && { alertFile: withoutSecrets(file) }) };
+  }
+
+  /** Whether a problem was reported, and its end was not. */
+  get hasOpenAlerts(): boolean {
+    return this.#known.some(({ isTold }) => isTold);
+  }
+
+  /** Whether a destination of holdfast.yaml is in effect. */
+  get usesFile(): boolean {
+    return fromFile(this.#options.ways()).length > 0;
   }
 
   /** One attempt for each destination, whether or not it is this host's turn to send. */
@@ -114,7 +126,7 @@ export class AlertNotifier {
   }
 
   /** With the cluster's destinations every host can send, and the first one may lack those of this host's file. */
-  #ownChannels({ hosts }: ClusterOverview): readonly AlertChannel[] {
+  #ownChannels({ hosts }: AlertOverview): readonly AlertChannel[] {
     const { host } = this.#options;
     const channels = this.#options.ways();
     if (isSender(host, { hosts })) return channels;

@@ -38,6 +38,7 @@ export interface HostConditionsOptions {
   readonly internet: () => InternetReport;
   readonly description: () => HostCondition['description'];
   readonly overload: () => HostCondition['overload'];
+  readonly alarm: { report(): HostCondition['alarm'] };
   readonly jobs: { turns(): Promise<HostCondition['jobTurns']> };
   readonly balancing: () => Pick<HostCondition, 'isInMaintenance' | 'stuckMoves'>;
   readonly clock: Clock;
@@ -90,6 +91,7 @@ export class HostConditions {
       freeMemoryBytes: freemem(),
       certificates,
       doors: frontEnds,
+      alarm: this.#options.alarm.report(),
       configFaults: this.#options.configFaults(),
       ...(etcdFault !== undefined && { etcdFault }),
       etcdSpace: this.#options.etcdSpace(),

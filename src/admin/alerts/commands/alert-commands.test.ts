@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Problem } from '../../../base/problem.ts';
 import { parseRegisterDocument } from '../../../cluster/register/register-document.ts';
 import { withoutSecrets } from '../../../settings/alert-settings.ts';
 import type { Permission } from '../../permissions.ts';
@@ -86,4 +87,26 @@ test('Test-Alert: without a quorum: it lists failures first and fails, also for 
   assert.deepEqual([isFailure?.({}, rows), isFailure?.({}, rows.slice(1))], [true, false]);
   cluster.silentHosts.add('hub1');
   assert.match(String((await run('Test-Alert'))[0]?.['Error']), /Cannot reach hub1/);
+});
+
+test('Test-Alert: a host that is only a witness: it is tested too, and one that would stay silent gets a warning', async (t) => {
+  const { cluster, run } = world();
+  const { configuration } = cluster;
+  const hosts = [...configuration.hosts, { name: 'w1', roles: ['witness'] }];
+  t.mock.getter(cluster, 'configuration', () => ({ ...configuration, hosts }));
+  cluster.answers['test-alert'] = [{ destination: 'webhook', error: null }];
+  const servers = async () => (await run('Test-Alert')).map((row) => `${row['Server']} ${row['Result']}`);
+  cluster.answers['test-witness-alert'] = [{ destination: 'webhook', error: 'no route' }];
+  assert.deepEqual(await servers(), ['w1 *FAILED*', 'hub1 Sent']);
+  cluster.answers['test-witness-alert'] = [];
+  assert.deepEqual(await servers(), ['hub1 Sent']);
+  assert.match(
+    cluster.progress.at(-1) ?? '',
+    /^Warning: w1 cannot report an outage of all nodes: it has no destination/,
+  );
+  cluster.onAskHost = ({ to }) => {
+    if (to === 'w1') throw new Problem('UnknownMethod', 'Cannot answer that.');
+  };
+  assert.deepEqual(await servers(), ['hub1 Sent']);
+  assert.match(cluster.progress.at(-1) ?? '', /^Warning: w1 .* earlier version/);
 });

@@ -1,6 +1,7 @@
 /** Get-AlertSettings: where alerts go, and which settings of holdfast.yaml still apply. */
 import { HIDDEN_COMMAND, shownWebhook } from '../../../settings/alert-settings.ts';
 import { declareCommand } from '../../command.ts';
+import { alertReportOf } from '../alarm-hosts.ts';
 import { fileSettingsOf } from '../file-settings.ts';
 
 export const getAlertSettings = declareCommand({
@@ -24,7 +25,7 @@ export const getAlertSettings = declareCommand({
   examples: [{ line: 'Get-AlertSettings', what: 'Shows all settings.' }],
   handler: async (context) => {
     const [{ alerts = {} }, conditions] = await Promise.all([context.register(), context.hostConditions()]);
-    const sending = conditions.filter(({ doors: frontEnds }) => frontEnds.some(({ sendsAlerts }) => sendsAlerts));
+    const sending = conditions.filter((condition) => alertReportOf(condition).sendsAlerts);
     return [
       {
         Mail: alerts.mail ?? [],

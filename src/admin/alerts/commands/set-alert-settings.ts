@@ -87,7 +87,7 @@ export const setAlertSettings = declareCommand({
       alerts = changed(document.alerts ?? {}, change);
       return { ...next(document), alerts };
     });
-    await untilSettingsApplied(context);
+    await untilSettingsApplied(context, context.configuration.hosts);
     await report(context, alerts);
   },
 });

@@ -2,9 +2,10 @@
 import { z } from 'zod';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { declareCommand, type Row } from '../../command.ts';
-import type { AdminContext } from '../../context.ts';
+import type { AdminContext, ConfiguredHost } from '../../context.ts';
 import { name } from '../../schemas.ts';
-import { testAlertMethod } from '../alert-methods.ts';
+import { isAlarmHost } from '../alarm-hosts.ts';
+import { testAlertMethod, testWitnessAlertMethod } from '../alert-methods.ts';
 
 const FAILED = '*FAILED*';
 const hasFailed = (row: Row): boolean => row['Result'] === FAILED;
@@ -13,7 +14,7 @@ export const testAlert = declareCommand({
   name: 'Test-Alert',
   synopsis: 'Sends a test alert to every destination.',
   description:
-    "Each host with the access role sends one message to each of its destinations, since any of them may have to send a real alert. Failures come first, and quote the other server's response. The exit code is 1 if any fails. It works without a quorum.",
+    "Each host with the access or witness role sends one message to each of its destinations, since any of them may have to send a real alert. Failures come first, and quote the other server's response. The exit code is 1 if any fails. It works without a quorum.",
   parameters: () => z.strictObject({ Server: name('Only this host sends the test.').optional() }),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Send a test alert' },
@@ -26,10 +27,10 @@ export const testAlert = declareCommand({
   examples: [{ line: 'Test-Alert', what: 'Shows whether every host can reach every destination.' }],
   isFailure: (_parameters, rows) => rows.some(hasFailed),
   handler: async (context, { Server: server }) => {
-    const all = context.configuration.hosts.filter(({ roles }) => roles.includes('access')).map((host) => host.name);
-    const hosts = all.filter((host) => host.toLowerCase() === (server ?? host).toLowerCase());
+    const all = context.configuration.hosts.filter(({ roles }) => roles.includes('access') || isAlarmHost({ roles }));
+    const hosts = all.filter((host) => host.name.toLowerCase() === (server ?? host.name).toLowerCase());
     if (hosts.length === 0) {
-      const state = `${server} is not a host with the access role. Name one of ${all.join(', ')}`;
+      const state = `${server} is not a host that sends alerts. Name one of ${all.map((host) => host.name).join(', ')}`;
       throw new Problem('HostNotFound', `Cannot send a test alert: ${state}.`);
     }
     const rows = (await Promise.all(hosts.map((host) => testOn(context, host)))).flat();
@@ -41,12 +42,19 @@ export const testAlert = declareCommand({
   },
 });
 
-async function testOn(context: AdminContext, host: string): Promise<readonly Row[]> {
-  const results = await context.askHost(host, testAlertMethod, undefined).catch((error: unknown) => {
+async function testOn(context: AdminContext, { name: host, roles }: ConfiguredHost): Promise<readonly Row[]> {
+  const isWitness = isAlarmHost({ roles });
+  const method = isWitness ? testWitnessAlertMethod : testAlertMethod;
+  const results = await context.askHost(host, method, undefined).catch((error: unknown) => {
     if (!isProblem(error)) throw error;
-    return [{ destination: null, error: error.message }];
+    return isWitness && error.code === 'UnknownMethod' ? undefined : [{ destination: null, error: error.message }];
   });
-  return results.map(({ destination, error }) => ({
+  const warn = (reason: string): void =>
+    context.reportProgress(`Warning: ${host} cannot report an outage of all nodes: ${reason}`);
+  if (results === undefined) warn('it runs an earlier version. Update it');
+  else if (isWitness && results.length === 0)
+    warn('it has no destination. Run Set-AlertSettings, or add the section alerts to its holdfast.yaml and restart it');
+  return (results ?? []).map(({ destination, error }) => ({
     Server: host,
     Destination: destination,
     Result: error === null ? 'Sent' : FAILED,
