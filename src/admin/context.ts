@@ -232,6 +232,8 @@ export interface HostCondition {
   readonly alarm?: AlarmReport | undefined;
   /** Edits of its holdfast.yaml that the cluster has not applied, with reasons. Earlier versions omit it. */
   readonly configFaults?: readonly string[];
+  /** Why its keys or certificates do not agree with the register. */
+  readonly keyFault?: string | undefined;
   /** Why this host cannot use etcd, if the register is stored there. */
   readonly etcdFault?: string;
   /** The size of etcd, as reported by the nodes that survey it. */
@@ -380,8 +382,10 @@ export interface AdminContext {
   readonly internet: InternetProbes;
   /** Derives the credential that a mailbox stores for a password. */
   loginCredential(password: string | ListedHash): Promise<string>;
-  /** Encrypts a secret for the register, so that only the cluster's hosts can read it. Problem('KeyMissing') */
+  /** Encrypts a secret for the register, so that only the hosts that handle mail can read it. Problem('KeyMissing') */
   sealSetting(text: string): string;
+  /** Like `sealSetting`, but a witness can read it too, because it sends alerts. */
+  sealAlertSetting(text: string): string;
   /** Returns a hash in PHC format. */
   hashPassword(password: string): Promise<string>;
   /** Each wrong password for a name increases the delay of the response. Problem('Busy') */

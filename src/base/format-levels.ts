@@ -245,6 +245,13 @@ export const neededLevel = {
   // Schema 25: calendars, address books and rooms. Below: CalDAV and CardDAV are off, invitations are ordinary mail,
   // and `New-Mailbox -Room` is refused.
   calendars: 8,
+
+  // [`secrets.key`](docs/guide/security.md#secrets) seals the register's secrets. Below: a witness's disk opens the
+  // archive's key and credentials.
+  secretsKey: 9,
+  // The [replacement of the cluster's credentials](docs/failures/stolen-node.md). Below: `Update-ClusterCredentials`,
+  // `New-ExchangeCertificate` and `Enable-AcmeCertificate -NewAccount` are refused.
+  credentialReplacement: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

@@ -1,5 +1,5 @@
 /** The access process: it authenticates mail clients, relays them to the active copy, and serves HTTP. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { type FrontOptions, startFront } from '../access/front/front.ts';
 import { imapProtocol } from '../access/imap/imap-greeting.ts';
 import { orUndefinedOnProblem } from '../admin/each-storage-group.ts';
@@ -12,6 +12,7 @@ import { FIRST_LEVEL } from '../base/format-levels.ts';
 import { encodeBody } from '../base/wire/method.ts';
 import { domainCertificates } from '../platform/certificates/domain-certificates.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
+import { cachedUntilChanged } from '../platform/config/file-cache.ts';
 import { FurtherListeners } from '../platform/network/extra-listeners.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { selfServiceParts } from '../processes/access/self-service-parts.ts';
@@ -153,7 +154,7 @@ function startHttp(
       ...machine,
       logger,
     }),
-    tokenSha256: readFileSync(hostFiles.apiTokenSha256(dataFolder), 'utf8').trim(),
+    tokenSha256: watchTokenDigest(dataFolder),
     site,
     selfService: { ...selfService, site },
     onChange,
@@ -167,6 +168,16 @@ function startHttp(
     certificate,
     clock: machineClock,
     logger,
+  });
+}
+
+/** Follows a replacement of the API token. If the file is lost, the last digest stays in use. */
+function watchTokenDigest(dataFolder: string): () => string {
+  const path = hostFiles.apiTokenSha256(dataFolder);
+  let digest = readFileSync(path, 'utf8').trim();
+  return cachedUntilChanged([path], () => {
+    if (existsSync(path)) digest = readFileSync(path, 'utf8').trim();
+    return digest;
   });
 }
 

@@ -15,7 +15,7 @@ import { formatRange } from '../cluster/register/format-level.ts';
 import { defaultTiming } from '../cluster/timing.ts';
 import { DavService } from '../dav/dav-service.ts';
 import { JmapService } from '../jmap/jmap-service.ts';
-import { identityFolders, readIdentity } from '../platform/certificates/identity.ts';
+import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { openSetting } from '../platform/config/sealed-setting.ts';
@@ -194,7 +194,7 @@ function openNetwork(
   stop: (reason: string) => void,
 ): TlsNetwork {
   return new TlsNetwork({
-    identity: readIdentity(join(dataFolder, identityFolders.host)),
+    identity: watchHostTrust(dataFolder),
     locate: (endpoint) => locateEndpoint(config, endpoint),
     belongs: belongsTo(config),
     logger,

@@ -22,6 +22,7 @@ import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { ClusterServiceOptions } from '../cluster/service-options.ts';
 import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
+import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { type HostConfig, hostEntry, loadWrittenConfig } from '../platform/config/config.ts';
 import { lockFolder } from '../platform/disk/folder-lock.ts';
@@ -163,7 +164,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
     for (const part of [frontEnds, settings, votes, tasks.internet, alarm]) part.seen(document);
-    void copyMoves.seen(document);
+    for (const part of [copyMoves, tasks.credentials]) void part.seen(document);
     forgetOldTokens(document, register);
   };
   const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
@@ -210,6 +211,7 @@ function reportsOf({ host }: HostConfig, votes: HostRegister, cluster: ClusterSe
     overload: () => cluster.status().overload,
     etcdFault: () => etcdFault(votes.register, machineClock),
     etcdSpace: votes.etcdSpace,
+    keyFault: () => tasks().credentials.fault,
     internet: () => tasks().internet.report,
     description: () => tasks().description.report,
     balancing: () => {
@@ -222,7 +224,10 @@ function reportsOf({ host }: HostConfig, votes: HostRegister, cluster: ClusterSe
 
 type Administration = ReturnType<typeof openAdministration>;
 
-function openAdministration(parts: Omit<HandlerParts, 'contexts' | 'tasks' | 'mailboxMoves' | 'copyMoves'>) {
+type AdministrationParts = Omit<HandlerParts, 'contexts' | 'tasks' | 'mailboxMoves' | 'copyMoves'> &
+  Pick<ReturnType<typeof openRegister>, 'network' | 'networks'>;
+
+function openAdministration(parts: AdministrationParts) {
   const { host } = parts.config;
   const contexts: CommandContexts = new CommandContexts({ ...parts, handlers: () => admin.handlers });
   const { forCommand: context, readRegister, changeRegister } = contexts;
@@ -230,7 +235,11 @@ function openAdministration(parts: Omit<HandlerParts, 'contexts' | 'tasks' | 'ma
     context().askHost(host, storageMethods.resume, { storageGroup, host: copy });
   const copyMoves = new CopyMoves({ ...parts, host, readRegister, changeRegister, resume });
   const mailboxMoves = new MailboxMoves(parts.jobs);
-  const tasks = openBackgroundTasks({ ...parts, contexts, mailboxMoves });
+  const onKeysChanged = (): void => {
+    parts.networks.keysChanged();
+    parts.network.closeStrangers();
+  };
+  const tasks = openBackgroundTasks({ ...parts, contexts, mailboxMoves, onKeysChanged });
   const handlers = hostHandlers({ ...parts, contexts, tasks, mailboxMoves, copyMoves });
   const admin = new AdminService({ ...parts, context, handlers, audit: tasks.audit });
   return { admin, contexts, tasks, copyMoves };
@@ -310,7 +319,7 @@ function notifyAll(listeners: readonly OnNetwork[]): OnNetwork {
 }
 
 function openRegister(
-  { config, dataFolder, identity, logger, fail }: HostParts,
+  { config, dataFolder, logger, fail }: HostParts,
   onChange: () => void,
   timing: () => ClusterTiming,
 ) {
@@ -327,7 +336,7 @@ function openRegister(
     onChange,
   });
   const network = new TlsNetwork({
-    identity,
+    identity: watchHostTrust(dataFolder),
     locate: (endpoint) => locateEndpoint(config, endpoint, (peer, { name }) => networks.isDown(peer, name)),
     belongs: belongsTo(config),
     logger,

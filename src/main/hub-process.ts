@@ -35,7 +35,7 @@ import { localSettings, readPostmaster } from '../processes/common/local-setting
 import { HubQueues, type QueueLog } from '../processes/hub/hub-queues.ts';
 import { IdleLogDevice } from '../processes/hub/idle-log-device.ts';
 import { QueueScrub } from '../processes/hub/queue-scrub.ts';
-import { readDerivedKey } from '../service/security/heartbeat-key.ts';
+import { watchDerivedKey } from '../service/security/heartbeat-key.ts';
 import { gateBy } from '../service/security/host-callers.ts';
 import { TrackingWriter } from '../service/tracking/tracking-writer.ts';
 import {
@@ -95,7 +95,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     login: parts.loginsBy('SMTP'),
     hubs: { host: config.host, others: otherHubs(config), network: parts.network, gate: gateBy(config) },
     ...(!existsSync(hostFiles.drill(dataFolder)) && { outgoing }),
-    returnKey: readDerivedKey(dataFolder, 'return addresses', logger),
+    returnKey: watchDerivedKey(dataFolder, 'return addresses', logger),
     ...judges,
     clock: machineClock,
     random: machineRandom,

@@ -3,13 +3,13 @@
  * demand and stops it when it is idle (service/jobs/job-supervisor.ts). It has its own connections to the copies. Every
  * job survives a crash, so the process needs no orderly shutdown: it exits at once on SIGTERM or without its service.
  */
-import { join } from 'node:path';
+
 import type { Logger } from '../base/logger.ts';
 import { Problem } from '../base/problem.ts';
 import { callsOver, handlersFor, noticesFor } from '../base/wire/calls.ts';
 import { silenceReasons } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
-import { identityFolders, readIdentity } from '../platform/certificates/identity.ts';
+import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import type { HostConfig } from '../platform/config/config.ts';
@@ -74,7 +74,7 @@ export async function runJobProcess(dataFolder: string): Promise<void> {
 
 function openNetwork(config: HostConfig, dataFolder: string, logger: Logger): TlsNetwork {
   return new TlsNetwork({
-    identity: readIdentity(join(dataFolder, identityFolders.host)),
+    identity: watchHostTrust(dataFolder),
     locate: (endpoint) => locateEndpoint(config, endpoint),
     belongs: belongsTo(config),
     logger,

@@ -13,7 +13,8 @@ import { probeRead } from '../directory/read-probe.ts';
 import { OrganisationDirectory } from '../integrations/ldap/organisation-directory.ts';
 import { checkInThread } from '../integrations/passwords/check-in-thread.ts';
 import { readClientCertificate, watchClientCertificate } from '../platform/certificates/client-certificate.ts';
-import { type Identity, identityFolders, readIdentity } from '../platform/certificates/identity.ts';
+import { watchHostTrust } from '../platform/certificates/host-trust.ts';
+import { type Identity, identityFolders } from '../platform/certificates/identity.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import type { ClientPorts, HostConfig } from '../platform/config/config.ts';
@@ -33,7 +34,7 @@ import { localSettings } from '../processes/common/local-settings.ts';
 import { RoleTraffic } from '../processes/common/role-traffic.ts';
 import { loadAgreedConfig } from '../service/host-config/agreed-config.ts';
 import { covers } from '../service/host-config/host-list-watch.ts';
-import { readDerivedKey } from '../service/security/heartbeat-key.ts';
+import { watchDerivedKey } from '../service/security/heartbeat-key.ts';
 import { belongsTo } from '../service/security/host-callers.ts';
 import { defaultAccountPolicy } from '../settings/account-policy.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
@@ -76,7 +77,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   const logger = pinoLogger({ host: config.host, role });
   endOnInternalError(logger);
   const network = new TlsNetwork({
-    identity: readIdentity(join(dataFolder, identityFolders.host)),
+    identity: watchHostTrust(dataFolder),
     locate: (endpoint) => locateEndpoint(config, endpoint),
     belongs: belongsTo(config),
     logger,
@@ -101,7 +102,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
       return config.acceptedDomains[0];
     },
     checkImported: checkInThread,
-    loginKey: readDerivedKey(dataFolder, 'logins', logger),
+    loginKey: watchDerivedKey(dataFolder, 'logins', logger),
     wantsScram: () => wantsScram(imap(), people),
     requiresSecondFactor: () => accountPolicy().requiresSecondFactor,
     clock: machineClock,

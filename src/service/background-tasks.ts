@@ -7,8 +7,11 @@ import { hostFiles } from '../platform/config/cluster-files.ts';
 import { MoveFinisher } from '../transfer/move-finisher.ts';
 import { AuditLog } from './audit/audit-log.ts';
 import type { CommandContextOptions, CommandContexts } from './commands/command-context.ts';
+import { HostCredentials } from './credentials/host-credentials.ts';
 import { DescriptionArchiver } from './description/description-archiver.ts';
 import { HostDescriptions } from './description/host-descriptions.ts';
+import type { HostList } from './host-config/host-list.ts';
+import { learnHosts } from './host-config/host-list-watch.ts';
 import { InternetTasks } from './internet/internet-tasks.ts';
 import type { MailboxMoves } from './jobs/mailbox-moves.ts';
 import { OrganisationSync } from './organisation/organisation-sync.ts';
@@ -16,9 +19,14 @@ import { ReferenceMigrator } from './organisation/reference-migrator.ts';
 import { CopyMaker } from './placement/copy-maker.ts';
 import { otherCommandHosts } from './security/host-callers.ts';
 
-type Options = Pick<CommandContextOptions, 'config' | 'dataFolder' | 'register' | 'links' | 'clock' | 'logger'> & {
+type Options = Pick<
+  CommandContextOptions,
+  'config' | 'dataFolder' | 'register' | 'links' | 'settings' | 'clock' | 'logger'
+> & {
   readonly contexts: CommandContexts;
   readonly mailboxMoves: MailboxMoves;
+  readonly hostList: HostList;
+  readonly onKeysChanged: () => void;
 };
 
 export type BackgroundTasks = ReturnType<typeof openBackgroundTasks>;
@@ -44,6 +52,14 @@ export function openBackgroundTasks(options: Options) {
     ask: (host, method, request) => links.ask(host, method, request),
   });
   const copyMaker = new CopyMaker(common);
+  const credentials = new HostCredentials({
+    ...options,
+    ask: (host, method, request) => contexts.forBackground().askHost(host, method, request),
+    peekRegister: contexts.peekRegister,
+    changeRegister: contexts.changeRegister,
+    onChanged: options.onKeysChanged,
+    learnHosts: () => learnHosts(options),
+  });
   /** Called for each read of the register. */
   const seen = (document: RegisterDocument): void => {
     contexts.seen(document);
@@ -53,5 +69,5 @@ export function openBackgroundTasks(options: Options) {
     void references.seen(document);
     copyMaker.seen(document);
   };
-  return { organisation, arrivals, internet, description, audit, copyMaker, seen };
+  return { organisation, arrivals, internet, description, audit, copyMaker, credentials, seen };
 }

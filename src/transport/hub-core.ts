@@ -73,7 +73,7 @@ export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders
   readonly signer?: MailSigner;
   readonly track?: Track | undefined;
   /** Signs the SRS return addresses of forwarded mail; the same on all hubs. Absent: the sender is not rewritten. */
-  readonly returnKey?: Uint8Array | undefined;
+  readonly returnKey?: () => Uint8Array | undefined;
   /** Opens spool files for long incoming and outgoing messages. */
   readonly openFile: OpenTempFile;
   /** Called when a queue's log has failed permanently. Only a new process can use that disk again. */
@@ -148,7 +148,7 @@ export class HubCore {
     const isServed = async (storageGroup: string): Promise<boolean> =>
       (await this.#pipelines.get(storageGroup)?.finder.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
     const sendingOn = new InternalForwarder({ directory, routes, isServed, clock });
-    const returnKey = (): Uint8Array | undefined => (this.knowsOrigins ? options.returnKey : undefined);
+    const returnKey = (): Uint8Array | undefined => (this.knowsOrigins ? options.returnKey?.() : undefined);
     const departures = new Departures({ acceptedDomains, returnKey, clock });
     this.#options = options;
     this.#directory = directory;

@@ -310,6 +310,14 @@ const stories: Record<string, (site: Site) => Promise<void>> = {
     assert.deepEqual([site.alarm, site.namesOf(DOMAIN), site.issued.size], ['', [CONFIG, STS], 2]);
   },
 
+  'the account is deactivated: its key orders nothing more': async (site) => {
+    await site.round();
+    await site.client().deactivate();
+    await site.round('renew');
+    assert.match(site.alarm, /deactivated/);
+    assert.equal(site.issued.size, 1);
+  },
+
   "the host's clock is years ahead: certificates are not ordered in a loop": async (site) => {
     site.pass(10 * 365 * 24 * HOUR_MS);
     for (let count = 0; count < 3; count++) await site.round();

@@ -9,13 +9,14 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from 'node:tls';
 import { projectRoot } from '../../scripts/source-tree.ts';
+import { hostFiles } from '../../src/platform/config/cluster-files.ts';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
 import { Daemon, LOOPBACK } from '../support/daemon.ts';
-import { Demo } from '../support/demo.ts';
+import { Demo, HUB } from '../support/demo.ts';
 import { freePort } from '../support/free-ports.ts';
 import { NameServer, pointersIn } from '../support/name-server.ts';
 import { Pebble } from '../support/pebble.ts';
-import { runProgram } from '../support/program.ts';
+import { runHoldfast, runProgram } from '../support/program.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
@@ -56,6 +57,7 @@ test('internet', { skip: skipWithout(['nsd', 'pebble', 'haproxy', 'curl']) }, as
     await own.test('meanwhile: HAProxy, as the manual has it, names the client', (inner) => balance(inner, stage));
     await waitFor('another one is shown', async () => (await shown(demo, FQDN)).serialNumber !== first || undefined);
   });
+  await t.test('ACME: -NewAccount: certificates are obtained with another account key', () => replaceAccount(stage));
 });
 
 async function check(demo: Demo, name: string, expected: RegExp): Promise<void> {
@@ -166,6 +168,22 @@ async function obtain({ demo, pebble }: Stage): Promise<string> {
     await shown(demo, `${label}.${DOMAIN}`, demo.basePort + 443, root);
   await check(demo, 'AcmeRenewal', /^Passed/);
   return serialNumber;
+}
+
+async function replaceAccount({ demo }: Stage): Promise<void> {
+  const thumbprint = (): string =>
+    JSON.parse(readFileSync(hostFiles.internet(demo.hostFolder(HUB)), 'utf8')).acme.thumbprint;
+  const before = thumbprint();
+  const { code, stderr } = await runHoldfast([
+    'Enable-AcmeCertificate',
+    '-NewAccount',
+    '-Renew',
+    '--data',
+    demo.folder,
+  ]);
+  assert.equal(code, 0, stderr);
+  assert.doesNotMatch(stderr, /not deactivated/);
+  assert.notEqual(thumbprint(), before);
 }
 
 const READ = `

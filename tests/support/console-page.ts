@@ -94,7 +94,7 @@ export async function serveConsole(
     live,
     history: () => history,
     console: consoleFiles(),
-    tokenSha256: createHash('sha256').update(TOKEN).digest('hex'),
+    tokenSha256: () => createHash('sha256').update(TOKEN).digest('hex'),
     port,
     isOurs: (name) => name === '127.0.0.1' || name === 'localhost',
     logger: silentLogger,

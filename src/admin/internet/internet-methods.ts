@@ -29,7 +29,13 @@ export const internetMethods = {
   enableAcme: defineMethod('enable-acme', {
     ...common,
     timeoutMs: LONG_CALL_MS,
-    request: v.object({ directory: text, contact: text, acceptsTerms: v.boolean(), renews: v.boolean() }),
+    request: v.object({
+      directory: text,
+      contact: text,
+      acceptsTerms: v.boolean(),
+      renews: v.boolean(),
+      replacesAccount: v.exactOptional(v.boolean()),
+    }),
     response: v.array(certificateState),
   }),
 };

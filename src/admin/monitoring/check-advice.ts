@@ -163,6 +163,16 @@ const advice: Readonly<Record<string, Advice>> = {
     'certificates',
     'Renew it. Get-ExchangeCertificate has the dates.',
   ),
+  CredentialReplacement: failures(
+    'The replacement of credentials is unfinished',
+    'stolen-node',
+    'Start every host, and run Update-ClusterCredentials again.',
+  ),
+  SharedKeys: {
+    title: 'A shared key is missing',
+    next: 'Start every node, hub and access host. They exchange the key automatically.',
+    page: 'docs/guide/security.md',
+  },
   AcmeRenewal: {
     title: 'A certificate cannot be obtained or renewed',
     next: 'Correct the cause, then run Enable-AcmeCertificate to retry at once.',

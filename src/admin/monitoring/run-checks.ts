@@ -10,6 +10,7 @@ import { organisationChecks } from '../organisation.ts';
 import { postmasterChecks } from '../recipients/postmaster.ts';
 import { storageLockChecks } from '../storage/storage-locks.ts';
 import { backupChecks } from './backup-checks.ts';
+import { credentialChecks } from './credential-checks.ts';
 import { hostChecks } from './host-checks.ts';
 import { type CheckResult, machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
 
@@ -39,6 +40,7 @@ export async function runChecks(context: AdminContext, looked?: CheckReports): P
       ...machineChecks(facts),
       ...maintenanceChecks(facts.document),
       ...hostChecks(hosts, conditions, servedGroups(facts)),
+      ...credentialChecks(context.hostName, facts.document, conditions),
       ...(await postmasterChecks(context, facts)),
       ...(await sendingLimitChecks(context, facts)),
       ...(await organisationChecks(context, facts)),

@@ -463,6 +463,8 @@ export class FakeCluster implements AdminContext {
     return this.hashPassword(password);
   }
 
+  readonly sealAlertSetting = (text: string): string => this.sealSetting(text);
+
   sealSetting(text: string): string {
     return `sealed:${text.length}`;
   }

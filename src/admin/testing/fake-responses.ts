@@ -27,6 +27,7 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
 
 /** Of a host, about its copy's files. */
 export const filesAnswers: Readonly<Record<string, unknown>> = {
+  'introduce-secrets-key': [],
   'last-logins': [],
   'open-sessions': [],
   'lock-storage': { isHeld: true },

@@ -25,6 +25,8 @@ export interface HeartbeatSecret {
   /** 32 hex digits. */
   readonly clusterId: string;
   readonly key: Uint8Array;
+  /** Accepted too, while the key is being replaced. */
+  readonly otherKeys?: readonly Uint8Array[];
 }
 
 export const HEARTBEAT_KEY_BYTES = 32;
@@ -50,7 +52,7 @@ export function encodeBeat(beat: Beat, secret: HeartbeatSecret): Buffer {
   head.writeBigUInt64LE(BigInt(beat.sequence), 37);
   if (summary !== undefined) writeSummary(head.subarray(FIXED_BYTES), summary);
   const body = Buffer.concat([head, name(beat.from), name(beat.to), name(beat.network)]);
-  return Buffer.concat([body, codeOf(body, secret)]);
+  return Buffer.concat([body, codeOf(body, secret.key)]);
 }
 
 function writeSummary(bytes: Buffer, { version, checksum, incarnation, lease }: RegisterSummary): void {
@@ -71,8 +73,8 @@ function name(text: string): Buffer {
   return Buffer.concat([Buffer.from([bytes.length]), bytes]);
 }
 
-function codeOf(body: Uint8Array, secret: HeartbeatSecret): Buffer {
-  return createHmac('sha256', secret.key).update(body).digest();
+function codeOf(body: Uint8Array, key: Uint8Array): Buffer {
+  return createHmac('sha256', key).update(body).digest();
 }
 
 /** undefined for whatever no host of this cluster made. */
@@ -81,7 +83,8 @@ export function parseBeat(bytes: Buffer, secret: HeartbeatSecret): Beat | undefi
   const format = bytes.readUInt8(4);
   if (bytes.readUInt32LE(0) !== MAGIC || (format !== PLAIN_FORMAT && format !== SUMMARY_FORMAT)) return undefined;
   const body = bytes.subarray(0, bytes.length - CODE_BYTES);
-  if (!timingSafeEqual(bytes.subarray(body.length), codeOf(body, secret))) return undefined;
+  const isSignedWith = (key: Uint8Array): boolean => timingSafeEqual(bytes.subarray(body.length), codeOf(body, key));
+  if (!isSignedWith(secret.key) && !secret.otherKeys?.some(isSignedWith)) return undefined;
   if (body.toString('hex', 5, 21) !== secret.clusterId) return undefined;
   const names = readNames(body, FIXED_BYTES + (format === SUMMARY_FORMAT ? SUMMARY_BYTES : 0));
   const sequence = Number(body.readBigUInt64LE(37));

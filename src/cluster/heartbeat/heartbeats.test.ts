@@ -361,3 +361,10 @@ test('heartbeat datagram: rightly signed nonsense in the names: refused without 
 function resign(body: Buffer): Buffer {
   return Buffer.concat([body, createHmac('sha256', secret.key).update(body).digest()]);
 }
+
+test('heartbeat datagram: signed with another key: is read only while that key is listed', () => {
+  const beat = { from: 'a', to: 'b', network: 'n', run: '1'.repeat(16), echo: '2'.repeat(16), sequence: 1 };
+  const replaced = { ...secret, key: Buffer.alloc(32, 0xee) };
+  assert.deepEqual(parseBeat(encodeBeat(beat, secret), { ...replaced, otherKeys: [secret.key] }), beat);
+  assert.equal(parseBeat(encodeBeat(beat, secret), { ...replaced, otherKeys: [] }), undefined);
+});

@@ -33,6 +33,7 @@ import {
   MAX_UID_GAPS,
 } from '../limits.ts';
 import { MAX_GRACE_MS, MIN_GRACE_MS } from '../timing.ts';
+import { MAX_AUTHORITY_LENGTH, replacementSteps } from './credential-replacement.ts';
 import { failoverTestEvents } from './failover-tests.ts';
 import { failoverKinds } from './past-failovers.ts';
 import { isValidRegisterName } from './valid-name.ts';
@@ -282,6 +283,13 @@ const alerts = fields({
   ),
 });
 
+const credentialReplacement = fields({
+  authority: text(MAX_AUTHORITY_LENGTH),
+  tokenSha256: comment,
+  step: v.picklist(replacementSteps),
+  heartbeatKeyId: optional(comment),
+});
+
 const documentSchema = v.pipe(
   fields({
     clusterId: name,
@@ -315,6 +323,8 @@ const documentSchema = v.pipe(
     failoverTests: optional(shortList(failoverTest, MAX_FAILOVER_TESTS)),
     takeoverMs: optional(grace),
     joining: optional(named(joinRecord, MAX_NODES)),
+    secretsKeyId: optional(comment),
+    credentialReplacement: optional(credentialReplacement),
     votes: optional(v.custom(isVoteSet, 'is not a set of votes')),
     acceptedDomains: optional(domains),
     networks: optional(shortList(network, MAX_NETWORK_PRIORITY)),

@@ -28,6 +28,7 @@ import type { ClusterNetwork } from '../networks/cluster-network.ts';
 import type { TakeoverTimes } from '../timing.ts';
 import type { AdministratorRecord } from './administrators.ts';
 import type { ArchiveRecord } from './archive-record.ts';
+import type { CredentialReplacement } from './credential-replacement.ts';
 import { checkDocument } from './document-schema.ts';
 import type { FailoverTest } from './failover-tests.ts';
 import type { SoftwareFormats } from './format-level.ts';
@@ -325,6 +326,10 @@ export interface RegisterDocument {
   readonly takeoverMs?: number;
   /** Join tokens, by the hash of their secret. */
   readonly joining?: Readonly<Record<string, JoinRecord>>;
+  /** The id of the key in `secrets.key` that seals. Absent: the heartbeat key seals. From format level 9 on. */
+  readonly secretsKeyId?: string;
+  /** While Update-ClusterCredentials is unfinished. From format level 9 on. */
+  readonly credentialReplacement?: CredentialReplacement;
   /** The vote set that was decided last. Absent while it is the one that the cluster was formed with. */
   readonly votes?: VoteSet;
 }

@@ -112,7 +112,7 @@ export interface AuthenticatorOptions extends KnownGroups, Pick<ImportedLoginsOp
     readonly acceptedDomains: readonly string[];
   };
   /** The same at every front end of the cluster. Absent: this one remembers for itself. */
-  readonly loginKey?: Buffer | undefined;
+  readonly loginKey?: () => Buffer | undefined;
   /** Whether SCRAM is to be offered as soon as that is possible. Absent: no. */
   readonly wantsScram?: () => boolean;
   /** Whether all users need a second factor. Absent: no. */
@@ -150,7 +150,9 @@ export class Authenticator {
     this.#delays = new FailureDelays(options.clock);
     this.#passwords = new PasswordCheck(authenticationLimits, options.random);
     this.#imported = new ImportedLogins(options, authenticationLimits);
-    const { loginKey = options.random.bytes(32), wantsScram = () => false, clock, finders } = options;
+    const { wantsScram = () => false, clock, finders } = options;
+    const ownKey = options.random.bytes(32);
+    const loginKey = (): Buffer => options.loginKey?.() ?? ownKey;
     this.scram = new ScramLogins({
       ...options,
       isWanted: wantsScram,

@@ -14,7 +14,7 @@ test('known logins: right at one front end: the others know it, until the passwo
   const copies = new Copies(clock);
   const finders = [copies.finder(), copies.finder(), copies.finder()];
   const [here, there, stranger] = finders.map(
-    (finder, index) => new KnownLogins({ key: Buffer.alloc(32, index >> 1), clock, finders: [finder] }),
+    (finder, index) => new KnownLogins({ key: () => Buffer.alloc(32, index >> 1), clock, finders: [finder] }),
   );
   assert.ok(here && there && stranger);
   copies.activate('node1', new MemoryStore());
@@ -43,7 +43,7 @@ async function startCluster(t: TestContext) {
   const startFrontEnd = async () => {
     const finder = copies.finder('hub', { ...directoryLimits, pingIntervalMs: 10 * knownLoginLimits.lifeMs });
     t.after(() => finder.close());
-    const known = new KnownLogins({ key: Buffer.alloc(32), clock, finders: [finder] });
+    const known = new KnownLogins({ key: () => Buffer.alloc(32), clock, finders: [finder] });
     await settle();
     const logIn = async (password = 'secret'): Promise<'recognised' | 'hashed'> => {
       const proof = known.proofOf(password, ANNA);

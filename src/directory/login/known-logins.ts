@@ -31,13 +31,13 @@ interface Announcement {
 }
 
 export class KnownLogins {
-  readonly #key: Buffer;
+  readonly #key: () => Buffer;
   readonly #clock: Clock;
   readonly #finders: readonly CopyFinder[];
   /** By storage group and mailbox, the one that was seen last at the end. */
   readonly #known = new BoundedMap<string, KnownLogin>(knownLoginLimits.maxEntries);
 
-  constructor(options: { readonly key: Buffer; readonly clock: Clock; readonly finders: readonly CopyFinder[] }) {
+  constructor(options: { readonly key: () => Buffer; readonly clock: Clock; readonly finders: readonly CopyFinder[] }) {
     this.#key = options.key;
     this.#clock = options.clock;
     this.#finders = options.finders;
@@ -55,7 +55,7 @@ export class KnownLogins {
 
   /** Bound to the stored hash. */
   proofOf(password: string, { phc }: StoredPassword): Buffer {
-    const hmac = createHmac('sha256', this.#key).update(phc).update('\0');
+    const hmac = createHmac('sha256', this.#key()).update(phc).update('\0');
     return hmac.update(password.normalize('NFKC')).digest();
   }
 

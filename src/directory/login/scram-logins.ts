@@ -66,7 +66,7 @@ export interface ScramLoginsOptions {
   /** Resolves after the delay for a failed login. */
   readonly refuse: (remoteAddress: string) => Promise<LoginResult>;
   /** For the keys of those whom nobody knows. */
-  readonly secret: Buffer;
+  readonly secret: () => Buffer;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -146,7 +146,7 @@ class ScramExchange implements LoginExchange {
     const { user, mailbox } = splitNames(first);
     const login = await find(user);
     if (login === 'unavailable') return { outcome: 'unavailable' };
-    const keys = parseScramKeys(login?.keys ?? '') ?? strangersKeys(canonical(user), secret);
+    const keys = parseScramKeys(login?.keys ?? '') ?? strangersKeys(canonical(user), secret());
     const serverFirst = printServerFirst(first, random.bytes(NONCE_BYTES).toString('base64'), keys);
     this.#next = async (final) => {
       const response = answerClientFinal(final, { first, serverFirst, keys });

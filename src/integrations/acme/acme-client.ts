@@ -7,6 +7,7 @@
 
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import * as v from 'valibot';
+import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { MINUTE_MS } from '../../base/units.ts';
 import { requestKey } from '../../platform/certificates/certificates.ts';
@@ -125,6 +126,12 @@ export class AcmeClient {
     this.#account = location;
     // An account that exists keeps its contact (RFC 8555 7.3.1).
     if (status === 200 && contact !== '') await this.#post(location, { names: [] }, { contact: contacts });
+  }
+
+  /** Closes the account for good, with the authorizations that it holds (RFC 8555 7.3.6). */
+  async deactivate(): Promise<void> {
+    await this.register('');
+    await this.#post(present(this.#account, 'It has registered'), { names: [] }, { status: 'deactivated' });
   }
 
   /** After `register`. The request has no subject, whose common name could hold only 64 characters. */

@@ -10,17 +10,16 @@ import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-ta
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { type Identity, readIdentity, validityError } from './identity.ts';
+import { certificatesIn, type Identity, readIdentity, validityError } from './identity.ts';
 
 /** The last good certificate. A bad renewal does no harm until a process restarts, which then falls back on this. */
 const LAST_SHOWN_FILE = 'last-shown.json';
 const identitySchema = v.object({ certificate: v.string(), key: v.string(), ca: v.string() });
 const POLL_INTERVAL_MS = 5_000;
-const ONE_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /** Why clients cannot be shown it at all, with what to do. */
 export function whyUnusable({ certificate, key }: Pick<Identity, 'certificate' | 'key'>): string | undefined {
-  const chain = certificate.match(ONE_CERTIFICATE) ?? [];
+  const chain = certificatesIn(certificate);
   if (chain.length === 0) {
     return 'cert.pem has no certificate in PEM form. If it is in DER form, convert it: openssl x509 -inform der -in FILE -out cert.pem';
   }

@@ -1,5 +1,5 @@
 /** Reads and writes a certificate with its key. Every process needs this, but few need certificates.ts. */
-import { createHash, type X509Certificate } from 'node:crypto';
+import { createHash, X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf, Problem } from '../../base/problem.ts';
@@ -52,6 +52,16 @@ export function keyOfCertificate({ publicKey }: X509Certificate): string {
   return createHash('sha256')
     .update(publicKey.export({ type: 'spki', format: 'der' }))
     .digest('hex');
+}
+
+/** The certificates of a PEM file that has several, each with a final line feed. */
+export function certificatesIn(bundle: string): readonly string[] {
+  return (bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((each) => `${each}\n`);
+}
+
+/** Whether one of the authorities in `bundle` has signed it. */
+export function isIssuedBy(certificate: X509Certificate, bundle: string): boolean {
+  return certificatesIn(bundle).some((authority) => certificate.verify(new X509Certificate(authority).publicKey));
 }
 
 /** Why it does not count now; undefined: it does. `nowMs`: milliseconds since 1970. */

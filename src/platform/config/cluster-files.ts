@@ -23,6 +23,8 @@ export const clusterFiles = {
   administrator: (folder: string) => join(folder, 'admin'),
   token: (folder: string) => join(folder, 'admin', 'token'),
   authority: (folder: string) => join(folder, 'ca'),
+  /** The shell's new credentials, until Update-ClusterCredentials has finished. */
+  newCredentials: (folder: string) => join(folder, 'new-credentials.json'),
   witness: (folder: string) => join(folder, 'witness'),
   quorumDisk: (folder: string) => join(folder, 'quorum'),
   etcd: (folder: string) => join(folder, 'etcd'),
@@ -56,6 +58,8 @@ export const hostFiles = {
   copies: (dataFolder: string) => join(dataFolder, 'copies'),
   /** The secret by which hosts of this cluster know each other's heartbeats. */
   heartbeatKey: (dataFolder: string) => join(dataFolder, 'heartbeat.key'),
+  /** While that key is being replaced: the keys that are accepted beside it. */
+  otherHeartbeatKeys: (dataFolder: string) => join(dataFolder, 'heartbeat-others.key'),
   /** The keys that seal the register's secrets. A pure witness has none. */
   secretsKey: (dataFolder: string) => join(dataFolder, 'secrets.key'),
   /** Log and database of one storage group. */

@@ -1,43 +1,85 @@
-/** Encrypts passwords in the register, which is also stored on a witness's share, with a key that only hosts have. */
+/**
+ * Encrypts secrets in the register, which witnesses and etcd store too. Alert destinations are sealed with the
+ * heartbeat key, because a witness sends alerts. Everything else is sealed with `secrets.key`, which a pure witness
+ * lacks, or with the heartbeat key until the cluster has one. A sealed value does not name its key: each is tried.
+ */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { messageOf, Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { hostFiles } from './cluster-files.ts';
+import { readHeartbeatRing } from './heartbeat-keys.ts';
+import { keysIn, readKeyRing } from './secrets-key.ts';
 
 const ALGORITHM = 'aes-256-gcm';
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
-/** Base64. Problem('KeyMissing') */
+/** Base64. Problem('KeyMissing' | 'KeyUnreadable') */
 export function sealSetting(dataFolder: string, text: string): string {
-  return sealWithKey(sharedKeyIn(dataFolder), text);
+  const ring = readKeyRing(hostFiles.secretsKey(dataFolder));
+  if (ring?.current) return sealWithKey(ring.current, text);
+  // An empty ring means that the cluster has a key. Falling back would reveal the secret to a witness.
+  if (ring !== undefined && ring.others.length === 0) {
+    const next = 'Start another node, from which it is fetched, and try again';
+    throw temporaryProblem('KeyMissing', `Cannot encrypt a password: this host has no secrets.key yet. ${next}.`);
+  }
+  return sealAlertSetting(dataFolder, text);
 }
 
-/** `shared`: the hosts' heartbeat key. */
-export function sealWithKey(shared: Buffer, text: string): string {
+/** Base64. Problem('KeyMissing' | 'KeyUnreadable') */
+export function sealAlertSetting(dataFolder: string, text: string): string {
+  const { current } = readHeartbeatRing(dataFolder);
+  if (current !== null) return sealWithKey(current, text);
+  const state = `${hostFiles.heartbeatKey(dataFolder)} is missing`;
+  throw new Problem(
+    'KeyMissing',
+    `Cannot encrypt a password: ${state}. Copy that file from another host of the cluster.`,
+  );
+}
+
+/** Problem('KeyMissing' | 'KeyUnreadable') */
+export function openSetting(dataFolder: string, sealed: string): string {
+  const text =
+    openWithKeys(keysIn(readHeartbeatRing(dataFolder)), sealed) ??
+    openWithKeys(keysIn(readKeyRing(hostFiles.secretsKey(dataFolder))), sealed);
+  if (text !== undefined) return text;
+  const next = 'Copy heartbeat.key and secrets.key from another node, or set the password again';
+  throw new Problem('KeyMissing', `Cannot decrypt a password: it is damaged, or this host lacks its key. ${next}.`);
+}
+
+/** `key` is in hex, like all keys here. */
+export function sealWithKey(key: string, text: string): string {
   const nonce = randomBytes(NONCE_BYTES);
-  const cipher = createCipheriv(ALGORITHM, keyFrom(shared), nonce);
+  const cipher = createCipheriv(ALGORITHM, cipherKey(key), nonce);
   return Buffer.concat([nonce, cipher.update(text, 'utf8'), cipher.final(), cipher.getAuthTag()]).toString('base64');
 }
 
-/** Throws when it was locked in another cluster, or is damaged. */
-export function openSetting(dataFolder: string, sealed: string): string {
+/** Undefined if none of the keys opens it. */
+export function openWithKeys(keys: readonly string[], sealed: string): string | undefined {
   const bytes = Buffer.from(sealed, 'base64');
-  const decipher = createDecipheriv(ALGORITHM, keyFrom(sharedKeyIn(dataFolder)), bytes.subarray(0, NONCE_BYTES));
+  if (bytes.length < NONCE_BYTES + TAG_BYTES) return undefined;
+  return keys.reduce<string | undefined>((text, key) => text ?? openWithKey(key, bytes), undefined);
+}
+
+function openWithKey(key: string, bytes: Buffer): string | undefined {
+  const decipher = createDecipheriv(ALGORITHM, cipherKey(key), bytes.subarray(0, NONCE_BYTES));
   decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
-  return Buffer.concat([decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()]).toString('utf8');
-}
-
-function keyFrom(shared: Buffer): Buffer {
-  return Buffer.from(hkdfSync('sha256', shared, '', 'holdfast settings', KEY_BYTES));
-}
-
-function sharedKeyIn(dataFolder: string): Buffer {
+  const opened = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
   try {
-    return readFileSync(hostFiles.heartbeatKey(dataFolder));
-  } catch (error) {
-    const next = 'Copy that file from another host of the cluster';
-    throw new Problem('KeyMissing', `Cannot encrypt or decrypt a password: ${messageOf(error)}. ${next}.`);
+    return Buffer.concat([opened, decipher.final()]).toString('utf8');
+  } catch {
+    return undefined;
   }
+}
+
+/** The result moves a value to `key`. It leaves one alone that is already there, or that no earlier key opens. */
+export function resealer(key: string, earlierKeys: readonly string[]): (sealed: string) => string {
+  return (sealed) => {
+    const text = openWithKeys([key], sealed) === undefined ? openWithKeys(earlierKeys, sealed) : undefined;
+    return text === undefined ? sealed : sealWithKey(key, text);
+  };
+}
+
+function cipherKey(key: string): Buffer {
+  return Buffer.from(hkdfSync('sha256', Buffer.from(key, 'hex'), '', 'holdfast settings', KEY_BYTES));
 }

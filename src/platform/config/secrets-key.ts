@@ -2,23 +2,24 @@
  * `secrets.key`: the keys that seal the register's secrets and the logs that a witness keeps. Only hosts that handle
  * mail have the file, so a pure witness's disk opens neither.
  */
-import { randomBytes } from 'node:crypto';
+import { createHmac, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { isMissing, messageOf, Problem } from '../../base/problem.ts';
-import { replaceFile } from '../disk/synced-files.ts';
+import { replaceFile, replaceFileOnPool } from '../disk/synced-files.ts';
 import { hostFiles } from './cluster-files.ts';
 
 const KEY_BYTES = 32;
-const MAX_OTHER_KEYS = 4;
+const MAX_OTHER_KEYS = 8;
+const KEY_ID_CHARACTERS = 32;
 
-const hexKey = v.pipe(v.string(), v.hexadecimal(), v.length(2 * KEY_BYTES));
+export const hexKey = v.pipe(v.string(), v.hexadecimal(), v.length(2 * KEY_BYTES));
 
 /** `current` seals. `others` only open: earlier keys, and a new one that has not reached every host yet. */
 export const keyRingSchema = v.object({
   current: v.nullable(hexKey),
-  others: v.pipe(v.array(hexKey), v.maxLength(MAX_OTHER_KEYS), v.readonly()),
+  others: v.pipe(v.array(hexKey), v.maxLength(MAX_OTHER_KEYS + 1), v.readonly()),
 });
 
 export type KeyRing = v.InferOutput<typeof keyRingSchema>;
@@ -32,6 +33,30 @@ export function newKey(): string {
   return randomBytes(KEY_BYTES).toString('hex');
 }
 
+/** The name by which the register refers to a key. It reveals nothing about the key. */
+export function keyId(key: string): string {
+  return createHmac('sha256', Buffer.from(key, 'hex'))
+    .update('holdfast key id')
+    .digest('hex')
+    .slice(0, KEY_ID_CHARACTERS);
+}
+
+/** The current key first. */
+export function keysIn(ring: KeyRing | undefined): readonly string[] {
+  return ring === undefined ? [] : [ring.current ?? [], ring.others].flat();
+}
+
+export function keyWithId(ring: KeyRing | undefined, id: string): string | undefined {
+  return keysIn(ring).find((key) => keyId(key) === id);
+}
+
+/** Adds a key that only opens. A full ring keeps its first one, the previous key, and drops the next. */
+export function withKey(ring: KeyRing | undefined, key: string): KeyRing {
+  const { current = null, others = [] } = ring ?? {};
+  if (ring !== undefined && keysIn(ring).includes(key)) return ring;
+  return { current, others: [...(others.length < MAX_OTHER_KEYS ? others : others.toSpliced(1, 1)), key] };
+}
+
 /**
  * The key that seals, then the keys that only open. Empty if this host has no key to seal with yet.
  * Problem('KeyUnreadable')
@@ -39,15 +64,15 @@ export function newKey(): string {
 export function readSecretsKeys(dataFolder: string): readonly Buffer[] {
   const ring = readKeyRing(hostFiles.secretsKey(dataFolder));
   if (ring === undefined || ring.current === null) return [];
-  return [ring.current, ...ring.others].map((key) => Buffer.from(key, 'hex'));
+  return keysIn(ring).map((key) => Buffer.from(key, 'hex'));
 }
 
 /** Undefined if there is no such file. Problem('KeyUnreadable') */
 export function readKeyRing(path: string): KeyRing | undefined {
   try {
-    const ring = v.safeParse(keyRingSchema, decodeCheckedJson(readFileSync(path)));
-    if (!ring.success) throw new Error('the file is damaged');
-    return ring.output;
+    const ring = decodeKeyRing(readFileSync(path));
+    if (ring === undefined) throw new Error('the file is damaged');
+    return ring;
   } catch (cause) {
     if (isMissing(cause)) return undefined;
     const next = 'Copy that file from another node of the cluster';
@@ -55,6 +80,21 @@ export function readKeyRing(path: string): KeyRing | undefined {
   }
 }
 
-export function writeKeyRing(path: string, { current, others }: KeyRing): void {
-  replaceFile(path, encodeCheckedJson({ format: 1, current, others }));
+export function writeKeyRing(path: string, ring: KeyRing): void {
+  replaceFile(path, encodeKeyRing(ring));
+}
+
+/** Like `writeKeyRing`, without blocking the thread. */
+export function saveKeyRing(path: string, ring: KeyRing): Promise<void> {
+  return replaceFileOnPool(path, encodeKeyRing(ring));
+}
+
+/** Undefined if the bytes are damaged. */
+export function decodeKeyRing(bytes: Buffer): KeyRing | undefined {
+  const ring = v.safeParse(keyRingSchema, decodeCheckedJson(bytes));
+  return ring.success ? ring.output : undefined;
+}
+
+function encodeKeyRing({ current, others }: KeyRing): Buffer {
+  return encodeCheckedJson({ format: 1, current, others });
 }

@@ -12,6 +12,7 @@
  * A frame is its length (u32, little endian) and its bytes. Length 0 is a heartbeat, sent on an idle connection. A side
  * that receives nothing for too long closes, which detects a peer that lost power and never sent a FIN.
  */
+import type { X509Certificate } from 'node:crypto';
 import type { Server, Socket } from 'node:net';
 import { createSecureContext, createServer, type SecureContext, type TLSSocket, connect as tlsConnect } from 'node:tls';
 import { assert } from '../../base/assert.ts';
@@ -20,6 +21,7 @@ import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Channel, ConnectOptions, EndpointName, Network } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
+import { isIssuedBy } from '../certificates/identity.ts';
 import { createHelloReader, serverNameIn } from './client-hello.ts';
 import { namesEndpoint, type Place } from './endpoints.ts';
 import { firstToConnect } from './first-to-connect.ts';
@@ -52,10 +54,13 @@ export interface TlsIdentity {
   readonly certificate: string;
   readonly key: string;
   readonly ca: string;
+  /** The authorities whose administrators are accepted. Absent: all of `ca`. */
+  readonly administratorsCa?: string;
 }
 
 export interface TlsNetworkOptions {
-  readonly identity: TlsIdentity;
+  /** A function is called for each new connection, and returns the same object until the identity changes. */
+  readonly identity: TlsIdentity | (() => TlsIdentity);
   /** The addresses of an endpoint, best first; for a local one, where it listens. Empty if it is unknown. */
   readonly locate: (endpoint: EndpointName) => readonly Place[];
   /**
@@ -87,8 +92,9 @@ export class TlsNetwork implements Network {
   readonly #listeners = new Set<Listener>();
   /** For connections that are handed over, by server name and address. */
   readonly #portless = new Map<string, (socket: Socket) => void>();
-  /** Made once: reading the keys costs more than a handshake. */
-  #callerContext: SecureContext | undefined;
+  /** Made once for each identity: reading the keys costs more than a handshake. */
+  readonly #callerContexts = new WeakMap<TlsIdentity, SecureContext>();
+  readonly #administrators = new WeakMap<TlsChannel, X509Certificate | undefined>();
 
   constructor(options: TlsNetworkOptions) {
     this.#options = options;
@@ -141,7 +147,7 @@ export class TlsNetwork implements Network {
   placesChanged(): void {
     for (const listener of this.#listeners) listener.settle();
     // Deferred, so that a host that reported its own eviction still gets the response.
-    setImmediate(() => this.#closeStrangers());
+    setImmediate(() => this.closeStrangers());
     for (const channel of this.#channels) {
       const made = this.#freelyMade.get(channel);
       if (made === undefined) continue;
@@ -151,12 +157,32 @@ export class TlsNetwork implements Network {
     }
   }
 
-  #closeStrangers(): void {
+  /** Disconnects hosts that have left the cluster, and administrators whose authority is no longer accepted. */
+  closeStrangers(): void {
     const { belongs = () => true } = this.#options;
     for (const channel of this.#channels) {
       const { remoteHost, remoteKey, isAdministrator } = channel;
       if (!isAdministrator && !belongs(remoteHost, remoteKey)) channel.close('it is no longer in the cluster');
+      if (isAdministrator && !this.#acceptsAdministrator(this.#administrators.get(channel)))
+        channel.close('its certificate was replaced');
     }
+  }
+
+  get #identity(): TlsIdentity {
+    const { identity } = this.#options;
+    return typeof identity === 'function' ? identity() : identity;
+  }
+
+  #acceptsAdministrator(certificate: X509Certificate | undefined): boolean {
+    const { ca, administratorsCa = ca } = this.#identity;
+    return certificate !== undefined && isIssuedBy(certificate, administratorsCa);
+  }
+
+  #callerContext(): SecureContext {
+    const identity = this.#identity;
+    const context = this.#callerContexts.get(identity) ?? createSecureContext(contextOptions(identity));
+    this.#callerContexts.set(identity, context);
+    return context;
   }
 
   /** Rejects a member's name with the wrong key. An evicted host may still connect, to learn of its eviction. */
@@ -175,6 +201,8 @@ export class TlsNetwork implements Network {
       return `its certificate is not of this cluster (${String(socket.authorizationError)})`;
     const holder = holderOf(socket.getPeerCertificate());
     if (holder === undefined) return 'its certificate names no host and no administrator';
+    if (holder.administrator !== undefined && !this.#acceptsAdministrator(socket.getPeerX509Certificate()))
+      return "its administrator's certificate was replaced";
     return this.#impostureOf(holder, keyOf(socket)) ?? holder;
   }
 
@@ -185,12 +213,10 @@ export class TlsNetwork implements Network {
   #dial(endpoint: EndpointName, place: Place, { timeoutMs, signal, isAnyKey }: DialOptions): Promise<TlsChannel> {
     const expectedHost = hostAt(endpoint);
     return new Promise((resolve, reject) => {
-      const { certificate, key, ca } = this.#options.identity;
-      this.#callerContext ??= createSecureContext({ cert: certificate, key, ca, minVersion: 'TLSv1.3' });
       const socket = tlsConnect({
         host: place.address,
         port: place.port,
-        secureContext: this.#callerContext,
+        secureContext: this.#callerContext(),
         servername: place.serverName ?? '',
         checkServerIdentity: (_name, shown) =>
           holderOf(shown)?.host === expectedHost
@@ -222,6 +248,7 @@ export class TlsNetwork implements Network {
   #channel(socket: TLSSocket, holder: Holder, network: string): TlsChannel {
     const channel = new TlsChannel(socket, holder, network);
     this.#channels.add(channel);
+    if (channel.isAdministrator) this.#administrators.set(channel, socket.getPeerX509Certificate());
     socket.once('close', () => this.#channels.delete(channel));
     return channel;
   }
@@ -293,16 +320,18 @@ export class TlsNetwork implements Network {
   }
 
   #serverFor(endpoint: EndpointName, place: Place, accept: Accept, { acceptGuest }: OtherCallers): Server {
-    const { certificate, key, ca } = this.#options.identity;
+    let identity = this.#identity;
     const server = createServer({
-      cert: certificate,
-      key,
-      ca,
-      minVersion: 'TLSv1.3',
+      ...contextOptions(identity),
       requestCert: true,
       rejectUnauthorized: acceptGuest === undefined,
       ...(acceptGuest === undefined ? {} : { ALPNProtocols: [GUEST_PROTOCOL] }),
       handshakeTimeout: HANDSHAKE_LIMIT_MS,
+    });
+    server.prependListener('connection', () => {
+      const latest = this.#identity;
+      if (latest !== identity) server.setSecureContext(contextOptions(latest));
+      identity = latest;
     });
     server.on('secureConnection', (socket) => {
       if (acceptGuest !== undefined && socket.alpnProtocol === GUEST_PROTOCOL)
@@ -360,6 +389,10 @@ export function holderOf({
   if (unit === 'host') return { host: name };
   // No host name has this prefix, so later code can identify hosts by name alone.
   return unit === 'administrator' && name.startsWith('administrator of ') ? { administrator: name } : undefined;
+}
+
+function contextOptions({ certificate, key, ca }: TlsIdentity) {
+  return { cert: certificate, key, ca, minVersion: 'TLSv1.3' } as const;
 }
 
 function hostAt(endpoint: EndpointName): string {

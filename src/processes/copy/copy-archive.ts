@@ -2,10 +2,12 @@
 import { Mutex } from '../../base/async/mutex.ts';
 import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import { mapArchiveSecrets } from '../../cluster/credentials/sealed-fields.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { renewedAccessOf } from '../../platform/archive/archive-access.ts';
 import { type ArchiveAccess, openForRestore, openForSending } from '../../platform/archive/open-archive.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { openSetting } from '../../platform/config/sealed-setting.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { startThread, threadLimits } from '../../platform/process/threads.ts';
 import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
@@ -19,7 +21,7 @@ import type { DrillOrder } from './archive-drill-thread.ts';
 export function notedArchive(dataFolder: string, root: string): () => ArchiveSetup | undefined {
   const noted = localSettings<Partial<ArchiveRecord>>(hostFiles.archive(dataFolder), {}, machineClock);
   const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
-  let known: { readonly text: string; readonly setup: ArchiveSetup } | undefined;
+  let known: KnownArchive | undefined;
   const drills = new Mutex();
   const setupOf = ({ history, keepMs, drillIntervalMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({
     history,
@@ -41,10 +43,33 @@ export function notedArchive(dataFolder: string, root: string): () => ArchiveSet
   return () => {
     const settings = noted();
     if (settings.history === undefined) return undefined;
-    const [record, text] = [settings as ArchiveRecord, JSON.stringify(withoutTemporaryCredentials(settings))];
-    if (text !== known?.text) known = { text, setup: setupOf(record, () => renewedAccessOf(record, dataFolder)) };
-    return known.setup;
+    const [record, sealed] = [settings as ArchiveRecord, JSON.stringify(settings)];
+    if (sealed === known?.sealed) return known.setup;
+    const meaning = meaningOf(record, dataFolder);
+    if (meaning === known?.meaning) return Object.assign(known, { sealed, record }).setup;
+    const access = (): ArchiveAccess => renewedAccessOf(latest.record, dataFolder);
+    const latest: KnownArchive = { sealed, meaning, record, setup: setupOf(record, access) };
+    known = latest;
+    return latest.setup;
   };
+}
+
+interface KnownArchive {
+  /** The record as JSON. */
+  sealed: string;
+  readonly meaning: string;
+  record: ArchiveRecord;
+  readonly setup: ArchiveSetup;
+}
+
+/** It stays the same when the secrets are sealed with another key. The setup reports one that does not open. */
+function meaningOf(record: ArchiveRecord, dataFolder: string): string {
+  const lasting = withoutTemporaryCredentials(record);
+  try {
+    return JSON.stringify(mapArchiveSecrets(lasting, (sealed) => openSetting(dataFolder, sealed)));
+  } catch {
+    return JSON.stringify(lasting);
+  }
 }
 
 /** Another setup ends the base that is under way. A renewal must not: the store reads the new credentials itself. */

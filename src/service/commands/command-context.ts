@@ -21,7 +21,7 @@ import { howToRegainQuorum } from '../../cluster/votes/acceptor-places.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
 import { networkHosts, networksOf } from '../../platform/config/config.ts';
-import { sealSetting } from '../../platform/config/sealed-setting.ts';
+import { sealAlertSetting, sealSetting } from '../../platform/config/sealed-setting.ts';
 import { machineRandom } from '../../platform/process/machine.ts';
 import type { LocalSettingsWriter } from '../../processes/common/local-settings.ts';
 import { machineProbes } from '../internet/machine-probes.ts';
@@ -159,6 +159,7 @@ export class CommandContexts {
       loginCredential: async (password) =>
         loginCredential(password, (await view.document()).imap?.offersScram === true, machineRandom),
       sealSetting: (text) => sealSetting(dataFolder, text),
+      sealAlertSetting: (text) => sealAlertSetting(dataFolder, text),
       hashPassword: (password) => hashPassword(password, machineRandom),
       isPassword: (password, of) => this.#passwords.isRight(password, of),
     };

@@ -30,7 +30,8 @@ export interface ClusterDescription {
  * losses stay: they tell which UIDs clients may have seen. A field that this version does not know stays too.
  */
 export function lastingPart(document: RegisterDocument): RegisterDocument {
-  const { takeOvers: _past, failoverTests: _tests, joining: _tokens, clusterAddresses, ...lasting } = document;
+  const { takeOvers: _past, failoverTests: _tests, joining: _tokens, ...settled } = document;
+  const { credentialReplacement: _unfinished, clusterAddresses, ...lasting } = settled;
   return {
     ...lasting,
     version: 1,
@@ -53,6 +54,14 @@ function withoutHolder<T extends { readonly addressHolder?: string }>({
   ...rest
 }: T): Omit<T, 'addressHolder'> {
   return rest;
+}
+
+/** In hex: every key that may have sealed a secret of the described register. */
+export function describedKeys({ hosts }: Pick<ClusterDescription, 'hosts'>): readonly string[] {
+  const keys = Object.values(hosts).flatMap(({ heartbeatKey = [], otherKeys = [] }) =>
+    [heartbeatKey, otherKeys].flat(),
+  );
+  return [...new Set(keys)];
 }
 
 export function mapValues<T, U>(record: Readonly<Record<string, T>>, map: (value: T, key: string) => U) {

@@ -19,6 +19,7 @@ import type { Register } from '../../cluster/register/register.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { familyOf, resumeArchive } from '../../cluster/register/restored-record.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
+import { keyId } from '../../platform/config/secrets-key.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import { historiesIn, newHistoryId, putHistory } from '../../replication/archive/histories.ts';
 import {
@@ -28,7 +29,7 @@ import {
   listDescriptions,
   putDescription,
 } from './archived-descriptions.ts';
-import { type ClusterDescription, lastingPart } from './cluster-description.ts';
+import { type ClusterDescription, describedKeys, lastingPart } from './cluster-description.ts';
 import type { HostDescriptions } from './host-descriptions.ts';
 import { descriptionLimits as limits } from './limits.ts';
 
@@ -214,12 +215,25 @@ export class DescriptionArchiver {
     const { description: last, damage } = await lastDescription(history, all);
     const document = await this.#peek();
     if (document.archive?.history !== status.history) return;
+    await this.#gatherKey(document);
     const [state, wanted] = [this.#stateOf(document), this.#describe(document, last)];
     const isSame =
       damage.length === 0 && isDeepStrictEqual([last?.register, last?.hosts], [wanted.register, wanted.hosts]);
     const order = { number: (all.at(-1)?.number ?? 0) + 1, version: document.version };
     if (!isSame) status.written = await putDescription(history, wanted, order);
     Object.assign(status, { state, changedMs: undefined, describedMs: (isSame ? last : wanted)?.takenMs });
+  }
+
+  /** The hosts' parts may be older than a change of keys, and a description without its key restores no secret. */
+  async #gatherKey({ secretsKeyId: id }: RegisterDocument): Promise<void> {
+    const isDescribed = (): boolean => describedKeys({ hosts: this.#hosts.answered }).some((key) => keyId(key) === id);
+    if (id === undefined || isDescribed()) return;
+    await this.#hosts.gather();
+    if (isDescribed()) return;
+    throw temporaryProblem(
+      'KeyMissing',
+      'Cannot describe the cluster: no host has secrets.key. See Test-ReplicationHealth.',
+    );
   }
 
   async #peek(): Promise<RegisterDocument> {

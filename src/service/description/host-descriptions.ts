@@ -9,6 +9,7 @@ import { text, unchecked } from '../../base/wire/schemas.ts';
 import { type Identity, identityFolders, identityPaths } from '../../platform/certificates/identity.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
+import { decodeKeyRing, keysIn } from '../../platform/config/secrets-key.ts';
 import type { HostLinks } from '../../processes/common/host-links.ts';
 
 export interface HostDescription {
@@ -18,6 +19,8 @@ export interface HostDescription {
   readonly authority: string;
   /** Hex. Settings are sealed with it, and return addresses signed. */
   readonly heartbeatKey?: string;
+  /** Hex: the keys of `secrets.key`, and the heartbeat keys of an unfinished replacement. */
+  readonly otherKeys?: readonly string[];
   /** What it shows to mail programs. */
   readonly clients?: Identity;
   /** The demo has started it. */
@@ -100,16 +103,19 @@ async function describeOwn({ config, dataFolder }: DescribingHost): Promise<Know
   }
 }
 
-/** On libuv's pool, and nothing is parsed: this is the thread that renews the lease. */
+/** On libuv's pool, and no certificate is parsed: this is the thread that renews the lease. */
 async function readOwn(config: HostConfig, dataFolder: string): Promise<HostDescription> {
   const authority = await readFile(identityPaths(join(dataFolder, identityFolders.host)).ca, 'utf8');
   const heartbeatKey = await ifThere(readFile(hostFiles.heartbeatKey(dataFolder), 'hex'));
+  const rings = [hostFiles.secretsKey, hostFiles.otherHeartbeatKeys].map((file) => ifThere(readFile(file(dataFolder))));
+  const otherKeys = (await Promise.all(rings)).flatMap((bytes) => keysIn(bytes && decodeKeyRing(bytes)));
   const clients = config.clients && (await ifThere(readPem(join(dataFolder, identityFolders.clients))));
   const isDemo = await ifThere(access(hostFiles.processGroup(dataFolder)).then(() => true));
   return {
     config,
     authority,
     ...(heartbeatKey && { heartbeatKey }),
+    ...(otherKeys.length > 0 && { otherKeys }),
     ...(clients && { clients }),
     ...(isDemo && { isDemo }),
   };

@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { isAbsolute, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { assert, present } from '../../base/assert.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { setAddresses } from '../../cluster/addresses/address-changes.ts';
 import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
@@ -23,6 +24,7 @@ import {
   setPostmaster,
   setTraits,
 } from '../../cluster/register/configuration-changes.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { setKey } from '../../cluster/register/host-keys.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import {
@@ -41,7 +43,7 @@ import {
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { type ClusterMarker, readMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
 import { type HostConfig, hostEntry, parseConfig } from '../../platform/config/config.ts';
-import { holdsSecretsKey, type KeyRing, newKey, writeKeyRing } from '../../platform/config/secrets-key.ts';
+import { holdsSecretsKey, keyId, newKey, writeKeyRing } from '../../platform/config/secrets-key.ts';
 import { FOLDER_LOCK_NAME } from '../../platform/disk/folder-lock.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
@@ -84,7 +86,7 @@ function removeOwnFiles(folder: string, marker: ClusterMarker): void {
   const own = [demo, administrator, authority, witness, quorumDisk, etcd, secondDisk, sharedStorage];
   const paths = [...own.map((path) => path(folder)), ...marker.hosts.map((host) => clusterFiles.host(folder, host))];
   for (const path of paths) rmSync(path, { recursive: true, force: true });
-  rmSync(clusterFiles.marker(folder), { force: true });
+  for (const file of [clusterFiles.newCredentials, clusterFiles.marker]) rmSync(file(folder), { force: true });
 }
 
 /** What a cluster's folders are made from. */
@@ -96,7 +98,8 @@ export interface Founding {
   /** Absent: a new one. */
   readonly authority?: CertificateAuthority | undefined;
   readonly heartbeatKey?: Buffer | undefined;
-  readonly secretsKeys?: KeyRing | undefined;
+  /** In hex. Below format level 9 there is none. */
+  readonly secretsKey?: string | undefined;
 }
 
 /** Forms the cluster in `folder`, which is absolute, and ours or empty. The caller holds the folder's lock. */
@@ -171,9 +174,9 @@ async function fill(folder: string, founding: Founding): Promise<void> {
   const { marker, configurations, document } = founding;
   const { clusterName, clusterId } = marker;
   const authority = founding.authority ?? (await createAuthority(clusterName, clusterId, machineClock.wallMs()));
-  const token = randomBytes(TOKEN_BYTES).toString('base64url');
+  const token = newApiToken();
   const heartbeatKey = founding.heartbeatKey ?? randomBytes(HEARTBEAT_KEY_BYTES);
-  const secretsKeys = founding.secretsKeys ?? { current: newKey(), others: [] };
+  const { secretsKey = formatLevelOf(document) < neededLevel.secretsKey ? undefined : newKey() } = founding;
   await makeAuthorityAndAdministrator(folder, clusterName, authority, token);
   const { witness, quorumDisk } = present(configurations[0], 'A cluster has hosts');
   const votes = witness !== undefined && 'share' in witness ? witness.share : quorumDisk;
@@ -189,12 +192,14 @@ async function fill(folder: string, founding: Founding): Promise<void> {
     const dataFolder = clusterFiles.host(folder, config.host);
     await makeHost(dataFolder, config, { issue, tokenSha256, addresses });
     writeFileSync(hostFiles.heartbeatKey(dataFolder), heartbeatKey, { mode: 0o600 });
-    if (holdsSecretsKey(hostEntry(config, config.host))) writeKeyRing(hostFiles.secretsKey(dataFolder), secretsKeys);
+    if (secretsKey !== undefined && holdsSecretsKey(hostEntry(config, config.host)))
+      writeKeyRing(hostFiles.secretsKey(dataFolder), { current: secretsKey, others: [] });
     keys.set(config.host, keyIn(dataFolder));
   }
   for (const config of configurations) writeConfiguration(folder, withKeys(config, keys));
   const keyed = [...keys].reduce((current, [host, key]) => setKey(current, host, key) ?? current, document);
-  await makeRegister(folder, configurations, { ...keyed, version: document.version });
+  const named = secretsKey !== undefined && { secretsKeyId: keyId(secretsKey) };
+  await makeRegister(folder, configurations, { ...keyed, ...named, version: document.version });
 }
 
 /** The register has them too. But until a host has reached a majority, it would take any certificate of a true name. */
@@ -218,14 +223,18 @@ export async function makeHostFolder(
   dataFolder: string,
   config: HostConfig,
   issue: IssueIdentity,
-  tokenSha256 = sha256Of(randomBytes(TOKEN_BYTES).toString('base64url')),
+  tokenSha256 = sha256Of(newApiToken()),
 ): Promise<void> {
   parseConfig(stringify(config), hostFiles.config(dataFolder));
   await makeHost(dataFolder, config, { issue, tokenSha256, addresses: [] });
   writeConfigurationIn(dataFolder, config);
 }
 
-function sha256Of(token: string): string {
+export function newApiToken(): string {
+  return randomBytes(TOKEN_BYTES).toString('base64url');
+}
+
+export function sha256Of(token: string): string {
   return createHash('sha256').update(token).digest('hex');
 }
 

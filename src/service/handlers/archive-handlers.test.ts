@@ -11,6 +11,8 @@ import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { openSetting, sealSetting } from '../../platform/config/sealed-setting.ts';
+import { newKey, writeKeyRing } from '../../platform/config/secrets-key.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { rereadSettings } from '../../processes/common/local-settings.ts';
 import { notedArchive } from '../../processes/copy/copy-archive.ts';
@@ -212,4 +214,20 @@ test('set archive: a session token: is sealed, its renewal ends no work, and ano
   assert.equal(await setupAfter({ AccessKeyId: 'second', SessionToken: 'next' }), first);
   assert.notEqual(await setupAfter({ AccessKeyId: 'lasting' }), first);
   assert.equal(site.document().archive?.sealedToken, undefined);
+});
+
+test('archive settings: sealed again with a new key: no work ends, and the old key is no longer needed', async (t) => {
+  const site = new Site(t);
+  await site.enable();
+  const record = site.document().archive ?? assert.fail();
+  writeFileSync(hostFiles.archive(site.root), JSON.stringify(record));
+  const noted = notedArchive(site.root, site.root);
+  const setup = noted();
+  writeKeyRing(hostFiles.secretsKey(site.root), { current: newKey(), others: [] });
+  const sealedKey = sealSetting(site.root, openSetting(site.root, record.sealedKey));
+  writeFileSync(hostFiles.archive(site.root), JSON.stringify({ ...record, sealedKey }));
+  rmSync(hostFiles.heartbeatKey(site.root));
+  rereadSettings();
+  assert.equal(noted(), setup);
+  assert.ok(setup?.open());
 });

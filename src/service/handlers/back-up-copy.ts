@@ -39,9 +39,10 @@ export async function backUpCopy(
 /** `before` is the register at the start of the backup. It is used if the register cannot be read now. */
 async function describe(parts: HandlerParts, before: RegisterDocument): Promise<ClusterDescription> {
   const { config, register, clock } = parts;
+  const { document = before } = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS })) ?? {};
+  // After the register, so that the hosts' parts have every key that it uses.
   const hosts = new HostDescriptions(parts);
   await hosts.gather();
-  const { document = before } = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS })) ?? {};
   const takenMs = Math.floor(clock.wallMs());
   return { format: 1, takenMs, writtenBy: config.host, register: lastingPart(document), hosts: hosts.answered };
 }

@@ -70,6 +70,7 @@ export function hostHandlers(parts: HandlerParts): readonly RequestHandler[] {
     ...parts.addresses.handlers(),
     ...parts.tasks.internet.handlers,
     ...parts.tasks.audit.handlers,
+    ...parts.tasks.credentials.handlers,
   ];
 }
 

@@ -43,14 +43,31 @@ export class CertificateRenewal {
   enable(context: AdminContext, order: RequestOf<typeof internetMethods.enableAcme>): Promise<CertificateState[]> {
     const { directory, contact, acceptsTerms, renews } = order;
     return this.#turns.run(async () => {
-      const client = new AcmeClient(directory, await accountKey(context), this.#clock);
+      const presentKey = await accountKey(context);
+      const key = order.replacesAccount ? newAccountKey() : presentKey;
+      const client = new AcmeClient(directory, key, this.#clock);
       await openAccount(client, contact, acceptsTerms);
+      if (key !== presentKey) {
+        await this.#deactivateAccount(context, presentKey);
+        await changeOrganisation(context, settingsMethods.setAcmeAccount, { key });
+      }
       const acme = { directory, contact, thumbprint: client.thumbprint };
       await context.changeRegister((document) => setInternet(document, { acme }));
       await untilSettingsApplied(context);
       await this.#renewAll(context, renews ? 'renew' : 'retry');
       return await this.states(context);
     });
+  }
+
+  /** A failure is only a warning: the account may be closed already, by an interrupted run or by the thief. */
+  async #deactivateAccount(context: AdminContext, key: string): Promise<void> {
+    const { acme } = internetOf(await context.register());
+    try {
+      if (acme) await new AcmeClient(acme.directory, key, this.#clock).deactivate();
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      context.reportProgress(`Warning: the previous ACME account was not deactivated: ${error.message}.`);
+    }
   }
 
   /** Returns in how many milliseconds there is something to do again. */

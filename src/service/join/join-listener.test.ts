@@ -20,6 +20,7 @@ import { requestKey } from '../../platform/certificates/certificates.ts';
 import { readIdentity } from '../../platform/certificates/identity.ts';
 import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { loadConfig } from '../../platform/config/config.ts';
+import { readSecretsKeys } from '../../platform/config/secrets-key.ts';
 import { formClusterIn } from '../formation/form-cluster.ts';
 import { JoinListener } from './join-listener.ts';
 import { certifiedSchema, type JoinRequest, joinLimits, planSchema } from './join-protocol.ts';
@@ -114,6 +115,7 @@ test('join listener: a machine that is reached: gets certificates for its own ke
   const again = v.parse(certifiedSchema, await ask('certify', request));
   stopGreeting();
   assert.deepEqual(again.configuration, certified.configuration);
+  assert.equal(certified.secretsKeys?.current, readSecretsKeys(dataFolder)[0]?.toString('hex') ?? assert.fail());
   const certificate = new X509Certificate(certified.certificates.host);
   assert(certificate.verify(new X509Certificate(certified.authority).publicKey));
   assert.match(certificate.subject, /OU=host\nCN=mbx01-node3/);
@@ -175,4 +177,19 @@ test('join listener: strangers who say nothing, and too many of them: are sent a
   assert.equal(closed.filter((reason) => reason === 'no token was shown').length, joinLimits.guests);
   await connect();
   assert.equal(closed.length, joinLimits.guests + 1, 'there is room again');
+});
+
+test("join listener: a witness: gets no secrets.key, and the authority's key leaves the register before it is a member", async () => {
+  const { cluster, refusals, ask } = openFrontEnd();
+  const id = joinTokenId(SECRET);
+  cluster.joining = { [id]: { ...(cluster.joining?.[id] ?? assert.fail()), kind: 'witness' } };
+  const request = await requestOf();
+  const plan = v.parse(planSchema, await ask('plan', request));
+  const stopGreeting = await greetAt([plan.address], plan.clusterPort, request.greeting);
+  const certified = v.parse(certifiedSchema, await ask('certify', request).finally(stopGreeting));
+  assert.deepEqual([certified.secretsKeys, certified.administration], [undefined, undefined]);
+  refusals.push('NodeDoesNotAnswer');
+  await assert.rejects(ask('add', request), { code: 'NodeDoesNotAnswer' });
+  assert.equal(cluster.joining?.[id]?.authority, '');
+  await ask('add', request);
 });

@@ -227,8 +227,11 @@ export class JoinListener {
     const run: Run = (command, given, onProgress = reportProgress) =>
       this.#options.command(Buffer.from(JSON.stringify({ command, parameters: given })), way, onProgress);
     const { kind } = guest.record;
+    const finish = () => context.changeRegister((document) => finishJoinRecord(document, guest.id));
+    // A witness must never read a register in which its own token opens the authority's key.
+    if (kind === 'witness') await finish();
     await (kind === 'witness' ? addWitness(context, run, parameters) : run('Add-ClusterNode', parameters));
-    await context.changeRegister((document) => finishJoinRecord(document, guest.id));
+    await finish();
     const { clusteredMailboxServers } = await context.register();
     const storageGroups = Object.entries(clusteredMailboxServers).flatMap(([server, record]) =>
       record.storageGroups.map((group) => `${server}\\${group}`),

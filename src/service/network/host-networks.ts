@@ -11,7 +11,7 @@ import { type HostConfig, hostEntry, networksOf } from '../../platform/config/co
 import { isConnected } from '../../platform/network/network-cards.ts';
 import { openUdpDatagrams } from '../../platform/network/udp-datagrams.ts';
 import { machineClock, machineRandom } from '../../platform/process/machine.ts';
-import { readHeartbeatKey } from '../security/heartbeat-key.ts';
+import { heartbeatKeysIn, readHeartbeatKey } from '../security/heartbeat-key.ts';
 import { CableWatch } from './cable-watch.ts';
 
 /** Connections return to a network that has been up for so long. */
@@ -22,6 +22,8 @@ export interface HostNetworks {
   stop(): void;
   /** Hosts or networks have come, gone or changed. */
   hostsChanged(): void;
+  /** Reads the heartbeat keys again. */
+  keysChanged(): void;
   isDown(peer: string, network: string): boolean;
   /** What this host's heartbeats say; empty without heartbeats. */
   status(): readonly LinkStatus[];
@@ -45,10 +47,13 @@ export function openHostNetworks(options: {
   const portOf = (host: string): number => hostEntry(config, host).clusterPort;
   const datagrams = openUdpDatagrams({ host: config.host, networks, portOf, logger });
   const backs = new BackForAWhile(options.onBack);
+  const secret = { clusterId: config.cluster.id, key, otherKeys: [] };
+  const keysChanged = (): void => void Object.assign(secret, heartbeatKeysIn(dataFolder, logger));
+  keysChanged();
   const heartbeats = new Heartbeats({
     host: config.host,
     networks,
-    secret: { clusterId: config.cluster.id, key },
+    secret,
     datagrams,
     announcements: options.announcements,
     clock: machineClock,
@@ -84,6 +89,7 @@ export function openHostNetworks(options: {
       datagrams.networksChanged();
       heartbeats.hostsChanged();
     },
+    keysChanged,
     isDown: (peer, network) => cables.isOut(network) || heartbeats.isDown(peer, network),
     status: () => heartbeats.status(),
   };
@@ -115,6 +121,7 @@ const silent: HostNetworks = {
   start: () => undefined,
   stop: () => undefined,
   hostsChanged: () => undefined,
+  keysChanged: () => undefined,
   isDown: () => false,
   status: () => [],
 };

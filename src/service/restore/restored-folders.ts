@@ -6,6 +6,7 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
+import { isFromCluster } from '../../admin/security/client-certificates.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { member, type StorageGroupRecord, traitsOf } from '../../cluster/register/register-document.ts';
@@ -101,10 +102,11 @@ function withOwnVotes(folder: string, founding: Founding): Founding {
 /** One of an administrator or of ACME: this host's, or another's if it is new. The authority's own are made again. */
 export function givenCertificate(description: ClusterDescription, host: string): Identity | undefined {
   const authority = new X509Certificate(writerOf(description).authority);
-  const isGiven = (identity: Identity | undefined): boolean =>
-    identity !== undefined &&
-    whyUnusable(identity) === undefined &&
-    !new X509Certificate(identity.certificate).verify(authority.publicKey);
+  const isGiven = (identity: Identity | undefined): boolean => {
+    if (identity === undefined || whyUnusable(identity) !== undefined) return false;
+    const certificate = new X509Certificate(identity.certificate);
+    return !certificate.verify(authority.publicKey) && !isFromCluster(certificate);
+  };
   const own = member(description.hosts, host)?.clients;
   return (own === undefined ? Object.values(description.hosts).map(({ clients }) => clients) : [own]).find(isGiven);
 }
@@ -112,7 +114,7 @@ export function givenCertificate(description: ClusterDescription, host: string):
 /** `--authority`. Problem('CertificateUnreadable' | 'AuthorityOther') */
 export function oldAuthority(path: string, description: ClusterDescription): CertificateAuthority {
   const identity = readIdentity(existsSync(clusterFiles.authority(path)) ? clusterFiles.authority(path) : path);
-  if (identity.certificate.trim() === writerOf(description).authority.trim() && whyUnusable(identity) === undefined)
+  if (writerOf(description).authority.includes(identity.certificate.trim()) && whyUnusable(identity) === undefined)
     return { certificate: identity.certificate, key: identity.key };
   const state = "it is not this cluster's certificate authority with its key";
   throw new Problem('AuthorityOther', `Cannot use ${path}: ${state}. Give its folder ca, or leave --authority out.`);

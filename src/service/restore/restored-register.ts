@@ -21,6 +21,7 @@ export function forNewMachines(described: RegisterDocument, clusterId: string): 
     places: _places,
     keys: _keys,
     votes: _votes,
+    secretsKeyId: _key,
     archive: _archive,
     maintenance: _marks,
     ...kept

@@ -3,8 +3,11 @@ import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/heartbeat-codec.ts';
+import { HEARTBEAT_KEY_BYTES, type HeartbeatSecret } from '../../cluster/heartbeat/heartbeat-codec.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { cachedUntilChanged } from '../../platform/config/file-cache.ts';
+import { readHeartbeatRing } from '../../platform/config/heartbeat-keys.ts';
+import { keysIn } from '../../platform/config/secrets-key.ts';
 
 /** A cluster that was formed before there were heartbeats has no key: connections alone tell then. */
 export function readHeartbeatKey(dataFolder: string, logger: Logger): Buffer | undefined {
@@ -19,12 +22,32 @@ export function readHeartbeatKey(dataFolder: string, logger: Logger): Buffer | u
   return undefined;
 }
 
-/** `logins`: of what front ends tell each other of them · `return addresses`: of forwarded mail. */
-export function readDerivedKey(
+/** The key that signs and those that are accepted too. Undefined if they cannot be read. */
+export function heartbeatKeysIn(dataFolder: string, logger: Logger): Omit<HeartbeatSecret, 'clusterId'> | undefined {
+  try {
+    const [key, ...otherKeys] = keysIn(readHeartbeatRing(dataFolder)).map((each) => Buffer.from(each, 'hex'));
+    return key && { key, otherKeys };
+  } catch (error) {
+    logger.warn({ reason: messageOf(error) }, 'the heartbeat keys cannot be read again');
+    return undefined;
+  }
+}
+
+/**
+ * `logins`: of what front ends tell each other of them · `return addresses`: of forwarded mail. The result follows a
+ * replacement of the heartbeat key, and keeps the last key if the file is lost.
+ */
+export function watchDerivedKey(
   dataFolder: string,
   purpose: 'logins' | 'return addresses',
   logger: Logger,
-): Buffer | undefined {
-  const key = readHeartbeatKey(dataFolder, logger);
-  return key && Buffer.from(hkdfSync('sha256', key, '', `holdfast ${purpose}`, HEARTBEAT_KEY_BYTES));
+): () => Buffer | undefined {
+  let derived: Buffer | undefined;
+  const current = cachedUntilChanged([hostFiles.heartbeatKey(dataFolder)], () => {
+    const key = readHeartbeatKey(dataFolder, logger);
+    if (key) derived = Buffer.from(hkdfSync('sha256', key, '', `holdfast ${purpose}`, HEARTBEAT_KEY_BYTES));
+    return derived;
+  });
+  current();
+  return current;
 }

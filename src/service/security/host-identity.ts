@@ -5,7 +5,13 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { messageOf, Problem } from '../../base/problem.ts';
-import { type Identity, identityFolders, readIdentity, validityError } from '../../platform/certificates/identity.ts';
+import {
+  type Identity,
+  identityFolders,
+  isIssuedBy,
+  readIdentity,
+  validityError,
+} from '../../platform/certificates/identity.ts';
 
 /** `nowMs`: milliseconds since 1970. Problem('CertificateUnreadable' | 'CertificateUnusable') */
 export function readHostIdentity(dataFolder: string, host: string, nowMs: number): Identity {
@@ -33,5 +39,6 @@ export function hostCertificateFault(identity: Identity, host: string, nowMs: nu
   if (name !== host) return `is that of ${String(name)}`;
   const fault = validityError(certificate, nowMs);
   if (fault !== undefined) return fault;
-  return certificate.verify(authority.publicKey) ? undefined : 'was not issued by the authority in ca.pem';
+  const isTrusted = certificate.verify(authority.publicKey) || isIssuedBy(certificate, identity.ca);
+  return isTrusted ? undefined : 'was not issued by the authority in ca.pem';
 }

@@ -33,6 +33,7 @@ export interface HostConditionsOptions {
   readonly addressFault: () => string | undefined;
   /** The edits of holdfast.yaml that the cluster has refused, or has not applied yet. */
   readonly configFaults: () => readonly string[];
+  readonly keyFault: () => string | undefined;
   readonly etcdFault: () => Promise<string | undefined>;
   readonly etcdSpace: () => HostCondition['etcdSpace'];
   readonly internet: () => InternetReport;
@@ -94,6 +95,7 @@ export class HostConditions {
       alarm: this.#options.alarm.report(),
       configFaults: this.#options.configFaults(),
       ...(etcdFault !== undefined && { etcdFault }),
+      keyFault: this.#options.keyFault(),
       etcdSpace: this.#options.etcdSpace(),
       internet: this.#options.internet(),
       description: this.#options.description(),

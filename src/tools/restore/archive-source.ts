@@ -12,6 +12,7 @@ import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { ArchiveAccess } from '../../platform/archive/open-archive.ts';
 import { openStore } from '../../platform/archive/open-store.ts';
 import { sealWithKey } from '../../platform/config/sealed-setting.ts';
+import { newKey } from '../../platform/config/secrets-key.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
@@ -20,9 +21,8 @@ import { type History, historiesIn } from '../../replication/archive/histories.t
 import { StreamReader } from '../../replication/archive/reading/stream-reader.ts';
 import { listBases, listBatches, streamOf, streamsIn } from '../../replication/archive/stream.ts';
 import { countUpTo, lastDescription, listDescriptions } from '../../service/description/archived-descriptions.ts';
-import type { ClusterDescription } from '../../service/description/cluster-description.ts';
+import { type ClusterDescription, describedKeys } from '../../service/description/cluster-description.ts';
 import { unknownEpochs } from '../../service/restore/restored-epoch.ts';
-import { writerOf } from '../../service/restore/restored-site.ts';
 import { assembleFromArchive, chooseStream } from '../../transfer/restore/assemble-from-archive.ts';
 import type { OpenedArchive } from '../archive-options.ts';
 import {
@@ -60,9 +60,10 @@ export async function archiveSource(opened: OpenedArchive, wish: SourceOptions):
     const last = await lastDescription(top.below(id), await listDescriptions(top.below(id)));
     if (last.description !== undefined) latest.set(id, last.description);
   }
-  const record = (latest.get(history) ?? description).register.archive;
+  const newest = latest.get(history) ?? description;
+  const [record, ownKey] = [newest.register.archive, newKey()];
   const sinceMs = Math.max(record?.sinceMs ?? 0, ...family.map(({ startedMs }) => startedMs));
-  const archive = record && { ...whereItIsNow(record, access, description), history, sinceMs };
+  const archive = record && { ...whereItIsNow(record, access, description, ownKey), history, sinceMs };
   const isTemporary = access.address.sessionToken && archive?.accessKeyId === access.address.accessKeyId;
   return {
     origin: `the history ${history} of ${access.address.to}`,
@@ -71,6 +72,7 @@ export async function archiveSource(opened: OpenedArchive, wish: SourceOptions):
     registers: [...latest.values()].map(({ register }) => register),
     unknownEpochs: unknownEpochs.archive,
     archive,
+    keys: [ownKey, ...[description, newest].flatMap(describedKeys)],
     fetch: (storageGroup, to, onProgress) => fetchGroup(line, { storageGroup, to, onProgress }),
   };
 }
@@ -101,22 +103,26 @@ async function descriptionInForce(line: Line): Promise<Pick<RestoreSource, 'desc
 
 /**
  * The cluster goes on where its archive was found. There its own credentials count, unless that is another place, or
- * they were temporary and have probably expired.
+ * they were temporary and have probably expired. New credentials are sealed with `key`.
  */
-function whereItIsNow(record: ArchiveRecord, { address }: ArchiveAccess, described: ClusterDescription): ArchiveRecord {
+function whereItIsNow(
+  record: ArchiveRecord,
+  { address }: ArchiveAccess,
+  described: ClusterDescription,
+  key: string,
+): ArchiveRecord {
   const { endpoint = '', accessKeyId, secretAccessKey: secret, sessionToken } = address;
   const to = openStore(address).location;
   const isSamePlace = to === record.to && endpoint === (record.endpoint ?? '');
   if (isSamePlace && record.sealedToken === undefined) return record;
   const { region = isSamePlace ? record.region : undefined } = address;
   const place = { to, ...(endpoint && { endpoint }), ...(region && { region }), ...(accessKeyId && { accessKeyId }) };
-  const heartbeatKey = Buffer.from(writerOf(described).heartbeatKey ?? '', 'hex');
   const { sealedKey, history, keepMs, drillIntervalMs, sinceMs } = record;
   const hasSettings = formatLevelOf(described.register) >= neededLevel.archiveSettings;
   const token = hasSettings && sessionToken?.trim();
   const sealed = {
-    ...(secret !== undefined && { sealedSecret: sealWithKey(heartbeatKey, secret) }),
-    ...(token && { sealedToken: sealWithKey(heartbeatKey, token) }),
+    ...(secret !== undefined && { sealedSecret: sealWithKey(key, secret) }),
+    ...(token && { sealedToken: sealWithKey(key, token) }),
   };
   return { ...place, ...sealed, sealedKey, history, keepMs, sinceMs, ...(drillIntervalMs && { drillIntervalMs }) };
 }

@@ -7,6 +7,7 @@ import { familyOf } from '../../cluster/register/restored-record.ts';
 import { openBackupFolder } from '../../platform/disk/backup-folder.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { readBesideBackups } from '../../service/description/backup-descriptions.ts';
+import { describedKeys } from '../../service/description/cluster-description.ts';
 import { unknownEpochs } from '../../service/restore/restored-epoch.ts';
 import { assembleCopy } from '../../transfer/restore/assemble-copy.ts';
 import {
@@ -39,6 +40,7 @@ export async function backupSource(from: string, wish: SourceOptions): Promise<R
     registers: [...latest.values()],
     unknownEpochs: unknownEpochs.backups,
     archive: descriptions.at(-1)?.register.archive,
+    keys: [description, ...descriptions.slice(-1)].flatMap(describedKeys),
     fetch: (storageGroup, to, onProgress) => fetchGroup(join(from, storageGroup), to, wish, onProgress),
   };
 }

@@ -23,6 +23,7 @@ import {
   withFreePrefix,
 } from '../../service/restore/restored-folders.ts';
 import { withBeginning } from '../../service/restore/restored-register.ts';
+import { withOwnSecrets } from '../../service/restore/restored-secrets.ts';
 import { restoredSite } from '../../service/restore/restored-site.ts';
 import { findMoveRepairs, type MoveRepair, mailboxStates } from '../../store/moves/interrupted-moves.ts';
 import { Queries } from '../../store/queries.ts';
@@ -146,7 +147,8 @@ async function fill(restore: Restore, print: Print): Promise<readonly string[]> 
   const fetched = Object.fromEntries(Object.keys(logs).map((name) => [name, placeOf(name)]));
   const { description } = source;
   const moves = await recordInterruptedMoves(groups, placeOf, description.takenMs);
-  const steps = await makeRestoredFolders({ folder, founding: { ...site, document }, description, fetched, isDrill });
+  const founding = withOwnSecrets({ ...site, document }, source.keys);
+  const steps = await makeRestoredFolders({ folder, founding, description, fetched, isDrill });
   rmSync(work, { recursive: true, force: true });
   return restoreReport(restore, { groups, moves, copySteps: steps });
 }

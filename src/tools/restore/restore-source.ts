@@ -38,6 +38,8 @@ export interface RestoreSource {
   readonly unknownEpochs: number;
   /** That the restored cluster goes on with. */
   readonly archive: ArchiveRecord | undefined;
+  /** In hex: the keys that open the secrets of `description` and `archive`. */
+  readonly keys: readonly string[];
   /** Into `to`, where an earlier attempt may have left something. */
   fetch(storageGroup: string, to: string, onProgress: Print): Promise<FetchedGroup>;
 }

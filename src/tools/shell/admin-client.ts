@@ -11,11 +11,18 @@ import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
+import { memberCalled } from '../../base/wire/callers.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
-import { readIdentity } from '../../platform/certificates/identity.ts';
+import { identityFolders, readIdentity } from '../../platform/certificates/identity.ts';
 import { clusterFiles } from '../../platform/config/cluster-files.ts';
 import { readMarker } from '../../platform/config/cluster-marker.ts';
-import { type HostEntry, loadConfig, loadWrittenConfig } from '../../platform/config/config.ts';
+import {
+  type HostConfig,
+  type HostEntry,
+  hostEntry,
+  loadConfig,
+  loadWrittenConfig,
+} from '../../platform/config/config.ts';
 import { CONFIG_FILE_NAME } from '../../platform/config/config-file-name.ts';
 import { PROGRAM_NAME, START_COMMAND } from '../../platform/config/program-name.ts';
 import { type TlsIdentity, TlsNetwork } from '../../platform/network/tls-network.ts';
@@ -43,19 +50,45 @@ export function responseTimeoutMs({ command, parameters }: AdminRequest): number
 export interface ClusterAccess {
   readonly hosts: readonly HostEntry[];
   readonly identity: TlsIdentity;
+  /** Refuses a host whose key differs from the one in `hosts`. */
+  readonly checksHostKeys?: boolean;
+}
+
+export interface ShellHome {
+  /** The folder that has, or is to get, the folders admin and ca. */
+  readonly home: string;
+  readonly config: HostConfig;
+  /** The folder of the certificate that the shell presents. */
+  readonly identityFolder: string;
+}
+
+interface Search {
+  /** Without a folder admin, use the certificate of an access host, which may run every command anyway. */
+  readonly mayUseHost?: boolean;
 }
 
 /**
  * `folder` is the folder in which the cluster was formed, or one host's data folder. Problem('ClusterNotFound' |
  * 'NoAdministrator'), and those of reading its files.
  */
-export function findCluster(folder: string): ClusterAccess {
+export function findCluster(folder: string, search: Search = {}): ClusterAccess {
+  const { config, identityFolder } = findShellHome(folder, search);
+  return { hosts: config.hosts, identity: readIdentity(identityFolder) };
+}
+
+/** Throws as `findCluster` does. */
+export function findShellHome(folder: string, { mayUseHost = false }: Search): ShellHome {
   if (existsSync(join(folder, CONFIG_FILE_NAME))) {
-    const beside = [folder, dirname(folder)].map(clusterFiles.administrator).find((each) => existsSync(each));
-    if (beside !== undefined) return { hosts: loadWrittenConfig(folder).hosts, identity: readIdentity(beside) };
+    const home = [folder, dirname(folder)].find((each) => existsSync(clusterFiles.administrator(each)));
+    if (home !== undefined)
+      return { home, config: loadWrittenConfig(folder), identityFolder: clusterFiles.administrator(home) };
+    const config = mayUseHost ? loadWrittenConfig(folder) : undefined;
+    if (config !== undefined && hostEntry(config, config.host).roles.includes('access'))
+      return { home: folder, config, identityFolder: join(folder, identityFolders.host) };
+    const orElse = mayUseHost ? ' If that folder is lost, run this command on a host with the role access.' : '';
     throw new Problem(
       'NoAdministrator',
-      `Cannot run commands from here: there is no administrator certificate. Run them where the cluster was formed, or copy the folder admin from there to ${clusterFiles.administrator(folder)}.`,
+      `Cannot run commands from here: there is no administrator certificate. Run them where the cluster was formed, or copy the folder admin from there to ${clusterFiles.administrator(folder)}.${orElse}`,
     );
   }
   const marker = readMarker(folder);
@@ -65,17 +98,17 @@ export function findCluster(folder: string): ClusterAccess {
       `Cannot find a cluster in ${folder}: neither a demo nor a host has its data there. Start one with "${START_COMMAND}", or give the right folder with --data.`,
     );
   }
-  return { hosts: anyConfig(folder, marker.hosts), identity: readIdentity(clusterFiles.administrator(folder)) };
+  return { home: folder, config: anyConfig(folder, marker.hosts), identityFolder: clusterFiles.administrator(folder) };
 }
 
 /** The demo invites damaging or deleting a host's folder. Any other host that was not evicted has the list too. */
-function anyConfig(folder: string, hosts: readonly string[]): readonly HostEntry[] {
+function anyConfig(folder: string, hosts: readonly string[]): HostConfig {
   const faults: unknown[] = [];
   for (const host of hosts) {
     try {
       const dataFolder = clusterFiles.host(folder, host);
       refuseEvicted(dataFolder, host);
-      return loadConfig(dataFolder).hosts;
+      return loadConfig(dataFolder);
     } catch (error) {
       faults.push(error);
     }
@@ -102,6 +135,7 @@ export class AdminClient {
         const host = access.hosts.find((each) => `${each.name}/cluster` === endpoint);
         return host === undefined ? [] : [{ address: host.address, port: host.clusterPort, network: '' }];
       },
+      belongs: (host, key) => !access.checksHostKeys || memberCalled(access.hosts, host, key) !== undefined,
       logger: silentLogger,
       onListenError: () => undefined,
     });

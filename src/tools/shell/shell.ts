@@ -10,11 +10,15 @@ import { nearestNames } from '../../admin/nearest-names.ts';
 import { type ParameterInfo, parametersOf } from '../../admin/parameters.ts';
 import { type AdminResponse, executeLocally, registry } from '../../admin/registry.ts';
 import { Problem } from '../../base/problem.ts';
+import { REPLACEMENT_COMMAND } from '../../cluster/credentials/replacement.ts';
 import { nearestDataFolder } from '../../platform/config/default-data-folder.ts';
 import { AdminClient, findCluster } from './admin-client.ts';
 import { subCommands } from './command-line.ts';
 import { fileParameter } from './file-parameter.ts';
 import { escapeControl, formatResponse, formatText } from './format.ts';
+
+/** These must work when the only folder admin was on a stolen machine. */
+const RECOVERY_COMMANDS = ['Remove-ClusterNode', REPLACEMENT_COMMAND];
 
 export interface ShellStreams {
   readonly out: (text: string) => void;
@@ -39,11 +43,13 @@ export function readWords(words: readonly string[]): { readonly command: Command
   return { command, given: parseArguments(command, words.slice(1)) };
 }
 
-/** Whether the command needs more from the user's side: a confirmation, a password or a file. */
+/** Whether the command needs more from the user's side: a confirmation, a password or files. */
 export function wantsTerminal(command: Command, given: ParsedArguments, isAtTerminal: boolean): boolean {
   const { change } = command;
   const mayAsk = given.confirm === true || (isAtTerminal && (change?.asks || change?.consequence !== undefined));
-  return mayAsk || given.secrets.length > 0 || filesOf(command, given).length > 0;
+  return (
+    mayAsk || given.secrets.length > 0 || filesOf(command, given).length > 0 || command.name === REPLACEMENT_COMMAND
+  );
 }
 
 /** Undefined when nothing was done. */
@@ -104,9 +110,12 @@ async function sendWithKey(command: Command, given: ParsedArguments, streams: Sh
 async function send(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminResponse> {
   const request = { command: command.name, parameters: { ...given.parameters } };
   if (!command.needsCluster) return await executeLocally(request);
-  const access = findCluster(given.data ?? nearestDataFolder());
-  const client = new AdminClient(access, (line) => streams.error(`${escapeControl(line)}\n`));
-  return await client.run(request);
+  const folder = given.data ?? nearestDataFolder();
+  const report = (line: string): void => streams.error(`${escapeControl(line)}\n`);
+  if (command.name === REPLACEMENT_COMMAND && given.parameters['WhatIf'] !== true)
+    return await (await import('./update-credentials.ts')).updateCredentials(folder, request, report);
+  const access = findCluster(folder, { mayUseHost: RECOVERY_COMMANDS.includes(command.name) });
+  return await new AdminClient(access, report).run(request);
 }
 
 /**

@@ -98,7 +98,7 @@ export class TwoStorageGroups {
         close: () => undefined,
       },
       signer: { sign: async () => Buffer.from('DKIM-Signature: ours\r\n') },
-      returnKey: Buffer.alloc(32, 1),
+      returnKey: () => Buffer.alloc(32, 1),
       settings: () => ({ ...defaultTransportSettings, relayDomains: this.relayDomains }),
       formatLevel: () => this.formatLevel,
       clock,

@@ -55,7 +55,7 @@ test('HTTP interface: as a new cluster has it: plain and by TLS, with the certif
     picture: () => assert.fail(),
     live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
     history: () => assert.fail(),
-    tokenSha256: createHash('sha256').update('').digest('hex'),
+    tokenSha256: () => createHash('sha256').update('').digest('hex'),
     config,
     clients,
     certificate: readIdentity(join(folder, identityFolders.clients)),

@@ -98,7 +98,7 @@ test('administrator logins: over HTTP: a session is shown like the token, and ge
     picture: () => overviewOf(cluster),
     live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
     history: () => noHistory,
-    tokenSha256: createHash('sha256').update('a-token').digest('hex'),
+    tokenSha256: () => createHash('sha256').update('a-token').digest('hex'),
     port: 80,
     isOurs: (name) => name === 'localhost',
     logger: silentLogger,

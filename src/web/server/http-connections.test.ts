@@ -28,7 +28,7 @@ async function listening(tls?: ServerCertificate): Promise<number> {
     picture: () => assert.fail(),
     live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
     history: () => assert.fail(),
-    tokenSha256: createHash('sha256').update(TOKEN).digest('hex'),
+    tokenSha256: () => createHash('sha256').update(TOKEN).digest('hex'),
     port: 443,
     isOurs: (name) => name === 'mail.example.test',
     logger: silentLogger,

@@ -25,7 +25,7 @@ function open(execution?: AdminApiOptions['execute']) {
     picture,
     live: new LiveOverviews({ picture, clock }),
     history: () => assert.fail(),
-    tokenSha256: createHash('sha256').update(TOKEN).digest('hex'),
+    tokenSha256: () => createHash('sha256').update(TOKEN).digest('hex'),
     port: 2080,
     isOurs: (name) => ['localhost', '127.0.0.1'].includes(name),
     logger: silentLogger,

@@ -59,7 +59,7 @@ export interface AdminApiOptions extends TlsOptions {
   /** The console's files. Without them, browsers get the same text as programs. */
   readonly console?: PageFiles | undefined;
   /** SHA-256 of the bearer token, as hex: the server never needs the token itself. */
-  readonly tokenSha256: string;
+  readonly tokenSha256: () => string;
   readonly port: number;
   /** Whether a name or address, in lower case and without brackets, is one of this server's. */
   readonly isOurs: OwnHost['isOurs'];
@@ -263,7 +263,7 @@ function callerBy(
   { tokenSha256, administrators }: Pick<AdminApiOptions, 'tokenSha256' | 'administrators'>,
 ): ApiCaller | undefined {
   if (secret === '') return undefined;
-  return isApiToken(secret, tokenSha256)
+  return isApiToken(secret, tokenSha256())
     ? { name: null, permission: 'Server Administrator' }
     : administrators?.callerOf(secret);
 }

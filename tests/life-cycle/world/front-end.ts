@@ -76,7 +76,7 @@ export class FrontEnd {
       outgoing: { send: async (job) => this.#answer(job), close: () => undefined },
       domainAdministrators: () => ADMINISTRATORS,
       track: (event) => this.tracked.push(event),
-      returnKey: Buffer.alloc(32, 1),
+      returnKey: () => Buffer.alloc(32, 1),
       openFile: openMemoryFile,
       formatLevel: () => this.#cluster.formatLevel,
       clock: this.#clock,

@@ -81,7 +81,7 @@ export const setAlertSettings = declareCommand({
     if (Object.values(given).every((value) => value === undefined))
       throw nothingGiven(CANNOT, 'See Get-Help Set-AlertSettings');
     mustWriteLevel(await context.register(), neededLevel.alerts, CANNOT);
-    const change = changeOf(given, (text) => context.sealSetting(text));
+    const change = changeOf(given, (text) => context.sealAlertSetting(text));
     let alerts: AlertSettings = {};
     await context.changeRegister((document) => {
       alerts = changed(document.alerts ?? {}, change);

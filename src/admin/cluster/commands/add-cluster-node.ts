@@ -7,6 +7,7 @@
 import { z } from 'zod';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { RequestOf } from '../../../base/wire/method.ts';
+import { refuseDuringReplacement } from '../../../cluster/credentials/replacement.ts';
 import { addMachine, placeNode, readmitNode } from '../../../cluster/register/configuration-changes.ts';
 import type { AcceptorPlace } from '../../../cluster/votes/acceptor-places.ts';
 import { changeAll, changeVotes, nextPlaces, nextWitness, notifyReachableHosts } from '../../cluster-nodes.ts';
@@ -57,6 +58,7 @@ export const addClusterNode = declareCommand({
   ],
   handler: async (context, parameters) => {
     const entry = entryOf(context, parameters);
+    refuseDuringReplacement(await context.register(), `Cannot add ${entry.name}`);
     const isNode = entry.roles.includes('mailbox');
     const acceptors = await context.acceptorReports();
     const next = await nextWitness(context, parameters, acceptors);

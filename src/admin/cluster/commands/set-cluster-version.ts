@@ -22,6 +22,7 @@ import { migrateReferences } from '../../recipients/reference-migration.ts';
 import { force } from '../../schemas.ts';
 import { untilServed } from '../../until-applied.ts';
 import { frontEndsBehind } from '../front-end-levels.ts';
+import { introduceSecretsKeyMethod } from '../secrets-key-method.ts';
 
 export const setClusterVersion = declareCommand({
   name: 'Set-ClusterVersion',
@@ -61,8 +62,22 @@ export const setClusterVersion = declareCommand({
     if (level >= neededLevel.organisation) await spreadOrganisation(context);
     await bindPostmaster(context);
     if (level >= neededLevel.recipientGuids) await bindReferences(context, document);
+    if (level >= neededLevel.secretsKey) await introduceSecretsKey(context, document);
   },
 });
+
+async function introduceSecretsKey(context: AdminContext, { archive }: RegisterDocument): Promise<void> {
+  const absent = await context.askHost(context.hostName, introduceSecretsKeyMethod, undefined);
+  context.reportProgress(
+    absent.length === 0
+      ? "The register's secrets are sealed with secrets.key, which a witness does not have"
+      : `Warning: the register's secrets are sealed with secrets.key once these hosts run again: ${absent.join(', ')}. The check SharedKeys fails until then.`,
+  );
+  if (archive?.accessKeyId === undefined) return;
+  context.reportProgress(
+    "Warning: old images of a witness's disk still reveal the archive's S3 credentials. Once secrets.key is in use, set new ones with Set-Archive, and revoke the old ones.",
+  );
+}
 
 async function bindReferences(context: AdminContext, document: RegisterDocument): Promise<void> {
   const { isComplete, warnings } = await migrateReferences(context, storageGroupsOf(document));

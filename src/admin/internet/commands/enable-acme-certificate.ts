@@ -1,6 +1,8 @@
 /** Enable-AcmeCertificate: certificates of a public authority for every front end, renewed automatically. */
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import { flag, lineOfText, mailAddress } from '../../schemas.ts';
 import { acmeColumns, acmeHost, acmeRow } from '../acme-certificates.ts';
@@ -23,6 +25,7 @@ export const enableAcmeCertificate = declareCommand({
         .optional(),
       Contact: mailAddress.describe('The address at which the authority may reach you.').optional(),
       Renew: flag('Also replaces certificates that are not due, with new keys.'),
+      NewAccount: flag('Opens an account with a new key, and deactivates the present one. For a stolen key.'),
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Get certificates by ACME, and renew them automatically' },
@@ -31,9 +34,17 @@ export const enableAcmeCertificate = declareCommand({
   handler: async (context, given) => {
     const document = await context.register();
     const { acme, fqdn } = namedInternetOf(document, 'Cannot get certificates');
+    if (given.NewAccount)
+      mustWriteLevel(document, neededLevel.credentialReplacement, 'Cannot replace the ACME account');
     const directory = given.Directory ?? acme?.directory ?? LETS_ENCRYPT;
     const acceptsTerms = given.AcceptTerms || directory === acme?.directory;
-    const order = { directory, contact: given.Contact ?? acme?.contact ?? '', acceptsTerms, renews: given.Renew };
+    const order = {
+      directory,
+      contact: given.Contact ?? acme?.contact ?? '',
+      acceptsTerms,
+      renews: given.Renew,
+      ...(given.NewAccount && { replacesAccount: true }),
+    };
     const onProgress = (line: string): void => context.reportProgress(line);
     const states = await context.askHost(acmeHost(document), internetMethods.enableAcme, order, onProgress);
     const [own, ...others] = states;

@@ -3,11 +3,12 @@
  * key is kept off the machines. So the key is needed here briefly, and is stored encrypted with the token.
  */
 
-import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
-import { messageOf, Problem } from '../../../base/problem.ts';
+import { Problem } from '../../../base/problem.ts';
 import { MINUTE_MS } from '../../../base/units.ts';
+import { refuseDuringReplacement } from '../../../cluster/credentials/replacement.ts';
 import { addJoinRecord, MAX_JOIN_RECORDS } from '../../../cluster/join/join-records.ts';
 import { JOIN_SECRET_BYTES, printJoinToken } from '../../../cluster/join/join-token.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
@@ -15,10 +16,12 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext, ConfiguredHost } from '../../context.ts';
 import { sameName } from '../../objects.ts';
 import { parseDuration } from '../../quantities.ts';
-import { fileText, flag, lineOfText, nameOfHost } from '../../schemas.ts';
+import { flag, lineOfText, nameOfHost } from '../../schemas.ts';
+import { authorityFor, authorityKeyParameter } from '../authority-key.ts';
 import { tokenColumns, tokenRow } from '../cluster-tokens.ts';
 import { authorityMark, joinTokenId, sealAuthority } from '../sealed-authority.ts';
 
+const CANNOT = 'Cannot create a token';
 const MOST_MS = 60 * MINUTE_MS;
 
 export const newClusterToken = declareCommand({
@@ -37,9 +40,7 @@ export const newClusterToken = declareCommand({
         .refine((text) => isLifetime(parseDuration(text, MINUTE_MS)), 'a time of up to one hour, such as 10m')
         .default('1h')
         .describe('How long it is valid, at most an hour.'),
-      AuthorityKey: fileText("The cluster's CA key: ca/key.pem in the folder where it was formed.")
-        .max(10_000, 'it is too large for a key')
-        .optional(),
+      AuthorityKey: authorityKeyParameter(),
     }),
   permission: 'Server Administrator',
   change: {
@@ -56,9 +57,10 @@ export const newClusterToken = declareCommand({
     },
   ],
   handler: async (context, { Identity: identity, ExpiresAfter: lifetime, AuthorityKey: given, ...wish }) => {
+    refuseDuringReplacement(await context.register(), CANNOT);
     const kind = await kindOf(context, wish);
     if (identity !== undefined) refuseKnown(context, identity);
-    const { certificate, key } = authorityFor(context, given);
+    const { certificate, key } = authorityFor(context, given, CANNOT);
     const secret = randomBytes(JOIN_SECRET_BYTES);
     const madeMs = Date.now();
     const record = {
@@ -111,35 +113,6 @@ function placesToAsk({ configuration }: AdminContext): readonly { address: strin
   return [...configuration.hosts.filter(isNode), ...others].map(({ address, clusterPort }) => {
     return { address, port: clusterPort };
   });
-}
-
-/** Problem('AuthorityKeyMissing' | 'AuthorityKeyWrong') */
-function authorityFor(context: AdminContext, given: string | undefined): { certificate: string; key: string } {
-  const { certificate, key } = context.authority();
-  const chosen = given ?? key;
-  if (chosen === undefined) {
-    throw new Problem(
-      'AuthorityKeyMissing',
-      `Cannot create a token: ${context.hostName} does not have the key of the cluster's certificate authority. Pass it with -AuthorityKey: it is ca/key.pem in the folder where the cluster was formed.`,
-    );
-  }
-  return { certificate, key: fittingKey(certificate, chosen) };
-}
-
-/** As short as it can be written. */
-function fittingKey(certificate: string, text: string): string {
-  let state = 'it belongs to another authority';
-  try {
-    const key = createPrivateKey(text);
-    if (new X509Certificate(certificate).checkPrivateKey(key))
-      return key.export({ type: 'pkcs8', format: 'pem' }).toString();
-  } catch (error) {
-    state = messageOf(error);
-  }
-  throw new Problem(
-    'AuthorityKeyWrong',
-    `Cannot create a token with this key: ${state}. Give ca/key.pem of the folder where this cluster was formed.`,
-  );
 }
 
 function tooMany(): Problem {

@@ -111,7 +111,7 @@ test("self-service: every route: needs a session, and with Bo's shows and change
 test('self-service: the port of administration: takes no session of a person, and leads people to their page', async () => {
   const { enter, site, app } = await pageWorld();
   const never = (): never => assert.fail('nobody gets so far');
-  const tokenSha256 = createHash('sha256').update('a-token').digest('hex');
+  const tokenSha256 = () => createHash('sha256').update('a-token').digest('hex');
   const parts = {
     execute: never,
     picture: never,

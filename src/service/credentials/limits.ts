@@ -1,0 +1,11 @@
+/** The bounds of the exchange of keys and certificates. */
+
+export const credentialLimits = {
+  /** How often a host is asked before it counts as absent, and the pause in between. */
+  tries: 3,
+  pauseMs: 300,
+  /** A host trusts at most this many authorities, however often a replacement was begun again. */
+  authorities: 8,
+  /** Requests that wait for a host's key files. */
+  waitingRequests: 32,
+} as const;
