@@ -46,6 +46,8 @@ async function run(words: readonly string[]): Promise<void> {
       return (await load(() => import('./main/share-process.ts'))).runShareProcess();
     case 'jobs':
       return await (await load(() => import('./main/job-process.ts'))).runJobProcess(dataFolderOption(rest));
+    case 'keeper':
+      return await (await load(() => import('./main/keeper-process.ts'))).runKeeperProcess(dataFolderOption(rest));
     case 'hub':
       return await (await load(() => import('./main/hub-process.ts'))).runHub(dataFolderOption(rest));
     case 'restore':

@@ -219,6 +219,16 @@ export interface HostProbe {
   readonly disks: readonly { readonly storageGroup: string; readonly fault: string }[];
 }
 
+/** A witness's report on the logs that it keeps. */
+export interface KeeperCondition {
+  readonly logs: number;
+  readonly usedBytes: number;
+  /** How much the logs may still grow; null if the disk does not tell. */
+  readonly roomBytes: number | null;
+  /** Why the keeper's process has exited. */
+  readonly fault?: string;
+}
+
 /** A host's report on itself, apart from its copies. */
 export interface HostCondition {
   readonly host: string;
@@ -230,6 +240,8 @@ export interface HostCondition {
   readonly certificates: readonly CertificateReport[];
   readonly doors: readonly FrontEndReport[];
   readonly alarm?: AlarmReport | undefined;
+  /** Only from a witness. Earlier versions omit it. */
+  readonly keeper?: KeeperCondition | undefined;
   /** Edits of its holdfast.yaml that the cluster has not applied, with reasons. Earlier versions omit it. */
   readonly configFaults?: readonly string[];
   /** Why its keys or certificates do not agree with the register. */

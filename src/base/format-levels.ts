@@ -252,6 +252,9 @@ export const neededLevel = {
   // The [replacement of the cluster's credentials](docs/failures/stolen-node.md). Below: `Update-ClusterCredentials`,
   // `New-ExchangeCertificate` and `Enable-AcmeCertificate -NewAccount` are refused.
   credentialReplacement: 9,
+  // The [witness log](docs/operations/witness-log.md). Below: `Set-Cluster -WitnessLog` is refused. While one of two
+  // nodes is off, new mail is on one disk.
+  witnessLog: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

@@ -17,6 +17,7 @@ import type { Logger } from '../base/logger.ts';
 import { AddressManager } from './addresses/address-manager.ts';
 import type { CopyControl, CopyRequests, RequestResult } from './copy-control.ts';
 import { isOn } from './copy-name.ts';
+import { witnessTerms } from './decisions/witness-log.ts';
 import { leaseMarkOf } from './lease.ts';
 import { Activator } from './ownership/activator.ts';
 import { ActiveMonitor } from './ownership/active-monitor.ts';
@@ -30,6 +31,7 @@ import { type MoveResponse, PlannedMove } from './ownership/planned-move.ts';
 import { reconcile } from './ownership/reconcile.ts';
 import { reportClosedFiles, reportFindings } from './ownership/report-findings.ts';
 import { SteppingDown } from './ownership/stepping-down.ts';
+import type { TermsOf } from './ownership/witness-preparation.ts';
 import { type OwnerClaim, shrinkInSync } from './register/changes.ts';
 import type { ChangeOutcome, Register } from './register/register.ts';
 import {
@@ -38,8 +40,11 @@ import {
   member,
   type RegisterDocument,
   type StorageGroupRecord,
+  type WitnessLog,
 } from './register/register-document.ts';
 import { growCompared } from './register/rollback-findings.ts';
+import { type CountingLog, countingLog, isSameLog } from './register/witness-log.ts';
+import { recordWitnessLog } from './register/witness-log-changes.ts';
 import type { ClusterServiceOptions, ServiceStatus } from './service-options.ts';
 import { type ClusterTiming, checkTiming } from './timing.ts';
 
@@ -72,6 +77,7 @@ export class ClusterService implements CopyRequests {
   #isEvicted = false;
   readonly #onEvicted: () => void;
   readonly #onPeeked: ClusterServiceOptions['onPeeked'];
+  readonly #termsOf: TermsOf;
 
   constructor(options: ClusterServiceOptions) {
     checkTiming(options.timing);
@@ -107,7 +113,9 @@ export class ClusterService implements CopyRequests {
     this.#addresses = addresses;
     const steppingDown = new SteppingDown({ ...options, session, timing });
     this.#steppingDown = steppingDown;
-    const common = { ...options, session, timing, steppingDown, resources: this.#resources, addresses };
+    const termsOf: TermsOf = (document, group) => witnessTerms(document, group, options.witnesses?.() ?? [], timing);
+    this.#termsOf = termsOf;
+    const common = { ...options, session, timing, steppingDown, resources: this.#resources, addresses, termsOf };
     this.#renewal = new LeaseRenewal(common);
     this.#plannedMove = new PlannedMove(common);
     const groupOf = (resource: CopyResource) =>
@@ -224,10 +232,25 @@ export class ClusterService implements CopyRequests {
     };
   }
 
-  async requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestResult> {
-    const claim = { storageGroup, host: this.#host, epoch, inSync };
-    const outcome = await this.#session.change((document) => shrinkInSync(document, claim));
+  async requestShrink(
+    storageGroup: string,
+    epoch: number,
+    inSync: readonly string[],
+    log: CountingLog | null = null,
+  ): Promise<RequestResult> {
+    const claim = { storageGroup, host: this.#host, epoch, inSync, witnessLog: log ?? undefined };
+    // An earlier request with an unknown outcome may have shrunk the set already.
+    const outcome = await this.#session.change(
+      (document) =>
+        shrinkInSync(document, claim) ?? (log === null ? undefined : recordWitnessLog(document, claim, log)),
+    );
     return resultOf(outcome, claim, (group) => group.inSync.every((host) => inSync.includes(host)));
+  }
+
+  async requestWitnessLog(storageGroup: string, epoch: number, log: WitnessLog | null): Promise<RequestResult> {
+    const claim = { storageGroup, host: this.#host, epoch };
+    const outcome = await this.#session.change((document) => recordWitnessLog(document, claim, log ?? undefined));
+    return resultOf(outcome, claim, (group) => (log === null ? !countingLog(group) : isSameLog(group.witnessLog, log)));
   }
 
   async requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestResult> {
@@ -318,7 +341,7 @@ export class ClusterService implements CopyRequests {
     this.#steppingDown.noteChosen(document);
     this.#addresses?.chosen(document);
     for (const resource of this.#resources.values()) {
-      const reason = reconcile(resource, document);
+      const reason = reconcile(resource, document, this.#termsOf(document, resource.storageGroup));
       if (reason !== undefined) inBackground(this.#logger, resource, this.#steppingDown.stepDown(resource, reason));
     }
   }
@@ -335,7 +358,7 @@ function keyOf(storageGroup: string, copy: string): string {
   return `${copy}\n${storageGroup}`;
 }
 
-/** The result for a copy that requested a change of its in-sync set. */
+/** The result for a copy that requested a change of its in-sync set or its witness log. */
 function resultOf(
   outcome: ChangeOutcome,
   claim: OwnerClaim,

@@ -2,8 +2,15 @@
  * The port between a host's cluster service and one copy on that host. The copy's process implements `CopyControl`
  * (over IPC; in the simulator directly), and requests changes of the register through `CopyRequests`.
  */
-import type { KnownCopies, LogPosition, LossyFailover, ReplicationMode } from './register/register-document.ts';
+import type {
+  KnownCopies,
+  LogPosition,
+  LossyFailover,
+  ReplicationMode,
+  WitnessLog,
+} from './register/register-document.ts';
 import type { ForkFinding, UnverifiedStart } from './register/rollback-findings.ts';
+import type { CountingLog } from './register/witness-log.ts';
 
 /** Facts that the copy last reported; plain data. */
 export interface CopyView {
@@ -35,6 +42,8 @@ export interface CopyView {
   readonly verifiedEpoch?: number;
   /** The last fork that its process has found (C17). */
   readonly fork?: ForkFinding | undefined;
+  /** Of an active copy: why its witness log is not being written, although it should be. */
+  readonly witnessFault?: string;
   /** Set by the host while the copy makes no progress; other fields may be stale. `isHung`: it counts as failed. */
   readonly stall?: { readonly reason: string; readonly isHung: boolean };
   /** The hosts whose front ends are connected to it. Absent: not reported. */
@@ -66,7 +75,6 @@ export interface ActivationGrant extends Partial<Omit<KnownCopies, 'copies'>> {
   readonly epoch: number;
   /** Copies that every commit must reach, this one included. */
   readonly inSync: readonly string[];
-  /** All copies. In mode sync-strict a commit must reach each of them, except standby copies. */
   readonly copies: readonly string[];
   readonly mode: ReplicationMode;
   readonly formatLevel: number;
@@ -81,7 +89,36 @@ export interface ActivationGrant extends Partial<Omit<KnownCopies, 'copies'>> {
   readonly previousActive: string | null;
   /** No other copy has this epoch's log, so the register needs a hint before anything is acknowledged. */
   readonly needsFirstHint?: boolean;
+  /** The register's hint at the failover. Every in-sync copy holds that record. */
+  readonly hintLsn?: number;
+  /** Absent: the storage group can have no witness log. A log that counts has this copy's claim. */
+  readonly witness?: WitnessTerms | undefined;
 }
+
+/** What an active copy needs for its witness log. */
+export interface WitnessTerms {
+  /** The hosts that may keep one, in the order in which to try them. */
+  readonly keepers: readonly string[];
+  /** Where a new log must start. Absent: none is needed, because the in-sync set spans two machines. */
+  readonly baseLsn?: number;
+  /** The log that the register names. */
+  readonly log?: WitnessLog;
+  /** For a request to the keeper, and for a commit that waits for it. */
+  readonly timeoutMs: number;
+  /** The age at which the last confirmed renewal shows that renewals are slow (K7). */
+  readonly lateRenewalMs: number;
+}
+
+/**
+ * - `create`: start a log after the record `fromLsn`, and fill it to the end of this copy's log (K1).
+ * - `claim`: fetch what this copy lacks, then append a claim (K4, K5).
+ * - `fetch`: the same without a claim, from a log that does not count (K6).
+ */
+export type WitnessLogRequest = { readonly timeoutMs: number } & (
+  | { readonly kind: 'create'; readonly keepers: readonly string[]; readonly fromLsn: number }
+  | { readonly kind: 'claim'; readonly log: CountingLog }
+  | { readonly kind: 'fetch'; readonly log: WitnessLog }
+);
 
 export interface ComparisonRequest {
   readonly peers: readonly string[];
@@ -109,6 +146,11 @@ export interface CopyControl {
   /** C15: compare logs with the peers, and fetch the records that they have beyond this copy's end. */
   compareLogs(request: ComparisonRequest): Promise<Comparison>;
   /**
+   * The step of a failover between the fence and the change of the register. Resolves with the log under this copy's
+   * new claim; with null for `fetch`. The copy stops following until it is unfenced, or for `timeoutMs`.
+   */
+  prepareWitnessLog(request: WitnessLogRequest): Promise<CountingLog | null>;
+  /**
    * C2, C4: store `epoch` durably as promised, and stop acknowledging records of lower ones. True when done. False when
    * the copy already knows a higher epoch or cannot store it.
    */
@@ -129,6 +171,8 @@ export interface CopyControl {
   leaseHeldUntil(untilMs: number, epoch: number, wallOffsetMs: number, sentMs?: number): void;
   /** The in-sync set that is durable in the register for this epoch (C1, C3). */
   inSyncChanged(epoch: number, inSync: readonly string[]): void;
+  /** Null: the storage group can no longer have a witness log. */
+  witnessChanged(epoch: number, terms: WitnessTerms | null): void;
   /**
    * The copies that this one may follow or accept as followers. The list comes from a peek and may never have been
    * chosen, so it does not justify a commit without an in-sync copy.
@@ -150,8 +194,18 @@ export type RequestResult = 'changed' | 'refused' | 'unknown';
 
 /** A copy's requests to the cluster service. Each names the copy's epoch; an outdated one is refused. */
 export interface CopyRequests {
-  /** C3: commit without the others only after 'changed'. `inSync` is the smaller set, this host included. */
-  requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestResult>;
+  /**
+   * C3: commit without the others only after 'changed'. `inSync` is the smaller set, this host included. `log` starts
+   * to count in the same change (K1).
+   */
+  requestShrink(
+    storageGroup: string,
+    epoch: number,
+    inSync: readonly string[],
+    log?: CountingLog | null,
+  ): Promise<RequestResult>;
+  /** K3: names the log, which counts if it has a claim. With null the log stops counting, once this is 'changed'. */
+  requestWitnessLog(storageGroup: string, epoch: number, log: WitnessLog | null): Promise<RequestResult>;
   /** C3: only after every commit already waits for the joiner, and the joiner holds everything. */
   requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestResult>;
   /** Publishes a committed position with the next renewal. */

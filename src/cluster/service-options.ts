@@ -26,6 +26,10 @@ export interface ClusterServiceOptions {
   readonly onUnfit: (problem: Problem) => void;
   /** Called once after an eviction. The host serves nothing, and joins only when it is added again. */
   readonly onEvicted: () => void;
+  /** The hosts with the role witness, which may keep logs. Absent: there is none. */
+  readonly witnesses?: () => readonly string[];
+  /** Starts the keeper's process on that host, because a failover may need it soon. */
+  readonly wakeKeeper?: (host: string) => void;
   /** For shared storage. */
   readonly fence: FenceHost;
   /** Absent: this host holds no floating addresses. */

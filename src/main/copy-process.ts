@@ -19,6 +19,7 @@ import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { openSetting } from '../platform/config/sealed-setting.ts';
+import { readSecretsKeys } from '../platform/config/secrets-key.ts';
 import { CopyFolder } from '../platform/disk/copy-folder.ts';
 import { markShared } from '../platform/disk/database-location.ts';
 import { tempFilesIn } from '../platform/disk/temp-file.ts';
@@ -74,6 +75,7 @@ export async function runCopy(args: CopyArguments): Promise<void> {
     ...(args.standby === undefined ? {} : { standby: args.standby }),
     storage: folder,
     archive: notedArchive(args.dataFolder, root),
+    secretsKeys: () => readSecretsKeys(args.dataFolder),
     quotaWarningPeriodMs: quotaWarningPeriod(args.dataFolder),
     requests: link,
     random: machineRandom,

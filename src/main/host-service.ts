@@ -13,6 +13,7 @@ import { isProblem, messageOf } from '../base/problem.ts';
 import { type Channel, silenceReasons } from '../base/wire/network.ts';
 import type { AddressPort } from '../cluster/addresses/address-manager.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
+import { hangLimitMs } from '../cluster/decisions/hang.ts';
 import { Announcements } from '../cluster/heartbeat/announcements.ts';
 import { forgetOldRecords } from '../cluster/join/join-records.ts';
 import { RegisterChangeDetector } from '../cluster/register/change-detector.ts';
@@ -61,6 +62,7 @@ import { CopyMoves } from '../service/supervision/copy-moves.ts';
 import { HostConditions } from '../service/supervision/host-conditions.ts';
 import { HostCopies } from '../service/supervision/host-copies.ts';
 import { HostFrontEnds } from '../service/supervision/host-front-ends.ts';
+import { HostKeeper, wakeKeeper } from '../service/supervision/host-keeper.ts';
 import { pruneTrackingLog } from '../service/tracking/host-tracking.ts';
 import { programVersion } from '../tools/shell/command-line.ts';
 import { FastPathListener } from '../tools/shell/fast-path-listener.ts';
@@ -141,9 +143,10 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const { local, register, keptRegister } = votes;
   const onPeeked = peekListener(onNews, () => tasks);
   const hooks = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
-  const cluster: ClusterService = openClusterService(parts, votes, hooks);
+  const cluster: ClusterService = openClusterService(parts, { ...votes, network }, hooks);
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
   const jobs = new JobSupervisor({ config, dataFolder, register, clock: machineClock, logger });
+  const keeper = new HostKeeper({ ...parts, hangMs: () => hangLimitMs(cluster.timing), clock: machineClock });
   for (const part of [copies, jobs]) onLost.push((peer, name) => part.networkLost(peer, name));
   onBack.push((peer, name) => copies.networkBack(peer, name));
   const frontEnds = new HostFrontEnds({ ...parts, areCopiesOpen: () => areOpen(copies), clock: machineClock });
@@ -151,11 +154,18 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const onChanged = (): void => {
     networks.hostsChanged();
     network.placesChanged();
-    for (const part of [copies, frontEnds, jobs]) part.hostsChanged();
+    for (const part of [copies, frontEnds, jobs, keeper]) part.hostsChanged();
   };
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
-  const sources = { links, jobs, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
+  const sources = {
+    links,
+    jobs,
+    keeper,
+    roles: frontEnds.processes,
+    addressFault: () => addresses.fault,
+    configFaults,
+  };
   const alarm = new WitnessAlarm({ ...parts, links, networks, uptimeMs: () => uptime() * 1_000, clock: machineClock });
   const reports = reportsOf(config, votes, cluster, () => tasks);
   const conditions = new HostConditions({ config, dataFolder, ...sources, ...reports, alarm, clock: machineClock });
@@ -164,14 +174,14 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
     for (const part of [frontEnds, settings, votes, tasks.internet, alarm]) part.seen(document);
-    for (const part of [copyMoves, tasks.credentials]) void part.seen(document);
+    for (const part of [copyMoves, tasks.credentials, keeper]) void part.seen(document);
     forgetOldTokens(document, register);
   };
   const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
   const administration = openAdministration({ ...served, jobs, alarm, onChanged: onSeen });
   const { tasks, copyMoves } = administration;
   const edited = openEdited(parts, hostList, administration);
-  const stopListening = listenForRequests(parts, administration, copies, { network, local });
+  const stopListening = listenForRequests(parts, administration, { copies, keeper }, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
   const watches: PeriodicTask[] = [];
   return {
@@ -196,7 +206,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       // Hand off first. Until then the front ends stay open, and this host still sends heartbeats and votes.
       if (isMailboxHost) await cluster.stop(() => copies.stop());
       await addresses.stop();
-      await Promise.all([frontEnds.stop(), jobs.stop(), alarm.stop()]);
+      await Promise.all([frontEnds.stop(), jobs.stop(), keeper.stop(), alarm.stop()]);
       await copies.stop();
       stopListening();
       networks.stop();
@@ -258,18 +268,19 @@ function openEdited(parts: HostParts, hostList: HostList, { admin, contexts }: A
   });
 }
 
-/** Opens the cluster port, which the copies share, and the fast path. Returns the function that closes both. */
+/** Opens the cluster port, which the copies and the keeper share, and the fast path. Returns the function that closes both. */
 function listenForRequests(
   parts: HostParts,
   { admin, contexts }: Administration,
-  copies: HostCopies,
+  { copies, keeper }: { readonly copies: HostCopies; readonly keeper: HostKeeper },
   { network, local }: Pick<ReturnType<typeof openRegister>, 'network' | 'local'>,
 ): () => void {
   const gate = gateBy(parts.config);
   const accept = (channel: Channel): void => admin.serve(channel, gate, voteHandler(gate, local));
   const stopListening = network.listen(`${parts.config.host}/cluster`, accept, {
     acceptGuest: joinListener(parts, admin, contexts),
-    handOver: (serverName, arrival) => copies.handOver(serverName, arrival),
+    handOver: (name, arrival) =>
+      name === keeper.serverName ? keeper.handOver(arrival) : copies.handOver(name, arrival),
   });
   const fastPath = fastPathListener(parts, admin);
   fastPath?.start();
@@ -360,7 +371,7 @@ function openRegister(
 
 function openClusterService(
   { config, logger, fail }: HostParts,
-  { register, announcements }: Pick<ClusterServiceOptions, 'register' | 'announcements'>,
+  { register, announcements, network }: Pick<ReturnType<typeof openRegister>, 'register' | 'announcements' | 'network'>,
   {
     addresses,
     ...listeners
@@ -376,6 +387,8 @@ function openClusterService(
     formats: { ...formatRange, software: softwareName(programVersion(), ownBuild) },
     onUnfit: (problem) => fail(problem.message),
     ...listeners,
+    witnesses: () => config.hosts.filter(({ roles }) => roles.includes('witness')).map(({ name }) => name),
+    wakeKeeper: (host) => wakeKeeper(network, host),
     fence: (host, command) =>
       runShellCommand(command, { environment: { HOLDFAST_FENCE_HOST: host }, timeoutMs: FENCE_LIMIT_MS }),
     addresses: { frontEnd: () => addresses().frontEnd(), hold: (held) => addresses().hold(held) },

@@ -3,7 +3,7 @@
  * which copies to follow and accept. In sync mode it never determines what commits wait for: the in-sync set does (C1).
  */
 import { hostOf } from '../cluster/copy-name.ts';
-import type { KnownCopies } from '../cluster/register/register-document.ts';
+import { type KnownCopies, secondCopies } from '../cluster/register/register-document.ts';
 
 type Known = Pick<KnownCopies, 'copies'> & Partial<KnownCopies>;
 
@@ -27,6 +27,11 @@ export class CopyHosts {
   /** The loss of this machine spares them. */
   get elsewhere(): readonly string[] {
     return this.all.filter((copy) => hostOf(copy) !== hostOf(this.self));
+  }
+
+  /** sync-strict needs each record on one of them, or in a witness log. */
+  get seconds(): readonly string[] {
+    return secondCopies(this.#known, this.self);
   }
 
   /** No commit waits for it. */

@@ -34,6 +34,8 @@ export interface CopyOptions {
   readonly archive?: () => ArchiveSetup | undefined;
   /** The time between two quota warnings to one mailbox. Returns undefined while they are off. */
   readonly quotaWarningPeriodMs?: () => number | undefined;
+  /** The keys from which those of witness logs derive, the current one first. */
+  readonly secretsKeys?: () => readonly Uint8Array[];
   readonly storage: CopyStorage;
   readonly network: Network;
   readonly requests: CopyRequests;

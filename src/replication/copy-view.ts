@@ -12,6 +12,7 @@ export interface CopySituation {
   readonly follower: Pick<Follower, 'state' | 'applyFailure' | 'hold' | 'sourceMayLive'> | undefined;
   /** Why the copy cannot be opened. */
   readonly failure: string | null;
+  readonly witnessFault?: string | undefined;
   readonly isSuspended: boolean;
   readonly isSeeding: boolean;
   readonly isDatabaseDamaged: boolean;
@@ -39,6 +40,7 @@ export function viewOf(situation: CopySituation): CopyView {
     logEpoch: epochOf(files.endLsn),
     verifiedEpoch: history.verifiedEpoch,
     ...(history.fork && { fork: history.fork }),
+    ...(situation.witnessFault !== undefined && { witnessFault: situation.witnessFault }),
     generation,
     copyQueueLength: isPassive && progress !== null ? Math.max(0, progress.generation - generation) : 0,
     replayQueueLength: isPassive ? Math.max(0, generation - files.appliedGeneration) : 0,

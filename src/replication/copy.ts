@@ -12,8 +12,17 @@ import type { Cancel } from '../base/clock.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import type { ProbeResult } from '../base/watchdog.ts';
 import type { Channel } from '../base/wire/network.ts';
-import type { ActivationGrant, Comparison, ComparisonRequest, CopyControl, CopyView } from '../cluster/copy-control.ts';
+import type {
+  ActivationGrant,
+  Comparison,
+  ComparisonRequest,
+  CopyControl,
+  CopyView,
+  WitnessLogRequest,
+  WitnessTerms,
+} from '../cluster/copy-control.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
+import type { CountingLog } from '../cluster/register/witness-log.ts';
 import { ActiveRole } from './active/active-role.ts';
 import { roleOf } from './archive/copy-role.ts';
 import { CopyFiles } from './copy-files.ts';
@@ -37,6 +46,7 @@ import { Quarantine } from './passive/quarantine.ts';
 import { ReplayLag } from './passive/replay-lag.ts';
 import type { ReplicationHello } from './protocol.ts';
 import { CopySeeding, type SeedRequest } from './seeding/copy-seeding.ts';
+import { prepareLog } from './witness/takeover.ts';
 
 export class Copy implements CopyControl {
   readonly #options: CopyOptions;
@@ -196,6 +206,7 @@ export class Copy implements CopyControl {
       history: this.history,
       follower: this.#follower,
       failure: this.#failure,
+      witnessFault: this.#active?.witness.fault,
       isSuspended: this.isSuspended,
       isSeeding: this.#isSeeding,
       isDatabaseDamaged: this.#selfRepair.databaseDamage !== undefined,
@@ -226,6 +237,19 @@ export class Copy implements CopyControl {
     });
   }
 
+  /** A fenced follower makes any active copy step down. So it restarts only once the failover has had time to end. */
+  prepareWitnessLog(request: WitnessLogRequest): Promise<CountingLog | null> {
+    return this.#steps.run(async () => {
+      if (this.#state !== 'passive')
+        throw new Problem('NotPassive', `Cannot use the witness log: this copy is ${this.#state}`);
+      await this.#stopFollowing('this copy prepares its witness log');
+      const parts = { ...this.#options, files: this.#files, history: this.history };
+      return prepareLog(request, parts).finally(() => this.#options.clock.after(request.timeoutMs, this.#followAgain));
+    });
+  }
+
+  readonly #followAgain = (): void => void this.#steps.run(() => this.#startFollowing()).catch(this.#options.onFatal);
+
   async fence(epoch: number): Promise<boolean> {
     const { epochs, epochSeen } = this.#files;
     if (epoch < epochSeen) return false;
@@ -240,6 +264,7 @@ export class Copy implements CopyControl {
 
   unfence(epoch: number): Promise<void> {
     this.#role.early.closeAll();
+    this.#followAgain();
     return this.#files.epochs.withdraw(epoch);
   }
 
@@ -254,6 +279,10 @@ export class Copy implements CopyControl {
 
   inSyncChanged(epoch: number, inSync: readonly string[]): void {
     if (this.#active?.epoch === epoch) this.#active.inSyncChanged(inSync);
+  }
+
+  witnessChanged(epoch: number, terms: WitnessTerms | null): void {
+    this.#role.witnessChanged(epoch, terms ?? undefined);
   }
 
   copiesChanged(known: KnownCopies): void {
@@ -383,9 +412,9 @@ export class Copy implements CopyControl {
     // The grant rests on an earlier view. Since then, a cut may have uncovered damage and shortened the log.
     // A sole copy, as on shared storage, follows no other and so cuts nothing.
     if (grant.copies.length > 1 && !this.#files.isComplete) throw this.#cannotActivate(grant, 'its log is incomplete');
-    const gap = await enterEpoch(this.#files, grant, this.#options);
+    const begun = await enterEpoch(this.#files, grant, this.#options);
     this.history.activated(grant);
-    await this.#role.start(grant, gap, () => {
+    await this.#role.start(grant, begun, () => {
       this.#state = 'active';
     });
   }

@@ -12,11 +12,13 @@ import { gapSteps } from '../cluster/register/uid-gaps.ts';
 import { encodeFact } from '../store/facts.ts';
 import { Queries } from '../store/queries.ts';
 import { planAfterDataLoss } from '../store/submissions/submissions.ts';
-import { type Publisher, publishFirstHint } from './active/hints.ts';
+import { publishFirstHint } from './active/hints.ts';
 import type { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, Serving } from './copy-options.ts';
 import { QUARANTINE } from './divergent-tails.ts';
-import { type RepairParts, repairMoves } from './maintenance/move-repairs.ts';
+import { repairMoves } from './maintenance/move-repairs.ts';
+import type { LogWriter } from './witness/log-writer.ts';
+import { continueLog } from './witness/takeover.ts';
 
 /** How far UIDNEXT advances for each step of a gap: more than a folder receives in one epoch. */
 const UIDS_PER_STEP = 1_000_000;
@@ -36,12 +38,13 @@ export interface EpochStart {
   readonly clock: Clock;
 }
 
-/** Takes a passive copy's files into the granted epoch, and returns why it has a gap. Problem('CannotActivate') */
-export async function enterEpoch(
-  files: CopyFiles,
-  grant: ActivationGrant,
-  options: CopyOptions,
-): Promise<Pick<Serving, 'lossy' | 'isUnverified'>> {
+/** Why the epoch has a gap of UIDs, and the writer of its witness log if that counts. */
+export interface BegunEpoch extends Pick<Serving, 'lossy' | 'isUnverified'> {
+  readonly witnessWriter: LogWriter | undefined;
+}
+
+/** Takes a passive copy's files into the granted epoch. Problem('CannotActivate') */
+export async function enterEpoch(files: CopyFiles, grant: ActivationGrant, options: CopyOptions): Promise<BegunEpoch> {
   await files.epochs.use(grant.epoch);
   await cutAtSwitchPoint(files, grant);
   await files.applyAll();
@@ -51,8 +54,9 @@ export async function enterEpoch(
   // The register keeps both marks for longer, but each applies only to the first epoch that this log starts after it.
   const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
   const isUnverified = (grant.unverified?.epoch ?? 0) > files.log.epoch;
-  await beginEpoch(files, { ...options, ...grant, loss, isUnverified, isRestored });
-  return { lossy: loss !== null, isUnverified };
+  const { copies: _copies, standby: _standby, ...terms } = grant;
+  const witnessWriter = await beginEpoch(files, { ...options, ...terms, loss, isUnverified, isRestored });
+  return { lossy: loss !== null, isUnverified, witnessWriter };
 }
 
 /** Mail in the tail returns from quarantine with new UIDs. Applied records were committed, so they are never cut. */
@@ -68,28 +72,31 @@ async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGrant): P
 }
 
 type Beginning = Omit<EpochStart, 'log'> &
-  RepairParts &
-  Publisher &
-  Pick<ActivationGrant, 'needsFirstHint'> &
+  CopyOptions &
+  Pick<ActivationGrant, 'needsFirstHint' | 'witness'> &
   Pick<CopyFiles, 'isRestored'>;
 
 /** Resolves when its first records are durable and applied. Problem('CannotActivate') */
-async function beginEpoch(files: CopyFiles, start: Beginning): Promise<void> {
+async function beginEpoch(files: CopyFiles, start: Beginning): Promise<LogWriter | undefined> {
   const { kind, payload } = epochStart({ ...start, log: files.log });
   files.startEpoch(start.epoch, kind, payload);
   endDoubtfulSubmissions(files, start);
-  if (start.needsFirstHint) {
-    await files.log.durable(files.endLsn);
-    try {
+  let writer: LogWriter | undefined;
+  try {
+    writer = await continueLog(start, { ...start, files });
+    if (start.needsFirstHint) {
+      await files.log.durable(files.endLsn);
       await publishFirstHint(start, start.epoch, { lsn: files.log.durableLsn, generation: files.generation });
-    } catch (error) {
-      // A passive copy commits all that it has applied, and the next active copy may lack these records (C9).
-      await files.returnToCommitted();
-      throw error;
     }
+  } catch (error) {
+    writer?.remote.close();
+    // A passive copy commits all that it has applied, and the next active copy may lack these records (C9).
+    await files.returnToCommitted();
+    throw error;
   }
   await files.applyAll();
   await repairMoves(files, start);
+  return writer;
 }
 
 /** Nothing may be awaited between the epoch's first record and these: a later activation no longer sees the loss. */

@@ -45,6 +45,7 @@ const FILE_REQUESTS = /^(?:FSReq|CloseReq)/;
 const granted = () => Promise.resolve('changed' as const);
 const requests: CopyRequests = {
   requestShrink: () => Promise.resolve('refused'),
+  requestWitnessLog: async () => 'refused',
   requestGrow: granted,
   publishHint: granted,
   giveUpLease: granted,

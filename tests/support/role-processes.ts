@@ -1,7 +1,7 @@
 /** The processes of one host, by their roles. Linux. */
 import { readdirSync, readFileSync } from 'node:fs';
 
-export type Role = 'host' | 'copy' | 'hub' | 'access' | 'share' | 'jobs';
+export type Role = 'host' | 'copy' | 'hub' | 'access' | 'share' | 'jobs' | 'keeper';
 
 /**
  * `group`: the process group of the host, which is the id of its service. `storageGroup` selects among its copies.

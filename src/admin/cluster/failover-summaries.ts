@@ -46,6 +46,7 @@ function noticed({ how, from, reason, silentMs }: PastFailover): string {
 function decided({ how, to }: PastFailover): string {
   if (how === 'move') return `${to} took over once it was in sync`;
   if (how === 'in-sync') return `${to} took over, because it had every acknowledged change`;
+  if (how === 'witness-log') return `${to} took over, after it had fetched the changes that it lacked from the witness`;
   return `${to} took over ${lossCauses[how]}`;
 }
 

@@ -29,7 +29,8 @@ export function decideComparison(
   if (formatLevelOf(document) < neededLevel.rollbacks || group.sharedStorage || group.epoch === 0) return undefined;
   // A lossy failover gives up the other logs on purpose, and leaves a gap of its own.
   const hasLoss = decision.lossy !== null || (group.lossy?.epoch ?? 0) > (view.logEpoch ?? 0);
-  if (hasLoss || isVerified(view, group)) return undefined;
+  // A copy that takes over through the witness log skips ahead in any case (K4).
+  if (hasLoss || decision.how === 'witness-log' || isVerified(view, group)) return undefined;
   const inSync = group.inSync.filter((other) => other !== copy);
   // The register may have been rolled back too, to a time when this copy was alone in the set.
   const peers = inSync.length > 0 ? inSync : group.copies.filter((other) => other !== copy);

@@ -5,6 +5,7 @@
  *                  proves that the earlier process has ended, so there is no lease to wait for. The in-sync set stays,
  *                  because its members still hold everything acknowledged
  *   in-sync        the owner gave up or did not renew for the grace, and this copy has everything acknowledged
+ *   witness-log    the same, but this copy has it only together with the witness log, which it fetches first (K4)
  *   dial           async: no more closed log files are missing than the mount dial tolerates
  *   forced-after   async: no better copy appeared within the configured number of hours
  *
@@ -28,9 +29,10 @@ import {
   traitsOf,
 } from '../register/register-document.ts';
 import { missedSwitchPoint } from '../register/switch-points.ts';
+import { type CountingLog, countingLog, isSameLog } from '../register/witness-log.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { estimateLoss, isWithinDial, type LossEstimate } from './estimate-loss.ts';
-import { copyUnfit, type MayNotMount, mountObstacle } from './mount.ts';
+import { copyUnfit, type MayNotMount, type MountFacts, mountObstacle } from './mount.ts';
 
 export interface FailoverFacts {
   /** The candidate. */
@@ -51,6 +53,11 @@ export interface FailoverFacts {
   readonly isOwnerIdle?: boolean;
   /** An administrator has set the copy back to an earlier point. */
   readonly isSetBack?: boolean;
+  /**
+   * The witness log as the register named it before the copy fetched and claimed it; null if the copy has not. Absent
+   * until the failover has tried that. The decision then assumes that it will succeed.
+   */
+  readonly fetched?: CountingLog | null;
 }
 
 /** The epoch is chosen later, by the driver. */
@@ -65,7 +72,7 @@ export type FailoverDecision =
   | { readonly kind: 'fence'; readonly copy: string }
   | {
       readonly kind: 'take';
-      readonly how: 'owner-restart' | 'in-sync' | 'dial' | 'forced-after' | 'administrator';
+      readonly how: 'owner-restart' | 'in-sync' | 'witness-log' | 'dial' | 'forced-after' | 'administrator';
       readonly inSync: readonly string[];
       readonly lossy: Loss | null;
     };
@@ -98,7 +105,8 @@ function decideOwnership(facts: FailoverFacts, timing: ClusterTiming): FailoverD
   const group = member(facts.document.storageGroups, facts.storageGroup);
   if (group === undefined || !group.copies.includes(facts.copy)) return { kind: 'nothing' };
   const server = serverOf(facts.document, facts.storageGroup)?.record;
-  const obstacle = mountObstacle({ ...facts, group, server });
+  const witnessLog = witnessLogState(facts, group);
+  const obstacle = mountObstacle({ ...facts, group, server, witnessLog });
   if (group.active === facts.copy) return decideAsOwner(facts, group, obstacle, timing);
   if (!isFree(facts, group, timing)) return { kind: 'nothing' };
   if (obstacle !== undefined) return { kind: 'wait', reason: obstacle.reason };
@@ -108,10 +116,19 @@ function decideOwnership(facts: FailoverFacts, timing: ClusterTiming): FailoverD
   if (abstains(facts, group, timing))
     return { kind: 'wait', reason: 'this host has just released it, so another copy goes first' };
   if (group.inSync.includes(facts.copy)) return take(facts, group, 'in-sync', null);
+  if (witnessLog !== undefined) return take(facts, group, 'witness-log', null);
   if (group.mode !== 'async') {
     return { kind: 'wait', reason: `only ${group.inSync.join(', ')} has all acknowledged changes` };
   }
   return decideWithLoss(facts, group);
+}
+
+/** K4: after the copy has read the register, the owner may have stopped the log and started it under a new claim. */
+function witnessLogState({ fetched, view }: FailoverFacts, group: StorageGroupRecord): MountFacts['witnessLog'] {
+  const log = countingLog(group);
+  if (log === undefined || fetched === null || view?.durableLsn === 0) return undefined;
+  if (fetched === undefined) return 'unread';
+  return isSameLog(log, fetched) ? 'claimed' : undefined;
 }
 
 /** Manual activation, confirmed by the administrator: any loss is accepted and recorded. A live owner stays. */
@@ -126,8 +143,9 @@ export function decideForced(facts: FailoverFacts, timing: ClusterTiming): Failo
   if (group.active !== facts.copy && facts.isOwnerIdle !== true && !isFree(facts, group, timing)) {
     return { kind: 'wait', reason: `${group.active ?? 'another copy'} may still be active` };
   }
-  const isWhole = facts.view?.restored !== true && !lossOf(facts, group).isLossy;
-  const holdsAll = group.sharedStorage || (group.inSync.includes(facts.copy) && isWhole);
+  const wasInSync = group.inSync.includes(facts.copy) && facts.view?.restored !== true;
+  const isComplete = wasInSync || witnessLogState(facts, group) === 'claimed';
+  const holdsAll = group.sharedStorage || (isComplete && !lossOf(facts, group).isLossy);
   return take(facts, group, 'administrator', holdsAll ? null : lossRecord(facts, group, 'administrator'));
 }
 
@@ -159,7 +177,8 @@ function decideAsOwner(
 /** Whether another copy may activate itself once `owner` has given up. In async it still checks the mount dial. */
 export function hasPossibleSuccessor(group: StorageGroupRecord, owner: string): boolean {
   const isCandidate = (other: string): boolean => other !== owner && activatesItself(group, other);
-  return hasFailoverTarget(group, owner) || (group.mode === 'async' && group.copies.some(isCandidate));
+  if (group.mode === 'async' && group.copies.some(isCandidate)) return true;
+  return hasFailoverTarget(group, owner, countingLog(group) === undefined ? group.inSync : group.copies);
 }
 
 /**
@@ -187,11 +206,18 @@ function isFree(facts: FailoverFacts, group: StorageGroupRecord, timing: Cluster
   return facts.stoodStillMs >= graceMs + (rank + furtherLooks) * timing.watchMs;
 }
 
-/** The number of more preferred copies that could take over too. A node in maintenance comes last. */
+/**
+ * The number of more preferred copies that could take over too. A node in maintenance comes last, and after it the
+ * copies that need the witness log.
+ */
 function rankOf({ copy, document }: FailoverFacts, group: StorageGroupRecord): number {
-  const candidates = group.mode === 'async' ? group.copies : group.copies.filter((each) => group.inSync.includes(each));
-  const trying = candidates.filter((each) => mayTryNow(each, group));
-  return Math.max(0, maintenanceLast(document, trying).indexOf(copy));
+  const trying = maintenanceLast(
+    document,
+    group.copies.filter((each) => mayTryNow(each, group)),
+  );
+  const ready = group.mode === 'async' ? trying : trying.filter((each) => group.inSync.includes(each));
+  const throughLog = countingLog(group) === undefined ? [] : trying.filter((each) => !ready.includes(each));
+  return Math.max(0, [...ready, ...throughLog].indexOf(copy));
 }
 
 function mayTryNow(copy: string, group: StorageGroupRecord): boolean {
@@ -242,7 +268,7 @@ function lastKept(facts: FailoverFacts): { lsn: number; generation: number } {
 function take(
   facts: FailoverFacts,
   group: StorageGroupRecord,
-  how: 'in-sync' | 'dial' | 'forced-after' | 'administrator',
+  how: 'in-sync' | 'witness-log' | 'dial' | 'forced-after' | 'administrator',
   lossy: Loss | null,
 ): FailoverDecision {
   return { kind: 'take', how, inSync: group.sharedStorage ? group.inSync : [facts.copy], lossy };

@@ -13,6 +13,8 @@ export interface MountFacts {
   readonly server: ClusteredMailboxServerRecord | undefined;
   readonly view: CopyView | undefined;
   readonly lack?: string | undefined;
+  /** `unread`: a witness log counts, and may supply what the copy lacks. `claimed`: it has done so (K4). */
+  readonly witnessLog?: 'unread' | 'claimed' | undefined;
 }
 
 export type MountObstacle =
@@ -57,7 +59,7 @@ export function copyUnfit(view: CopyView | undefined): MayNotMount | undefined {
   return view.mayTakeOver ? undefined : obstacle('not-verified', "the copy's log is not verified yet");
 }
 
-function behindHint({ copy, group, view }: MountFacts): MayNotMount | undefined {
+function behindHint({ copy, group, view, witnessLog }: MountFacts): MayNotMount | undefined {
   if (view?.restored === true) {
     return lasting(
       'restored',
@@ -74,7 +76,8 @@ function behindHint({ copy, group, view }: MountFacts): MayNotMount | undefined 
       'the log here is empty, but records were acknowledged; it is filled from another copy',
     );
   }
-  if (!isInSync) return undefined;
+  const mustReachHint = witnessLog === 'claimed' || (isInSync && witnessLog !== 'unread');
+  if (!mustReachHint) return undefined;
   if (view.durableLsn >= group.hint.lsn) return undefined;
   return lasting(
     'behind-hint',

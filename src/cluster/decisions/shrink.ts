@@ -22,6 +22,8 @@ export interface CopyDelay {
   readonly absentSinceMs: number | undefined;
   /** It was connected under this epoch. */
   readonly wasConnected: boolean;
+  /** Commits wait for it, and in sync-strict another copy or the witness log can take its place. */
+  readonly isReplaceable?: boolean;
 }
 
 export interface ShrinkFacts {
@@ -48,12 +50,13 @@ export interface ShrinkDecision {
   readonly why: string;
 }
 
-/** Undefined means wait. Only mode sync drops a copy: sync-strict always waits, and async never does. */
+/** Undefined means wait. In async no commit waits for a copy, and sync-strict drops only one that it can replace. */
 export function decideShrink(facts: ShrinkFacts, policy: ShrinkPolicy): ShrinkDecision | undefined {
-  if (facts.mode !== 'sync') return undefined;
-  const outdated = facts.copies.find(({ isOutdated, isInSync }) => isOutdated && isInSync);
+  if (facts.mode === 'async') return undefined;
+  const copies = facts.copies.filter(({ isReplaceable }) => facts.mode === 'sync' || isReplaceable === true);
+  const outdated = copies.find(({ isOutdated, isInSync }) => isOutdated && isInSync);
   if (outdated !== undefined) return { kind: 'shrink', host: outdated.host, why: 'it reconnected with a shorter log' };
-  for (const copy of facts.copies) {
+  for (const copy of copies) {
     const why = reasonToGiveUp(copy, facts, policy);
     if (why === undefined) continue;
     return { kind: copy.isInSync || copy.isUndecided ? 'shrink' : 'disconnect', host: copy.host, why };
@@ -61,13 +64,16 @@ export function decideShrink(facts: ShrinkFacts, policy: ShrinkPolicy): ShrinkDe
   return undefined;
 }
 
+/** sync-strict does not wait for a commit to miss an absent copy: if the replacement fails, that commit would hang. */
 function reasonToGiveUp(copy: CopyDelay, facts: ShrinkFacts, policy: ShrinkPolicy): string | undefined {
-  const { nowMs, waitingSinceMs } = facts;
-  if (!copy.isAwaited || waitingSinceMs === undefined) return undefined;
-  if (copy.absentSinceMs === undefined) {
-    if (nowMs - waitingSinceMs < policy.slowCopyMs) return undefined;
+  const { nowMs } = facts;
+  const { absentSinceMs } = copy;
+  const waitingSinceMs = copy.isAwaited ? facts.waitingSinceMs : undefined;
+  if (absentSinceMs === undefined) {
+    if (waitingSinceMs === undefined || nowMs - waitingSinceMs < policy.slowCopyMs) return undefined;
     return `it has not acknowledged for ${policy.slowCopyMs} ms`;
   }
+  const sinceMs = facts.mode === 'sync-strict' ? absentSinceMs : Math.max(absentSinceMs, waitingSinceMs ?? Infinity);
   const patienceMs = copy.wasConnected ? policy.absentCopyMs : policy.firstConnectionMs;
-  return nowMs - Math.max(copy.absentSinceMs, waitingSinceMs) >= patienceMs ? 'it is not connected' : undefined;
+  return nowMs - sinceMs >= patienceMs ? 'it is not connected' : undefined;
 }

@@ -7,8 +7,9 @@
  */
 import { messageOf } from '../../base/problem.ts';
 import { isOn } from '../copy-name.ts';
-import { decideFailover, decideForced } from '../decisions/failover.ts';
-import { knownCopies, member, type RegisterDocument } from '../register/register-document.ts';
+import { decideFailover, decideForced, type FailoverFacts } from '../decisions/failover.ts';
+import { decidePreparation } from '../decisions/witness-log.ts';
+import { isWanted, knownCopies, member, type RegisterDocument } from '../register/register-document.ts';
 import { type CopyResource, inBackground } from './copy-resource.ts';
 import { type Acquired, FailoverDriver, type FailoverDriverOptions } from './failover-driver.ts';
 import { Fencing, type FencingOptions } from './fencing.ts';
@@ -19,6 +20,8 @@ import type { SteppingDown } from './stepping-down.ts';
 
 /** A copy that the register names as the owner starts within this time, unless it has a problem. */
 const CALLED_MS = 1_000;
+/** An owner that has not renewed for this many intervals has probably failed. */
+const OVERDUE_RENEWALS = 2;
 
 export interface ActivatorOptions extends FailoverDriverOptions, FencingOptions {
   readonly host: string;
@@ -29,6 +32,7 @@ export interface ActivatorOptions extends FailoverDriverOptions, FencingOptions 
   /** Whether another copy of the same storage group on this host is active, or about to be. */
   readonly hasBusySibling: (resource: CopyResource) => boolean;
   readonly isStopped: () => boolean;
+  readonly wakeKeeper?: (host: string) => void;
 }
 
 export class Activator {
@@ -46,7 +50,9 @@ export class Activator {
     const { logger, timing, steppingDown, overload, hasBusySibling } = this.#options;
     if (resource.isBusy || resource.active !== undefined) return;
     resource.notePromise(document);
-    const decision = decideFailover(resource.facts(document, nowMs), timing);
+    const facts = resource.facts(document, nowMs);
+    const decision = decideFailover(facts, timing);
+    this.#wakeKeeper(resource, facts);
     resource.waitReason = decision.kind === 'wait' || decision.kind === 'give-up' ? decision.reason : undefined;
     const group = member(document.storageGroups, resource.storageGroup);
     const isGivenUp = steppingDown.isGivenUp(resource.storageGroup, group?.epoch);
@@ -59,6 +65,19 @@ export class Activator {
       inBackground(logger, resource, steppingDown.giveUpFailed(resource, group.epoch, decision.reason));
     } else if (resource.unsettledEpoch !== undefined)
       inBackground(logger, resource, this.#settle(resource, resource.unsettledEpoch));
+  }
+
+  /** A keeper's process runs only on demand. It starts during the grace period, so that no failover waits for that. */
+  #wakeKeeper(resource: CopyResource, { document, storageGroup, stoodStillMs }: FailoverFacts): void {
+    const { timing, termsOf, wakeKeeper } = this.#options;
+    const wasOverdue = resource.isOwnerOverdue;
+    resource.isOwnerOverdue = stoodStillMs >= OVERDUE_RENEWALS * timing.renewalMs;
+    if (wasOverdue || !resource.isOwnerOverdue || !isWanted(document, storageGroup)) return;
+    const group = member(document.storageGroups, storageGroup);
+    const planned = { inSync: [resource.copy], isLossy: false };
+    const request = group && decidePreparation(group, planned, termsOf(document, storageGroup));
+    const keeper = request?.kind === 'create' ? request.keepers[0] : request?.log.keeper;
+    if (keeper !== undefined) wakeKeeper?.(keeper);
   }
 
   /** Whether a copy on this host is about to become active. */
@@ -117,7 +136,7 @@ export class Activator {
   /** The copy gets the lease first, so that it can serve as soon as it is ready. Renewals continue during recovery. */
   async #activate(
     resource: CopyResource,
-    { group, formatLevel, sent, previousActive, calledMs }: Acquired,
+    { group, formatLevel, witness, sent, previousActive, calledMs }: Acquired,
   ): Promise<void> {
     const { clock, logger, session, steppingDown, renewal, isStopped } = this.#options;
     const isGivenUp = steppingDown.isGivenUp(resource.storageGroup, group.epoch);
@@ -125,7 +144,8 @@ export class Activator {
     const { epoch, inSync, mode, unverified, lossy = null } = group;
     const needsFirstHint = inSync.length === 1 && !group.sharedStorage;
     const history = { lossy, previousActive, needsFirstHint, ...(unverified && { unverified }) };
-    resource.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, ...history };
+    const terms = { hintLsn: group.hint.lsn, ...(witness && { witness }) };
+    resource.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, ...history, ...terms };
     resource.waitReason = undefined;
     renewal.extend(resource, epoch, sent);
     try {

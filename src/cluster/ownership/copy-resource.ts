@@ -30,9 +30,11 @@ export class CopyResource {
   /** Why the copy is not activated, for status commands. */
   waitReason: string | undefined;
   isDetached = false;
+  /** The owner's lease renewal was overdue at the last poll. */
+  isOwnerOverdue = false;
   /** A change that records its findings is in progress. */
   isReporting = false;
-  /** Why the last log comparison forbade activation, and until when that holds without a new comparison. */
+  /** Why the last log comparison or the witness log forbade activation, and until when that holds. */
   lack: { readonly reason: string; readonly untilMs: number } | undefined;
   #sentCopyList = '';
   /** Most polls return the same record, which need not be compared again. */

@@ -1,7 +1,7 @@
 /**
- * Performs one failover: compare logs (C15), fence the copy, then change the register (C4). Three rules make it safe.
- * It acts only on a document that it has changed itself. It decides again on the register's real content. It never
- * lifts a fence while a change that it sent may still take effect.
+ * Performs one failover: compare logs (C15), fence the copy, prepare the witness log (K1, K4), then change the register
+ * (C4). Three rules make it safe. It acts only on a document that it has changed itself. It decides again on the
+ * register's real content. It never lifts a fence while a change that it sent may still take effect.
  */
 
 import { withDeadline } from '../../base/async/timeout.ts';
@@ -9,8 +9,9 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { AddressManager } from '../addresses/address-manager.ts';
+import type { WitnessTerms } from '../copy-control.ts';
 import { decideComparison, mustSkipAhead, unverifiedStart } from '../decisions/compare.ts';
-import type { decideFailover } from '../decisions/failover.ts';
+import type { decideFailover, FailoverDecision } from '../decisions/failover.ts';
 import type { ClockReading } from '../lease.ts';
 import { MAX_EPOCH, UNVERIFIED_EPOCH_SKIP } from '../limits.ts';
 import { type FailoverClaim, failOver } from '../register/changes.ts';
@@ -21,13 +22,16 @@ import type { ChangeOutcome } from '../register/register.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from '../register/register-document.ts';
 import { withUnverifiedStart } from '../register/rollback-findings.ts';
 import { withSwitchPoint } from '../register/switch-points.ts';
+import { countingLog } from '../register/witness-log.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type LeaseDraws, type NodeSession } from './node-session.ts';
+import { type Preparation, prepareWitnessLog, type TermsOf } from './witness-preparation.ts';
 
 export interface Acquired {
   readonly group: StorageGroupRecord;
   readonly formatLevel: number;
+  readonly witness: WitnessTerms | undefined;
   /** When the change was sent: the lease counts from here. */
   readonly sent: ClockReading;
   readonly previousActive: string | null;
@@ -42,6 +46,17 @@ export interface FailoverDriverOptions {
   readonly timing: ClusterTiming;
   /** Floating addresses move in the same change. */
   readonly addresses: Pick<AddressManager, 'withAddressesTaken'> | undefined;
+  readonly termsOf: TermsOf;
+}
+
+/** What a failover has established before it changes the register. */
+interface Attempt {
+  /** As of the last peek. */
+  readonly group: StorageGroupRecord;
+  readonly epoch: number;
+  /** The copies whose logs were not compared. */
+  readonly silent: readonly string[];
+  readonly skips: boolean;
 }
 
 export class FailoverDriver {
@@ -50,9 +65,11 @@ export class FailoverDriver {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #timing: ClusterTiming;
+  readonly #options: FailoverDriverOptions;
   #underWay = 0;
 
   constructor(options: FailoverDriverOptions) {
+    this.#options = options;
     this.#session = options.session;
     this.#clock = options.clock;
     this.#logger = options.logger;
@@ -87,28 +104,32 @@ export class FailoverDriver {
     const group = member(seen.storageGroups, resource.storageGroup);
     const expected = resource.watcher.mark;
     if (group === undefined || expected?.epoch !== group.epoch) return undefined;
-    const silent = await this.#compare(resource, seen, decide);
-    if (silent === undefined) return undefined;
-    const skips = mustSkipAhead(group, silent);
+    const unanswered = await this.#compare(resource, seen, decide);
+    if (unanswered === undefined) return undefined;
+    // K4: a keeper cannot tell that it was rolled back, and no other copy confirms its log.
+    const reliesOnKeeper = countingLog(group) !== undefined && !group.inSync.includes(resource.copy);
+    const silent = reliesOnKeeper ? group.inSync : unanswered;
+    const skips = reliesOnKeeper || mustSkipAhead(group, silent);
     // The copy may have promised a higher epoch than the register knows, in a run that died before its change.
     const epoch = Math.max(group.epoch + (skips ? UNVERIFIED_EPOCH_SKIP : 0), resource.control.view().epochSeen) + 1;
     if (epoch > MAX_EPOCH || !(await this.#fence(resource, epoch))) return undefined;
+    const attempt = { group, epoch, silent, skips };
+    const prepared = await this.#prepare(resource, seen, decide, attempt);
+    if (prepared === undefined) return undefined;
     const draws = this.#session.leaseDraws();
     let how = 'nothing';
     let calledMs = this.#clock.monotonicMs();
     const outcome = await this.#session.change((document) => {
       const nowMs = this.#clock.monotonicMs();
-      const facts = resource.facts(document, nowMs);
+      const facts = { ...resource.facts(document, nowMs), fetched: prepared.fetched };
       calledMs = nowMs - facts.ownedIdleMs;
       const decision = decide(facts, this.#timing);
       how = decision.kind === 'take' ? decision.how : decision.kind;
       if (decision.kind !== 'take' || resource.isDetached) return undefined;
-      const { lossy } = decision;
-      // The first commit would only wait for the silent copies a second time.
-      const inSync = decision.inSync.filter((each) => group.mode !== 'sync' || !silent.includes(each));
       const { copy, storageGroup } = resource;
-      const isAlone = how === 'administrator';
-      const claim = { ...draws.next(), copy, storageGroup, expected, epoch, inSync, lossy, isAlone };
+      const { lossy } = decision;
+      const terms = { inSync: inSyncAfter(decision, attempt), lossy, isAlone: how === 'administrator' };
+      const claim = { ...draws.next(), copy, storageGroup, expected, epoch, ...terms, witnessLog: prepared.log };
       const taken = failOver(document, claim);
       if (taken === undefined) return undefined;
       // All in one change, so that no crash leaves an active copy marked as standby or suspended.
@@ -116,7 +137,7 @@ export class FailoverDriver {
       const led = endStandby(resumed, storageGroup, copy) ?? resumed;
       const view = resource.control.view();
       const start = unverifiedStart(group, { epoch, fromLsn: view.durableLsn, absent: silent });
-      const marked = skips ? withUnverifiedStart(led, storageGroup, start) : led;
+      const marked = skips && lossy === null ? withUnverifiedStart(led, storageGroup, start) : led;
       const noted = withSwitchPoint(document, marked, storageGroup, view);
       const told = this.#withHistory(document, noted, claim, { how: decision.how, silentMs: facts.stoodStillMs });
       return { ...(this.#addresses?.withAddressesTaken(told) ?? told), version: taken.version };
@@ -124,6 +145,27 @@ export class FailoverDriver {
     this.#logger.info({ storageGroup: resource.storageGroup, epoch, how, outcome: outcome.kind }, 'takeover tried');
     const taken = await this.#conclude(resource, epoch, outcome, draws, group.active);
     return taken && { ...taken, calledMs };
+  }
+
+  /** Undefined if the failover cannot continue. The copy is then unfenced, and the next attempt follows a pause. */
+  async #prepare(
+    resource: CopyResource,
+    seen: RegisterDocument,
+    decide: typeof decideFailover,
+    attempt: Attempt,
+  ): Promise<Preparation | undefined> {
+    const decideNow = (fetched?: Pick<Preparation, 'fetched'>): FailoverDecision =>
+      decide({ ...resource.facts(seen, this.#clock.monotonicMs()), ...fetched }, this.#timing);
+    const decision = decideNow();
+    if (decision.kind !== 'take' || decision.lossy?.isSetBack === true) return { fetched: null };
+    const planned = { inSync: inSyncAfter(decision, attempt), isLossy: decision.lossy !== null };
+    const prepared = await prepareWitnessLog(resource, seen, planned, this.#options);
+    const after = decideNow(prepared);
+    if (after.kind === 'take' || countingLog(attempt.group) === undefined) return prepared;
+    const reason = ['reason' in after ? after.reason : [], prepared.fault ?? []].flat().join('. ');
+    if (reason !== '') resource.lack = { reason, untilMs: this.#clock.monotonicMs() + this.#timing.graceMs };
+    if (resource.unsettledEpoch === undefined) await this.#unfence(resource, attempt.epoch);
+    return undefined;
   }
 
   /** Returns the peers that did not respond (C16), or undefined if the comparison failed or forbids activation. */
@@ -215,8 +257,11 @@ export class FailoverDriver {
     const group = member(document.storageGroups, resource.storageGroup);
     const sent = draws.readingIn(document, this.#session.host);
     const isMine = group?.active === resource.copy && group.epoch === epoch;
-    const formatLevel = formatLevelOf(document);
-    if (outcome.kind === 'changed' && isMine && sent !== undefined) return { group, formatLevel, sent, previousActive };
+    const terms = {
+      formatLevel: formatLevelOf(document),
+      witness: this.#options.termsOf(document, resource.storageGroup),
+    };
+    if (outcome.kind === 'changed' && isMine && sent !== undefined) return { group, ...terms, sent, previousActive };
     await this.#unfenceUnlessUsed(resource, epoch, document);
     return undefined;
   }
@@ -230,4 +275,12 @@ export class FailoverDriver {
       this.#logger.warn({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy not unfenced');
     }
   }
+}
+
+/** The first commit would only wait for the silent copies a second time. */
+function inSyncAfter(
+  { inSync }: { readonly inSync: readonly string[] },
+  { group, silent }: Attempt,
+): readonly string[] {
+  return inSync.filter((each) => group.mode !== 'sync' || !silent.includes(each));
 }

@@ -104,7 +104,8 @@ export class OverloadWatch {
     const next = takeOvers.find((each) => each.storageGroup === resource.storageGroup && each.epoch > servedEpoch);
     if (next === undefined) return false;
     this.#servedEpochs.delete(resource);
-    return next.from === resource.copy && next.reason === undefined && (next.how === 'in-sync' || next.how === 'dial');
+    const isAutomatic = next.how === 'in-sync' || next.how === 'witness-log' || next.how === 'dial';
+    return next.from === resource.copy && next.reason === undefined && isAutomatic;
   }
 
   /** One stall shows in several peeks, so at most one is counted per lease period. */

@@ -50,6 +50,11 @@ export class SharedCopy implements CopyControl {
     return { silent: [] };
   }
 
+  /** And so there is no witness log. */
+  async prepareWitnessLog(): Promise<null> {
+    return null;
+  }
+
   /** Without a process nothing is acknowledged, so there is nothing to fence. */
   async fence(epoch: number): Promise<boolean> {
     return (await this.#files?.control.fence(epoch)) ?? true;
@@ -88,8 +93,12 @@ export class SharedCopy implements CopyControl {
     // The process waits for no other copy,
   }
 
+  witnessChanged(): void {
+    // needs no keeper,
+  }
+
   copiesChanged(): void {
-    // and follows none.
+    // and follows no copy.
   }
 
   /** The lease ends at once. The process then exits or is killed. */

@@ -113,7 +113,9 @@ function withNewHistory(document: RegisterDocument, epoch: number): RegisterDocu
 }
 
 function forcedGroup(survivors: Survivors, name: string, group: StorageGroupRecord, epoch: number): StorageGroupRecord {
-  const left = { ...withSurvivingCopies(group, survivors.nodes), epoch, active: null };
+  // K6: the absent hosts may have continued or released the witness log.
+  const { base: _base, witnessLog: _log, ...surviving } = withSurvivingCopies(group, survivors.nodes);
+  const left = { ...surviving, epoch, active: null };
   if (group.sharedStorage) {
     // Any absent host may have opened the files since, and must be fenced (C13).
     const openedBy = group.copies.filter((copy) => !left.copies.includes(copy) || group.openedBy?.includes(copy));

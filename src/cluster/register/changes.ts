@@ -3,22 +3,26 @@
  * (the compare of the compare-and-set) and returns the next document, or undefined if the condition fails.
  * Administrators' changes are in configuration-changes.ts.
  */
+import { neededLevel } from '../../base/format-levels.ts';
 import { isOn } from '../copy-name.ts';
 import { isSameMark, type LeaseMark, leaseMarkOf } from '../lease.ts';
 import { MAX_COMMENT_LENGTH } from '../limits.ts';
 import { formatLevelOf, formatRange, reads, type SoftwareFormats } from './format-level.ts';
 import {
   isEvicted,
+  knownCopies,
   type LogPosition,
   type LossyFailover,
   member,
   openElsewhere,
   type RegisterDocument,
   type StorageGroupRecord,
+  secondCopies,
   traitsOf,
 } from './register-document.ts';
 import { timesToJoinWith } from './takeover-times.ts';
 import { gapsUpTo } from './uid-gaps.ts';
+import { type CountingLog, countingLog, withLogBase, withoutClaim } from './witness-log.ts';
 
 /** An owner may change one group under one epoch. An epoch belongs to one copy, so the claim need not name it. */
 export interface OwnerClaim {
@@ -46,6 +50,8 @@ export interface FailoverClaim extends NodeClaim {
   readonly lossy: Omit<LossyFailover, 'epoch'> | null;
   /** An administrator confirms that no other host writes to the shared storage any more. */
   readonly isAlone?: boolean;
+  /** The witness log that the successor has created or claimed (K1, K5). Without one, the log stops counting. */
+  readonly witnessLog?: CountingLog | undefined;
 }
 
 export function formCluster(
@@ -85,7 +91,7 @@ export function failOver(document: RegisterDocument, claim: FailoverClaim): Regi
   const mark = leaseMarkOf(document, claim.storageGroup);
   if (!isAsExpected(mark, claim, isUnserved) || claim.epoch <= group.epoch) return undefined;
   if (claim.isAlone !== true && openElsewhere(group, claim.copy).length > 0) return undefined;
-  const { lossy: _before, givenUpBy: _nobody, givenUpFor: _why, ...kept } = group;
+  const { lossy: _before, givenUpBy: _nobody, givenUpFor: _why, ...kept } = withoutClaim(group);
   const taken: StorageGroupRecord = {
     ...kept,
     epoch: claim.epoch,
@@ -93,6 +99,7 @@ export function failOver(document: RegisterDocument, claim: FailoverClaim): Regi
     inSync: claim.inSync,
     mounted: group.mounted || isUnserved,
     ...(group.sharedStorage ? { openedBy: [claim.copy] } : {}),
+    ...witnessLogIn(document, claim.witnessLog),
     ...(claim.lossy === null ? keptLoss(group) : newLoss(group, { ...claim.lossy, epoch: claim.epoch })),
   };
   return { ...withGroup(document, claim.storageGroup, taken), nodes: withLease(document, claim) };
@@ -117,17 +124,27 @@ function keptLoss(group: StorageGroupRecord): { lossy?: LossyFailover } {
   return group.lossy === undefined ? {} : { lossy: group.lossy };
 }
 
-/** C3. sync-strict never goes on with one copy. */
-export function shrinkInSync(
-  document: RegisterDocument,
-  claim: OwnerClaim & { readonly inSync: readonly string[] },
-): RegisterDocument | undefined {
+/** An administrator may have switched witness logs off since the proposer has prepared one. */
+function witnessLogIn(document: RegisterDocument, witnessLog: CountingLog | undefined) {
+  return witnessLog !== undefined && document.keepsWitnessLogs === true ? { witnessLog } : {};
+}
+
+export interface ShrinkClaim extends OwnerClaim {
+  readonly inSync: readonly string[];
+  /** It starts to count in the same change (K1). */
+  readonly witnessLog?: CountingLog | undefined;
+}
+
+/** C3. sync-strict continues only with a second copy in the set, or with a witness log that counts. */
+export function shrinkInSync(document: RegisterDocument, claim: ShrinkClaim): RegisterDocument | undefined {
   const group = ownedGroup(document, claim);
-  if (group === undefined || !claim.inSync.includes(group.active)) return undefined;
-  const isSmaller =
-    claim.inSync.length < group.inSync.length && claim.inSync.every((host) => group.inSync.includes(host));
-  if (!isSmaller || (group.mode === 'sync-strict' && claim.inSync.length < 2)) return undefined;
-  return withGroup(document, claim.storageGroup, { ...group, inSync: claim.inSync });
+  const { inSync } = claim;
+  if (group === undefined || !inSync.includes(group.active)) return undefined;
+  if (inSync.length >= group.inSync.length || !inSync.every((host) => group.inSync.includes(host))) return undefined;
+  const smaller = { ...group, inSync, ...witnessLogIn(document, claim.witnessLog) };
+  const hasSecond = secondCopies(knownCopies(group), group.active).some((copy) => inSync.includes(copy));
+  if (group.mode === 'sync-strict' && !hasSecond && countingLog(smaller) === undefined) return undefined;
+  return withGroup(document, claim.storageGroup, smaller);
 }
 
 /** C3. In async only the active copy holds everything acknowledged, however small the lag. */
@@ -226,8 +243,11 @@ function withLease(document: RegisterDocument, claim: NodeClaim): RegisterDocume
   return { ...document.nodes, [claim.host]: { ...document.nodes[claim.host], incarnation, lease } };
 }
 
+/** Every change of a storage group passes through here, so none can leave a witness log that no longer applies. */
 export function withGroup(document: RegisterDocument, name: string, group: StorageGroupRecord): RegisterDocument {
-  return { ...next(document), storageGroups: { ...document.storageGroups, [name]: group } };
+  const hasBase = formatLevelOf(document) >= neededLevel.witnessLog;
+  const stored = hasBase ? withLogBase(member(document.storageGroups, name), group) : group;
+  return { ...next(document), storageGroups: { ...document.storageGroups, [name]: stored } };
 }
 
 export function next(document: RegisterDocument): RegisterDocument {

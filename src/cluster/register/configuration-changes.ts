@@ -23,6 +23,7 @@ import {
   serverOf,
   traitsOf,
 } from './register-document.ts';
+import { countingLog } from './witness-log.ts';
 
 type Changed = RegisterDocument | undefined;
 
@@ -121,7 +122,8 @@ export function setTraits(document: RegisterDocument, storageGroup: string, copy
  * Refuses the owning copy, and the last copy that holds everything acknowledged. When the in-sync set shrinks, the
  * owner keeps waiting for the copy until it has seen that (C3), and the copy may no longer take over. The register
  * cannot know that another in-sync copy is really alive, so `servingEpoch` gives the epoch under which a copy was just
- * seen serving. An owner that has given up since may be the very copy that is to be removed.
+ * seen serving. An owner that has given up since may be the very copy that is to be removed. The same holds for a copy
+ * that has everything together with the witness log.
  */
 export function removeCopy(
   document: RegisterDocument,
@@ -130,7 +132,8 @@ export function removeCopy(
   servingEpoch: number | undefined,
 ): Changed {
   return changeGroup(document, storageGroup, (group) => {
-    if (group.inSync.includes(host) && (group.epoch !== servingEpoch || group.active === null)) return undefined;
+    const holders = [...group.inSync, ...((countingLog(group) && group.base?.holders) ?? [])];
+    if (holders.includes(host) && (group.epoch !== servingEpoch || group.active === null)) return undefined;
     const without = (hosts: readonly string[]) => hosts.filter((other) => other !== host);
     const inSync = without(group.inSync);
     if (group.active === host || !group.copies.includes(host) || inSync.length === 0) return undefined;

@@ -138,6 +138,8 @@ const groupFields = fields({
   switchPoints: optional(shortList(switchPoint, MAX_SWITCH_POINTS)),
   unverified: optional(fields({ epoch, fromLsn: count, absent: names })),
   forks: optional(shortList(fork, MAX_FORKS)),
+  base: optional(fields({ lsn: count, holders: names })),
+  witnessLog: optional(fields({ id: name, keeper: name, claim: optional(name) })),
 });
 
 const storageGroup = v.pipe(
@@ -322,6 +324,7 @@ const documentSchema = v.pipe(
     takeOvers: optional(shortList(takeOver, MAX_PAST_FAILOVERS)),
     failoverTests: optional(shortList(failoverTest, MAX_FAILOVER_TESTS)),
     takeoverMs: optional(grace),
+    keepsWitnessLogs: optional(truth),
     joining: optional(named(joinRecord, MAX_NODES)),
     secretsKeyId: optional(comment),
     credentialReplacement: optional(credentialReplacement),

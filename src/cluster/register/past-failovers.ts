@@ -7,7 +7,7 @@
 import { MAX_COMMENT_LENGTH, MAX_PAST_FAILOVERS } from '../limits.ts';
 import type { LossyFailover, RegisterDocument } from './register-document.ts';
 
-export const failoverKinds = ['move', 'in-sync', 'dial', 'forced-after', 'administrator'] as const;
+export const failoverKinds = ['move', 'in-sync', 'witness-log', 'dial', 'forced-after', 'administrator'] as const;
 export type FailoverKind = (typeof failoverKinds)[number];
 
 export interface PastFailover {

@@ -22,7 +22,7 @@ import type { ValuesOf } from '../../settings/setting.ts';
 import type { SwitchedProtocols } from '../../settings/switched-protocols.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
 import type { FrontEndState } from '../addresses/front-end-state.ts';
-import { isOn } from '../copy-name.ts';
+import { hostOf, isOn } from '../copy-name.ts';
 import type { JoinRecord } from '../join/join-records.ts';
 import type { ClusterNetwork } from '../networks/cluster-network.ts';
 import type { TakeoverTimes } from '../timing.ts';
@@ -112,6 +112,23 @@ export interface CopyTraits {
   readonly isFilling?: boolean;
 }
 
+/** The point from which the other machines miss records (witness-log.ts). */
+export interface LogBase {
+  /** The hint at the time when the in-sync set lost its second machine. */
+  readonly lsn: number;
+  /** The copies on other machines that hold the log up to that record. Never empty. */
+  readonly holders: readonly string[];
+}
+
+export interface WitnessLog {
+  /** Random, and never used again. */
+  readonly id: string;
+  /** The host that stores it. */
+  readonly keeper: string;
+  /** Present while the log counts: it then has every acknowledged record after its start. Each claim is new. */
+  readonly claim?: string;
+}
+
 /** Copies are named here as copy-name.ts says. */
 export interface StorageGroupRecord {
   /** Its display name. Folders, ports and queues on every host keep the name that it was created with. */
@@ -156,6 +173,10 @@ export interface StorageGroupRecord {
   readonly unverified?: UnverifiedStart;
   /** Oldest first. From format level 8 on. */
   readonly forks?: readonly Fork[];
+  /** While all in-sync copies are on one machine, after they were on two. From format level 9 on. */
+  readonly base?: LogBase;
+  /** Only together with `base`. */
+  readonly witnessLog?: WitnessLog;
   /** The copy on the other disk, while a command makes it active. A repeated command then means the same copy. */
   readonly replacedBy?: string;
   /** The copy that gave the group up, while `active` is null for that reason. Others need not wait for that host. */
@@ -324,6 +345,8 @@ export interface RegisterDocument {
   readonly failoverTests?: readonly FailoverTest[];
   /** The grace, as set by Set-Cluster -TakeoverTime. Absent: never changed. From format level 3 on. */
   readonly takeoverMs?: number;
+  /** Set-Cluster -WitnessLog. Absent: off. From format level 9 on. */
+  readonly keepsWitnessLogs?: boolean;
   /** Join tokens, by the hash of their secret. */
   readonly joining?: Readonly<Record<string, JoinRecord>>;
   /** The id of the key in `secrets.key` that seals. Absent: the heartbeat key seals. From format level 9 on. */
@@ -392,9 +415,19 @@ export function knownCopies(group: StorageGroupRecord): KnownCopies {
   };
 }
 
-/** Whether another copy holds everything acknowledged, and may activate itself. */
-export function hasFailoverTarget(group: StorageGroupRecord, copy: string): boolean {
-  return group.inSync.some(
+/**
+ * The copies of which sync-strict needs one beside `copy`: those on other machines. A storage group that has none there
+ * needs a second disk instead. Standby copies do not count.
+ */
+export function secondCopies({ copies, standby }: Omit<KnownCopies, 'reserve'>, copy: string): readonly string[] {
+  const others = copies.filter((other) => other !== copy && !standby.includes(other));
+  const elsewhere = others.filter((other) => hostOf(other) !== hostOf(copy));
+  return elsewhere.length > 0 ? elsewhere : others;
+}
+
+/** Whether one of `candidates`, by default the in-sync copies, may take over from `copy` automatically. */
+export function hasFailoverTarget(group: StorageGroupRecord, copy: string, candidates = group.inSync): boolean {
+  return candidates.some(
     (other) => other !== copy && !Object.hasOwn(group.suspended, other) && activatesItself(group, other),
   );
 }

@@ -94,6 +94,15 @@ export class FakeCopy implements CopyControl {
     this.inSync = inSync;
   }
 
+  /** These copies have no log to keep. */
+  async prepareWitnessLog(): Promise<null> {
+    return null;
+  }
+
+  witnessChanged(epoch: number): void {
+    this.events.push(`witness ${epoch}`);
+  }
+
   copiesChanged({ copies }: KnownCopies): void {
     this.copies = copies;
   }

@@ -55,6 +55,8 @@ export const hostFiles = {
   sockets: (dataFolder: string) => join(dataFolder, 'sockets'),
   /** Holds only the lock of the job process. */
   jobs: (dataFolder: string) => join(dataFolder, 'jobs'),
+  /** The logs that a witness keeps. */
+  witnessLogs: (dataFolder: string) => join(dataFolder, 'witness-logs'),
   copies: (dataFolder: string) => join(dataFolder, 'copies'),
   /** The secret by which hosts of this cluster know each other's heartbeats. */
   heartbeatKey: (dataFolder: string) => join(dataFolder, 'heartbeat.key'),

@@ -74,8 +74,8 @@ export function copiesIn({ hosts }: Pick<HostConfig, 'hosts'>, storageGroup: str
 
 /**
  * The ways to an endpoint, best first; none = it is not in the configuration. `HOST/cluster` is a host's cluster
- * service, `HOST/queue` its hub, `COPY/copy/STORAGE GROUP` the process of a copy. For an endpoint of this host: where
- * it listens.
+ * service, `HOST/queue` its hub, `HOST/keeper` the keeper of a witness, `COPY/copy/STORAGE GROUP` the process of a copy.
+ * For an endpoint of this host: where it listens.
  */
 export function locateEndpoint(
   config: HostConfig,
@@ -94,6 +94,7 @@ export function locateEndpoint(
 function portOf(host: HostEntry, copy: string, service: string): number | undefined {
   if (service === 'cluster') return host.clusterPort;
   if (service === 'queue') return host.roles.includes('hub') ? host.clusterPort + QUEUE_PORT_OFFSET : undefined;
+  if (service === 'keeper') return host.roles.includes('witness') ? NO_OWN_PORT : undefined;
   if (!service.startsWith('copy/')) return undefined;
   const name = copyPortName(service.slice('copy/'.length), copy);
   return Object.hasOwn(host.copyPorts, name) ? host.copyPorts[name] : undefined;

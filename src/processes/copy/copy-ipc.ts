@@ -20,6 +20,8 @@ import {
   type CopyRequests,
   type CopyView,
   STOPPED,
+  type WitnessLogRequest,
+  type WitnessTerms,
 } from '../../cluster/copy-control.ts';
 import { watchedView } from '../../cluster/decisions/hang.ts';
 import type { KnownCopies } from '../../cluster/register/register-document.ts';
@@ -116,6 +118,7 @@ export class RemoteCopy implements CopyControl {
   #isListening = false;
 
   readonly compareLogs = this.#copy.question('compareLogs', LONG_STEP_MS);
+  readonly prepareWitnessLog = this.#copy.question('prepareWitnessLog', LONG_JOB_MS);
   readonly fence = this.#copy.question('fence', SHORT_STEP_MS);
   readonly unfence = this.#copy.question('unfence', SHORT_STEP_MS);
   readonly activate = this.#copy.question('activate', LONG_STEP_MS);
@@ -132,6 +135,7 @@ export class RemoteCopy implements CopyControl {
   readonly rereadSettings = this.#copy.question('rereadSettings', REREAD_MS);
   readonly leaseHeldUntil = this.#copy.notice('leaseHeldUntil');
   readonly inSyncChanged = this.#copy.notice('inSyncChanged');
+  readonly witnessChanged = this.#copy.notice('witnessChanged');
   readonly copiesChanged = this.#copy.notice('copiesChanged');
   readonly resume = this.#copy.notice('resume');
   readonly configure = this.#copy.notice('configure');
@@ -152,6 +156,7 @@ export class RemoteCopy implements CopyControl {
       peer: `the process of a copy of ${storageGroup}`,
       handlers: handlersFor<Requests>({
         requestShrink: (...args) => requests.requestShrink(...args),
+        requestWitnessLog: (...args) => requests.requestWitnessLog(...args),
         requestGrow: (...args) => requests.requestGrow(...args),
         publishHint: (...args) => requests.publishHint(...args),
         giveUpLease: (...args) => requests.giveUpLease(...args),
@@ -240,6 +245,7 @@ function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions,
     drain: (target: string, timeoutMs: number) => end.open?.copy.drain(target, timeoutMs) ?? false,
     setSuspended: async (comment: string | null) => (await end.opened.promise).setSuspended(comment),
     compareLogs: (request: ComparisonRequest) => open().copy.compareLogs(request),
+    prepareWitnessLog: (request: WitnessLogRequest) => open().copy.prepareWitnessLog(request),
     activate: (grant: ActivationGrant) => open().copy.activate(grant),
     seed: (order: SeedRequest) => open().copy.seed(order, (line) => tell('seed', line)),
     /** Resolves with the new last LSN. */
@@ -269,6 +275,7 @@ function noticesOf(end: CopyEnd, options: ServiceLinkOptions) {
   return {
     leaseHeldUntil: (...lease: Parameters<CopyControl['leaseHeldUntil']>) => end.open?.copy.leaseHeldUntil(...lease),
     inSyncChanged: (epoch: number, inSync: readonly string[]) => end.open?.copy.inSyncChanged(epoch, inSync),
+    witnessChanged: (epoch: number, terms: WitnessTerms | null) => end.open?.copy.witnessChanged(epoch, terms),
     copiesChanged: (known: KnownCopies) => {
       end.copies = known;
       end.open?.copy.copiesChanged(known);
@@ -304,6 +311,7 @@ export class ServiceLink implements CopyRequests {
   #frontEnds: () => readonly string[] = () => [];
 
   readonly requestShrink = this.#service.question('requestShrink', REQUEST_MS);
+  readonly requestWitnessLog = this.#service.question('requestWitnessLog', REQUEST_MS);
   readonly requestGrow = this.#service.question('requestGrow', REQUEST_MS);
   readonly giveUpLease = this.#service.question('giveUpLease', REQUEST_MS);
   readonly nudge = this.#service.notice('nudge');

@@ -1,7 +1,8 @@
 /**
  * The active copy's side of replication: the journal that the mounted storage group writes to, and the feed that the
  * other copies follow. A change may be acknowledged to a client only when it is committed (commit-point.ts) and the
- * lease is held at that moment (commit-waiters.ts). in-sync-membership.ts decides which copies a commit waits for.
+ * lease is held at that moment (commit-waiters.ts). in-sync-membership.ts decides which copies a commit waits for,
+ * and witness-membership.ts whether it waits for a keeper.
  *
  *   append -> log queue -> disk here ──┐
  *          └> subscriptions -> disks ──┴> commit point -> lease check -> answer
@@ -32,9 +33,12 @@ import { InSyncMembership } from './in-sync-membership.ts';
 import { diskNearlyFull, notActive, notRedundant } from './journal-problems.ts';
 import { type LogMarks, RecentItems } from './recent-items.ts';
 import { type LossyEpoch, Subscription } from './subscription.ts';
+import { WitnessMembership, type WitnessMembershipOptions } from './witness-membership.ts';
 
 export interface ActiveCopyOptions
-  extends Pick<CopyOptions, 'host' | 'storageGroup' | 'copies' | 'requests' | 'clock' | 'logger'> {
+  extends Pick<CopyOptions, 'host' | 'storageGroup' | 'copies' | 'requests' | 'clock' | 'logger'>,
+    Pick<CopyOptions, 'network' | 'random' | 'secretsKeys' | 'onFatal'>,
+    Pick<WitnessMembershipOptions, 'hintLsn' | 'witness' | 'witnessWriter'> {
   readonly epoch: number;
   readonly mode: ReplicationMode;
   /** The cluster's level at the start of this epoch. */
@@ -56,6 +60,8 @@ export interface OthersNeeds {
   readonly copies: readonly { readonly host: string; readonly durableLsn: number; readonly isAbsent: boolean }[];
   /** One for each seed in progress. */
   readonly heldLsns: readonly number[];
+  /** Where a new witness log would start. */
+  readonly baseLsn?: number | undefined;
 }
 
 export class ActiveCopy implements Journal {
@@ -69,6 +75,7 @@ export class ActiveCopy implements Journal {
   readonly receipts = new Receipts((receipt) => this.#relay(receipt));
   readonly #waiters: CommitWaiters;
   readonly #membership: InSyncMembership;
+  readonly witness: WitnessMembership;
   readonly #holds: LogHolds;
   readonly #databaseGate: DatabaseGate;
   #trackingDurability = false;
@@ -81,8 +88,9 @@ export class ActiveCopy implements Journal {
     this.epoch = options.epoch;
     this.#log = options.log;
     this.#holds = new LogHolds(options.clock);
-    // If this copy is alone in the set, all that is durable here is committed. Otherwise the others must confirm it.
-    const startLsn = options.inSync.length === 1 ? this.#log.durableLsn : 0;
+    // If this copy is alone in the set, all that it and the keeper have is committed. Other copies must confirm it.
+    const keptLsn = options.witnessWriter?.end.lastLsn ?? Number.POSITIVE_INFINITY;
+    const startLsn = options.inSync.length === 1 ? Math.min(this.#log.durableLsn, keptLsn) : 0;
     this.#commit = new CommitPoint({ ...options, startLsn });
     this.#commitTimes = new CommitTimes(options.clock);
     this.#recent = new RecentItems({
@@ -90,8 +98,6 @@ export class ActiveCopy implements Journal {
       uncommittedBytes: replicationLimits.windowBytes,
       endLsn: this.#log.endLsn,
     });
-    // The epoch's first records are already durable. Without traffic, nothing else would report that.
-    this.#commit.localDurable(this.#log.durableLsn);
     this.#databaseGate = new DatabaseGate({
       ...options,
       commit: this.#commit,
@@ -100,8 +106,20 @@ export class ActiveCopy implements Journal {
       ended: () => this.#ended,
     });
     this.#waiters = new CommitWaiters(options);
+    this.#poller = new AdaptivePoller({ ...options, isIdle: () => this.#isIdle, look: () => this.#watch() });
+    this.witness = new WitnessMembership({
+      ...options,
+      commit: this.#commit,
+      recent: (lsn, generation, limitBytes) => this.#recent.following(lsn, generation, limitBytes),
+      hasPartner: () => options.copies.elsewhere.some((copy) => this.#commit.isInSync(copy) && this.#isCaughtUp(copy)),
+      onCommitted: () => this.#onCommitted(),
+      onChanged: () => this.#poller.soon(),
+    });
+    // The epoch's first records are already durable. Without traffic, nothing else would report that.
+    this.#commit.localDurable(this.#log.durableLsn);
     this.#membership = new InSyncMembership({
       ...options,
+      witness: this.witness,
       commit: this.#commit,
       subscriptions: this.#subscriptions,
       endLsn: () => this.#log.endLsn,
@@ -116,8 +134,8 @@ export class ActiveCopy implements Journal {
       if (item.type === 'record') this.#commitTimes.appended(item.lsn);
       this.#trackDurability();
       this.#pokeAll();
+      this.witness.poke();
     });
-    this.#poller = new AdaptivePoller({ ...options, isIdle: () => this.#isIdle, look: () => this.#watch() });
     this.#poller.start();
   }
 
@@ -136,7 +154,8 @@ export class ActiveCopy implements Journal {
   get exposedChanges(): number | null {
     const { elsewhere } = this.#options.copies;
     if (elsewhere.length === 0) return null;
-    const held = Math.max(makeLsn(this.epoch, 1), ...elsewhere.map((copy) => this.#commit.durableAt(copy)));
+    const heldLsns = [this.#commit.countedKeeperLsn, ...elsewhere.map((copy) => this.#commit.durableAt(copy))];
+    const held = Math.max(makeLsn(this.epoch, 1), ...heldLsns);
     return Math.max(0, this.#commit.committed - held);
   }
 
@@ -168,6 +187,7 @@ export class ActiveCopy implements Journal {
         isAbsent: !this.#subscriptions.has(host),
       })),
       heldLsns: this.#holds.lsns,
+      baseLsn: this.witness.neededLsn,
     };
   }
 
@@ -193,8 +213,14 @@ export class ActiveCopy implements Journal {
     checkMayWrite(kinds, this.#options.formats, this.#options.formatLevel);
     this.#admitToLog(payloadBytes);
     if (this.#options.mode !== 'sync-strict') return;
-    const missing = this.#commit.required().filter((host) => this.#subscriptions.get(host)?.caughtUp !== true);
-    if (missing.length > 0) throw notRedundant(missing);
+    const { seconds } = this.#options.copies;
+    const hasSecondPlace =
+      seconds.length === 0 || this.witness.mayConfirm || seconds.some((copy) => this.#isCaughtUp(copy));
+    if (!hasSecondPlace) throw notRedundant(seconds);
+  }
+
+  #isCaughtUp(copy: string): boolean {
+    return this.#subscriptions.get(copy)?.caughtUp === true;
   }
 
   /** A nearly full disk is no reason to refuse mail as long as a copy with free space can take over. */
@@ -370,13 +396,14 @@ export class ActiveCopy implements Journal {
     if (this.#ended === undefined) this.#options.requests.nudge();
     this.#options.logger.warn({ peer: host, reason }, 'a copy is no longer connected');
     this.#membership.disconnected(host);
+    this.#poller.soon();
   }
 
   // ── what is held back ────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** No client waits for a commit or the lease, and no copy is about to join or leave the in-sync set. */
+  /** No client waits for a commit or the lease, and no copy or witness log is about to join or leave. */
   get #isIdle(): boolean {
-    return this.#waiters.count === 0 && this.#membership.isIdle;
+    return this.#waiters.count === 0 && this.#membership.isIdle && this.witness.isIdle;
   }
 
   #watch(): void {
@@ -384,13 +411,16 @@ export class ActiveCopy implements Journal {
     for (const subscription of this.#subscriptions.values()) this.#membership.considerJoining(subscription);
     this.#waiters.giveUpOld(now);
     this.#membership.considerLeaving(this.#waiters.oldest, now);
+    this.witness.consider(this.#waiters.oldest, now);
   }
 
   /** Resolves true when the whole log is durable on `host`, and false if that copy fails or `timeoutMs` passes. */
   drainedTo(host: string, timeoutMs: number): Promise<boolean> {
     return drain(this.#options.clock, timeoutMs, () => {
       if (this.#ended !== undefined) return undefined;
-      const { endLsn, durableLsn } = this.#log;
+      const { endLsn } = this.#log;
+      // The move publishes the log's end as the hint, which a successor must be able to reach through the keeper.
+      const durableLsn = Math.min(this.#log.durableLsn, this.witness.counts ? this.#commit.keeperLsn : endLsn);
       // On shared storage the next host reads what this one wrote.
       const targetLsn = host === this.#options.host ? durableLsn : this.#subscriptions.get(host)?.durableLsn;
       return { endLsn, durableLsn, targetLsn, wasConnected: this.#membership.hasSeen(host) };
@@ -414,6 +444,7 @@ export class ActiveCopy implements Journal {
     this.#ended = reason;
     this.#stopListening();
     this.#poller.stop();
+    this.witness.end();
     for (const subscription of this.#subscriptions.values())
       subscription.close(`this copy is no longer active: ${reason}`);
     this.#waiters.end(reason);

@@ -4,11 +4,12 @@
  */
 import { isProblem } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
-import type { ActivationGrant } from '../../cluster/copy-control.ts';
+import type { ActivationGrant, WitnessTerms } from '../../cluster/copy-control.ts';
 import { LeaseHolder } from '../../cluster/lease.ts';
 import { StorageGroup } from '../../store/storage-group.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyOptions, Serving } from '../copy-options.ts';
+import type { BegunEpoch } from '../epoch-start.ts';
 import type { CopyHistory } from '../history/copy-history.ts';
 import type { CopyHousekeeping } from '../maintenance/copy-housekeeping.ts';
 import { DeletedItemPurge } from '../maintenance/deleted-item-purge.ts';
@@ -35,6 +36,8 @@ export class ActiveRole {
   readonly #parts: ActiveRoleParts;
   #draining = false;
   #purge: DeletedItemPurge | undefined;
+  /** The last report, which may arrive while the copy is being activated. */
+  #witness: { readonly epoch: number; readonly terms: WitnessTerms | undefined } | undefined;
 
   constructor(options: CopyOptions, parts: ActiveRoleParts) {
     this.#options = options;
@@ -47,11 +50,13 @@ export class ActiveRole {
   }
 
   /** The log must be in the granted epoch already. `onActive` runs just before the storage group is mounted. */
-  start(grant: ActivationGrant, gap: Pick<Serving, 'lossy' | 'isUnverified'>, onActive: () => void): Promise<void> {
+  start(grant: ActivationGrant, { witnessWriter, ...gap }: BegunEpoch, onActive: () => void): Promise<void> {
     const { files } = this.#parts;
     const active = new ActiveCopy({
       ...this.#options,
       ...grant,
+      ...(this.#witness?.epoch === grant.epoch && { witness: this.#witness.terms }),
+      witnessWriter,
       copies: this.#options.copies,
       log: files.log,
       lease: this.lease,
@@ -70,6 +75,11 @@ export class ActiveRole {
     this.early.passOn((channel, hello) => active.subscribe(channel, hello));
     this.#options.onServing(this.serving);
     return migrate(store, this.#options.onFatal);
+  }
+
+  witnessChanged(epoch: number, terms: WitnessTerms | undefined): void {
+    this.#witness = { epoch, terms };
+    if (this.active?.epoch === epoch) this.active.witness.termsChanged(terms);
   }
 
   accept(channel: Channel, hello: ReplicationHello): void {

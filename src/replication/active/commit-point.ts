@@ -4,12 +4,16 @@
  *
  * Required are the copies that the register is known to list as in sync, those that are joining, and those whose
  * joining or leaving has an unknown outcome. Any copy that the register might list could take over, so nothing may be
- * acknowledged without it.
+ * acknowledged without it. The same holds for the keeper of a witness log (K3). sync-strict also needs each record in a
+ * second place, even if nothing else is required.
  */
 import { assert } from '../../base/assert.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 
 export type ReplicationMode = 'sync' | 'sync-strict' | 'async';
+
+/** `required`: commits wait for it, although the register may not count its log. */
+export type KeeperRole = 'none' | 'required' | 'counts';
 
 export interface CommitPointOptions {
   readonly mode: ReplicationMode;
@@ -29,6 +33,8 @@ export class CommitPoint {
   readonly #durable = new Map<string, number>();
   #localDurable: number;
   #committed: number;
+  #keeper: KeeperRole = 'none';
+  #keeperLsn = 0;
 
   constructor(options: CommitPointOptions) {
     const { self } = options.copies;
@@ -43,6 +49,16 @@ export class CommitPoint {
 
   get committed(): number {
     return this.#committed;
+  }
+
+  /** The last record of the witness log. */
+  get keeperLsn(): number {
+    return this.#keeperLsn;
+  }
+
+  /** The same, or 0 unless the log counts. */
+  get countedKeeperLsn(): number {
+    return this.#keeper === 'counts' ? this.#keeperLsn : 0;
   }
 
   get inSync(): readonly string[] {
@@ -70,9 +86,6 @@ export class CommitPoint {
   required(): readonly string[] {
     if (this.#mode === 'async') return [];
     const required = new Set([...this.#inSync, ...this.#joining, ...this.#undecided]);
-    if (this.#mode === 'sync-strict') {
-      for (const copy of this.#copies.others) if (!this.#copies.isStandby(copy)) required.add(copy);
-    }
     required.delete(this.#self);
     return [...required];
   }
@@ -90,6 +103,17 @@ export class CommitPoint {
 
   remoteDurable(host: string, lsn: number): boolean {
     if (lsn > this.durableAt(host)) this.#durable.set(host, lsn);
+    return this.#advance();
+  }
+
+  /** It goes back when a new log is started, which no commit waits for at first. */
+  keeperDurable(lsn: number): boolean {
+    this.#keeperLsn = lsn;
+    return this.#advance();
+  }
+
+  keeperBecomes(role: KeeperRole): boolean {
+    this.#keeper = role;
     return this.#advance();
   }
 
@@ -131,8 +155,17 @@ export class CommitPoint {
   #advance(): boolean {
     let lowest = this.#localDurable;
     for (const host of this.required()) lowest = Math.min(lowest, this.durableAt(host));
+    if (this.#keeper !== 'none') lowest = Math.min(lowest, this.#keeperLsn);
+    if (this.#mode === 'sync-strict') lowest = Math.min(lowest, this.#secondPlaceLsn());
     if (lowest <= this.#committed) return false;
     this.#committed = lowest;
     return true;
+  }
+
+  /** A sole copy, as on shared storage, needs no second place. */
+  #secondPlaceLsn(): number {
+    const { seconds } = this.#copies;
+    if (seconds.length === 0) return Number.POSITIVE_INFINITY;
+    return Math.max(this.countedKeeperLsn, ...seconds.map((copy) => this.durableAt(copy)));
   }
 }

@@ -8,11 +8,13 @@ import { messageOf } from '../../base/problem.ts';
 import type { RequestResult } from '../../cluster/copy-control.ts';
 import { decideGrow, type GrowStep } from '../../cluster/decisions/grow.ts';
 import { type CopyDelay, decideShrink } from '../../cluster/decisions/shrink.ts';
+import { isOnOneMachine } from '../../cluster/register/witness-log.ts';
 import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import type { ReplicationHello } from '../protocol.ts';
 import type { CommitPoint, ReplicationMode } from './commit-point.ts';
 import type { Subscription } from './subscription.ts';
+import type { WitnessMembership } from './witness-membership.ts';
 
 export interface InSyncMembershipOptions
   extends Pick<CopyOptions, 'host' | 'storageGroup' | 'copies' | 'requests' | 'clock' | 'logger'> {
@@ -20,6 +22,7 @@ export interface InSyncMembershipOptions
   readonly mode: ReplicationMode;
   readonly commit: CommitPoint;
   readonly subscriptions: ReadonlyMap<string, Subscription>;
+  readonly witness: Pick<WitnessMembership, 'withLog' | 'counts' | 'mayStart'>;
   readonly endLsn: () => number;
   readonly hasEnded: () => boolean;
   readonly onCommitted: () => void;
@@ -54,11 +57,14 @@ export class InSyncMembership {
   /** No copy is about to join or leave the set. */
   get isIdle(): boolean {
     if (this.#outdated.size > 0) return false;
-    if (this.#options.mode === 'async') return true;
+    const { mode, subscriptions } = this.#options;
+    if (mode === 'async') return true;
+    const isLeaving = (host: string): boolean => !subscriptions.has(host) && this.#isReplaceable(host);
+    if (mode === 'sync-strict' && this.#commit.required().some(isLeaving)) return false;
     const isSettled = (host: string): boolean => this.#commit.isInSync(host) && !this.#commit.isUndecided(host);
     const isDone = (host: string): boolean =>
       isSettled(host) || this.#isRefused(host) || this.#options.copies.isStandby(host);
-    return [...this.#options.subscriptions.keys()].every(isDone);
+    return [...subscriptions.keys()].every(isDone);
   }
 
   hasSeen(host: string): boolean {
@@ -155,12 +161,26 @@ export class InSyncMembership {
 
   /** Commits proceed without the copy only after the register has durably recorded the smaller set. */
   #shrinkWithout(host: string, why: string): void {
-    const { requests, storageGroup, epoch, logger } = this.#options;
+    const { requests, storageGroup, epoch, logger, witness } = this.#options;
     const smaller = this.#commit.inSync.filter((copy) => copy !== host);
     // Without a majority the request is repeated several times a second, and stays undecided.
     if (!this.#commit.isUndecided(host))
       logger.warn({ peer: host, why }, 'asking the register to take a copy out of the in-sync set');
-    this.#begin(host, smaller, () => requests.requestShrink(storageGroup, epoch, smaller));
+    const losesMachine = isOnOneMachine(smaller) && !isOnOneMachine([...smaller, host]);
+    this.#begin(host, smaller, () =>
+      losesMachine
+        ? witness.withLog((log) => requests.requestShrink(storageGroup, epoch, smaller, log))
+        : requests.requestShrink(storageGroup, epoch, smaller),
+    );
+  }
+
+  /** Whether sync-strict can commit without this required copy. An unknown outcome must be settled in any case. */
+  #isReplaceable(host: string): boolean {
+    const { copies, witness } = this.#options;
+    const commit = this.#commit;
+    if (!commit.required().includes(host)) return false;
+    if (witness.counts || copies.seconds.some((other) => other !== host && commit.isInSync(other))) return true;
+    return commit.isUndecided(host) || (commit.isInSync(host) && witness.mayStart && copies.elsewhere.includes(host));
   }
 
   #begin(host: string, inSync: readonly string[], request: () => Promise<RequestResult>): void {
@@ -199,6 +219,7 @@ export class InSyncMembership {
       isAwaited: awaited.includes(host),
       absentSinceMs: this.#absentSinceMs.get(host),
       wasConnected: this.#seen.has(host),
+      isReplaceable: this.#options.mode === 'sync-strict' && this.#isReplaceable(host),
     };
   }
 }

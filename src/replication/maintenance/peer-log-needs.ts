@@ -2,7 +2,7 @@
  * Works out from where other copies need this copy's log. The active copy knows their positions, and one that has not
  * connected since the activation may need everything. A passive copy keeps what the active one keeps, so that other
  * copies find the same files after a failover. Without an active copy it deletes nothing, and its log does not grow.
- * The archive counts as an absent copy, with the same limits.
+ * The archive and the start of a new witness log count as absent copies, with the same limits.
  */
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
@@ -16,11 +16,11 @@ export function othersNeeds(
   archivedLsn?: number,
 ): readonly LogNeed[] {
   if (active === undefined) return [{ lsn: neededByActive(files, follower), isAbsent: false }];
-  const { copies, heldLsns } = active.logNeeds();
+  const { copies, heldLsns, baseLsn } = active.logNeeds();
   return [
     ...copies.map(({ durableLsn: lsn, isAbsent }) => ({ lsn, isAbsent })),
     ...heldLsns.map((lsn) => ({ lsn, isAbsent: false })),
-    ...(archivedLsn === undefined ? [] : [{ lsn: archivedLsn, isAbsent: true }]),
+    ...[archivedLsn, baseLsn].flatMap((lsn) => (lsn === undefined ? [] : [{ lsn, isAbsent: true }])),
   ];
 }
 

@@ -46,7 +46,8 @@ export function lastingPart(document: RegisterDocument): RegisterDocument {
 
 function lastingGroup(group: StorageGroupRecord): StorageGroupRecord {
   const { openedBy: _open, switchPoints: _points, replacedBy: _new, givenUpBy: _by, givenUpFor: _why, ...kept } = group;
-  return { ...kept, active: null, inSync: group.copies.slice(0, 1), hint: { lsn: 0, generation: 0 }, suspended: {} };
+  const { base: _base, witnessLog: _log, ...lasting } = kept;
+  return { ...lasting, active: null, inSync: group.copies.slice(0, 1), hint: { lsn: 0, generation: 0 }, suspended: {} };
 }
 
 function withoutHolder<T extends { readonly addressHolder?: string }>({

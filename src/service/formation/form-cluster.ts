@@ -338,6 +338,7 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
   ]);
   const settings = {
     transport: { sendingLimits: advisedSendingLimits },
+    keepsWitnessLogs: true,
     ...(specification.manageSieve !== false && { manageSieve: { isEnabled: true } }),
     ...(specification.selfService !== false && {
       selfService: { isEnabled: true, isJmapEnabled: true, isDavEnabled: true },

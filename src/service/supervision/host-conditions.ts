@@ -40,6 +40,7 @@ export interface HostConditionsOptions {
   readonly description: () => HostCondition['description'];
   readonly overload: () => HostCondition['overload'];
   readonly alarm: { report(): HostCondition['alarm'] };
+  readonly keeper: { condition(freeBytes: number | null): HostCondition['keeper'] };
   readonly jobs: { turns(): Promise<HostCondition['jobTurns']> };
   readonly balancing: () => Pick<HostCondition, 'isInMaintenance' | 'stuckMoves'>;
   readonly clock: Clock;
@@ -93,6 +94,7 @@ export class HostConditions {
       certificates,
       doors: frontEnds,
       alarm: this.#options.alarm.report(),
+      keeper: this.#options.keeper.condition(freeBytes),
       configFaults: this.#options.configFaults(),
       ...(etcdFault !== undefined && { etcdFault }),
       keyFault: this.#options.keyFault(),

@@ -12,9 +12,12 @@ import type {
   CopyRequests,
   CopyView,
   RequestResult,
+  WitnessLogRequest,
+  WitnessTerms,
 } from '../../cluster/copy-control.ts';
 import { watchedView } from '../../cluster/decisions/hang.ts';
-import type { KnownCopies, LogPosition } from '../../cluster/register/register-document.ts';
+import type { KnownCopies, LogPosition, WitnessLog } from '../../cluster/register/register-document.ts';
+import type { CountingLog } from '../../cluster/register/witness-log.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 import type { SimulatedTime } from './simulated-time.ts';
 
@@ -125,6 +128,10 @@ export class PipedCopy implements CopyControl {
     return this.#step(() => this.#copy.compareLogs(request));
   }
 
+  prepareWitnessLog(request: WitnessLogRequest): Promise<CountingLog | null> {
+    return this.#step(() => this.#copy.prepareWitnessLog(request));
+  }
+
   fence(epoch: number): Promise<boolean> {
     return this.#step(() => this.#copy.fence(epoch));
   }
@@ -143,6 +150,10 @@ export class PipedCopy implements CopyControl {
 
   inSyncChanged(epoch: number, inSync: readonly string[]): void {
     this.#calls.notify(() => this.#copy.inSyncChanged(epoch, inSync));
+  }
+
+  witnessChanged(epoch: number, terms: WitnessTerms | null): void {
+    this.#calls.notify(() => this.#copy.witnessChanged(epoch, terms));
   }
 
   copiesChanged(known: KnownCopies): void {
@@ -182,8 +193,12 @@ export class PipedRequests implements CopyRequests {
     this.#service = options.requests;
   }
 
-  requestShrink(storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestResult> {
-    return this.#calls.call(() => this.#service.requestShrink(storageGroup, epoch, inSync));
+  requestShrink(...request: Parameters<CopyRequests['requestShrink']>): Promise<RequestResult> {
+    return this.#calls.call(() => this.#service.requestShrink(...request));
+  }
+
+  requestWitnessLog(storageGroup: string, epoch: number, log: WitnessLog | null): Promise<RequestResult> {
+    return this.#calls.call(() => this.#service.requestWitnessLog(storageGroup, epoch, log));
   }
 
   requestGrow(storageGroup: string, epoch: number, joiner: string): Promise<RequestResult> {

@@ -7,7 +7,7 @@ const NODE_FLOOR = '24.21.0';
 const SQLITE_FLOOR = '3.51.3';
 
 /** The subcommands that write a log of their own. */
-export const serviceCommands: readonly string[] = ['demo', 'host', 'copy', 'share', 'jobs', 'hub', 'access'];
+export const serviceCommands: readonly string[] = ['demo', 'host', 'copy', 'share', 'jobs', 'keeper', 'hub', 'access'];
 export const subCommands: readonly string[] = [
   ...serviceCommands,
   'restore',

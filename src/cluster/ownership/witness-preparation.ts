@@ -1,0 +1,62 @@
+/**
+ * The step of a failover that deals with the witness log. It runs while the copy is fenced, so the copy's log has every
+ * record that it will ever acknowledge to the previous owner. A failure here is not final: a copy that is in sync takes
+ * over without a log.
+ */
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+import type { WitnessLogRequest, WitnessTerms } from '../copy-control.ts';
+import { decidePreparation, type PlannedFailover } from '../decisions/witness-log.ts';
+import { member, type RegisterDocument } from '../register/register-document.ts';
+import { type CountingLog, isSameLog } from '../register/witness-log.ts';
+import type { CopyResource } from './copy-resource.ts';
+import { documentOf, type NodeSession } from './node-session.ts';
+
+export type TermsOf = (document: RegisterDocument, storageGroup: string) => WitnessTerms | undefined;
+
+export interface Preparation {
+  /** The log under this copy's claim. It counts if the failover succeeds. */
+  readonly log?: CountingLog;
+  /** As in `FailoverFacts`. */
+  readonly fetched: CountingLog | null;
+  /** Why there is no log. */
+  readonly fault?: string;
+}
+
+interface PreparationParts {
+  readonly session: NodeSession;
+  readonly termsOf: TermsOf;
+  readonly logger: Logger;
+}
+
+/** `seen` is the last peek. Never rejects. */
+export async function prepareWitnessLog(
+  resource: CopyResource,
+  seen: RegisterDocument,
+  planned: PlannedFailover,
+  { session, termsOf, logger }: PreparationParts,
+): Promise<Preparation> {
+  const { storageGroup } = resource;
+  const group = member(seen.storageGroups, storageGroup);
+  const request = group && decidePreparation(group, planned, termsOf(seen, storageGroup));
+  if (request === undefined) return { fetched: null };
+  try {
+    if (!(await isCurrent(request, storageGroup, session))) return { fetched: null };
+    const log = await resource.control.prepareWitnessLog(request);
+    return { ...(log && { log }), fetched: request.kind === 'claim' ? request.log : null };
+  } catch (error) {
+    const fault = messageOf(error);
+    logger.warn({ storageGroup, reason: fault }, 'the witness log could not be prepared for a failover');
+    return { fetched: null, fault };
+  }
+}
+
+/**
+ * Fetching may cut the copy's log, which a peek does not justify. A log that counts after the fence has every committed
+ * record of the copy, so only uncommitted ones can differ from it.
+ */
+async function isCurrent(request: WitnessLogRequest, storageGroup: string, session: NodeSession): Promise<boolean> {
+  if (request.kind === 'create') return true;
+  const chosen = documentOf(await session.change(() => undefined));
+  return isSameLog(chosen && member(chosen.storageGroups, storageGroup)?.witnessLog, request.log);
+}

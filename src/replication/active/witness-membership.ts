@@ -1,0 +1,377 @@
+/**
+ * Keeps the witness log of an active copy counting (K1, K3, K7). It sends the log to the keeper, lets
+ * cluster/decisions/witness-log.ts decide each step, and runs one step at a time.
+ *
+ * Safety rests on one rule. Commits wait for the keeper from before the register is asked to record a claim, until this
+ * copy's own request to remove it has succeeded. A refusal is no such success: a deposed copy is refused too.
+ */
+import { Mutex } from '../../base/async/mutex.ts';
+import { Signal } from '../../base/async/signal.ts';
+import { sleep } from '../../base/clock.ts';
+import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import type { RequestResult, WitnessTerms } from '../../cluster/copy-control.ts';
+import {
+  decideWitnessStep,
+  type WitnessFacts,
+  type WitnessState,
+  type WitnessStep,
+} from '../../cluster/decisions/witness-log.ts';
+import type { LeaseHolder } from '../../cluster/lease.ts';
+import type { WitnessLog } from '../../cluster/register/register-document.ts';
+import { type CountingLog, isOnOneMachine, isSameLog } from '../../cluster/register/witness-log.ts';
+import type { CopyOptions } from '../copy-options.ts';
+import { replicationLimits } from '../limits.ts';
+import { POLL_INTERVAL_MS } from '../maintenance/adaptive-poller.ts';
+import { witnessLimits } from '../witness/limits.ts';
+import { LogWriter, type RecentLog, type WriterOptions } from '../witness/log-writer.ts';
+import { isLogLost } from '../witness/remote-log.ts';
+import { createLog, onFirstKeeper } from '../witness/takeover.ts';
+import type { CommitPoint, ReplicationMode } from './commit-point.ts';
+
+export interface WitnessMembershipOptions
+  extends Omit<WriterOptions, 'timeoutMs'>,
+    Pick<CopyOptions, 'storageGroup' | 'requests' | 'logger' | 'onFatal'> {
+  readonly epoch: number;
+  readonly mode: ReplicationMode;
+  readonly hintLsn?: number;
+  readonly witness?: WitnessTerms | undefined;
+  /** Present if the epoch begins with a log that counts. */
+  readonly witnessWriter?: LogWriter | undefined;
+  readonly lease: LeaseHolder;
+  readonly commit: CommitPoint;
+  readonly recent: RecentLog;
+  /** Whether an in-sync copy on another machine is connected. */
+  readonly hasPartner: () => boolean;
+  readonly onCommitted: () => void;
+  /** A step has ended or the writer has failed, so the next step may be due. */
+  readonly onChanged: () => void;
+}
+
+type Failure = Extract<WitnessFacts['writer'], 'interrupted' | 'full' | 'lost'>;
+
+const LATE_RENEWALS = 'it has delayed the lease renewals';
+const LATE_COMMITS = 'the keeper has not confirmed a change in time';
+
+export class WitnessMembership {
+  /** Why the log is not being written. */
+  fault: string | undefined;
+  readonly #options: WitnessMembershipOptions;
+  readonly #steps = new Mutex();
+  /** Each writer gets its own. */
+  #appended = new Signal();
+  #terms: WitnessTerms | undefined;
+  #state: WitnessState = 'off';
+  #writer: LogWriter | undefined;
+  #failure: Failure | undefined;
+  /** The last log that this copy has written, which the register may not name yet. */
+  #lastLog: WitnessLog | undefined;
+  #pendingSteps = 0;
+  #hasEnded = false;
+  #sentMs = Number.NEGATIVE_INFINITY;
+  #countedMs = Number.NEGATIVE_INFINITY;
+  /** When the keeper, and when the register, may be asked again. */
+  #retryAtMs = 0;
+  #askAtMs = 0;
+  #failures = 0;
+
+  constructor(options: WitnessMembershipOptions) {
+    this.#options = options;
+    this.#terms = options.witness;
+    if (options.witnessWriter === undefined) return;
+    this.#become('counting');
+    this.#use(options.witnessWriter);
+  }
+
+  /** No step is due soon. */
+  get isIdle(): boolean {
+    if (this.#state === 'counting') return this.#failure === undefined && this.#isRecorded;
+    return this.#state === 'off' && this.#writer === undefined && !(this.#isWanted && this.#mayRetry);
+  }
+
+  get counts(): boolean {
+    return this.#state === 'counting';
+  }
+
+  /** For sync-strict: the keeper confirms changes, or is expected to as soon as the absent copy has been dropped. */
+  get mayConfirm(): boolean {
+    const isExpected = this.#hasKeeper && !isOnOneMachine(this.#options.commit.inSync);
+    return this.fault === undefined && (this.#state !== 'off' || isExpected);
+  }
+
+  /** Whether it is worth trying to start a log for a shrink. */
+  get mayStart(): boolean {
+    return this.#hasKeeper && this.#mayRetry;
+  }
+
+  /** A new log would start here, so this copy must keep that part of its own. */
+  get neededLsn(): number | undefined {
+    return this.#terms?.baseLsn;
+  }
+
+  termsChanged(terms: WitnessTerms | undefined): void {
+    this.#terms = terms;
+    if (terms?.baseLsn === undefined) this.#lastLog = undefined;
+    this.#options.onChanged();
+  }
+
+  /** The log has grown. */
+  poke(): void {
+    this.#appended.raise();
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    this.#dropWriter();
+  }
+
+  /** `oldest` is the commit that has waited longest. */
+  consider(oldest: { readonly lsn: number; readonly sinceMs: number } | undefined, nowMs: number): void {
+    if (this.#pendingSteps > 0) return;
+    if (this.#state === 'off' && !this.#isWanted && this.#options.hasPartner())
+      [this.fault, this.#failures, this.#retryAtMs] = [undefined, 0, 0];
+    const facts = this.#facts(oldest, nowMs);
+    const step = decideWitnessStep(facts);
+    if (step === 'wait' || nowMs < this.#askAtMs) return;
+    const isSlow = this.#failure === undefined && (facts.slowsRenewals || facts.isCommitLate);
+    if (isSlow && this.#writer !== undefined && (step === 'stop' || step === 'abandon')) {
+      const why = facts.slowsRenewals ? LATE_RENEWALS : LATE_COMMITS;
+      this.#noteFault(`The witness log was stopped, because ${why}`, witnessLimits.longestSlowPauseTimeouts);
+    }
+    this.#run(() => this.#take(step)).catch(this.#options.onFatal);
+  }
+
+  /**
+   * K1: runs the request that leaves all in-sync copies on one machine. It gets a log that has every committed record,
+   * or null if there is none in time.
+   */
+  withLog(request: (log: CountingLog | null) => Promise<RequestResult>): Promise<RequestResult> {
+    if (!this.#hasKeeper) return request(null);
+    return this.#run(async () => {
+      const log = await this.#startForShrink();
+      if (this.#hasEnded) return 'unknown';
+      return log === undefined ? request(null) : this.#count(() => request(log));
+    });
+  }
+
+  get #hasKeeper(): boolean {
+    return (this.#terms?.keepers.length ?? 0) > 0;
+  }
+
+  get #isWanted(): boolean {
+    const { keepers = [], baseLsn } = this.#terms ?? {};
+    const keeper = this.#writer?.log.keeper ?? keepers[0];
+    return baseLsn !== undefined && keeper !== undefined && keepers.includes(keeper);
+  }
+
+  get #isRecorded(): boolean {
+    return this.#writer !== undefined && isSameLog(this.#terms?.log, this.#writer.log);
+  }
+
+  get #mayRetry(): boolean {
+    return this.#options.clock.monotonicMs() >= this.#retryAtMs;
+  }
+
+  #facts(oldest: { readonly lsn: number; readonly sinceMs: number } | undefined, nowMs: number): WitnessFacts {
+    const { mode, commit, lease } = this.#options;
+    const { timeoutMs = 0, lateRenewalMs = Number.POSITIVE_INFINITY } = this.#terms ?? {};
+    const writer = this.#writer;
+    const isAwaited = this.#state !== 'off' && oldest !== undefined && oldest.lsn > commit.keeperLsn;
+    // The service reports the register and responds to a request separately, so the report may be a moment late.
+    const isFresh = nowMs - this.#countedMs < replicationLimits.membershipRetryMs;
+    return {
+      state: this.#state,
+      isStrict: mode === 'sync-strict',
+      isWanted: this.#isWanted || isFresh,
+      isRecorded: this.#isRecorded || isFresh,
+      writer: writer === undefined ? 'none' : (this.#failure ?? (writer.isCaughtUp ? 'caught-up' : 'filling')),
+      holdsAll: commit.keeperLsn >= commit.committed,
+      isCommitLate: isAwaited && nowMs - oldest.sinceMs >= timeoutMs,
+      slowsRenewals: this.#failure === undefined && this.#sentMs > lease.sentMs && nowMs - lease.sentMs > lateRenewalMs,
+      mayRetry: this.#mayRetry,
+    };
+  }
+
+  async #run<T>(step: () => Promise<T>): Promise<T> {
+    this.#pendingSteps++;
+    try {
+      return await this.#steps.run(step);
+    } finally {
+      this.#pendingSteps--;
+      this.#options.onChanged();
+    }
+  }
+
+  async #take(step: WitnessStep): Promise<void> {
+    const { requests, storageGroup, epoch } = this.#options;
+    const writer = this.#writer;
+    if (step === 'open') return this.#open();
+    if (step === 'stop') return this.#stop();
+    if (step === 'require') return this.#become('joining');
+    if (step === 'abandon' || writer === undefined) return this.#abandon();
+    if (step === 'count') await this.#count(() => requests.requestWitnessLog(storageGroup, epoch, writer.log));
+    else await this.#connect((options) => LogWriter.resume(writer.log, writer.end.entries, options));
+  }
+
+  /** Continues the last log if that is possible, because it may already have gigabytes. */
+  async #open(): Promise<void> {
+    const { requests, storageGroup, epoch } = this.#options;
+    const { keepers = [], baseLsn = 0, log: named } = this.#terms ?? {};
+    const known = this.#lastLog ?? named;
+    const claimOrCreate = async (keeper: string, options: WriterOptions): Promise<LogWriter> => {
+      try {
+        if (keeper === known?.keeper) return await LogWriter.claim(known, options);
+      } catch (error) {
+        if (!isLogLost(error)) throw error;
+      }
+      return LogWriter.create(keeper, baseLsn, options);
+    };
+    const inOrder = keepers.toSorted((one, other) => Number(other === known?.keeper) - Number(one === known?.keeper));
+    const writer = await this.#connect((options) => onFirstKeeper(inOrder, (each) => claimOrCreate(each, options)));
+    // Once the register names the new log, the keeper deletes the one before, whose room may be needed.
+    if (writer !== undefined && named !== undefined && writer.log.id !== named.id)
+      await this.#ask(() => requests.requestWitnessLog(storageGroup, epoch, writer.remote.log));
+  }
+
+  async #startForShrink(): Promise<CountingLog | undefined> {
+    const { commit, clock, hintLsn = 0 } = this.#options;
+    const { keepers = [], timeoutMs = 0 } = this.#terms ?? {};
+    if (this.#writer === undefined || this.#failure !== undefined) {
+      // Commits may turn to a new log only once the register certainly does not count the old one.
+      if (this.#state === 'counting' || this.#state === 'undecided') await this.#stop();
+      else this.#abandon();
+      if (this.#state !== 'off') return undefined;
+      // Every in-sync copy has both records.
+      await this.#connect((options) => createLog(keepers, Math.max(commit.committed, hintLsn), options));
+    }
+    const writer = this.#writer;
+    if (writer === undefined) return undefined;
+    if (this.#state === 'off') this.#become('joining');
+    const deadlineMs = clock.monotonicMs() + witnessLimits.fillTimeouts * timeoutMs;
+    const isUsable = (): boolean => this.#writer === writer && this.#failure === undefined;
+    // At the start of an epoch the commit point is not known yet, and any earlier record may have been acknowledged.
+    const holdsAll = (): boolean => commit.keeperLsn >= commit.committed && writer.isCaughtUp;
+    while (isUsable() && !holdsAll() && clock.monotonicMs() < deadlineMs) await sleep(clock, POLL_INTERVAL_MS / 5);
+    if (isUsable() && holdsAll()) return writer.log;
+    if (this.#state === 'joining') this.#become('off');
+    return undefined;
+  }
+
+  async #count(request: () => Promise<RequestResult>): Promise<RequestResult> {
+    const { clock, logger } = this.#options;
+    this.#become('undecided');
+    const result = await this.#ask(request);
+    if (result === 'refused') this.#dropWriter();
+    if (result !== 'changed' || this.#hasEnded) return result;
+    this.#countedMs = clock.monotonicMs();
+    logger.info({ keeper: this.#writer?.log.keeper }, 'the witness log counts');
+    this.#become('counting');
+    return result;
+  }
+
+  async #stop(): Promise<void> {
+    const { requests, storageGroup, epoch, logger } = this.#options;
+    if (this.#state === 'counting')
+      logger.info({ reason: this.fault ?? 'not needed' }, 'the witness log stops counting');
+    this.#dropWriter();
+    this.#become('undecided');
+    if ((await this.#ask(() => requests.requestWitnessLog(storageGroup, epoch, null))) === 'changed')
+      this.#become('off');
+  }
+
+  #abandon(): void {
+    this.#dropWriter();
+    this.#become('off');
+  }
+
+  async #ask(request: () => Promise<RequestResult>): Promise<RequestResult> {
+    const { clock, logger } = this.#options;
+    const result = await request().catch((error: unknown) => {
+      logger.warn({ reason: messageOf(error) }, 'the witness log could not be recorded');
+      return 'unknown' as const;
+    });
+    if (result !== 'changed') this.#askAtMs = clock.monotonicMs() + replicationLimits.membershipRetryMs;
+    return result;
+  }
+
+  #become(state: WitnessState): void {
+    const { commit, onCommitted } = this.#options;
+    this.#state = state;
+    const role = state === 'off' ? 'none' : state === 'counting' ? 'counts' : 'required';
+    if (!this.#hasEnded && commit.keeperBecomes(role)) onCommitted();
+  }
+
+  /** Undefined after a failure. */
+  async #connect(open: (options: WriterOptions) => Promise<LogWriter>): Promise<LogWriter | undefined> {
+    try {
+      const writer = await open({ ...this.#options, timeoutMs: this.#terms?.timeoutMs ?? 0 });
+      this.#dropWriter();
+      if (this.#hasEnded) return void writer.remote.close();
+      this.#use(writer);
+      return writer;
+    } catch (error) {
+      return void this.#failed(error);
+    }
+  }
+
+  #use(writer: LogWriter): void {
+    const { lease, clock, requests } = this.#options;
+    [this.#writer, this.#failure, this.fault] = [writer, undefined, undefined];
+    this.#lastLog = writer.remote.log;
+    this.#appended = new Signal();
+    writer.remote.onClose = (reason) => {
+      // C7: the keeper closes the channel when a successor claims the log.
+      if (this.#state !== 'off') {
+        lease.doubt(clock.monotonicMs());
+        requests.nudge();
+      }
+      this.#failed(temporaryProblem('ChannelClosed', `The connection to ${writer.log.keeper} is closed: ${reason}`));
+    };
+    this.#confirmed(writer);
+    this.#send(writer).catch((error: unknown) => {
+      if (this.#writer === writer && this.#failure === undefined) this.#failed(error);
+    });
+  }
+
+  async #send(writer: LogWriter): Promise<void> {
+    const { clock, log, recent } = this.#options;
+    while (this.#writer === writer && this.#failure === undefined) {
+      if (writer.end.lastLsn < log.endLsn) this.#sentMs = clock.monotonicMs();
+      const hasSent = await writer.sendBatch(recent);
+      if (this.#writer !== writer) return;
+      if (hasSent) this.#confirmed(writer);
+      else await this.#appended.wait();
+    }
+  }
+
+  #confirmed(writer: LogWriter): void {
+    if (this.#options.commit.keeperDurable(writer.end.lastLsn)) this.#options.onCommitted();
+  }
+
+  #failed(error: unknown): void {
+    // The active copy deals with a failure of its own log, and closes the log when it steps down.
+    if (this.#hasEnded || this.#options.log.failure !== undefined) return;
+    if (!isProblem(error)) return this.#options.onFatal(error);
+    const failure = isLogLost(error) ? 'lost' : error.code === 'WitnessLogFull' ? 'full' : 'interrupted';
+    if (this.#writer !== undefined) this.#failure = failure;
+    this.#writer?.remote.close();
+    this.#noteFault(error.message, witnessLimits.longestPauseTimeouts);
+  }
+
+  #noteFault(fault: string, longestTimeouts: number): void {
+    const { clock, logger, onChanged } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (this.fault === undefined) logger.warn({ reason: fault }, 'the witness log cannot be written');
+    const wasSteady = this.fault === undefined && this.counts && nowMs - this.#countedMs >= witnessLimits.steadyMs;
+    if (wasSteady) this.#failures = 0;
+    this.fault = fault;
+    const timeouts = Math.min(witnessLimits.firstPauseTimeouts * 2 ** this.#failures++, longestTimeouts);
+    this.#retryAtMs = nowMs + timeouts * (this.#terms?.timeoutMs ?? 0);
+    onChanged();
+  }
+
+  #dropWriter(): void {
+    this.#writer?.remote.close();
+    [this.#writer, this.#failure] = [undefined, undefined];
+    this.#appended.raise();
+  }
+}
