@@ -18,7 +18,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, type MessagePort, parentPort, Worker, workerData } from 'node:worker_threads';
-import { failedAsDrawn, failedOnEtcd, failedSeeds, failedWithJmap } from '../src/sim/failed-seeds.ts';
+import { everyFailedSeed } from '../src/sim/failed-seeds.ts';
 import { foldStory } from '../src/sim/fold-story.ts';
 import { plantedBugs } from '../src/sim/planted-bugs/all.ts';
 import { likelySeeds } from '../src/sim/planted-bugs/likely-seeds.ts';
@@ -90,7 +90,7 @@ async function main(): Promise<boolean> {
   const first = wholeNumber('--from', values.from, 1);
   const only = values.only?.split(',').map((number) => wholeNumber('--only', number, 0));
   const seeds = [
-    ...(values.failed === true ? [...failedSeeds, ...failedOnEtcd, ...failedAsDrawn, ...failedWithJmap] : []),
+    ...(values.failed === true ? everyFailedSeed : []),
     ...Array.from({ length: count }, (_, at) => first + at),
   ];
   const tasks = seeds.map((seed) => seedTask(seed, { only, register }));

@@ -41,6 +41,11 @@ export interface ClusterOptions {
   readonly etcd?: 'has the register' | 'is empty';
   /** Without them there is no archive. */
   readonly archive?: ArchiveOptions;
+  /**
+   * The witness keeps logs. `healthy`: only the nodes fail, so that no change may ever be acknowledged on one machine.
+   * Absent: the witness is a plain share.
+   */
+  readonly keeper?: 'healthy' | 'fails';
   /** Where a planted bug stands, on every host. */
   readonly ports?: BugPorts;
 }

@@ -200,8 +200,8 @@ export class CopySupervisor {
 }
 
 /**
- * The requests to shrink the in-sync set that a host's service works on. The register may take one after the host has
- * died, so until it is answered, the copy there may be the last one that is in sync.
+ * The requests that a host's service works on which shrink the in-sync set or stop the witness log. The register may
+ * take one after the host has died, so until it is answered, the copy there may be the last that holds everything.
  */
 export class OpenShrinks {
   #open = new Set<object>();
@@ -214,14 +214,15 @@ export class OpenShrinks {
   watching(service: CopyRequests): CopyRequests {
     const open = new Set<object>();
     this.#open = open;
+    const watched = <T>(response: Promise<T>): Promise<T> => {
+      const close = (): boolean => open.delete(response);
+      open.add(response);
+      response.then(close, close);
+      return response;
+    };
     return altered(service, {
-      requestShrink: (...asked) => {
-        const response = service.requestShrink(...asked);
-        const close = (): boolean => open.delete(response);
-        open.add(response);
-        response.then(close, close);
-        return response;
-      },
+      requestShrink: (...asked) => watched(service.requestShrink(...asked)),
+      requestWitnessLog: (...asked) => watched(service.requestWitnessLog(...asked)),
     });
   }
 }

@@ -25,3 +25,14 @@ export const failedAsDrawn: readonly number[] = [
 
 /** Seeds that failed with JMAP clients. Those above run without any, whatever they would draw. */
 export const failedWithJmap: readonly number[] = [27_000_164, 27_000_303, 27_000_867];
+
+const failedWithoutKeeper = [...failedSeeds, ...failedOnEtcd, ...failedAsDrawn, ...failedWithJmap];
+
+/** Seeds that failed with a keeper. Those above run without one, whatever they would draw. */
+const failedWithKeeper: readonly number[] = [];
+
+export const everyFailedSeed: readonly number[] = [...failedWithoutKeeper, ...failedWithKeeper];
+
+export function hasFailedWithoutKeeper(seed: number): boolean {
+  return failedWithoutKeeper.includes(seed);
+}

@@ -47,6 +47,8 @@ export interface HostOptions {
   readonly circularLogging: boolean;
   readonly logBounds: LogBounds | undefined;
   readonly archive: SimulatedArchive | undefined;
+  /** The hosts that keep witness logs. */
+  readonly witnesses: readonly string[];
   readonly drift: number;
   /** Where a planted bug stands. */
   readonly ports: BugPorts;

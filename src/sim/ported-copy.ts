@@ -7,6 +7,7 @@ import type { CopyControl, CopyRequests } from '../cluster/copy-control.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { hangLimitMs } from '../cluster/decisions/hang.ts';
 import type { HostOptions } from './host-options.ts';
+import { SECRETS_KEYS } from './keeper/kept-ranges.ts';
 import { PIECE_SIZES } from './machine/piece-sizes.ts';
 import type { MachineClock } from './machine/simulated-clock.ts';
 import type { SimulatedDisk } from './machine/simulated-disk.ts';
@@ -58,6 +59,7 @@ export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; c
     ...settings,
     ...(standby === undefined ? {} : { standby: { ...standby, ...ports.standby } }),
     archive: () => setup,
+    secretsKeys: () => SECRETS_KEYS,
     known: { copies, reserve: [], standby: [] },
     formats: ports.wrapFormats?.(software) ?? software,
     leaseMs: timing.leaseMs,

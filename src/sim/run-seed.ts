@@ -19,6 +19,7 @@ import type { ClusterOptions } from './cluster-options.ts';
 import { FaultLog } from './fault-log.ts';
 import { planEtcdFaults } from './faults/etcd-faults.ts';
 import { SLOWEST_DISK_MS } from './faults/faults.ts';
+import { drawsKeeper, planKeeperFaults } from './faults/keeper-faults.ts';
 import {
   type FaultKind,
   healEverything,
@@ -120,7 +121,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     ...(life.slowness > 1 ? { networks: ['Public'] } : {}),
     ...(bug === undefined ? {} : { ports: bug.ports }),
     ...(hasArchive ? { archive: planArchive(seed, life) } : {}),
-    ...(isUpdate ? { software: earlierSoftware } : {}),
+    ...(isUpdate ? { software: earlierSoftware } : planKeeper(planned, world, bug)),
     ...(register === 'etcd' ? planEtcd(seed, world) : { movesVotes: movesVotes(seed, world) }),
   });
   if (truncation !== undefined) limitDisks(cluster);
@@ -132,7 +133,8 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const combined = withFaults(drawn, further);
   const absent = truncation === undefined ? combined : withLongAbsences(combined, seed, truncation);
   const ofCluster = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
-  const whole = bug === undefined ? withFaultsOfStores(ofCluster, cluster, isTight) : ofCluster;
+  const whole =
+    bug === undefined ? withFaultsOfStores(withFaultsOfKeeper(ofCluster, cluster), cluster, isTight) : ofCluster;
   const plan = options.only === undefined ? whole : { ...whole, faults: chosen(whole, options.only) };
   const held = new HeldDatabases(cluster);
   cluster.watch(...allCheckers(cluster), held);
@@ -162,6 +164,21 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     ...figuresOf(cluster),
     story: violation === undefined ? [] : cluster.story.lines,
   };
+}
+
+function planKeeper(
+  { seed, mode, sharedStorage }: ClusterOptions & { readonly mode: ReplicationMode },
+  world: SeedWorld | undefined,
+  bug: PlantedBug | undefined,
+): Pick<ClusterOptions, 'keeper'> {
+  if (world?.keeper !== undefined) return { keeper: world.keeper };
+  return bug === undefined && sharedStorage === undefined && drawsKeeper(seed, mode) ? { keeper: 'fails' } : {};
+}
+
+/** Where clients come through front ends, a checker expects service that these faults would interrupt. */
+function withFaultsOfKeeper(plan: NemesisPlan, cluster: SimulatedCluster): NemesisPlan {
+  const hasFaults = cluster.keeper !== undefined && !cluster.mustKeepTwoMachines && cluster.frontEnds === undefined;
+  return hasFaults ? withFaults(plan, planKeeperFaults(cluster.seed, plan.durationMs)) : plan;
 }
 
 /** Of the archive's and of etcd, where there is one. */
@@ -305,7 +322,7 @@ async function storm(
   return load;
 }
 
-/** In sync-strict a copy that is alone takes no changes: it only serves. */
+/** In sync-strict a copy that is alone takes changes only with a healthy keeper. Otherwise it only serves. */
 async function surviveInCore(
   cluster: SimulatedCluster,
   random: SeededRandom,
@@ -314,7 +331,7 @@ async function surviveInCore(
   const core = drawCore(cluster, random);
   if (core === undefined) return undefined;
   const outcome = await liveInCore(cluster, { core, random, limitMs: RECOVERY_LIMIT_MS * slowness });
-  const isAlone = core.hosts.length < cluster.hosts.length;
+  const isAlone = core.hosts.length < cluster.hosts.length && !(cluster.mustKeepTwoMachines && cluster.group?.base);
   if (outcome === 'lived' && !(cluster.mode === 'sync-strict' && isAlone))
     await probe(cluster, PROBE_LIMIT_MS * slowness, 'the smallest core serves');
   return outcome;

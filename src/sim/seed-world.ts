@@ -6,6 +6,7 @@
 import { SeededRandom } from '../base/random.ts';
 import type { ReplicationMode } from '../cluster/register/register-document.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { hasFailedWithoutKeeper } from './failed-seeds.ts';
 import type { FaultKind } from './faults/nemesis.ts';
 import type { KeptLog } from './faults/plan-truncation.ts';
 
@@ -25,6 +26,8 @@ export interface SeedWorld {
   readonly livesInCore?: boolean;
   /** Copies are away for long while the log is truncated (plan-truncation.ts). */
   readonly keptLog?: KeptLog;
+  /** Absent: a planted bug has no keeper, and any other seed may draw one. */
+  readonly keeper?: ClusterOptions['keeper'];
 }
 
 const NODES = ['node1', 'node2', 'node3'];
@@ -106,7 +109,19 @@ export const reverts: SeedWorld = {
 };
 const REVERTS = 16;
 
+/** Two nodes that fail in every order beside a healthy keeper. */
+export const turns: SeedWorld = {
+  mode: 'sync',
+  keeper: 'healthy',
+  livesInCore: true,
+  faults: ['kill', 'power loss', 'power loss of all', 'copy killed', 'move', 'nodes take turns', 'last copy lost'],
+};
+const TURNS = 16;
+
 export function drawWorld(seed: number): SeedWorld | undefined {
+  const turning = new SeededRandom(seed ^ 0x6ee3);
+  if (turning.below(TURNS) === 0 && !hasFailedWithoutKeeper(seed))
+    return { ...turns, mode: turning.below(4) === 0 ? 'sync-strict' : 'sync' };
   if (new SeededRandom(seed ^ 0x5a9c).below(REVERTS) === 0) return reverts;
   const hanging = new SeededRandom(seed ^ 0x4a26);
   if (hanging.below(HANGS) === 0) return { ...hangs, mode: hanging.below(4) === 0 ? 'async' : 'sync' };

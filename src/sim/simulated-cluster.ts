@@ -2,12 +2,13 @@
  * A whole cluster in one process: nodes, a share with the third vote, a hub, the network and the clients. All
  * randomness comes from one seed and all time from one queue, so the same seed gives the same history.
  */
-import { assert } from '../base/assert.ts';
+import { assert, present } from '../base/assert.ts';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { copyFacts, type SummaryCopyStatus, summaryCopyStatus } from '../cluster/copy-status.ts';
 import { type ReplicationMode, type StorageGroupRecord, traitsOf } from '../cluster/register/register-document.ts';
+import { namedWitnessLogs } from '../cluster/register/witness-log-changes.ts';
 import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
 import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';
 import type { Serving } from '../replication/copy-options.ts';
@@ -19,6 +20,7 @@ import { CopyHome } from './copy-home.ts';
 import type { SimulatedEtcd } from './etcd/simulated-etcd.ts';
 import { FrontEnds } from './front-ends/front-ends.ts';
 import { History } from './history.ts';
+import { SimulatedKeeper } from './keeper/simulated-keeper.ts';
 import { SimulatedArchive } from './machine/simulated-archive.ts';
 import { SimulatedDisk } from './machine/simulated-disk.ts';
 import { SimulatedNetwork } from './machine/simulated-network.ts';
@@ -50,6 +52,7 @@ export class SimulatedCluster {
   readonly story: Story;
   readonly power: PowerSwitch;
   readonly archive: SimulatedArchive | undefined;
+  readonly keeper: SimulatedKeeper | undefined;
   readonly history = new History();
   readonly hosts: readonly SimulatedHost[];
   readonly hub: SimulatedHub;
@@ -92,6 +95,7 @@ export class SimulatedCluster {
     this.story = new Story(this.time);
     this.power = new PowerSwitch(this.time, options.sharedStorage?.fence);
     this.archive = options.archive && new SimulatedArchive(this.time, seed, options.archive);
+    this.keeper = options.keeper && this.#makeKeeper();
     this.#quorum = new SimulatedQuorum(options, nodes, {
       time: this.time,
       network: this.network,
@@ -137,6 +141,7 @@ export class SimulatedCluster {
       circularLogging: options.circularLogging ?? false,
       logBounds: options.logBounds,
       archive: this.archive,
+      witnesses: this.keeper === undefined ? [] : [this.keeper.name],
       identity: IDENTITY,
       votes: this.votes,
       copies: [...nodes, ...locals],
@@ -164,6 +169,13 @@ export class SimulatedCluster {
     const machines = nodes.map((name) => make(name));
     const machineOf = (copy: string): SimulatedHost | undefined => machines.find(({ name }) => name === hostOf(copy));
     return [...machines, ...locals.map((name) => make(name, machineOf(name)))];
+  }
+
+  #makeKeeper(): SimulatedKeeper {
+    const { seed, time, network, story, timing } = this;
+    const named = (): readonly string[] => namedWitnessLogs(present(this.register.chosen(), 'The cluster is formed'));
+    const ports = this.#options.ports?.keeper;
+    return new SimulatedKeeper({ name: SHARE, seed, time, network, story, graceMs: timing.graceMs, ports, named });
   }
 
   #sharedHome(): CopyHome {
@@ -247,6 +259,7 @@ export class SimulatedCluster {
     await this.#form();
     for (const host of this.hosts) host.start();
     this.hub.start();
+    this.keeper?.start();
     const limitMs = 30_000;
     const isMade = await Promise.race([
       this.client.createMailbox().then(() => true),
@@ -322,6 +335,14 @@ export class SimulatedCluster {
     return this.#options.movesVotes === true;
   }
 
+  get mustKeepTwoMachines(): boolean {
+    return this.#options.keeper === 'healthy';
+  }
+
+  get shareDisk(): SimulatedDisk {
+    return present(this.#quorum.shareDisk, 'The witnesses have started');
+  }
+
   /** On shared storage: whether a host that has the files open can be fenced. */
   get fencesOff(): boolean {
     return this.#options.sharedStorage?.fence === 'works';
@@ -386,7 +407,8 @@ export class SimulatedCluster {
           : `${view.state} epoch ${view.epochSeen} end ${view.endLsn} ${view.failedMessage ?? ''}`;
       return `${name}: ${isUp ? state : 'down'} ${resource?.waitReason ?? ''}`;
     });
-    return `register: epoch ${group?.epoch} active ${group?.active} in sync ${group?.inSync.join(',')}; ${lines.join('; ')}`;
+    const log = group?.witnessLog === undefined ? '' : ` witness log ${JSON.stringify(group.witnessLog)}`;
+    return `register: epoch ${group?.epoch} active ${group?.active} in sync ${group?.inSync.join(',')}${log}; ${lines.join('; ')}`;
   }
 
   sleep(ms: number): Promise<void> {

@@ -178,6 +178,7 @@ export class SimulatedHost {
       logger: story.logger(this.name),
       timing: this.#options.timing,
       formats: this.software,
+      witnesses: () => this.#options.witnesses,
       onUnfit: (problem) => time.after(0, () => this.#shutOut(service, problem)),
       onEvicted: () => time.after(0, () => this.#shutOut(service)),
       fence: ports.wrapFence?.(this.#options.fence) ?? this.#options.fence,

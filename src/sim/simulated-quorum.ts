@@ -8,6 +8,7 @@ import { formCluster } from '../cluster/register/changes.ts';
 import { addServer, addStorageGroup, setFenceCommand, setTraits } from '../cluster/register/configuration-changes.ts';
 import type { Decide, Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import { setKeepsWitnessLogs } from '../cluster/register/witness-log-changes.ts';
 import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
@@ -51,6 +52,8 @@ export class SimulatedQuorum {
   readonly beginsInEtcd: boolean;
   /** Only where the vote set can change. */
   readonly movingVotes: MovingVotes | undefined;
+  /** The disk of the witness's vote, once `startWitnesses` has run. */
+  shareDisk: SimulatedDisk | undefined;
   readonly #world: World;
 
   constructor(options: ClusterOptions, nodes: readonly string[], world: World) {
@@ -67,6 +70,7 @@ export class SimulatedQuorum {
   /** Returns the checkers' view of all votes. `diskOf` gives the disk of a node. */
   startWitnesses(diskOf: (node: string) => SimulatedDisk): TrueRegister {
     const share = this.#share(SHARE);
+    this.shareDisk = share.disk;
     if (this.movingVotes !== undefined) this.#share(SPARE_SHARE);
     const disks = this.votes.map((name) => (name === SHARE ? share.disk : diskOf(name)));
     return new TrueRegister(disks, 'cluster/vote', this.#onChosen, this.movingVotes);
@@ -181,6 +185,7 @@ function stepsOf({ server, storageGroup, copies }: FirstRegister, options: Clust
   steps.push((document) =>
     addServer(document, { name: server, storageGroups: [storageGroup], redundantMachines: copies }),
   );
+  if (options.keeper !== undefined) steps.push((document) => setKeepsWitnessLogs(document, true));
   if (options.frontEnds === true)
     steps.push((document) => setAddresses(document, server, { addresses: [SERVER_ADDRESS], command: undefined }));
   return steps;

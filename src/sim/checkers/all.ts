@@ -10,6 +10,7 @@ import { HintFollows } from './hint-follows.ts';
 import { InSyncHoldsAll } from './in-sync-holds-all.ts';
 import { LeaseCounts } from './lease-counts.ts';
 import { LossesAreRecorded } from './losses-are-recorded.ts';
+import { OnTwoMachines } from './on-two-machines.ts';
 import { OneActive } from './one-active.ts';
 import { PassiveStaysBehind } from './passive-stays-behind.ts';
 import { PeopleAreServed } from './people-are-served.ts';
@@ -34,6 +35,7 @@ export function allCheckers(cluster: SimulatedCluster): readonly Checker[] {
     new EpochsGrow(cluster),
     new CommittedInSet(cluster),
     new InSyncHoldsAll(cluster),
+    ...(cluster.keeper === undefined ? [] : [new OnTwoMachines(cluster, cluster.keeper)]),
     new ToldIsDurable(cluster),
     new PassiveStaysBehind(cluster),
     new QuarantineKeeps(cluster),

@@ -2,6 +2,7 @@
 import type { Random } from '../../base/random.ts';
 import { addCopy, removeCopy } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { countingLog } from '../../cluster/register/witness-log.ts';
 import { type SimulatedCluster, STORAGE_GROUP } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 
@@ -39,10 +40,23 @@ export function bothWays(one: string, others: readonly string[]): (readonly [str
   ]);
 }
 
+export function hasLostNothing({ hosts }: SimulatedCluster): boolean {
+  return hosts.every(({ losses }) => losses.disks + losses.logs + losses.databases === 0);
+}
+
 /** Once in a run, and never the last copy that holds everything: nobody promises to survive that. */
 export function isSparable(cluster: SimulatedCluster, host: SimulatedHost): boolean {
-  const isWhole = cluster.hosts.every(({ losses }) => losses.disks + losses.logs + losses.databases === 0);
-  return isWhole && !host.shrinks.isAnyOpen && (cluster.group?.inSync ?? []).some((name) => name !== host.name);
+  const hasOther = (cluster.group?.inSync ?? []).some((name) => name !== host.name);
+  return hasLostNothing(cluster) && !host.shrinks.isAnyOpen && hasOther;
+}
+
+/** The only in-sync copy may be lost too, if a witness log counts and no change that would stop it is under way. */
+export function isSparableByLog(cluster: SimulatedCluster, host: SimulatedHost): boolean {
+  const { group, keeper, owner, administrator } = cluster;
+  const log = group && countingLog(group);
+  if (log === undefined || keeper?.lostLogs.has(log.id) !== false || owner !== host) return false;
+  const isSettled = !host.shrinks.isAnyOpen && administrator.isDone && host.liveView?.witnessFault === undefined;
+  return hasLostNothing(cluster) && isSettled && group?.inSync.length === 1;
 }
 
 /**

@@ -17,7 +17,18 @@ import type { Administrator } from '../administrator.ts';
 import { WireNoise } from '../machine/wire-noise.ts';
 import { SERVER, STORAGE_GROUP } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
-import { anyHost, bothWays, cut, type Fault, isSparable, nothing, oneOf, otherEnds, removesCopy } from './fault.ts';
+import {
+  anyHost,
+  bothWays,
+  cut,
+  type Fault,
+  isSparable,
+  isSparableByLog,
+  nothing,
+  oneOf,
+  otherEnds,
+  removesCopy,
+} from './fault.ts';
 import { swizzle } from './swizzle.ts';
 
 function setsMountPolicy(administrator: Administrator, policy: MountPolicy): () => void {
@@ -299,7 +310,7 @@ export const faults = {
   },
   'copy disk lost': (cluster, random) => {
     const host = anyHost(cluster, random);
-    if (!isSparable(cluster, host)) return nothing;
+    if (!isSparable(cluster, host) && !isSparableByLog(cluster, host)) return nothing;
     host.loseCopyDisk();
     return () => host.start();
   },

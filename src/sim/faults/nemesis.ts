@@ -13,6 +13,7 @@ import { oneOf } from './fault.ts';
 import { faults } from './faults.ts';
 import { frontEndFaults } from './front-end-faults.ts';
 import { hangFaults } from './hang-faults.ts';
+import { keeperFaults } from './keeper-faults.ts';
 import { recoveryFaults } from './recovery-faults.ts';
 import { rollbackFaults } from './rollback-faults.ts';
 import { versionFaults } from './version-faults.ts';
@@ -31,6 +32,7 @@ const allFaults = {
   ...hangFaults,
   ...archiveFaults,
   ...etcdFaults,
+  ...keeperFaults,
 };
 
 export type FaultKind = keyof typeof allFaults;
@@ -145,6 +147,7 @@ export function healEverything(cluster: SimulatedCluster): void {
   cluster.story.tell('world', 'everything is mended');
   cluster.network.healAll();
   cluster.archive?.mend();
+  cluster.keeper?.mend();
   cluster.power.attend(cluster.timing.graceMs);
   for (const host of cluster.hosts) host.isGivenUp = false;
   for (const machine of [...cluster.hosts, cluster.hub]) mend(machine);

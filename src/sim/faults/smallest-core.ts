@@ -8,7 +8,8 @@
  * and nobody promises anything about that.
  */
 import type { Random } from '../../base/random.ts';
-import { serverOf } from '../../cluster/register/register-document.ts';
+import { activatesItself, serverOf } from '../../cluster/register/register-document.ts';
+import { countingLog } from '../../cluster/register/witness-log.ts';
 import { CLIENTS, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 import { bothWays, cut, oneOf } from './fault.ts';
@@ -57,8 +58,9 @@ export async function liveInCore(
   cluster.power.attend(cluster.timing.graceMs);
   leaveBroken(cluster, core.outside, random);
   for (const machine of [...core.hosts, cluster.hub]) mend(machine);
+  cluster.keeper?.mend();
   if (await cluster.until(() => isServed(cluster, core), limitMs)) return 'lived';
-  const heir = core.hosts.find((host) => mayLead(cluster, host));
+  const heir = core.hosts.find((host) => mayLead(cluster, host, core));
   if (heir !== undefined)
     throw new Violation('L1', `${heir.name} may lead, and ${limitMs} ms later nobody serves: ${cluster.health()}`);
   cluster.story.tell('world', 'none of them may lead');
@@ -79,7 +81,7 @@ function isServed({ owner }: SimulatedCluster, { hosts }: SmallestCore): boolean
 }
 
 /** By itself and without a loss, as the register stands. */
-function mayLead(cluster: SimulatedCluster, host: SimulatedHost): boolean {
+function mayLead(cluster: SimulatedCluster, host: SimulatedHost, core: SmallestCore): boolean {
   const document = cluster.register.chosen();
   const { group } = cluster;
   if (document === undefined || group === undefined || !host.isUp) return false;
@@ -87,12 +89,26 @@ function mayLead(cluster: SimulatedCluster, host: SimulatedHost): boolean {
   if (group.sharedStorage) return cluster.fencesOff && !Object.hasOwn(group.suspended, host.name);
   // A backup may happen to hold everything, but the copy cannot know that: it waits for an administrator.
   if (host.view?.restored === true) return false;
-  const holdsAll = cluster.mode === 'async' ? group.active === host.name : group.inSync.includes(host.name);
+  const isInSync = cluster.mode === 'async' ? group.active === host.name : group.inSync.includes(host.name);
+  const holdsAll = isInSync || mayUseLog(cluster, host, core);
   // Its disk was replaced, and nobody was left to fill it or to take it out of the set.
   const hasLost = (host.view?.endLsn ?? 0) < host.durableLsn;
   // Its log is damaged, and it cannot know that the record there was never acknowledged.
   const isInDoubt = host.losses.logs > 0 && host.view?.mayTakeOver === false;
   return holdsAll && !hasLost && !isInDoubt && group.copies.includes(host.name) && !UNFIT.has(cluster.statusOf(host));
+}
+
+/** K4: the copy holds everything together with a witness log that counts, and that the core has. */
+function mayUseLog(
+  { group, keeper, revertedCopies }: SimulatedCluster,
+  host: SimulatedHost,
+  core: SmallestCore,
+): boolean {
+  const log = group && countingLog(group);
+  if (group === undefined || log === undefined || log.keeper === core.outside || keeper?.lostLogs.has(log.id))
+    return false;
+  const isIntact = revertedCopies.size === 0 && host.losses.disks + host.losses.logs === 0;
+  return isIntact && group.base?.holders.includes(host.name) === true && activatesItself(group, host.name);
 }
 
 const UNFIT: ReadonlySet<string> = new Set(['NotSupported', 'Disabled', 'Seeding', 'Suspended', 'Failed', 'Stopped']);

@@ -17,6 +17,7 @@ import { seedingBugs } from './seeding.ts';
 import { sharedStorageBugs } from './shared-storage.ts';
 import { storeAndMailBugs } from './store-and-mail.ts';
 import { versionBugs } from './versions.ts';
+import { witnessLogBugs } from './witness-log.ts';
 
 export const plantedBugs: readonly PlantedBug[] = [
   ...logAndDiskBugs,
@@ -30,6 +31,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...replicationBugs,
   ...seedingBugs,
   ...rollbackBugs,
+  ...witnessLogBugs,
   ...storeAndMailBugs,
   ...versionBugs,
   ...hubBugs,

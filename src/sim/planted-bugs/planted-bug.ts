@@ -23,6 +23,7 @@ import type { CopyStorage } from '../../replication/copy-storage.ts';
 import type { ReturnMail } from '../../replication/passive/mail-return.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { QueueLimits } from '../../transport/limits.ts';
+import type { KeeperPorts } from '../keeper/simulated-keeper.ts';
 import type { DiskTraits, SimulatedDisk } from '../machine/simulated-disk.ts';
 import type { RegisterKind, SeedWorld } from '../seed-world.ts';
 import type { SimulatedSoftware } from '../software.ts';
@@ -43,6 +44,7 @@ export interface BugPorts {
   readonly disk?: Partial<DiskTraits>;
   /** Of the hub's machine. */
   readonly hubDisk?: Partial<DiskTraits>;
+  readonly keeper?: KeeperPorts;
   readonly hubLimits?: Partial<QueueLimits>;
   /** Those that the hub of a front end knows of. */
   readonly wrapOtherHubs?: (hosts: readonly string[]) => readonly string[];
