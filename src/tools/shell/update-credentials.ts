@@ -23,7 +23,8 @@ import { explainSystemError } from './error-line.ts';
 const NAME_SUFFIX_BYTES = 4;
 
 const savedSchema = v.object({
-  stolenHost: v.nullable(v.string()),
+  /** In lower case. */
+  stolenHosts: v.array(v.string()),
   /** The shell certificate before the replacement; empty if there was none. */
   replaces: v.string(),
   /** The authorities that the shell trusted before. */
@@ -43,16 +44,20 @@ export async function updateCredentials(
   const shell = findShellHome(folder, { mayUseHost: true });
   const { home } = shell;
   const { StolenHost: named } = request.parameters;
-  const stolenHost = typeof named === 'string' ? named.toLowerCase() : null;
-  // The thief of the old authority could pose as any host, so only the known keys of the other hosts are accepted.
-  const hosts = shell.config.hosts.filter(({ name }) => name.toLowerCase() !== stolenHost);
+  const begun = unfinished(home);
+  const stolenHosts = [
+    ...new Set([...(begun?.stolenHosts ?? []), ...(typeof named === 'string' ? [named.toLowerCase()] : [])]),
+  ];
+  // This list may still have the stolen host, and the thief of the old authority could pose as any other.
+  const hosts = shell.config.hosts.filter(({ name }) => !stolenHosts.includes(name.toLowerCase()));
   const send = (identity: Identity, credentials: NewCredentials): Promise<AdminResponse> => {
     const parameters = { ...request.parameters, NewCredentials: JSON.stringify(credentials) };
     return new AdminClient({ hosts, identity, checksHostKeys: true }, report).run({ ...request, parameters });
   };
-  let saved = resumable(home, stolenHost);
+  // A further stolen host may already have the unfinished replacement's credentials.
+  let saved = begun?.stolenHosts.length === stolenHosts.length ? begun : undefined;
   if (saved === undefined) {
-    saved = await createCredentials(shell, stolenHost);
+    saved = await createCredentials(shell, stolenHosts);
     await send(readIdentity(shell.identityFolder), announcementOf(saved));
     write(home, clusterFiles.newCredentials(home), encodeCheckedJson(saved));
   }
@@ -73,17 +78,13 @@ export async function updateCredentials(
   return response;
 }
 
-/**
- * Undefined if no replacement was begun here, or its credentials must not be used: another shell has replaced them, or
- * a further host was stolen and may have them.
- */
-function resumable(home: string, stolenHost: string | null): Saved | undefined {
+/** Undefined if no replacement was begun here, or another shell has since replaced this one's certificate. */
+function unfinished(home: string): Saved | undefined {
   const path = clusterFiles.newCredentials(home);
   const read = existsSync(path) ? v.safeParse(savedSchema, decodeCheckedJson(readFileSync(path))) : undefined;
   if (!read?.success) return undefined;
-  const saved = read.output;
-  const isCurrent = [saved.replaces, saved.administrator.certificate].includes(shellCertificate(home));
-  return isCurrent && (stolenHost === null || stolenHost === saved.stolenHost) ? saved : undefined;
+  const { replaces, administrator } = read.output;
+  return [replaces, administrator.certificate].includes(shellCertificate(home)) ? read.output : undefined;
 }
 
 function shellCertificate(home: string): string {
@@ -91,16 +92,13 @@ function shellCertificate(home: string): string {
   return existsSync(certificate) ? readFileSync(certificate, 'utf8') : '';
 }
 
-async function createCredentials(
-  { home, config, identityFolder }: ShellHome,
-  stolenHost: string | null,
-): Promise<Saved> {
+async function createCredentials({ home, config, identityFolder }: ShellHome, stolenHosts: string[]): Promise<Saved> {
   const { name, id } = config.cluster;
   const nowMs = machineClock.wallMs();
   const authority = await createAuthority(`${name} ${randomBytes(NAME_SUFFIX_BYTES).toString('hex')}`, id, nowMs);
   const { certificate, key } = await issueCertificate(authority, administratorRequest(name), nowMs);
   const before = { replaces: shellCertificate(home), oldCa: readIdentity(identityFolder).ca };
-  return { stolenHost, ...before, authority, administrator: { certificate, key }, token: newApiToken() };
+  return { stolenHosts, ...before, authority, administrator: { certificate, key }, token: newApiToken() };
 }
 
 function announcementOf({ authority, token }: Saved): NewCredentials {
