@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { count, unchecked } from '../base/wire/schemas.ts';
+import type { ArchiveFetch } from '../cluster/register/archive-record.ts';
 import type { CopyComparison } from './context.ts';
 import { longCall, quickCall, slowCall } from './host-methods.ts';
 
@@ -10,6 +11,15 @@ const texts = v.array(text);
 /** Without `copy`, the host's first copy is meant. */
 const copy = { storageGroup: text, copy: v.optional(text) };
 const ofCopy = v.object(copy);
+const fetchOrder = {
+  ...copy,
+  /** The time or LSN to roll back to first. If absent, the copy is activated with all its data. */
+  restorePoint: v.optional(text),
+  /** The parameter -FromArchive. */
+  fromArchive: v.optional(truth),
+};
+/** Null if the archive has no part in the activation. An earlier version omits it. */
+const fetched = v.object({ archive: v.optional(unchecked<ArchiveFetch | null>()) });
 const backupType = v.picklist(['Full', 'Incremental']);
 
 const DEFRAGMENTED = [
@@ -35,15 +45,28 @@ export const storageMethods = {
     ...quickCall,
     request: v.object({ ...copy, comment: v.nullable(text) }),
   }),
+  /** The copy first fetches from the archive, which may take long. */
   activate: defineMethod('restore-copy', {
-    ...quickCall,
+    ...longCall,
     request: v.object({
-      ...copy,
-      /** The time or LSN to roll back to first. If absent, the copy is activated with all its data. */
-      restorePoint: v.optional(text),
+      ...fetchOrder,
       /** The register version in which the previous owner released the storage group. */
       version: v.optional(count),
     }),
+    response: fetched,
+  }),
+  /** The same fetch alone: as a preview, or before a forced quorum. */
+  fetchFromArchive: defineMethod('fetch-from-archive', {
+    ...longCall,
+    level: 9,
+    request: v.object({
+      ...fetchOrder,
+      /** The newest register that the command knows. */
+      document: unchecked<unknown>(),
+      isPreview: truth,
+      isQuorumForced: truth,
+    }),
+    response: fetched,
   }),
   seed: defineMethod('update-copy', {
     ...longCall,

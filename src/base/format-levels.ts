@@ -255,6 +255,9 @@ export const neededLevel = {
   // The [witness log](docs/operations/witness-log.md). Below: `Set-Cluster -WitnessLog` is refused. While one of two
   // nodes is off, new mail is on one disk.
   witnessLog: 9,
+  // The archive's part in a [forced activation](docs/operations/data-loss.md#what-the-archive-adds), in the register.
+  // Below: only the command's output and the host's log show it, and `Get-LossReport` does not.
+  archiveFetches: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

@@ -78,3 +78,5 @@ export const DETACH_RETRY_MS = 2_000;
 export const DETACH_TIMEOUT_MS = 10_000;
 /** A node in maintenance moves its active copies away after this time. Before, Start-NodeMaintenance picks targets. */
 export const LEAVE_MAINTENANCE_AFTER_MS = MINUTE_MS;
+/** Of the reason why a forced activation could not fetch all that the archive has. */
+export const MAX_SHORTFALL_LENGTH = 400;

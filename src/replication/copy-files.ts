@@ -227,9 +227,17 @@ export class CopyFiles {
     return this.#incomplete.isThere;
   }
 
-  /** The copy comes from a backup. It is consistent, but only an administrator may activate it. */
+  /** The copy comes from a backup, or ends with the archive's log. Only an administrator may activate it. */
   get isRestored(): boolean {
     return this.#incomplete.isRestored;
+  }
+
+  get fetchedAfterLsn(): number | undefined {
+    return this.#incomplete.fetchedAfterLsn;
+  }
+
+  markFetched(): Promise<void> {
+    return this.#incomplete.writeFetched(this.endLsn);
   }
 
   rewriteIncompleteMarker(): Promise<void> {

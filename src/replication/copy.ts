@@ -21,10 +21,12 @@ import type {
   WitnessLogRequest,
   WitnessTerms,
 } from '../cluster/copy-control.ts';
+import type { ArchiveFetch } from '../cluster/register/archive-record.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
 import type { CountingLog } from '../cluster/register/witness-log.ts';
 import { ActiveRole } from './active/active-role.ts';
 import { roleOf } from './archive/copy-role.ts';
+import { fetchNewerLog, type NewerLogOrder } from './archive/reading/fetch-newer-log.ts';
 import { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, CopySettings } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
@@ -64,6 +66,7 @@ export class Copy implements CopyControl {
   #follower: Follower | undefined;
   #suspended: string | null = null;
   #isSeeding = false;
+  #isClosing = false;
   /** Serialises activating, stepping down, suspending, reseeding and committing the database. */
   readonly #steps = new Mutex();
   #cancelTimer: Cancel | undefined;
@@ -184,6 +187,7 @@ export class Copy implements CopyControl {
   }
 
   async close(reason: string): Promise<void> {
+    this.#isClosing = true;
     this.#cancelTimer?.();
     this.#seeding.stop();
     await this.quarantine.stop();
@@ -336,6 +340,18 @@ export class Copy implements CopyControl {
   seed(order: SeedRequest, onProgress: (line: string) => void): Promise<void> {
     this.#stopAutoReseed();
     return this.#replaceFiles(() => this.#seeding.receive(order, onProgress));
+  }
+
+  /** Precedes a forced activation. Null if there is nothing to ask the archive for, or the copy cannot be activated. */
+  async fetchFromArchive(order: NewerLogOrder, onProgress: (line: string) => void): Promise<ArchiveFetch | null> {
+    const options = { ...this.#options, files: this.#files, isStopping: () => this.#isClosing, onProgress };
+    if (this.#state !== 'passive' || !this.#files.isComplete || options.archive?.() === undefined) return null;
+    if (order.isPreview === true) return await fetchNewerLog(order, options);
+    return await this.#steps.run(async () => {
+      if (this.#state !== 'passive') return null;
+      await this.#stopFollowing('this copy fetches from the archive');
+      return fetchNewerLog(order, options).finally(() => this.#startFollowing());
+    });
   }
 
   /** An administrator's command takes priority. The data fetched so far is kept. */

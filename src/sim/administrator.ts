@@ -3,16 +3,23 @@
  * network. What cannot be changed now is tried again, for an administrator does not go home before it is done.
  */
 import { assert } from '../base/assert.ts';
+import { withTimeout } from '../base/async/timeout.ts';
 import { type Clock, sleep } from '../base/clock.ts';
+import { holdsAllAcknowledged } from '../cluster/holds-all-acknowledged.ts';
 import type { MoveResponse } from '../cluster/ownership/planned-move.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import { orderFor } from '../replication/archive/reading/fetch-newer-log.ts';
 import type { Story } from './machine/story.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 const ORDER_TIMEOUT_MS = 3_000;
 const CHANGE_TIMEOUT_MS = 1_000;
 const RETRY_MS = 400;
+/** A copy whose process has died during its fetch never responds. */
+const FETCH_TIMEOUT_MS = 30_000;
+/** Until the service has the copy's next report. */
+const REPORT_MS = 300;
 
 interface AdministratorOptions {
   readonly register: Register;
@@ -21,6 +28,7 @@ interface AdministratorOptions {
   readonly storageGroup: string;
   /** After a failure he peeks, as every host does all the time: that finds a register which has left a lost etcd. */
   readonly looksAround: boolean;
+  readonly hasArchive: () => boolean;
 }
 
 export class Administrator {
@@ -29,6 +37,7 @@ export class Administrator {
   readonly #story: Story;
   readonly #storageGroup: string;
   readonly #looksAround: boolean;
+  readonly #hasArchive: () => boolean;
   /** Copies that somebody wanted to lead. */
   readonly #wantedActive = new Set<string>();
   /** One after the other: what is undone was done before. */
@@ -38,17 +47,31 @@ export class Administrator {
 
   constructor(options: AdministratorOptions) {
     this.#looksAround = options.looksAround;
+    this.#hasArchive = options.hasArchive;
     this.#register = options.register;
     this.#clock = options.clock;
     this.#story = options.story;
     this.#storageGroup = options.storageGroup;
   }
 
-  /** Restore-StorageGroupCopy: it leads with what it has. */
-  activate({ name, service }: SimulatedHost, isSetBack = false): Promise<MoveResponse> {
+  /** Restore-StorageGroupCopy: it leads with what it and the archive have. */
+  activate(host: SimulatedHost, isSetBack = false): Promise<MoveResponse> {
+    const { name, service } = host;
     assert(service !== undefined, `The host of ${name} runs when somebody speaks to it`);
     this.#wantedActive.add(name);
-    return service.force(this.#storageGroup, name, isSetBack);
+    const force = () => service.force(this.#storageGroup, name, isSetBack);
+    if (isSetBack || !this.#hasArchive()) return force();
+    const interrupted = { kind: 'not-moved', reason: 'its fetch from the archive was interrupted' } as const;
+    return this.#fetch(host).then((isDone) => (isDone && host.service === service ? force() : interrupted));
+  }
+
+  async #fetch({ name, service, copy, liveView }: SimulatedHost): Promise<boolean> {
+    const group = service?.status().document?.storageGroups[this.#storageGroup];
+    if (group === undefined || liveView === undefined || holdsAllAcknowledged(group, name, liveView)) return true;
+    const fetching = copy.fetchFromArchive(orderFor(group, name), (line) => this.#story.tell(name, line));
+    const fetch = await withTimeout(this.#clock, FETCH_TIMEOUT_MS, fetching, () => undefined);
+    await sleep(this.#clock, REPORT_MS);
+    return fetch !== undefined;
   }
 
   /** Move-ClusteredMailboxServer. */

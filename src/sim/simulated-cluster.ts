@@ -222,7 +222,8 @@ export class SimulatedCluster {
     const random = new SeededRandom(this.seed ^ 0xad);
     const register = this.#quorum.open('settings', process, clock, random);
     const looksAround = this.etcd !== undefined;
-    return new Administrator({ register, clock, story: this.story, storageGroup: STORAGE_GROUP, looksAround });
+    const common = { register, clock, story: this.story, storageGroup: STORAGE_GROUP, looksAround };
+    return new Administrator({ ...common, hasArchive: () => this.archive !== undefined });
   }
 
   #chance(): SeededRandom {

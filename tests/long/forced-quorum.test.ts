@@ -73,7 +73,7 @@ void test('forced quorum: the survivor was not in sync', async (t) => {
   await t.test(
     'forced quorum: afterwards: the node serves, skips UIDs, records the loss and is backed up',
     async () => {
-      const { code, text } = await cluster.type(...FORCE, '-Confirm:false');
+      const { code, text } = await cluster.type(...FORCE, '-FromArchive:false', '-Confirm:false');
       assert.equal(code, 0, text);
       assert.deepEqual(await inbox(cluster), [1, 2]);
       assert((await inboxStatus(cluster, 'UIDNEXT')) > 100_000_000);

@@ -1,6 +1,7 @@
 /**
- * Plans a forced quorum: the surviving hosts, their state and the possible loss. Planning changes nothing, so -WhatIf
- * and the confirmation show the same plan that the command then carries out.
+ * Plans a forced quorum: the surviving hosts, their state and the possible loss. A preview changes nothing, and shows
+ * the plan that the command then carries out. Otherwise the chosen copies first fetch what the archive has: the forced
+ * register fixes the end of each log, and begins a new history of the archive.
  */
 import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -8,10 +9,12 @@ import { newestKept } from '../../cluster/etcd/register-memory.ts';
 import { MAX_ACCEPTORS } from '../../cluster/limits.ts';
 import { forcedRegister, hostsToEvict, type Survivors } from '../../cluster/quorum/forced-register.ts';
 import { type ForcedDocument, isJustForced } from '../../cluster/quorum/forced-set.ts';
+import type { ArchiveFetch } from '../../cluster/register/archive-record.ts';
 import { member, parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type AcceptorPlace, votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import type { AcceptorReport, AdminContext, HostReport } from '../context.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { askToFetch, describeExpectedLoss, withFetch } from '../storage/archive-fetch.ts';
 import { describeMissing } from '../storage/loss.ts';
 import { forcedQuorumMethods } from './forced-quorum-methods.ts';
 
@@ -29,10 +32,49 @@ export interface ForcePlan {
   readonly places: readonly AcceptorPlace[];
   /** Sentences without a full stop. */
   readonly risks: readonly string[];
+  /** What was fetched from the archive, by storage group. */
+  readonly fetches: Fetches;
+}
+
+type Fetches = ReadonlyMap<string, ArchiveFetch>;
+
+interface SurveyedPlan extends Omit<ForcePlan, 'risks' | 'fetches'> {
+  /** Present together with `forced`. */
+  readonly survivors?: Survivors;
+}
+
+export interface ForceWish {
+  readonly isPreview: boolean;
+  readonly fromArchive: boolean | undefined;
 }
 
 /** Problem('QuorumHolds' | 'NoSurvivingNode' | 'RegisterUnknown' | 'SurvivorUnfit') */
-export async function planForcedQuorum(context: AdminContext): Promise<ForcePlan> {
+export async function planForcedQuorum(context: AdminContext, wish: ForceWish): Promise<ForcePlan> {
+  const first = await surveySurvivors(context);
+  const fetches = await fetchOnSurvivors(context, first, wish);
+  const { survivors, ...plan } = wish.isPreview || fetches.size === 0 ? first : await surveySurvivors(context);
+  if (survivors === undefined)
+    return { ...plan, fetches, risks: ['the quorum is forced already, and the other nodes get a vote'] };
+  const lossOf = (group: StorageGroup) => describeLoss(group, fetches.get(group.name), wish.isPreview);
+  return { ...plan, fetches, risks: risksOf(survivors, plan.document, lossOf) };
+}
+
+async function fetchOnSurvivors(
+  context: AdminContext,
+  { survivors, document: forced }: SurveyedPlan,
+  { isPreview, fromArchive }: ForceWish,
+): Promise<Fetches> {
+  if (survivors === undefined) return new Map();
+  const order = { document: survivors.document, isPreview, isQuorumForced: true, fromArchive };
+  const fetches = storageGroupsOf(forced).map(async ({ name, record: { active: copy, lossy, sharedStorage } }) => {
+    if (copy === null || lossy === undefined || sharedStorage) return [];
+    const fetch = await askToFetch(context, { copy, endLsn: lossy.lastKept.lsn }, { ...order, storageGroup: name });
+    return fetch === null ? [] : [[name, fetch] as const];
+  });
+  return new Map((await Promise.all(fetches)).flat());
+}
+
+async function surveySurvivors(context: AdminContext): Promise<SurveyedPlan> {
   const [reports, acceptors] = await Promise.all([context.hostReports(), context.acceptorReports()]);
   const alive = reports.filter(({ reachable }) => reachable);
   const hosts = alive.filter(({ roles }) => roles.some((role) => role !== 'witness')).map(({ host }) => host);
@@ -47,7 +89,7 @@ export async function planForcedQuorum(context: AdminContext): Promise<ForcePlan
     const node = document?.votes?.places[0]?.name;
     const isUnfinished = isJustForced(incarnation) && places.length > 1;
     if (!isUnfinished || document === undefined || node === undefined) throw quorumHolds(withMajority.host);
-    return { document, node, hosts, places, risks: ['the quorum is forced already, and the other nodes get a vote'] };
+    return { document, node, hosts, places };
   }
   const [node] = nodes;
   if (node === undefined) throw noSurvivingNode();
@@ -55,7 +97,7 @@ export async function planForcedQuorum(context: AdminContext): Promise<ForcePlan
   const absent = reports.filter((report) => !report.reachable && !isOnlyFrontEnd(report)).map(({ host }) => host);
   const survivors = { document, incarnation, nodes, absent, copies: surveys.flatMap(({ copies }) => copies) };
   const forced = forcedRegister(survivors);
-  return { document: forced, forced, node, hosts, places, risks: risksOf(survivors, forced) };
+  return { document: forced, forced, node, hosts, places, survivors };
 }
 
 async function surveyOf(context: AdminContext, host: string) {
@@ -87,7 +129,11 @@ function votesOf(nodes: readonly string[], acceptors: readonly AcceptorReport[])
   return [...places, ...witnesses];
 }
 
-function risksOf(survivors: Survivors, forced: RegisterDocument): readonly string[] {
+function risksOf(
+  survivors: Survivors,
+  forced: RegisterDocument,
+  lossOf: (group: StorageGroup) => string,
+): readonly string[] {
   const evicted = hostsToEvict(survivors).join(', ');
   const splitBrain = `${evicted} will be evicted, and must be switched off. Hosts that still run and have a majority keep serving until they reach a survivor (split brain), and what they acknowledge is missing here`;
   const groups = storageGroupsOf(forced);
@@ -96,13 +142,13 @@ function risksOf(survivors: Survivors, forced: RegisterDocument): readonly strin
   );
   return [
     ...(evicted === '' ? [] : [splitBrain]),
-    ...groups.map((group) => `${group.identity}: ${describeLoss(group)}`),
+    ...groups.map((group) => `${group.identity}: ${lossOf(group)}`),
     ...weakened.map(({ identity }) => `${identity} changes from sync-strict to sync, because one copy is left`),
   ];
 }
 
 /** Describes a storage group's possible loss in a forced register, without a full stop. */
-export function describeLoss({ record }: StorageGroup): string {
+export function describeLoss({ record }: StorageGroup, fetch: ArchiveFetch | undefined, isPreview = false): string {
   const { sharedStorage, openedBy = [], copies, lossy, active } = record;
   if (sharedStorage) {
     const unfenced = openedBy.filter((copy) => !copies.includes(copy)).map(hostOf);
@@ -111,7 +157,10 @@ export function describeLoss({ record }: StorageGroup): string {
   }
   if (active === null || lossy === undefined)
     return `no usable copy survives, so it is not served until its files are restored on ${copies.join(' or ')}`;
-  return `acknowledged mail may be lost. On ${lossy.to}, ${describeMissing(lossy)}`;
+  const missing = isPreview
+    ? describeExpectedLoss(lossy, fetch ?? null)
+    : withFetch(describeMissing(lossy), fetch, 'after');
+  return `acknowledged mail may be lost. On ${lossy.to}, ${missing}`;
 }
 
 function quorumHolds(host: string): Problem {

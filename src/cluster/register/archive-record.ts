@@ -27,6 +27,19 @@ export interface ArchiveRecord {
   readonly parent?: string;
 }
 
+/** What a copy has fetched from the archive before a forced activation. It is kept for the loss report. */
+export interface ArchiveFetch {
+  /** The end of the copy's log before and after the fetch. */
+  readonly fromLsn: number;
+  readonly throughLsn: number;
+  /** When the fetch began. A restore to this time ends with all that the archive had. */
+  readonly atMs?: number;
+  /** Why the archive may have more than was fetched. */
+  readonly shortfall?: string;
+  /** The archive was not read: the copy comes from a backup, or the administrator has declined. */
+  readonly skipped?: 'backup' | 'declined';
+}
+
 /** `action`: for the message. Problem('ArchiveDisabled') */
 export function requireArchive({ archive }: { readonly archive?: ArchiveRecord }, action: string): ArchiveRecord {
   if (archive !== undefined) return archive;

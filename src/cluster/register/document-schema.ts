@@ -28,6 +28,7 @@ import {
   MAX_PAST_FAILOVERS,
   MAX_SEALED_TOKEN_LENGTH,
   MAX_SECURITY_KEYS,
+  MAX_SHORTFALL_LENGTH,
   MAX_STORAGE_GROUPS,
   MAX_SWITCH_POINTS,
   MAX_UID_GAPS,
@@ -90,6 +91,14 @@ const copyTraits = fields({
   standby: optional(fields({ replayLagMs: count, truncationLagMs: count })),
 });
 
+const archiveFetch = fields({
+  fromLsn: count,
+  throughLsn: count,
+  atMs: optional(count),
+  shortfall: optional(v.pipe(v.string(), v.maxLength(MAX_SHORTFALL_LENGTH))),
+  skipped: optional(v.picklist(['backup', 'declined'])),
+});
+
 const lossy = fields({
   epoch: count,
   from: nullable(name),
@@ -102,6 +111,7 @@ const lossy = fields({
   isQuorumForced: optional(truth),
   switchPoint: optional(switchPoint),
   earlierGaps: optional(shortList(fields({ epoch, steps: count }), MAX_UID_GAPS)),
+  archive: optional(archiveFetch),
 });
 
 const fork = fields({

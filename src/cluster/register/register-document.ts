@@ -27,7 +27,7 @@ import type { JoinRecord } from '../join/join-records.ts';
 import type { ClusterNetwork } from '../networks/cluster-network.ts';
 import type { TakeoverTimes } from '../timing.ts';
 import type { AdministratorRecord } from './administrators.ts';
-import type { ArchiveRecord } from './archive-record.ts';
+import type { ArchiveFetch, ArchiveRecord } from './archive-record.ts';
 import type { CredentialReplacement } from './credential-replacement.ts';
 import { checkDocument } from './document-schema.ts';
 import type { FailoverTest } from './failover-tests.ts';
@@ -85,6 +85,8 @@ export interface LossyFailover {
   readonly switchPoint?: SwitchPoint;
   /** Oldest first (uid-gaps.ts). */
   readonly earlierGaps?: readonly UidGap[];
+  /** Added by the command after the activation. From format level 9 on. */
+  readonly archive?: ArchiveFetch;
 }
 
 export interface UidGap {

@@ -24,10 +24,12 @@ import {
   type WitnessTerms,
 } from '../../cluster/copy-control.ts';
 import { watchedView } from '../../cluster/decisions/hang.ts';
+import type { ArchiveFetch } from '../../cluster/register/archive-record.ts';
 import type { KnownCopies } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { openBackupFolder } from '../../platform/disk/backup-folder.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
+import type { NewerLogOrder } from '../../replication/archive/reading/fetch-newer-log.ts';
 import type { BackupType } from '../../replication/backup/backup-manifest.ts';
 import type { BackupTaken } from '../../replication/backup/backup-state.ts';
 import type { RestorePoint } from '../../replication/backup/time-search.ts';
@@ -52,7 +54,7 @@ const LONG_JOB_MS = DAY_MS;
 export type KnownHosts = Pick<HostConfig, 'hosts' | 'networks'>;
 
 type Progress = (line: string) => void;
-type LongJob = 'seed' | 'backUp' | 'defragment' | 'testArchive';
+type LongJob = 'seed' | 'backUp' | 'defragment' | 'testArchive' | 'fetchFromArchive';
 
 /** A copy with the operations of the cluster service and of administrators. */
 export interface ControlledCopy extends CopyControl {
@@ -60,6 +62,7 @@ export interface ControlledCopy extends CopyControl {
   setSuspended(comment: string | null): Promise<void>;
   configure(settings: CopySettings): void;
   seed(order: SeedRequest, onProgress: Progress): Promise<void>;
+  fetchFromArchive(order: NewerLogOrder, onProgress: Progress): Promise<ArchiveFetch | null>;
   logMarks(): LogMarks | null;
   logFileNeeds(): readonly LogFileNeed[];
   readonly quarantine: Pick<Quarantine, 'changes' | 'returnAll'>;
@@ -215,6 +218,10 @@ export class RemoteCopy implements CopyControl {
     return this.#longJob('testArchive', onProgress)();
   }
 
+  fetchFromArchive(order: NewerLogOrder, onProgress: Progress): Promise<ArchiveFetch | null> {
+    return this.#longJob('fetchFromArchive', onProgress)(order);
+  }
+
   #longJob<Job extends LongJob>(job: Job, onProgress: Progress) {
     this.#onProgress.set(job, onProgress);
     return this.#copy.question(job, LONG_JOB_MS);
@@ -248,6 +255,8 @@ function commandsOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions,
     prepareWitnessLog: (request: WitnessLogRequest) => open().copy.prepareWitnessLog(request),
     activate: (grant: ActivationGrant) => open().copy.activate(grant),
     seed: (order: SeedRequest) => open().copy.seed(order, (line) => tell('seed', line)),
+    fetchFromArchive: (order: NewerLogOrder) =>
+      open().copy.fetchFromArchive(order, (line) => tell('fetchFromArchive', line)),
     /** Resolves with the new last LSN. */
     setBack: (point: RestorePoint) => open().copy.parts.setBack(point),
     logFiles: () => open().copy.logFileNeeds(),

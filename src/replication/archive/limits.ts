@@ -58,6 +58,8 @@ export const archiveLimits = {
   /** How long a restore or a drill waits for the store's first response, and for each later one. */
   firstContactMs: 16_000,
   restoreRetryLimitMs: HOUR_MS,
+  /** How long the fetch before a forced activation repeats a request. Nobody is served meanwhile. */
+  activationPatienceMs: 10_000,
   /** How long the active copy's work waits. A base holds a snapshot meanwhile. Its next attempt keeps the chunks. */
   upkeepPatienceMs: 10 * MINUTE_MS,
   /** For an object that fails its check with a different length each time, because the responses were cut short. */

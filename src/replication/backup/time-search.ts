@@ -7,8 +7,9 @@
  * A clock may have been wrong for a while. What says that it is later, and is followed by something that is not, proves
  * nothing: the search goes on to that. So one bad hour does not cut off the weeks behind it.
  */
-import type { LogFileHeader } from '../../log/log-file.ts';
-import type { LogRecord } from '../../log/record.ts';
+import { decodeHeader, type LogFileHeader } from '../../log/log-file.ts';
+import { type LogRecord, readFrame } from '../../log/record.ts';
+import type { TransactionLog } from '../../log/transaction-log.ts';
 import { decodeFact } from '../../store/facts.ts';
 
 export type RestorePoint = { readonly lsn: number } | { readonly timeMs: number };
@@ -51,6 +52,23 @@ export class TimeSearch {
     this.#lastLsn = record.lsn;
     if (!this.#isLater) this.#endLsn = record.lsn;
   }
+}
+
+/** Looks from the log file on that the database stands in: that one says whether the time lies before it. */
+export async function lastLsnAt(
+  { log, committedLsn }: { readonly log: TransactionLog; readonly committedLsn: number },
+  timeMs: number,
+): Promise<number> {
+  const search = new TimeSearch(timeMs);
+  const generation = (await log.reader.find(committedLsn))?.generation ?? log.firstGeneration;
+  for await (const item of log.reader.readFile(generation)) {
+    if (item.type === 'record') search.record(readFrame(item.frame));
+    else {
+      const header = decodeHeader(item.header);
+      if (header !== undefined) search.file(header);
+    }
+  }
+  return search.endLsn;
 }
 
 function statedTimeMs(record: LogRecord): number | undefined {

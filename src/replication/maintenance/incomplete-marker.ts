@@ -21,9 +21,16 @@ export async function markRestored(disk: Pick<Disk, 'writeAtomically'>, lsn: num
   );
 }
 
+/** A release that does not know `fetched` takes the copy for a restored one, which has the same effect. */
+async function markFetched(disk: Disk, lsn: number): Promise<void> {
+  const reason = 'its log was continued from the archive';
+  await disk.writeAtomically(INCOMPLETE_FILE, encodeCheckedJson({ lsn, reason, restored: true, fetched: true }));
+}
+
 export class IncompleteMarker {
   readonly #disk: Disk;
-  #state: 'none' | 'damaged' | 'restored' = 'none';
+  #state: 'none' | 'damaged' | 'restored' | 'fetched' = 'none';
+  #lsn = 0;
 
   constructor(disk: Disk) {
     this.#disk = disk;
@@ -34,7 +41,12 @@ export class IncompleteMarker {
   }
 
   get isRestored(): boolean {
-    return this.#state === 'restored';
+    return this.#state === 'restored' || this.#state === 'fetched';
+  }
+
+  /** The record from which the log was continued from the archive. */
+  get fetchedAfterLsn(): number | undefined {
+    return this.#state === 'fetched' ? this.#lsn : undefined;
   }
 
   /** A damaged marker counts as `damaged`, the stricter state. */
@@ -42,7 +54,9 @@ export class IncompleteMarker {
     const size = await this.#disk.size(INCOMPLETE_FILE);
     if (size === undefined) return;
     const note = decodeCheckedJson(await this.#disk.read(INCOMPLETE_FILE, 0, size));
-    this.#state = note?.['restored'] === true ? 'restored' : 'damaged';
+    this.#lsn = typeof note?.['lsn'] === 'number' ? note['lsn'] : 0;
+    const consistent = note?.['fetched'] === true ? 'fetched' : 'restored';
+    this.#state = note?.['restored'] === true ? consistent : 'damaged';
   }
 
   async write(lsn: number, reason: string): Promise<void> {
@@ -50,9 +64,15 @@ export class IncompleteMarker {
     this.#state = 'damaged';
   }
 
+  async writeFetched(lsn: number): Promise<void> {
+    await markFetched(this.#disk, lsn);
+    [this.#state, this.#lsn] = ['fetched', lsn];
+  }
+
   /** Restores a damaged marker from memory. */
   async rewrite(lsn: number): Promise<void> {
-    if (this.isRestored) await markRestored(this.#disk, lsn);
+    if (this.#state === 'fetched') await markFetched(this.#disk, this.#lsn);
+    else if (this.isRestored) await markRestored(this.#disk, lsn);
     else await markIncomplete(this.#disk, lsn, 'what its records were is not known');
   }
 

@@ -5,9 +5,7 @@
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
-import { decodeHeader } from '../../log/log-file.ts';
-import { readFrame } from '../../log/record.ts';
-import { type RestorePoint, TimeSearch } from '../backup/time-search.ts';
+import { lastLsnAt, type RestorePoint } from '../backup/time-search.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import { freshQuarantine } from '../seeding/seed-staging.ts';
 
@@ -22,20 +20,6 @@ export async function setBack(files: CopyFiles, disk: Disk, point: RestorePoint)
   if (lsn < files.endLsn)
     await files.endAt(lsn, { folder: await freshQuarantine(disk, `behind-${lsn}`), returns: false });
   return files.endLsn;
-}
-
-/** Looks from the log file on that the database stands in: that one says whether the time lies before it. */
-async function lastLsnAt({ log, committedLsn }: CopyFiles, timeMs: number): Promise<number> {
-  const search = new TimeSearch(timeMs);
-  const generation = (await log.reader.find(committedLsn))?.generation ?? log.firstGeneration;
-  for await (const item of log.reader.readFile(generation)) {
-    if (item.type === 'record') search.record(readFrame(item.frame));
-    else {
-      const header = decodeHeader(item.header);
-      if (header !== undefined) search.file(header);
-    }
-  }
-  return search.endLsn;
 }
 
 function passed(databaseLsn: number): Problem {

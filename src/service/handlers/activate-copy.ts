@@ -4,35 +4,52 @@ import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import { parseRestorePoint } from '../../transfer/restore/restore-point.ts';
+import type { OnProgress } from '../commands/admin-service.ts';
+import { fetchFromArchive } from './fetch-from-archive.ts';
 import type { HandlerParts } from './host-handlers.ts';
 
 /**
  * Activates the copy even if it lacks changes, and resumes it if it was suspended. If another copy on this host is
- * active, that one first hands over all changes.
+ * active, that one first hands over all changes. Otherwise the copy first fetches what the archive has.
  * Problem('ActivationRefused' | 'OutcomeUnknown' | 'RestorePointPassed' | 'ArgumentInvalid')
  */
-export async function activateCopy(parts: HandlerParts, request: RequestOf<typeof storageMethods.activate>) {
-  const { config, copies, logger } = parts;
+export async function activateCopy(
+  parts: HandlerParts,
+  request: RequestOf<typeof storageMethods.activate>,
+  onProgress: OnProgress,
+) {
+  const { config, cluster, copies, logger } = parts;
   const { storageGroup, copy = config.host, restorePoint } = request;
   logger.warn({ storageGroup, restorePoint, event: 'forced' }, 'an administrator makes this copy the active one');
   await copies.whenSeen(request.version ?? 0);
-  if (restorePoint === undefined) return makeActive(parts, storageGroup, copy);
+  const fetchNewerLog = () => fetchFromArchive(parts, cluster.status().document, request, onProgress);
+  if (restorePoint === undefined) {
+    const archive = isServedHere(parts, storageGroup) ? null : await fetchNewerLog();
+    await makeActive(parts, storageGroup, copy);
+    return { archive };
+  }
   const point = parseRestorePoint(restorePoint);
   const remote = copies.remote(storageGroup, copy);
   // The copy must not replicate meanwhile. If this process dies, the copy restarts and fetches what it lacks.
   await remote.setSuspended('it goes back to an earlier point');
   try {
+    const archive = await fetchNewerLog();
     await remote.setBack(point);
     await makeActive(parts, storageGroup, copy, true);
+    return { archive };
   } finally {
     await remote.setSuspended(null);
   }
 }
 
+function isServedHere({ cluster }: HandlerParts, storageGroup: string): boolean {
+  return cluster.status().resources.get(storageGroup)?.activeEpoch !== null;
+}
+
 async function makeActive(parts: HandlerParts, storageGroup: string, copy: string, isSetBack = false): Promise<void> {
   const { cluster, copies } = parts;
-  const { document, resources } = cluster.status();
-  const isPlanned = resources.get(storageGroup)?.activeEpoch !== null;
+  const { document } = cluster.status();
+  const isPlanned = isServedHere(parts, storageGroup);
   const wasSuspended = Object.hasOwn(member(document?.storageGroups ?? {}, storageGroup)?.suspended ?? {}, copy);
   const response = await (isPlanned
     ? cluster.handOff(storageGroup, copy)

@@ -9,6 +9,7 @@ import { StorageLocks } from '../../processes/copy/storage-lock.ts';
 import type { Call, OnProgress, RequestHandler } from '../commands/admin-service.ts';
 import { activateCopy } from './activate-copy.ts';
 import { backUpCopy } from './back-up-copy.ts';
+import { fetchForCommand } from './fetch-from-archive.ts';
 import type { HandlerParts } from './host-handlers.ts';
 import { prepareCopy } from './prepare-copy.ts';
 
@@ -27,7 +28,10 @@ export function storageHandlers(parts: HandlerParts): readonly RequestHandler[] 
     ),
     handler(storageMethods.resume, ({ storageGroup, host }) => setSuspended(parts, storageGroup, host, null)),
     handler(storageMethods.suspended, (notice) => copyIn(notice).setSuspended(notice.comment)),
-    handler(storageMethods.activate, (request) => activateCopy(parts, request)),
+    handler(storageMethods.activate, (request, { onProgress }: Call) => activateCopy(parts, request, onProgress)),
+    handler(storageMethods.fetchFromArchive, (request, { onProgress }: Call) =>
+      fetchForCommand(parts, request, onProgress),
+    ),
     handler(storageMethods.seed, (request, { onProgress }: Call) => seedCopy(parts, request, onProgress)),
     handler(storageMethods.prepare, (request) =>
       prepareCopy({ ...parts, readRegister: contexts.readRegister }, request),

@@ -95,7 +95,7 @@ test('Test-Alert: a host that is only a witness: it is tested too, and one that 
   const hosts = [...configuration.hosts, { name: 'w1', roles: ['witness'] }];
   t.mock.getter(cluster, 'configuration', () => ({ ...configuration, hosts }));
   cluster.answers['test-alert'] = [{ destination: 'webhook', error: null }];
-  const servers = async () => (await run('Test-Alert')).map((row) => `${row['Server']} ${row['Result']}`);
+  const servers = async () => (await run('Test-Alert')).map((row) => [row['Server'], row['Result']].join(' '));
   cluster.answers['test-witness-alert'] = [{ destination: 'webhook', error: 'no route' }];
   assert.deepEqual(await servers(), ['w1 *FAILED*', 'hub1 Sent']);
   cluster.answers['test-witness-alert'] = [];

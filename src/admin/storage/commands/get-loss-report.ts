@@ -11,6 +11,7 @@ import { type ClusterFacts, gatherFacts, reportOf } from '../../cluster-facts.ts
 import { declareCommand, type Row } from '../../command.ts';
 import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
+import { withFetch } from '../archive-fetch.ts';
 import { describeFork, describeMissing, lossCauses } from '../loss.ts';
 
 export const getLossReport = declareCommand({
@@ -99,5 +100,5 @@ function summaryOf({ lossy, forks }: StorageGroupRecord): string {
 function sentence(lossy: LossyFailover): string {
   const from = lossy.from === null || lossy.from === lossy.to ? '' : ` from ${lossy.from}`;
   const cause = lossy.isQuorumForced ? 'manually (Start-ClusterNode -ForceQuorum)' : lossCauses[lossy.cause];
-  return `${lossy.to} took over${from} in epoch ${lossy.epoch}, ${cause}: ${describeMissing(lossy)}`;
+  return `${lossy.to} took over${from} in epoch ${lossy.epoch}, ${cause}: ${withFetch(describeMissing(lossy), lossy.archive, 'after')}`;
 }

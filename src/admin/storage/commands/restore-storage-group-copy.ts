@@ -8,15 +8,18 @@ import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import { hostOf, isOn } from '../../../cluster/copy-name.ts';
 import { estimateLoss } from '../../../cluster/decisions/estimate-loss.ts';
 import { mountObstacle } from '../../../cluster/decisions/mount.ts';
+import { holdsAllAcknowledged } from '../../../cluster/holds-all-acknowledged.ts';
+import type { ArchiveFetch } from '../../../cluster/register/archive-record.ts';
 import { setReplacedBy } from '../../../cluster/register/configuration-changes.ts';
-import { openElsewhere, serverOf, traitsOf } from '../../../cluster/register/register-document.ts';
+import { member, openElsewhere, serverOf, traitsOf } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts, isServing, viewOf } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, type StorageGroup, sameName } from '../../objects.ts';
 import { flag, lineOfText, name, storageGroupIdentity } from '../../schemas.ts';
 import { storageMethods } from '../../storage-methods.ts';
-import { describeMissing } from '../loss.ts';
+import { askToFetch, describeExpectedLoss, fromArchiveParameter, recordFetch, withFetch } from '../archive-fetch.ts';
+import { describeMissing, type Missing } from '../loss.ts';
 
 interface Candidate {
   readonly group: StorageGroup;
@@ -33,7 +36,7 @@ export const restoreStorageGroupCopy = declareCommand({
   name: 'Restore-StorageGroupCopy',
   synopsis: 'Forces the activation of a copy, accepting possible data loss.',
   description:
-    'Use it when no automatic failover is possible because the only in-sync copy is gone. The copy is activated with the data it has; anything more on other copies is lost to clients, and the loss is recorded (Get-LossReport). Refused while another copy is or may still be active, and without -Force, which accepts the loss; on a terminal you confirm twice instead. If you can, recover the lost host instead. If it returns later, its copy quarantines the divergent records and resumes replication, or is Failed because its database contains them: to keep the lost data, save its folder before running Update-StorageGroupCopy. With -ReplaceLocations, the second copy on the same host replaces the first, even an active one: that hands over all its data first, nothing is lost, and clients reconnect. Running it again swaps them back, unless the first run was interrupted or -StandbyMachine names the copy. With -RestorePoint, after Dismount-Database, a standby copy is activated at an earlier point within its lag: later changes are quarantined on its host, Get-QuarantinedChange lists them, and Restore-QuarantinedMail restores their mail.',
+    'Use it when no automatic failover is possible because the only in-sync copy is gone. The copy first fetches the newer changes that the archive has, if one is enabled; if the archive fails, that causes a warning. It is then activated with the data it has; anything more on other copies is lost to clients, and the loss is recorded (Get-LossReport). Refused while another copy is or may still be active, and without -Force, which accepts the loss; on a terminal you confirm twice instead. If you can, recover the lost host instead. If it returns later, its copy quarantines the divergent records and resumes replication, or is Failed because its database contains them: to keep the lost data, save its folder before running Update-StorageGroupCopy. With -ReplaceLocations, the second copy on the same host replaces the first, even an active one: that hands over all its data first, nothing is lost, and clients reconnect. Running it again swaps them back, unless the first run was interrupted or -StandbyMachine names the copy. With -RestorePoint, after Dismount-Database, a standby copy is activated at an earlier point within its lag: later changes are quarantined on its host, Get-QuarantinedChange lists them, and Restore-QuarantinedMail restores their mail.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -45,6 +48,7 @@ export const restoreStorageGroupCopy = declareCommand({
           'For a standby copy: the point to restore to, a time such as 2026-11-22T14:30:00Z or a position such as 2:117.',
         )
         .optional(),
+      FromArchive: fromArchiveParameter(),
       Force: flag('Accepts the loss without confirmation.'),
     }),
   permission: 'Server Administrator',
@@ -53,8 +57,9 @@ export const restoreStorageGroupCopy = declareCommand({
     describe: ({ Identity: identity, StandbyMachine: machine }) =>
       `Activate the copy of ${identity}${machine === undefined ? '' : ` on ${machine}`} with the data it has`,
     consequence: async (context, parameters) => {
-      const { host, loss } = await chooseCandidate(context, parameters);
-      return `on ${host}, ${loss}`;
+      const facts = await gatherFacts(context);
+      const candidate = chooseCandidate(facts, parameters);
+      return `on ${candidate.host}, ${await expectedLoss(context, facts, candidate, parameters)}`;
     },
   },
   columns: [
@@ -78,30 +83,79 @@ export const restoreStorageGroupCopy = declareCommand({
     },
   ],
   handler: async (context, parameters) => {
-    const { group, host, loss, isPlanned, failedOwner } = await chooseCandidate(context, parameters);
+    const facts = await gatherFacts(context);
+    const candidate = chooseCandidate(facts, parameters);
+    const { group, host, isPlanned, failedOwner } = candidate;
     if (!parameters.Force && !isPlanned) {
+      const loss = await expectedLoss(context, facts, candidate, parameters);
       throw new Problem(
         'LossNotAccepted',
         `Cannot activate the copy of ${group.identity} on ${host} without confirmation: ${loss}. Give -Force to accept that.`,
       );
     }
-    const { RestorePoint: restorePoint } = parameters;
-    const order = { storageGroup: group.name, ...(restorePoint === undefined ? {} : { restorePoint }) };
     const note = (copy: string | undefined) => context.changeRegister((now) => setReplacedBy(now, group.name, copy));
     if (meansOtherDisk(parameters)) await note(host);
     const released =
       failedOwner === undefined || failedOwner === host ? {} : await release(context, group, failedOwner);
-    if (!isPlanned || host !== group.record.active)
-      await context.askHost(host, storageMethods.activate, { ...order, ...released });
+    const order = { ...orderOf(group, parameters), ...released };
+    const { archive = byEarlierVersion(facts, candidate) } =
+      isPlanned && host === group.record.active
+        ? { archive: null }
+        : await context.askHost(host, storageMethods.activate, order, (line) => context.reportProgress(line));
     if (meansOtherDisk(parameters)) await note(undefined);
+    if (archive !== null) await recordFetch(context, { storageGroup: group.name, copy: host }, archive);
+    const loss = await actualLoss(context, candidate, parameters, archive);
     return [{ Identity: group.identity, ActiveCopy: host, Loss: loss }];
   },
 });
 
+function orderOf(
+  { name: storageGroup }: StorageGroup,
+  { RestorePoint: restorePoint, FromArchive: fromArchive }: Wanted,
+) {
+  return {
+    storageGroup,
+    ...(restorePoint !== undefined && { restorePoint }),
+    ...(fromArchive !== undefined && { fromArchive }),
+  };
+}
+
+function mayFetch(facts: ClusterFacts, { group, host, isPlanned }: Candidate): boolean {
+  const holdsAll = holdsAllAcknowledged(group.record, host, viewOf(facts, group.name, host));
+  return facts.document.archive !== undefined && !isPlanned && !holdsAll;
+}
+
+/** Asks the copy what it would fetch from the archive. */
+async function expectedLoss(context: AdminContext, facts: ClusterFacts, candidate: Candidate, wanted: Wanted) {
+  const { group, host, loss } = candidate;
+  if (!mayFetch(facts, candidate)) return loss;
+  const missing = missingOn(facts, group, host);
+  const request = { ...orderOf(group, wanted), document: facts.document, isPreview: true, isQuorumForced: false };
+  const fetch = await askToFetch(context, { copy: host, endLsn: missing.lastKept.lsn }, request);
+  return wanted.RestorePoint === undefined ? describeExpectedLoss(missing, fetch) : withFetch(loss, fetch, 'before');
+}
+
+/** A host of an earlier version activates its copy without a fetch, and does not say so. */
+function byEarlierVersion(facts: ClusterFacts, candidate: Candidate): ArchiveFetch | null {
+  const { lsn } = missingOn(facts, candidate.group, candidate.host).lastKept;
+  const shortfall = `${hostOf(candidate.host)} runs a version that does not fetch from it`;
+  return mayFetch(facts, candidate) ? { fromLsn: lsn, throughLsn: lsn, shortfall } : null;
+}
+
+async function actualLoss(
+  context: AdminContext,
+  { group, loss }: Candidate,
+  wanted: Wanted,
+  fetch: ArchiveFetch | null,
+) {
+  const hasGrown = fetch !== null && fetch.throughLsn !== fetch.fromLsn && wanted.RestorePoint === undefined;
+  const recorded = hasGrown ? member((await context.register()).storageGroups, group.name)?.lossy : undefined;
+  return withFetch(recorded === undefined ? loss : describeMissing(recorded), fetch, 'after');
+}
+
 /** Problem('StorageGroupNotFound' | 'CopyActive' | 'CopyNotFound' | 'CopyAmbiguous' | 'CopyUnusable') */
-async function chooseCandidate(context: AdminContext, wanted: Wanted): Promise<Candidate> {
+function chooseCandidate(facts: ClusterFacts, wanted: Wanted): Candidate {
   const { Identity: identity, StandbyMachine: machine, ReplaceLocations: isOnSameHost } = wanted;
-  const facts = await gatherFacts(context);
   const group = findStorageGroup(facts.document, identity);
   const cannot = `Cannot activate a copy of ${group.identity}`;
   const isPlanned = isServing(facts, group);
@@ -179,6 +233,7 @@ interface Wanted {
   readonly StandbyMachine?: string | undefined;
   readonly ReplaceLocations: boolean;
   readonly RestorePoint?: string | undefined;
+  readonly FromArchive?: boolean | undefined;
 }
 
 /**
@@ -262,10 +317,13 @@ function lossAt(facts: ClusterFacts, group: StorageGroup, host: string): string 
     const danger = `${others} must be switched off: it would destroy the files if it wrote again`;
     return others === '' ? 'nothing is lost' : `nothing is lost, but ${danger}`;
   }
-  const view = viewOf(facts, group.name, host);
-  const { hint, inSync } = group.record;
+  if (holdsAllAcknowledged(group.record, host, viewOf(facts, group.name, host)))
+    return 'nothing acknowledged is missing, as far as is known';
+  return describeMissing(missingOn(facts, group, host));
+}
+
+function missingOn(facts: ClusterFacts, { name, record: { hint } }: StorageGroup, host: string): Missing {
+  const view = viewOf(facts, name, host);
   const lastKept = { lsn: view?.durableLsn ?? 0, generation: view?.generation ?? 0 };
-  const isWhole = inSync.includes(host) && view?.restored !== true;
-  if (isWhole && lastKept.lsn >= hint.lsn) return 'nothing acknowledged is missing, as far as is known';
-  return describeMissing({ ...estimateLoss(hint, lastKept), lastKept, hint });
+  return { ...estimateLoss(hint, lastKept), lastKept, hint };
 }
