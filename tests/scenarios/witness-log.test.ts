@@ -9,6 +9,7 @@ import { snapshotMachine } from '../../src/sim/faults/rollback-faults.ts';
 import { snapshotVote } from '../../src/sim/faults/vote-faults.ts';
 import { KEEPER_FOLDER } from '../../src/sim/keeper/kept-ranges.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
+import { oneMachine, secondDisk } from '../../src/sim/seed-world.ts';
 
 const healthy = { keeper: 'healthy' } as const;
 const failing = { keeper: 'fails' } as const;
@@ -36,7 +37,7 @@ async function assertMessages(stage: Stage, count: number): Promise<void> {
   assert.equal((await stage.look()).messages.length, count);
 }
 
-test('case 27: one node is off, the other is then destroyed: the first serves every message without a command', async () => {
+test('guarantee: A returning node takes over without loss: one node is off, and the other is then destroyed', async () => {
   await scenario(async (stage) => {
     const { a, b } = await degrade(stage);
     a.loseCopyDisk();
@@ -44,7 +45,26 @@ test('case 27: one node is off, the other is then destroyed: the first serves ev
     await stage.servesOn(b, 5_000);
     await assertMessages(stage, 7);
     assert.equal(stage.cluster.group?.lossy, undefined);
+    await stage.deliver(1);
+    assert(((await stage.look()).messages.at(-1)?.uid ?? 0) > 1_000_000, 'UIDs skip ahead');
     assert.equal(stage.cluster.register.chosen()?.takeOvers?.at(-1)?.how, 'witness-log');
+  }, healthy);
+});
+
+/** In a cluster with a `healthy` keeper, a checker fails at the first change that is acknowledged on one machine. */
+test('guarantee: No change is acknowledged on one machine only: a shrink, a failover and a cold start under load', async () => {
+  await scenario(async (stage) => {
+    const { hosts } = stage.cluster;
+    stage.startLoad();
+    for (const failing of [() => [stage.passive], () => [stage.active], () => hosts]) {
+      const off = failing();
+      for (const host of off) host.losePower();
+      if (off.length === hosts.length) hosts[0]?.start();
+      await stage.deliver(2);
+      assert(logOf(stage) !== undefined);
+      for (const host of off) host.start();
+      await stage.well();
+    }
   }, healthy);
 });
 
@@ -348,6 +368,22 @@ test('sync-strict with three copies: two machines suffice, and one does not', as
   );
 });
 
+test('sync-strict on one machine: it needs the second disk, and a keeper does not replace that', async () => {
+  await scenario(
+    async (stage) => {
+      const { passive } = stage;
+      await stage.deliver(1);
+      await stage.suspend(passive);
+      await stage.sleep(100);
+      const refused = stage.startDelivery();
+      await stage.stays('no change is accepted', () => !refused.isAnswered(), 8_000);
+      await stage.resume(passive);
+      await refused.ended;
+    },
+    { ...oneMachine, ...healthy, mode: 'sync-strict' },
+  );
+});
+
 test('two copies on one machine are not two machines: the log counts beside them, across a local failover', async () => {
   await scenario(
     async (stage) => {
@@ -365,6 +401,6 @@ test('two copies on one machine are not two machines: the log counts beside them
       await stage.servesOn(other, 5_000);
       await assertMessages(stage, 4);
     },
-    { ...healthy, locals: ['node1:local'], traits: { 'node1:local': { folder: '/disk2/copy', isManual: true } } },
+    { ...secondDisk, ...healthy },
   );
 });

@@ -37,6 +37,7 @@ const REAL_ETCD = 'tests/long/etcd.test.ts';
 const FORCED = 'tests/scenarios/forced-quorum.test.ts';
 const REAL_FORCED = 'tests/long/forced-quorum.test.ts';
 const REVERTED_VOTES = 'tests/scenarios/rolled-back-votes.test.ts';
+const WITNESS_LOG = 'tests/scenarios/witness-log.test.ts';
 const ACCEPTORS = 'src/service/register/acceptor-set.test.ts';
 
 /** How the sentence begins, where its test stands, how that begins. */
@@ -152,7 +153,19 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['No data is lost', GUARANTEES, 'guarantee: No data is lost:'],
   ['If the other copy does not respond', 'tests/scenarios/failures.test.ts', 'case 1:'],
   ['Service then continues', GUARANTEES, 'guarantee: degraded:'],
-  ['From then on, changes are', GUARANTEES, 'guarantee: degraded:'],
+  ['Without a [witness log]', GUARANTEES, 'guarantee: degraded:'],
+  ['Any other copy that is no standby', WITNESS_LOG, 'sync-strict with three copies:'],
+  ['Any other copy that is no standby', WITNESS_LOG, 'sync-strict: with a witness log'],
+  ['A storage group with copies on one machine', WITNESS_LOG, 'sync-strict on one machine:'],
+  ['These hold in both sync modes', WITNESS_LOG, 'witness logs are switched on while one node is off'],
+  ['No change is acknowledged on one machine', WITNESS_LOG, 'guarantee: No change is acknowledged on one machine'],
+  ['While all in-sync copies are on one machine', WITNESS_LOG, 'two copies on one machine are not two machines'],
+  ['A returning node takes over', WITNESS_LOG, 'guarantee: A returning node takes over without loss:'],
+  ['Its UIDs skip ahead', WITNESS_LOG, 'guarantee: A returning node takes over without loss:'],
+  ['The nodes may fail in turn', 'tests/system/witness-log.test.ts', 'witness log: the nodes fail in turn'],
+  ['If the keeper is slow', WITNESS_LOG, 'case 31: the log has stopped counting when the owner dies'],
+  ['The log counts again automatically', WITNESS_LOG, 'case 32: the keeper is wiped: the owner starts a new log'],
+  ['The witness cannot read the log', WITNESS_LOG, "a keeper's disk shows nothing"],
   [
     'Get-StorageGroup and Test-ReplicationHealth',
     'src/admin/commands/commands.test.ts',

@@ -42,12 +42,15 @@ export async function prepareWitnessLog(
   if (request === undefined) return { fetched: null };
   try {
     if (!(await isCurrent(request, storageGroup, session))) return { fetched: null };
+    if (request.kind !== 'create') resource.waitReason = `it is fetching the witness log from ${request.log.keeper}`;
     const log = await resource.control.prepareWitnessLog(request);
     return { ...(log && { log }), fetched: request.kind === 'claim' ? request.log : null };
   } catch (error) {
     const fault = messageOf(error);
     logger.warn({ storageGroup, reason: fault }, 'the witness log could not be prepared for a failover');
     return { fetched: null, fault };
+  } finally {
+    resource.waitReason = undefined;
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * The faults of a keeper and of the nodes that rely on it (N22). A keeper loses entries only while no node has lost
+ * The faults of a keeper and of the nodes that rely on it (N26). A keeper loses entries only while no node has lost
  * any, and the reverse: nobody promises to survive both.
  */
 import { type Random, SeededRandom } from '../../base/random.ts';
