@@ -48,8 +48,25 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Only one copy of {{ $labels.storage_group }} is in sync'
-          description: 'New mail is stored on one disk only.'
+          description: 'New mail is stored on one disk only, unless holdfast_witness_log_counting is 1.'
           runbook: docs/failures/passive-node-dead.md
+      - alert: HoldfastWitnessLogStopped
+        # A slow keeper fails and recovers in turn, so the rule averages.
+        expr: 'max by (server) (avg_over_time(holdfast_check_failed{check="WitnessLog"}[5m])) > 0.5'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The witness log does not protect the new mail of {{ $labels.server }}'
+          description: 'A copy is out of sync, and the keeper is off, full or slow. New mail is on one machine, or refused in sync-strict.'
+          runbook: docs/failures/witness-gone.md
+      - alert: HoldfastKeeperUnfit
+        expr: 'max by (server) (holdfast_check_failed{check="WitnessKeeper"}) == 1'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.server }} cannot keep the witness log'
+          description: 'It is off, or has little room. If a node fails, new mail may be on one machine only.'
+          runbook: docs/failures/witness-gone.md
       - alert: HoldfastCopyNotHealthy
         expr: 'max by (storage_group, copy) (holdfast_copy_healthy) == 0'
         for: 15m
@@ -139,7 +156,7 @@ groups:
           description: 'When etcd reaches its quota, all mail stops.'
           runbook: docs/failures/etcd-full.md
       - alert: HoldfastCheckFailed
-        expr: 'max by (server, check) (holdfast_check_failed{check!~"ArchiveLag|ArchiveDrill|Backup|EtcdCompaction|EtcdSize"}) == 1'
+        expr: 'max by (server, check) (holdfast_check_failed{check!~"ArchiveLag|ArchiveDrill|Backup|EtcdCompaction|EtcdSize|WitnessLog|WitnessKeeper"}) == 1'
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -352,8 +352,8 @@ export interface AdminContext {
   /** One for each copy that the register names, the unreachable ones included. */
   copyReports(): Promise<readonly CopyReport[]>;
   hostReports(): Promise<readonly HostReport[]>;
-  /** Omits hosts that are unreachable or too old to report. */
-  hostConditions(): Promise<readonly HostCondition[]>;
+  /** Of all hosts by default. Omits those that are unreachable or too old to report. */
+  hostConditions(hosts?: readonly string[]): Promise<readonly HostCondition[]>;
   /** Has these hosts probe these storage groups now. Omits hosts that are unreachable or too old. */
   probe(hosts: readonly string[], storageGroups: readonly string[]): Promise<readonly HostProbe[]>;
   acceptorReports(): Promise<readonly AcceptorReport[]>;

@@ -79,6 +79,8 @@ export const adminLimits = {
   leastBytesPerSecond: 65_536,
   /** Less free space on a copy's disk is reported. It should last for hours of mail, not minutes. */
   lowRoomBytes: GIB,
+  /** Less room for witness logs is reported. They may take half of the free space, so this matches `lowRoomBytes`. */
+  lowKeeperRoomBytes: 512 * MIB,
   /** The body of an HTTP request before login. */
   requestBytes: 64 * KIB,
   /** A command's parameters as JSON over HTTP. They may include a list of users. */

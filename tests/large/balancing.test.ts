@@ -79,8 +79,10 @@ async function growAndMaintain(t: TestContext, witness: 'share' | 'etcd'): Promi
   assert.deepEqual(await demo.cmdlet('Optimize-Cluster'), []);
 
   const node = { Identity: String(spread[0]) };
-  await assert.rejects(demo.cmdlet('Start-NodeMaintenance', node), { code: 'RiskNotAccepted' });
-  await demo.cmdlet('Start-NodeMaintenance', { ...node, Force: true });
+  // Only the demo with a share has a host with the role witness.
+  const hasKeeper = witness === 'share';
+  if (!hasKeeper) await assert.rejects(demo.cmdlet('Start-NodeMaintenance', node), { code: 'RiskNotAccepted' });
+  await demo.cmdlet('Start-NodeMaintenance', { ...node, Force: !hasKeeper });
   assert.equal((await activeCopies(demo)).includes(node.Identity), false);
   await demo.kill(node.Identity);
   await load.progress();

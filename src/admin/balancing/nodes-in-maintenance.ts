@@ -11,9 +11,13 @@ export function nodeCalled({ configuration: { hosts } }: AdminContext, identity:
   const name = sameName(names, identity);
   if (name === undefined) throw hostNotFound(identity, names);
   if (hosts.some((host) => host.name === name && host.roles.includes('mailbox'))) return name;
+  const isWitness = hosts.some((host) => host.name === name && host.roles.includes('witness'));
+  const when = isWitness
+    ? 'while all copies are in sync: a witness may vote, and keep the log of a node that is off'
+    : 'as needed';
   throw new Problem(
     'HostIsNoNode',
-    `Cannot change the maintenance of ${name}: it does not have the role mailbox, so nothing is active on it. Stop and start its service as needed.`,
+    `Cannot change the maintenance of ${name}: it does not have the role mailbox, so nothing is active on it. Stop and start its service ${when}.`,
   );
 }
 

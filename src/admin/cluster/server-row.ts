@@ -1,11 +1,15 @@
 /** A clustered mailbox server as Get-ClusteredMailboxServerStatus prints it, and Move-… after the move. */
 import { present } from '../../base/assert.ts';
+import { abbreviatedList } from '../../base/problem.ts';
 import { reachableHosts } from '../cluster-facts.ts';
 import type { Column, Row } from '../command.ts';
 import { replicationNames } from '../network-facts.ts';
-import type { ClusteredMailboxServer } from '../objects.ts';
+import { type ClusteredMailboxServer, storageGroupsOf } from '../objects.ts';
+import { protectionOf } from '../protection/protection.ts';
 import { shownAddresses } from './floating-addresses.ts';
 import { type ServiceFacts, serverStatusOf } from './service-state.ts';
+
+const MOST_NAMED = 3;
 
 export const serverColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The clustered mailbox server.' },
@@ -30,6 +34,7 @@ export const serverColumns: readonly Column[] = [
     type: 'list',
     description: 'Storage groups that users cannot reach, with the cause and the next step.',
   },
+  { name: 'Protection', type: 'list', description: 'Whether the new mail of its storage groups is on two machines.' },
   { name: 'OperationalReplicationHostNames', type: 'list', description: 'Replication host names that respond.' },
   { name: 'FailedReplicationHostNames', type: 'list', description: 'Replication host names that do not respond.' },
   { name: 'InUseReplicationHostNames', type: 'list', description: 'Replication host names currently in use.' },
@@ -50,9 +55,19 @@ export function serverRow(facts: ServiceFacts, server: ClusteredMailboxServer): 
     OperationalMachines: status.operationalMachines,
     Addresses: shownAddresses(server.record),
     FailedResources: status.failedResources,
+    Protection: protectionLines(facts, server),
     OperationalReplicationHostNames: names?.operational ?? operational,
     FailedReplicationHostNames: names?.failed ?? machines.filter((machine) => !reachable.has(machine)),
     // Replication takes two: one name alone is not in use.
     InUseReplicationHostNames: names?.inUse ?? (operational.length > 1 ? operational : []),
   };
+}
+
+/** Storage groups in the same state share a line. */
+function protectionLines(facts: ServiceFacts, { name }: ClusteredMailboxServer): readonly string[] {
+  const groups = storageGroupsOf(facts.document).filter(({ server }) => server === name);
+  return [...Map.groupBy(groups, (group) => protectionOf(facts, group).summary)].map(([summary, alike]) => {
+    const names = alike.map(({ shownName }) => shownName);
+    return alike.length === groups.length ? summary : `${abbreviatedList(names, MOST_NAMED)}: ${summary}`;
+  });
 }

@@ -8,12 +8,14 @@ import { hostOf } from '../../cluster/copy-name.ts';
 import { mountObstacle } from '../../cluster/decisions/mount.ts';
 import { reachOf } from '../../cluster/ownership/reachability.ts';
 import { activatesItself, isWanted, serverOf } from '../../cluster/register/register-document.ts';
+import { countingLog } from '../../cluster/register/witness-log.ts';
 import { type ServerStatus, serverStatus } from '../../cluster/server-status.ts';
 import { usualTimes } from '../../cluster/timing.ts';
 import { type ClusterFacts, gatherFacts, isServing, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
 import type { AdminContext, FrontEndProbe, HostProbe } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { protectionOf } from '../protection/protection.ts';
 
 export interface ServiceFacts extends ClusterFacts {
   readonly probes: readonly HostProbe[];
@@ -146,17 +148,33 @@ export function blockedReason(facts: ClusterFacts, group: StorageGroup): string 
   if (silent !== undefined && fenceCommand === undefined)
     return `${silent} does not answer and may still write to the files, and there is no fence command. Start it, or power it off and run ${RESTORE}`;
   const server = serverOf(facts.document, group.name)?.record;
+  const keeper = countingLog(group.record)?.keeper;
+  const witnessLog = keeper !== undefined && reachableHosts(facts).has(keeper) ? 'unread' : undefined;
   const reasons: string[] = [];
   for (const host of mode === 'async' ? copies : inSync) {
     const view = viewOf(facts, group.name, host);
-    const obstacle = mountObstacle({ copy: host, group: group.record, server, view });
+    const obstacle = mountObstacle({ copy: host, group: group.record, server, view, witnessLog });
     const waitsForWord = host !== group.record.active && !activatesItself(group.record, host);
     if (view === undefined) reasons.push(`${host} has every acknowledged change and does not answer`);
     else if (obstacle?.isLasting) reasons.push(`${host}: ${obstacle.reason}`);
     else if (waitsForWord) reasons.push(`${host} can be activated manually: ${RESTORE} -ReplaceLocations`);
     else return undefined;
   }
-  return reasons.join('; ');
+  const ofCovered = protectionOf(facts, group).coveredCopies.map((copy) => whyNotFromLog(facts, group, copy));
+  return ofCovered.includes(undefined) ? undefined : [...reasons, ...ofCovered].join('; ');
+}
+
+/** Why a copy outside the in-sync set cannot take over with the witness log; undefined if it may. */
+function whyNotFromLog(facts: ClusterFacts, { name, record }: StorageGroup, copy: string): string | undefined {
+  const keeper = record.witnessLog?.keeper ?? '';
+  const view = viewOf(facts, name, copy);
+  if (view === undefined) return `${copy} could take over with the witness log and does not answer`;
+  if (!reachableHosts(facts).has(keeper)) return `${copy} needs the witness log on ${keeper}, which does not answer`;
+  const server = serverOf(facts.document, name)?.record;
+  const obstacle = mountObstacle({ copy, group: record, server, view, witnessLog: 'unread' });
+  if (obstacle?.isLasting || obstacle?.obstacle === 'suspended') return `${copy}: ${obstacle.reason}`;
+  if (activatesItself(record, copy)) return undefined;
+  return `${copy} can be activated manually with the witness log: ${RESTORE} -StandbyMachine ${copy}`;
 }
 
 function waitReasons(facts: ClusterFacts, { name, record }: StorageGroup): string {

@@ -177,6 +177,7 @@ test('server status: in order: Online, the active machine owns the quorum', asyn
     OperationalMachines: ['mbx01-node1 <Active, Quorum Owner>', 'mbx01-node2'],
     Addresses: [],
     FailedResources: [],
+    Protection: ['new mail is on two machines: mbx01-node1, mbx01-node2'],
     OperationalReplicationHostNames: ['mbx01-node1', 'mbx01-node2'],
     FailedReplicationHostNames: [],
     InUseReplicationHostNames: ['mbx01-node1', 'mbx01-node2'],
@@ -325,7 +326,10 @@ test('health: the group is degraded: it says how many changes stand on one disk 
   cluster.group = { ...cluster.group, inSync: ['mbx01-node1'] };
   cluster.exposedChanges = 12;
   const { DatabaseRedundancy } = await failedChecks(cluster);
-  assert.match(String(DatabaseRedundancy), /only mbx01-node1 is in sync, 12 changes on its disk alone$/);
+  assert.match(
+    String(DatabaseRedundancy),
+    /only mbx01-node1 is in sync, 12 changes on its disk alone: new mail is on one machine only/,
+  );
   const [row] = await run(cluster, 'Get-StorageGroup', { Server: 'mbx01' });
   assert.equal(row?.['ExposedChanges'], 12);
 });

@@ -12,6 +12,7 @@ import { type ClusterFacts, copyStatusAt, isServing, reportOf, viewOf } from '..
 import type { AcceptorReport, ClusterNetworks, CopyReport, HostCondition, HostReport } from '../context.ts';
 import { heartbeatsAmongReachable } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { keeperStatus, protectionOf } from '../protection/protection.ts';
 import type { Backlog } from './backlogs.ts';
 import { backupFactsOf } from './backup-facts.ts';
 import type {
@@ -96,6 +97,7 @@ function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupOvervi
   const blocked = state.kind === 'failed' && !isServing(cluster, group) ? state.cause : null;
   const active = record.active === null ? undefined : reportOf(cluster, name, record.active);
   const { archive, lastBackupMs } = backupFactsOf(cluster, group);
+  const { isOnTwoMachines, summary, witnessLog } = protectionOf(cluster, group);
   return {
     name,
     shownName,
@@ -105,6 +107,7 @@ function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupOvervi
     state: stateOf(cluster, group, blocked),
     blocked: record.mounted ? blocked : null,
     exposedChanges: active?.upkeep?.exposedChanges ?? null,
+    protection: { isOnTwoMachines, summary, witnessLog },
     commitTimes: active?.upkeep?.commitTimes ?? null,
     archive: archive && { behindSeconds: archive.behindSeconds, base: archive.base, drill: archive.drill },
     lastBackupMs,
@@ -177,10 +180,18 @@ function drawHost({ conditions, cluster }: OverviewFacts, report: HostReport): H
     certificates: (condition?.certificates ?? []).map(({ shownTo, validToMs }) => ({ shownTo, validToMs })),
     sendsAlerts: condition?.doors.some((frontEnd) => frontEnd.sendsAlerts === true) ?? false,
     ...(condition?.doors.some(({ alertFile }) => alertFile !== undefined) && { hasAlertFile: true }),
+    ...(cluster && condition && reachable && drawKeeper(cluster, condition)),
     software: softwareOf(member(cluster?.document.nodes ?? {}, name)).version,
     turns: condition?.turns ?? null,
     ...(condition?.jobTurns && { jobTurns: condition.jobTurns }),
   };
+}
+
+function drawKeeper(cluster: ClusterFacts, condition: HostCondition): Pick<HostOverview, 'keeper'> {
+  if (cluster.document.keepsWitnessLogs !== true || condition.keeper === undefined) return {};
+  const { logs, usedBytes } = condition.keeper;
+  const { roomBytes, fault } = keeperStatus(cluster, condition.host, [condition]);
+  return { keeper: { logs, usedBytes, roomBytes: roughly(roomBytes), ...(fault !== undefined && { fault }) } };
 }
 
 function drawCheck({ server, check, error, storageGroups = [] }: CheckResult): CheckOverview {

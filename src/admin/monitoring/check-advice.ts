@@ -66,6 +66,16 @@ const advice: Readonly<Record<string, Advice>> = {
     'passive-node-dead',
     'Bring the other copy back: it rejoins automatically. If there is none, add one.',
   ),
+  WitnessLog: {
+    title: 'The witness log does not protect new mail',
+    next: 'Bring the other copy back, or repair the keeper: it may be off, full or slow. The log then resumes automatically.',
+    page: 'docs/operations/witness-log.md',
+  },
+  WitnessKeeper: {
+    title: 'A witness cannot keep the log',
+    next: 'Start that host, free space on its disk, or read its log. Until then, new mail may be on one machine while a node is off.',
+    page: 'docs/operations/witness-log.md',
+  },
   HistoryVerified: failures(
     'An active copy is unverified',
     'reverted-machine',

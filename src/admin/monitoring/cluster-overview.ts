@@ -8,7 +8,8 @@ import type { SummaryCopyStatus } from '../../cluster/copy-status.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import type { FailoverSummary } from '../cluster/failover-summaries.ts';
-import type { AcceptorReport, CertificateReport, FrontEndReport } from '../context.ts';
+import type { AcceptorReport, CertificateReport, FrontEndReport, KeeperCondition } from '../context.ts';
+import type { Protection } from '../protection/protection.ts';
 
 export interface ClusterOverview {
   readonly atMs: number;
@@ -62,6 +63,7 @@ export interface GroupOverview {
   readonly state: 'served' | 'waiting' | 'blocked' | 'offline';
   readonly blocked: string | null;
   readonly exposedChanges: number | null;
+  readonly protection: Pick<Protection, 'isOnTwoMachines' | 'summary' | 'witnessLog'>;
   /** From the active copy, since its activation. */
   readonly commitTimes: CommitTimeFacts | null;
   readonly outgoingMessages: number | null;
@@ -116,6 +118,8 @@ export interface HostOverview {
   readonly freeMemoryBytes: number | null;
   readonly doors: readonly FrontEndReport[];
   readonly certificates: readonly Pick<CertificateReport, 'shownTo' | 'validToMs'>[];
+  /** Only of a witness, while witness logs are on. `fault` says why it cannot be relied on. */
+  readonly keeper?: KeeperCondition;
   readonly software: string | null;
   readonly sendsAlerts: boolean;
   readonly hasAlertFile?: boolean;

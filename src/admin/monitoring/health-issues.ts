@@ -59,9 +59,9 @@ const afterNode: ReadonlySet<string> = new Set([
 /** Maintenance explains none of these. */
 const unserved: ReadonlySet<string> = new Set(['CmsGroup', 'DBMountedFailover', 'MailPolicy']);
 
-/** A vote that is lost beside it is told apart: then the next failure stops everything. */
+/** A lost vote and a failing witness log are issues of their own, because the next failure then costs far more. */
 function followsFrom({ host, roles }: HostReport, { server, check, error }: CheckOverview): boolean {
-  if (check === 'QuorumGroup') return false;
+  if (check === 'QuorumGroup' || check === 'WitnessLog') return false;
   if (afterNode.has(check)) return roles.includes('mailbox');
   return hostOf(server) === host || (error ?? '').split(/[^\w-]+/).includes(host);
 }

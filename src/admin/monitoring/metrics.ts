@@ -87,6 +87,32 @@ const metrics: readonly Metric[] = [
     samples: ofGroups(({ copies }) => copies.filter(({ isInSync }) => isInSync).length),
   },
   {
+    name: 'holdfast_storage_group_on_two_machines',
+    type: 'gauge',
+    help: '1 while every acknowledged change is on two machines: in copies, or in a copy and the witness log.',
+    samples: ofGroups(({ protection: { isOnTwoMachines } }) =>
+      isOnTwoMachines === null ? null : Number(isOnTwoMachines),
+    ),
+  },
+  {
+    name: 'holdfast_witness_log_counting',
+    type: 'gauge',
+    help: '1 while the witness log has what the copies on other machines lack.',
+    samples: ofGroups(({ protection }) => Number(protection.witnessLog === 'Counting')),
+  },
+  {
+    name: 'holdfast_witness_log_used_bytes',
+    type: 'gauge',
+    help: 'The size of all logs that a witness keeps.',
+    samples: ofHosts(({ keeper }) => keeper?.usedBytes ?? null),
+  },
+  {
+    name: 'holdfast_witness_log_room_bytes',
+    type: 'gauge',
+    help: 'How much the logs that a witness keeps may still grow.',
+    samples: ofHosts(({ keeper }) => keeper?.roomBytes ?? null),
+  },
+  {
     name: 'holdfast_outgoing_messages',
     type: 'gauge',
     help: 'Queued messages for other domains.',

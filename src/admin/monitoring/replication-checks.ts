@@ -11,10 +11,11 @@ import { FORCE_QUORUM_ADVICE } from '../../cluster/votes/acceptor-places.ts';
 import { WITNESS_MISSING } from '../cluster/quorum.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
 import { type ClusterFacts, copyFactsAt, passiveHosts, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
-import type { AcceptorReport, ClusterNetworks, HostReport } from '../context.ts';
+import type { AcceptorReport, ClusterNetworks, HostCondition, HostReport } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { lostNetworks } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { protectionOf, roomNote } from '../protection/protection.ts';
 import { describeFork } from '../storage/loss.ts';
 import { clockFault } from './clock-check.ts';
 
@@ -97,13 +98,13 @@ function faults(acceptors: readonly AcceptorReport[]): string {
   return acceptors.flatMap(({ name, failure }) => (failure === null ? [] : [`${name}: ${failure}`])).join('; ');
 }
 
-export function serverChecks(facts: ServiceFacts): readonly CheckResult[] {
+export function serverChecks(facts: ServiceFacts, conditions: readonly HostCondition[]): readonly CheckResult[] {
   return Object.keys(facts.document.clusteredMailboxServers).flatMap((server) => {
     const groups = storageGroupsOf(facts.document).filter((group) => group.server === server);
     return [
       { server, check: 'CmsGroup', error: serverFault(facts, server) },
       { server, check: 'DBMountedFailover', ...each(groups, (group) => mountFault(facts, group)) },
-      { server, check: 'DatabaseRedundancy', ...each(groups, (group) => redundancyFault(facts, group)) },
+      { server, check: 'DatabaseRedundancy', ...each(groups, (group) => redundancyFault(facts, group, conditions)) },
       { server, check: 'HistoryVerified', ...each(groups, unverifiedFault) },
       { server, check: 'HistoryFork', ...each(groups, ({ record }) => joined(openForks(record).map(describeFork))) },
     ];
@@ -126,7 +127,11 @@ function unverifiedFault({ record }: StorageGroup): string | undefined {
   return absent.length === 0 ? undefined : `it was mounted without comparing its log with ${absent.join(', ')}`;
 }
 
-function redundancyFault(facts: ClusterFacts, group: StorageGroup): string | undefined {
+function redundancyFault(
+  facts: ClusterFacts,
+  group: StorageGroup,
+  conditions: readonly HostCondition[],
+): string | undefined {
   const { mode, inSync, copies, sharedStorage, active } = group.record;
   if (sharedStorage) {
     const reachable = reachableHosts(facts);
@@ -145,9 +150,11 @@ function redundancyFault(facts: ClusterFacts, group: StorageGroup): string | und
   if (others.every((copy) => traitsOf(group.record, copy).standby !== undefined)) {
     return `only ${inSync.join(', ')} is in sync, and commits do not wait for a standby copy. Enable-StorageGroupCopy adds one on another host or disk`;
   }
+  const { summary, isOnTwoMachines, keeper } = protectionOf(facts, group, conditions);
+  if (isOnTwoMachines) return `only ${inSync.join(', ')} is in sync, but ${summary}${roomNote(keeper)}`;
   const exposed = active === null ? null : (reportOf(facts, group.name, active)?.upkeep?.exposedChanges ?? null);
   const count = exposed === null ? '' : `, ${exposed} changes on its disk alone`;
-  return `only ${inSync.join(', ')} is in sync${count}`;
+  return `only ${inSync.join(', ')} is in sync${count}: ${summary}`;
 }
 
 /** One row for each machine and check, over all its passive copies. */

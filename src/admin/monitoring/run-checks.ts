@@ -13,6 +13,7 @@ import { backupChecks } from './backup-checks.ts';
 import { credentialChecks } from './credential-checks.ts';
 import { hostChecks } from './host-checks.ts';
 import { type CheckResult, machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
+import { witnessLogChecks } from './witness-log-checks.ts';
 
 export interface CheckReports {
   readonly acceptors: readonly AcceptorReport[];
@@ -36,7 +37,8 @@ export async function runChecks(context: AdminContext, looked?: CheckReports): P
     const nowMs = conditions.find(({ host }) => host === context.hostName)?.wallMs ?? Date.now();
     return [
       ...quorumChecks(context.hostName, hosts, acceptors, undefined, context.networks),
-      ...serverChecks(facts),
+      ...serverChecks(facts, conditions),
+      ...witnessLogChecks(facts, conditions),
       ...machineChecks(facts),
       ...maintenanceChecks(facts.document),
       ...hostChecks(hosts, conditions, servedGroups(facts)),

@@ -11,6 +11,7 @@ import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { findStorageGroup, quoted, type StorageGroup, sameName } from '../objects.ts';
+import { hasSecondMachine } from '../protection/protection.ts';
 import { type NewCopy, prepareLocalCopy } from './local-copy.ts';
 import type { PassiveCopy } from './passive-copy.ts';
 import { requestSeed, type SeedParameters } from './seed-request.ts';
@@ -150,7 +151,8 @@ async function nodeCalled(
   if (!report.roles.includes('mailbox'))
     throw cannot(group, host, 'it does not have the mailbox role. Name another host');
   if (!report.reachable) throw cannot(group, host, 'it does not answer. Start it first');
-  if (group.record.mode === 'sync-strict' && !isStandby) {
+  // Once a second machine has a copy, sync-strict needs no further one.
+  if (group.record.mode === 'sync-strict' && !isStandby && !hasSecondMachine(group.record)) {
     throw cannot(
       group,
       host,

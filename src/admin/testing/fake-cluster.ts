@@ -257,7 +257,7 @@ export class FakeCluster implements AdminContext {
     this.failoverTests = failoverTests;
     this.joining = joining;
     const described =
-      /^(acc(epted|ount).*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|organisation|domain[A-Z].*)$/;
+      /^(acc(epted|ount).*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|organisation|keepsWitnessLogs|secretsKeyId|domain[A-Z].*)$/;
     this.described = Object.fromEntries(Object.entries(changed).filter(([key, value]) => value && described.test(key)));
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');
@@ -354,15 +354,18 @@ export class FakeCluster implements AdminContext {
     }));
   }
 
-  async hostConditions(): Promise<readonly HostCondition[]> {
+  async hostConditions(only?: readonly string[]): Promise<readonly HostCondition[]> {
     return this.networks.hosts
-      .filter(({ name }) => !this.silentHosts.has(name))
+      .filter(({ name }) => !this.silentHosts.has(name) && (only?.includes(name) ?? true))
       .map(({ name: host, isNode }) => ({
         host,
         wallMs: NOW_MS,
         freeBytes: 100 * GIB,
         certificates: [certificate('hosts', host), ...(isNode ? [] : [certificate('clients', host)])],
         doors: isNode ? [] : (['hub', 'access'] as const).map((role) => ({ role, faults: [], lost: [] })),
+        ...(!isNode && {
+          keeper: { logs: Number(this.group.witnessLog !== undefined), usedBytes: 0, roomBytes: 10 * GIB },
+        }),
         ...this.conditions[host],
       }));
   }

@@ -35,6 +35,7 @@ function verdictOn(group: Partial<StorageGroupRecord>, facts: Partial<Maintenanc
     votes: all.map((host) => ({ host, counts: true })),
     hosts: all.map((host) => ({ host, roles: ['mailbox', 'hub', 'access'] })),
     exposedMessages: 0,
+    keeperOf: () => undefined,
     ...facts,
   });
   return [...objections.map((each) => `no: ${each}`), ...risks.map((each) => `risk: ${each}`)].join('; ');
@@ -61,7 +62,25 @@ test('maintenance: mail would stop: an objection', () => {
   assert.match(verdictOn({}, {}, ['B']), /^no: no other node/);
   assert.match(verdictOn({ traits: { B: { isManual: true } } }), /^no: no other node/);
   assert.match(verdictOn({ copies: ['A', 'A:local'], inSync: ['A', 'A:local'] }), /^no: no other node/);
-  assert.match(verdictOn({ mode: 'sync-strict' }), /^no: .* sync-strict needs two copies$/);
+  assert.match(verdictOn({ mode: 'sync-strict' }), /^no: .* sync-strict needs two machines$/);
+});
+
+test('maintenance: sync-strict: two machines must stay, and two copies on one machine are not that', () => {
+  assert.equal(verdictOn({ ...three, mode: 'sync-strict' }), '');
+  const local = { copies: ['A', 'B', 'B:local'], inSync: ['A', 'B', 'B:local'] };
+  assert.match(verdictOn({ ...local, mode: 'sync-strict' }), /^no: .* sync-strict needs two machines$/);
+  assert.equal(verdictOn(local), '');
+});
+
+test('maintenance: a keeper replaces the second copy, unless it is unfit, in maintenance, or the node itself', () => {
+  const keeper = (host: string, fault?: string) => ({ keeperOf: () => ({ host, fault, roomNote: '' }) });
+  assert.equal(verdictOn({}, keeper('E')), '');
+  assert.equal(verdictOn({ mode: 'sync-strict' }, keeper('E')), '');
+  assert.match(verdictOn({}, keeper('E', 'E is full')), /^risk: .* one disk only \(E is full\)$/);
+  assert.match(verdictOn({}, keeper('E'), ['E']), ONE_DISK);
+  const elsewhere = { copies: ['B', 'C'], active: 'B' };
+  assert.equal(verdictOn({ ...elsewhere, inSync: ['B', 'C'] }, keeper('A')), '');
+  assert.match(verdictOn({ ...elsewhere, inSync: ['B'], base: { lsn: 1, holders: ['C'] } }, keeper('A')), ONE_DISK);
 });
 
 test('maintenance: its copy counts for nothing now, or the storage group is dismounted: it changes nothing', () => {

@@ -1,8 +1,8 @@
 /**
  * Judges what would happen if a node were switched off now, in addition to the nodes that are in maintenance or down.
  * What would stop mail is an objection, which no flag overrides. What only weakens the cluster is a risk, which an
- * administrator may accept. A pair always has a risk, so its scripts always accept; that must not let them stop both
- * nodes.
+ * administrator may accept. A pair without a witness log always has a risk, so its scripts always accept; that must
+ * not let them stop both nodes.
  */
 
 import { abbreviatedList } from '../../base/problem.ts';
@@ -17,6 +17,7 @@ import {
   type StorageGroupRecord,
   traitsOf,
 } from '../register/register-document.ts';
+import { isOnOneMachine } from '../register/witness-log.ts';
 
 export interface CopyAvailability {
   readonly document: RegisterDocument;
@@ -32,11 +33,23 @@ export interface MaintenanceFacts extends CopyAvailability {
   readonly hosts: readonly { readonly host: string; readonly roles: readonly string[] }[];
   /** Accepted by its hub, not delivered yet, and on no other disk. */
   readonly exposedMessages: number;
+  /** The host that keeps a storage group's witness log, or would. Undefined if there is none. */
+  readonly keeperOf: (storageGroup: string) => Keeper | undefined;
+}
+
+export interface Keeper {
+  readonly host: string;
+  /** Why it cannot be relied on. */
+  readonly fault: string | undefined;
+  /** Its room, in words that follow its name. */
+  readonly roomNote: string;
 }
 
 export interface MaintenanceVerdict {
   readonly objections: readonly string[];
   readonly risks: readonly string[];
+  /** Where new mail is while the node is off, if that is no risk. */
+  readonly notes: readonly string[];
 }
 
 const MOST_NAMED = 5;
@@ -44,36 +57,61 @@ const MOST_NAMED = 5;
 export function judgeMaintenance(facts: MaintenanceFacts): MaintenanceVerdict {
   const { document, host, exposedMessages } = facts;
   const fates = Map.groupBy(Object.entries(document.storageGroups), ([name, group]) => fateOf(facts, name, group));
-  const told = (fate: Fate, words: (names: string) => string): readonly string[] => {
-    const names = fates.get(fate)?.map(([name, { renamedTo }]) => renamedTo ?? name);
-    return names === undefined ? [] : [words(abbreviatedList(names, MOST_NAMED))];
-  };
+  // Storage groups share a line if its words differ only in their names.
+  const told = (fate: Fate, words: (names: string, keeper: Keeper | undefined) => string): readonly string[] =>
+    [...Map.groupBy(fates.get(fate) ?? [], ([name]) => words('', facts.keeperOf(name))).values()].map((alike) => {
+      const names = alike.map(([name, { renamedTo }]) => renamedTo ?? name);
+      return words(abbreviatedList(names, MOST_NAMED), facts.keeperOf(alike[0]?.[0] ?? ''));
+    });
+  const newMail = (names: string): string => `while ${host} is off, new mail in ${names}`;
+  const why = (keeper: Keeper | undefined): string => (keeper?.fault === undefined ? '' : ` (${keeper.fault})`);
   const queued = `its hub has queued mail that is on no other disk (messages: ${exposedMessages})`;
   return {
     objections: [
       ...told('unserved', (names) => `no other node has a healthy copy of ${names}`),
-      ...told('refusing', (names) => `${names} would accept no mail, because sync-strict needs two copies`),
+      ...told(
+        'refusing',
+        (names, keeper) => `${names} would accept no mail, because sync-strict needs two machines${why(keeper)}`,
+      ),
       ...(losesQuorum(facts) ? ['the other votes do not form a quorum without it'] : []),
     ],
     risks: [
-      ...told('one-disk', (names) => `while ${host} is off, new mail in ${names} is on one disk only`),
+      ...told('one-disk', (names, keeper) => `${newMail(names)} is on one disk only${why(keeper)}`),
       ...(exposedMessages > 0 ? [queued] : []),
       ...lastRoles(facts).map((role) => `no other host with the role ${role} is in service`),
+    ],
+    notes: [
+      ...told('copies', (names) => `${newMail(names)} stays on two machines`),
+      ...told(
+        'witness-log',
+        (names, keeper) =>
+          `${newMail(names)} stays on two machines, with the witness log on ${keeper?.host}${keeper?.roomNote}`,
+      ),
+      ...told('two-disks', (names) => `${newMail(names)} is on two disks of one machine`),
     ],
   };
 }
 
-type Fate = 'safe' | 'one-disk' | 'refusing' | 'unserved';
+type Fate = 'unaffected' | 'copies' | 'witness-log' | 'two-disks' | 'one-disk' | 'refusing' | 'unserved';
 
 function fateOf(facts: MaintenanceFacts, name: string, group: StorageGroupRecord): Fate {
   const { document, host } = facts;
   const good = goodCopies(facts, name, group);
   const left = good.filter((copy) => !isOn(copy, host) && !isInMaintenance(document, copy));
   const isNeeded = isOn(group.active, host) || good.some((copy) => isOn(copy, host));
-  if (!isNeeded || !isWanted(document, name)) return 'safe';
+  const keeper = facts.keeperOf(name);
+  const keepsLog = group.base !== undefined && keeper?.host === host;
+  if (!(isNeeded || keepsLog) || !isWanted(document, name)) return 'unaffected';
   if (!left.some((copy) => copy === group.active || activatesItself(group, copy))) return 'unserved';
-  if (group.sharedStorage || left.length > 1) return 'safe';
-  return group.mode === 'sync-strict' ? 'refusing' : 'one-disk';
+  if (group.sharedStorage || (group.mode === 'async' && left.length > 1)) return 'unaffected';
+  if (!isOnOneMachine(left)) return 'copies';
+  if (keeper !== undefined && staysAvailable(facts, keeper)) return 'witness-log';
+  if (group.mode === 'sync-strict') return 'refusing';
+  return left.length > 1 ? 'two-disks' : 'one-disk';
+}
+
+function staysAvailable({ document, host }: MaintenanceFacts, keeper: Keeper): boolean {
+  return keeper.fault === undefined && keeper.host !== host && !isInMaintenance(document, keeper.host);
 }
 
 /** Those that answer and get every change, the active one among them. */

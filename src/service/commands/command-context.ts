@@ -135,7 +135,7 @@ export class CommandContexts {
       copyReports: async () => this.reports.ofCopies(await view.document()),
       hostReports: () => this.reports.ofHosts(),
       probe: (probed, storageGroups) => this.reports.probe(probed, storageGroups),
-      hostConditions: () => conditions.all(),
+      hostConditions: (hosts) => conditions.all(hosts),
       changeRegister: (change) => this.#changeThrough(view, change),
       acceptorReports: () => reportVotes(register, clock),
       admitAcceptor: (name) => view.outdatedBy(register.admit(name)),

@@ -66,10 +66,11 @@ export class HostConditions {
     this.#latest = undefined;
   }
 
-  async all(): Promise<readonly HostCondition[]> {
+  async all(only?: readonly string[]): Promise<readonly HostCondition[]> {
     const { config, links } = this.#options;
+    const asked = config.hosts.filter(({ name }) => only?.includes(name) ?? true);
     // A host of an earlier version does not know the method.
-    const conditions = config.hosts.map(({ name }) =>
+    const conditions = asked.map(({ name }) =>
       name === config.host ? this.own() : links.ask(name, hostMethods.condition, undefined).catch(ignoreProblem),
     );
     return (await Promise.all(conditions)).filter((condition) => condition !== undefined);

@@ -90,7 +90,10 @@ export class HostKeeper {
 
   /** Call it with each recent read of the register. Never rejects. */
   async seen(document: RegisterDocument): Promise<void> {
-    if (!this.#isWitness || (this.#running === undefined && !(await this.#hasLogs())) || this.#isStopped) return;
+    // Only a new process clears the fault, which would otherwise be reported until the next log is needed.
+    const isNeeded =
+      this.#isWitness && (this.#running !== undefined || this.#fault !== undefined || (await this.#hasLogs()));
+    if (!isNeeded || this.#isStopped) return;
     const running = this.#running ?? this.#start();
     const sweep = running.calls.question('sweep', SWEEP_TIMEOUT_MS);
     const report = await sweep(namedWitnessLogs(document)).catch(ignoreProblem);

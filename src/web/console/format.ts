@@ -1,5 +1,5 @@
 /** Numbers and times as people read them. */
-import type { CopyOverview } from '../../admin/monitoring/cluster-overview.ts';
+import type { CopyOverview, GroupOverview } from '../../admin/monitoring/cluster-overview.ts';
 
 const MINUTE_SECONDS = 60;
 const HOUR_SECONDS = 3_600;
@@ -71,4 +71,22 @@ export function progressIn(line: string): number | undefined {
   if (done !== undefined && Number(total) > 0) return Math.min(1, Number(done) / Number(total));
   const [, percent] = /(\d+(?:\.\d+)?) ?%/.exec(line) ?? [];
   return percent === undefined ? undefined : Math.min(1, Number(percent) / 100);
+}
+
+/** Turns a clause of the server into a sentence. */
+export function sentence(clause: string): string {
+  return `${clause.replace(/^new /, 'New ')}.`;
+}
+
+/** Where the new mail of the served storage groups is. Those in the same state share a line. */
+export function protectionLines(groups: readonly GroupOverview[]): readonly string[] {
+  const served = groups.filter(({ state }) => state === 'served');
+  const lineOf = ({ protection }: GroupOverview): string =>
+    served.length > 1 && protection.isOnTwoMachines && protection.witnessLog !== 'Counting'
+      ? 'new mail is on at least two machines'
+      : protection.summary;
+  return [...new Set(served.map(lineOf))].map((line) => {
+    const names = served.filter((group) => lineOf(group) === line).map(({ shownName }) => shownName);
+    return sentence(names.length === groups.length ? line : `${abbreviatedList(names)}: ${line}`);
+  });
 }

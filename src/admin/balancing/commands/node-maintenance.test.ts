@@ -20,6 +20,7 @@ function activate(cluster: FakeCluster, active: string): void {
 function pair(): FakeCluster {
   const cluster = new FakeCluster();
   cluster.formatLevel = HIGHEST_LEVEL;
+  cluster.described = { secretsKeyId: 'a key' };
   cluster.nodes = { [FIRST]: { incarnation: 1, lease: 1 }, [SECOND]: { incarnation: 1, lease: 1 } };
   cluster.transport = { sendingLimits: { recipientsPerHour: 1, recipientsPerDay: 1 } };
   cluster.copyAnswers['limited-accounts'] = { addresses: [] };

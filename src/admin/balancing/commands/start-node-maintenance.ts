@@ -7,15 +7,21 @@ import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { addressOwners } from '../../../cluster/addresses/address-owners.ts';
-import { judgeMaintenance, type MaintenanceFacts, servedGroupsOf } from '../../../cluster/decisions/maintenance.ts';
+import {
+  judgeMaintenance,
+  type Keeper,
+  type MaintenanceFacts,
+  servedGroupsOf,
+} from '../../../cluster/decisions/maintenance.ts';
 import { planEmptying } from '../../../cluster/placement/active-spread.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { maintenanceOf, markMaintenance } from '../../../cluster/register/node-maintenance.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
-import type { AdminContext, QueueTraffic } from '../../context.ts';
-import { shownNameOf } from '../../objects.ts';
+import type { AdminContext, HostCondition, QueueTraffic } from '../../context.ts';
+import { shownNameOf, storageGroupsOf } from '../../objects.ts';
+import { protectionOf, roomNote } from '../../protection/protection.ts';
 import { comment, flag, name } from '../../schemas.ts';
 import { availabilityOf, movableGroups, moveActiveCopies, moveColumns, untilFailedOver } from '../active-moves.ts';
 import { nodeCalled } from '../nodes-in-maintenance.ts';
@@ -24,7 +30,7 @@ export const startNodeMaintenance = declareCommand({
   name: 'Start-NodeMaintenance',
   synopsis: 'Empties a node, so that it can be updated, restarted or switched off.',
   description:
-    'Moves its active copies and floating addresses to other nodes, and keeps failbacks, moves and new copies away from it until Stop-NodeMaintenance. While it runs, it still votes and replicates, and takes over if no other node can. Refused if a storage group would have no healthy copy left, or the votes no quorum. If mail would be on one disk only while the node is off, as in every pair, or if it is the last front end, -Force is required; on a terminal you confirm instead. If the command is interrupted, run it again.',
+    'Moves its active copies and floating addresses to other nodes, and keeps failbacks, moves and new copies away from it until Stop-NodeMaintenance. While it runs, it still votes and replicates, and takes over if no other node can. Refused if a storage group would have no healthy copy left, or the votes no quorum. If mail would be on one disk only while the node is off, as in a pair without a working witness log, or if it is the last front end, -Force is required; on a terminal you confirm instead. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
       Identity: name('The node.'),
@@ -38,20 +44,20 @@ export const startNodeMaintenance = declareCommand({
     consequence: async (context, { Identity: identity }) => {
       const facts = await factsAbout(context, nodeCalled(context, identity));
       const count = servedBy(facts, facts.host).length;
-      return [`${count} active ${count === 1 ? 'copy moves' : 'copies move'} to other nodes`, ...risksOf(facts)].join(
-        '; ',
-      );
+      const moves = `${count} active ${count === 1 ? 'copy moves' : 'copies move'} to other nodes`;
+      return [moves, ...judgeMaintenance(facts).notes, ...risksOf(facts)].join('; ');
     },
   },
   columns: moveColumns,
   examples: [
     { line: "Start-NodeMaintenance mbx01-node3 -Comment 'new kernel'", what: 'Empties the node.' },
-    { line: 'Start-NodeMaintenance mbx01-node1 -Force', what: 'Empties one node of a pair.' },
+    { line: 'Start-NodeMaintenance mbx01-node1 -Force', what: 'Empties one node of a pair without a witness log.' },
   ],
   handler: async (context, { Identity: identity, Comment: reason, Force: acceptsRisks }) => {
     const host = nodeCalled(context, identity);
     const facts = await factsAbout(context, host);
     await context.changeRegister((document) => marked({ ...facts, document }, reason, acceptsRisks));
+    for (const note of judgeMaintenance(facts).notes) context.reportProgress(note);
     for (const risk of risksOf(facts)) context.reportProgress(`Warning: ${risk}`);
     const { rows, failure } = await moveActiveCopies(context, (now) =>
       planEmptying(movableGroups(now), new Set([host])),
@@ -66,10 +72,10 @@ export const startNodeMaintenance = declareCommand({
 
 /** Problem('FormatLevelTooLow' | 'NoQuorum') */
 async function factsAbout(context: AdminContext, host: string): Promise<MaintenanceFacts> {
-  const [facts, votes, queues] = await Promise.all([
+  const [facts, votes, conditions] = await Promise.all([
     gatherFacts(context),
     context.acceptorReports(),
-    queuesOf(context, host),
+    context.hostConditions(),
   ]);
   mustWriteLevel(
     facts.document,
@@ -77,17 +83,30 @@ async function factsAbout(context: AdminContext, host: string): Promise<Maintena
     cannot(host),
     'Until then, Move-ClusteredMailboxServer empties a node.',
   );
+  const keepers = keepersOf(facts, conditions);
   return {
     ...availabilityOf(facts),
     host,
     hosts: facts.hosts,
     votes: votes.map((vote) => ({ host: vote.kind === 'host' ? vote.name : undefined, counts: vote.failure === null })),
-    exposedMessages: queues.reduce((sum, { exposedMessages = 0 }) => sum + exposedMessages, 0),
+    exposedMessages: queuesOf(conditions, host).reduce((sum, { exposedMessages = 0 }) => sum + exposedMessages, 0),
+    keeperOf: (storageGroup) => keepers.get(storageGroup),
   };
 }
 
-async function queuesOf(context: AdminContext, host: string): Promise<readonly QueueTraffic[]> {
-  const condition = (await context.hostConditions()).find((each) => each.host === host);
+/** By storage group. */
+function keepersOf(facts: ClusterFacts, conditions: readonly HostCondition[]): ReadonlyMap<string, Keeper> {
+  const keepers = new Map<string, Keeper>();
+  for (const group of storageGroupsOf(facts.document)) {
+    const { keeper, fault } = protectionOf(facts, group, conditions);
+    if (keeper === undefined) continue;
+    keepers.set(group.name, { host: keeper.host, fault: fault ?? keeper.fault, roomNote: roomNote(keeper) });
+  }
+  return keepers;
+}
+
+function queuesOf(conditions: readonly HostCondition[], host: string): readonly QueueTraffic[] {
+  const condition = conditions.find((each) => each.host === host);
   return condition?.doors.flatMap(({ traffic }) => traffic?.queues ?? []) ?? [];
 }
 
@@ -136,7 +155,7 @@ async function untilFrontEndsIdle(context: AdminContext, host: string): Promise<
     addressOwners(document).some(([, { addressHolder }]) => addressHolder === host);
   if (!(await context.untilFacts(({ document }) => !holdsAddress(document))))
     context.reportProgress(`Warning: ${host} still has a floating address, because clients can reach no other node`);
-  const waiting = (await queuesOf(context, host)).reduce((sum, { messages }) => sum + messages, 0);
+  const waiting = queuesOf(await context.hostConditions([host]), host).reduce((sum, { messages }) => sum + messages, 0);
   if (waiting === 0) return;
   context.reportProgress(
     `Warning: the hub on ${host} has queued mail (messages: ${waiting}). Get-Queue shows when it is delivered, and whether another hub has it`,

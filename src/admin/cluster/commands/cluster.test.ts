@@ -28,6 +28,7 @@ test('Get-Cluster: nobody has changed anything: the usual times, obeyed by all',
     TakeoverTime: '1.9 s',
     ObeyedTimes: ['mbx01-node1 1.9 s (lease 1.5 s)', 'mbx01-node2 1.9 s (lease 1.5 s)'],
     NotYetObeyedBy: [],
+    WitnessLog: false,
     Addresses: [],
     FormatLevel: 3,
   });

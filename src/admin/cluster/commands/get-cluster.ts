@@ -22,10 +22,11 @@ export const getCluster = declareCommand({
       description: "Each node's takeover time and lease duration.",
     },
     { name: 'NotYetObeyedBy', type: 'list', description: 'Nodes that have not applied TakeoverTime yet.' },
+    { name: 'WitnessLog', type: 'boolean', description: 'Whether a witness host keeps the log while a node is off.' },
     { name: 'FormatLevel', type: 'number', description: 'The level that the cluster writes.' },
     { name: 'Addresses', type: 'list', description: 'Its floating IP addresses, and the host that holds them.' },
   ],
-  table: ['Nodes', 'TakeoverTime', 'NotYetObeyedBy', 'FormatLevel'],
+  table: ['Nodes', 'TakeoverTime', 'NotYetObeyedBy', 'FormatLevel', 'WitnessLog'],
   examples: [{ line: 'Get-Cluster -Format List', what: 'Shows which hosts have applied a change.' }],
   handler: async (context) => {
     const document = await context.register();
@@ -39,6 +40,7 @@ export const getCluster = declareCommand({
         TakeoverTime: printSeconds(document.takeoverMs ?? usualTimes.graceMs),
         ObeyedTimes: obeyed,
         NotYetObeyedBy: slowToObey(document),
+        WitnessLog: document.keepsWitnessLogs === true,
         FormatLevel: formatLevelOf(document),
         Addresses: shownAddresses(document.clusterAddresses ?? {}),
       },

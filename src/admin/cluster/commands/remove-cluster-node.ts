@@ -13,7 +13,7 @@ import { evictNode, removeCopy, removeMachine } from '../../../cluster/register/
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { votesOfNodes, type Witness } from '../../../cluster/votes/acceptor-places.ts';
-import { gatherFacts, isServing } from '../../cluster-facts.ts';
+import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
 import {
   changeAll,
   changeVotes,
@@ -28,6 +28,15 @@ import { descriptionMethods } from '../../host-methods.ts';
 import { waitingMail } from '../../mailflow/waiting-mail.ts';
 import { hostNotFound, sameName, storageGroupsOf } from '../../objects.ts';
 import { replacementLines } from '../../placement/place-copies.ts';
+import { possibleKeepers, protectionOf } from '../../protection/protection.ts';
+import {
+  ADD_KEEPER,
+  isLastHolder,
+  mustNotNeedHolder,
+  mustNotNeedLog,
+  unprotectedWarning,
+  uselessLogWarning,
+} from '../../protection/witness-log-guards.ts';
 import { flag, force, name } from '../../schemas.ts';
 import { nodesOf, WITNESS_MISSING } from '../quorum.ts';
 import { witnessParameters } from '../quorum-parameters.ts';
@@ -36,7 +45,7 @@ export const removeClusterNode = declareCommand({
   name: 'Remove-ClusterNode',
   synopsis: 'Evicts a host from the cluster.',
   description:
-    "Removes the node's copies, then its vote, then its entry in every holdfast.yaml, without downtime; the node itself may be down. Its copies are replaced in the background, where another node has no copy of that storage group yet. If an even number of nodes remains, a witness votes again: the configured one, -WitnessShare or -WitnessHost. A witness whose vote no longer counts can be evicted without naming another. You cannot evict an active node, one with the last in-sync copy, or the last front end for users or mail. No files are deleted on it; its service stops and will not start on that folder again. A node that is down finds out when it returns. If the command is interrupted, run it again.",
+    "Removes the node's copies, then its vote, then its entry in every holdfast.yaml, without downtime; the node itself may be down. Its copies are replaced in the background, where another node has no copy of that storage group yet. If an even number of nodes remains, a witness votes again: the configured one, -WitnessShare or -WitnessHost. A witness whose vote no longer counts can be evicted without naming another. You cannot evict an active node, one with the last in-sync copy, or the last front end for users or mail. While a storage group has no active copy, you also cannot evict the keeper of its witness log, or a node that could take over with that log. No files are deleted on it; its service stops and will not start on that folder again. A node that is down finds out when it returns. If the command is interrupted, run it again.",
   parameters: () =>
     z.strictObject({
       Identity: name('The name of the host.'),
@@ -57,7 +66,8 @@ export const removeClusterNode = declareCommand({
     const acceptors = await context.acceptorReports();
     const host = hostCalled(context, acceptors, parameters.Identity);
     await mustLeaveFrontEnds(context, host);
-    const serving = await mustBeDispensable(context, host);
+    const facts = await gatherFacts(context);
+    const serving = mustBeDispensable(facts, host);
     const next = withoutHost(await nextWitness(context, parameters, acceptors), host);
     const before = await context.register();
     const places = votesWithout(host, acceptors, next, before);
@@ -82,6 +92,7 @@ export const removeClusterNode = declareCommand({
     ]);
     await forget(context, host, next.named);
     context.reportProgress(`${host} is evicted`);
+    for (const line of witnessLogWarnings(facts, host)) context.reportProgress(line);
     if (places !== undefined && places.length % 2 === 0) context.reportProgress(`Warning: ${WITNESS_MISSING}`);
   },
 });
@@ -140,9 +151,10 @@ async function mustLeaveFrontEnds(context: AdminContext, host: string): Promise<
   );
 }
 
-/** The epoch under which each storage group is served. Problem('NodeServes' | 'LastGoodCopy') */
-async function mustBeDispensable(context: AdminContext, host: string): Promise<ReadonlyMap<string, number>> {
-  const facts = await gatherFacts(context);
+/** The epoch under which each storage group is served. Problem('NodeServes' | 'LastGoodCopy' | 'WitnessLogNeeded') */
+function mustBeDispensable(facts: ClusterFacts, host: string): ReadonlyMap<string, number> {
+  const cannot = `Cannot evict ${host}`;
+  mustNotNeedLog(cannot, facts, facts.document, ({ record }) => record.witnessLog?.keeper === host);
   const serving = new Map<string, number>();
   for (const group of storageGroupsOf(facts.document)) {
     const { active, inSync, epoch } = group.record;
@@ -154,8 +166,21 @@ async function mustBeDispensable(context: AdminContext, host: string): Promise<R
       );
     }
     if (inSync.some((copy) => isOn(copy, host)) && !serving.has(group.name)) throw lastGoodCopy(host, group.identity);
+    for (const copy of group.record.copies) if (isOn(copy, host)) mustNotNeedHolder(cannot, facts, group, copy);
   }
   return serving;
+}
+
+/** `facts` are from before the eviction. */
+function witnessLogWarnings(facts: ClusterFacts, host: string): readonly string[] {
+  const groups = storageGroupsOf(facts.document);
+  const keeperless = groups.filter(({ record }) => possibleKeepers(facts, record).join() === host);
+  const unprotected = keeperless.filter((group) => protectionOf(facts, group).witnessLog === 'Counting');
+  return [
+    ...groups.filter((group) => isLastHolder(facts, group, host)).map(uselessLogWarning),
+    ...unprotected.map(unprotectedWarning),
+    ...(keeperless.length > 0 ? [`Warning: no other host can keep the witness log. ${ADD_KEEPER}.`] : []),
+  ];
 }
 
 async function mustHaveNoCopy(context: AdminContext, host: string): Promise<void> {

@@ -24,6 +24,9 @@ import { untilServed } from '../../until-applied.ts';
 import { frontEndsBehind } from '../front-end-levels.ts';
 import { introduceSecretsKeyMethod } from '../secrets-key-method.ts';
 
+const WITNESS_LOG_OFF =
+  'The witness log is off, so new mail is on one machine while one of two nodes is off. Turn it on with Set-Cluster -WitnessLog:true';
+
 export const setClusterVersion = declareCommand({
   name: 'Set-ClusterVersion',
   synopsis: 'Raises the format level of the cluster after an upgrade.',
@@ -63,6 +66,7 @@ export const setClusterVersion = declareCommand({
     await bindPostmaster(context);
     if (level >= neededLevel.recipientGuids) await bindReferences(context, document);
     if (level >= neededLevel.secretsKey) await introduceSecretsKey(context, document);
+    if (level >= neededLevel.witnessLog && document.keepsWitnessLogs !== true) context.reportProgress(WITNESS_LOG_OFF);
   },
 });
 

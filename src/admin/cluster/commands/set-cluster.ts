@@ -1,6 +1,6 @@
 /**
- * Set-Cluster: changes cluster-wide settings. It only records a new failover timeout and waits: each host adopts the
- * timeout as far as the others allow (cluster/register/takeover-times.ts).
+ * Set-Cluster: changes cluster-wide settings. A new failover timeout is only recorded and awaited: each host adopts it
+ * as far as the others allow (cluster/register/takeover-times.ts).
  */
 
 import { z } from 'zod';
@@ -17,39 +17,52 @@ import type { AdminContext } from '../../context.ts';
 import { parseDuration, printSeconds } from '../../quantities.ts';
 import { lineOfText } from '../../schemas.ts';
 import { addressParameters, changeMovingAddresses } from '../floating-addresses.ts';
+import { switchWitnessLog } from '../witness-log-switch.ts';
 
 const RANGE = `${printSeconds(MIN_GRACE_MS)} to ${printSeconds(MAX_GRACE_MS)}`;
 
 export const setCluster = declareCommand({
   name: 'Set-Cluster',
-  synopsis: 'Sets the failover timeout and the floating IP address of the cluster.',
+  synopsis: 'Sets the failover timeout, the witness log and the floating IP address of the cluster.',
   description:
-    "A longer timeout avoids failovers when machines or links stall briefly, but users wait that much longer after a real failure. The change needs no downtime, and two hosts never serve at once: a longer timeout is first applied on every host, and a shorter one waits for the old leases to expire. A host that is down applies it when it returns; until then the longer timeout is used. The cluster's own address points to one of its nodes, for the console and the HTTP API; mail clients may use it too. It floats like that of a clustered mailbox server (Set-ClusteredMailboxServer).",
+    "A longer timeout avoids failovers when machines or links stall briefly, but users wait that much longer after a real failure. The change needs no downtime, and two hosts never serve at once: a longer timeout is first applied on every host, and a shorter one waits for the old leases to expire. A host that is down applies it when it returns; until then the longer timeout is used. The cluster's own address points to one of its nodes, for the console and the HTTP API; mail clients may use it too. It floats like that of a clustered mailbox server (Set-ClusteredMailboxServer). With the witness log, a witness host keeps the changes that a node misses while it is off, so new mail stays on two machines. It cannot be turned off while a storage group that depends on it has no active copy.",
   parameters: () =>
     z.strictObject({
       TakeoverTime: lineOfText(40)
         .refine((text) => isInRange(parseDuration(text, SECOND_MS)), `a time of ${RANGE}, such as 5s`)
         .optional()
         .describe(`${RANGE}; 1.9 s by default. A plain number means seconds.`),
+      WitnessLog: z
+        .boolean()
+        .describe('Whether a witness host keeps the log while a node is off. It is on in new clusters.')
+        .optional(),
       ...addressParameters,
     }),
   permission: 'Server Administrator',
   change: {
     asks: false,
-    describe: ({ TakeoverTime: time }) =>
-      time === undefined ? 'Change the address of the cluster' : `Let hosts take over after ${time}`,
+    describe: ({ TakeoverTime: time, WitnessLog: keepsLogs }) => {
+      if (keepsLogs === undefined)
+        return time === undefined ? 'Change the address of the cluster' : `Let hosts take over after ${time}`;
+      return `Turn the witness log ${keepsLogs ? 'on' : 'off'}${time === undefined ? '' : `, and let hosts take over after ${time}`}`;
+    },
   },
   examples: [
     { line: 'Set-Cluster -TakeoverTime 5s', what: 'Tolerates a machine that stalls for four seconds.' },
     { line: 'Set-Cluster -TakeoverTime 1.9s', what: 'Restores the default.' },
+    { line: 'Set-Cluster -WitnessLog:true', what: 'Keeps new mail on two machines while a node is off.' },
     { line: 'Set-Cluster -Address 192.0.2.30', what: 'The console is at this address, whichever nodes are up.' },
   ],
-  handler: async (context, { TakeoverTime: text, ...given }) => {
+  handler: async (context, { TakeoverTime: text, WitnessLog: keepsLogs, ...given }) => {
+    if (keepsLogs !== undefined) await switchWitnessLog(context, keepsLogs);
     const hasAddress = given.Address !== undefined || given.AddressCommand !== undefined;
     if (hasAddress) await changeMovingAddresses(context, CLUSTER, given);
-    if (text === undefined && hasAddress) return;
+    if (text === undefined && (hasAddress || keepsLogs !== undefined)) return;
     if (text === undefined) {
-      throw new Problem('NothingToSet', 'Cannot change the cluster: give -TakeoverTime, -Address or -AddressCommand.');
+      throw new Problem(
+        'NothingToSet',
+        'Cannot change the cluster: give -TakeoverTime, -WitnessLog, -Address or -AddressCommand.',
+      );
     }
     mustWriteLevel(await context.register(), neededLevel.takeoverTime, 'Cannot change the takeover time');
     const timeMs = present(parseDuration(text, SECOND_MS), 'The schema has read it');

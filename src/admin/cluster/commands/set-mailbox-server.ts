@@ -30,7 +30,7 @@ export const setMailboxServer = declareCommand({
   name: 'Set-MailboxServer',
   synopsis: 'Sets automatic mounting, failback and the postmaster of a clustered mailbox server.',
   description:
-    "Sets when a copy that may be missing records is mounted automatically. The first two settings apply to async mode only: in sync and sync-strict, only an in-sync copy is mounted automatically. The hours are counted while the host's service runs; a restart resets them. With -Failback, a storage group that failed over moves back to its first copy, without loss, once that copy has been in sync for ten minutes; manual moves are not undone. Takes effect within a second, -Postmaster within a few.",
+    "Sets when a copy that may be missing records is mounted automatically. The first two settings apply to async mode only: in sync and sync-strict, a copy is mounted automatically only if it is in sync, or the witness log has what it lacks. The hours are counted while the host's service runs; a restart resets them. With -Failback, a storage group that failed over moves back to its first copy, without loss, once that copy has been in sync for ten minutes; manual moves are not undone. Takes effect within a second, -Postmaster within a few.",
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),

@@ -39,7 +39,7 @@ test('enable copy: the seed is postponed: nothing is asked of the host', async (
   assert.deepEqual(cluster.asked, []);
 });
 
-test('enable copy: unknown, not a node, silent, one that has a copy, mode sync-strict: refused, and nothing is changed', async () => {
+test('enable copy: unknown, not a node, silent, one that has a copy, the second in sync-strict: refused, and nothing is changed', async () => {
   const cluster = withThirdNode();
   const before = cluster.group;
   const refused = (StandbyMachine: string, expected: object): Promise<void> =>
@@ -50,9 +50,16 @@ test('enable copy: unknown, not a node, silent, one that has a copy, mode sync-s
   cluster.silentHosts.add(THIRD);
   await refused(THIRD, { code: 'CopyRefused', message: /does not answer/ });
   cluster.silentHosts.clear();
-  cluster.group = { ...before, mode: 'sync-strict' };
+  cluster.group = { ...before, mode: 'sync-strict', copies: ['mbx01-node1'], inSync: ['mbx01-node1'] };
   await refused(THIRD, { code: 'CopyRefused', message: /sync-strict/ });
-  assert.deepEqual(cluster.group.copies, before.copies);
+  assert.deepEqual(cluster.group.copies, ['mbx01-node1']);
+});
+
+test('enable copy: sync-strict with copies on two machines: a third is added, because no commit needs it', async () => {
+  const cluster = withThirdNode();
+  cluster.group = { ...cluster.group, mode: 'sync-strict' };
+  await run(cluster, 'Enable-StorageGroupCopy', { StandbyMachine: THIRD });
+  assert.ok(cluster.group.copies.includes(THIRD));
 });
 
 test('disable copy: the passive one, in sync: it is out of the register, and no host is asked for anything', async () => {

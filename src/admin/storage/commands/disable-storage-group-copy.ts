@@ -7,6 +7,7 @@ import { removeCopy } from '../../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
+import { isLastHolder, mustNotNeedHolder, uselessLogWarning } from '../../protection/witness-log-guards.ts';
 import { force, name, storageGroupIdentity } from '../../schemas.ts';
 import { choosePassiveCopy } from '../passive-copy.ts';
 
@@ -14,7 +15,7 @@ export const disableStorageGroupCopy = declareCommand({
   name: 'Disable-StorageGroupCopy',
   synopsis: 'Removes a copy of a storage group from a host.',
   description:
-    'Removes the passive copy: commits no longer wait for it, no log files are kept for it, it cannot take over, and its process stops. Its files remain; delete them manually when you no longer need them. An in-sync copy can be removed only while another in-sync copy is active.',
+    'Removes the passive copy: commits no longer wait for it, no log files are kept for it, it cannot take over, and its process stops. Its files remain; delete them manually when you no longer need them. An in-sync copy can be removed only while another in-sync copy is active, and so can a copy that could take over with the witness log.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -44,6 +45,7 @@ export const disableStorageGroupCopy = declareCommand({
         `${cannot}: it is in sync, and no other copy is active. Bring another one up first.`,
       );
     }
+    mustNotNeedHolder(cannot, facts, group, host);
     const { epoch } = group.record;
     const serving = isServing(facts, group) ? epoch : undefined;
     const remove = (document: RegisterDocument) => {
@@ -52,6 +54,7 @@ export const disableStorageGroupCopy = declareCommand({
     };
     if (await context.changeRegister(remove)) {
       context.reportProgress(`${host} no longer has a copy of ${group.identity}; its files there are kept`);
+      if (isLastHolder(facts, group, host)) context.reportProgress(uselessLogWarning(group));
       return;
     }
     throw new Problem(

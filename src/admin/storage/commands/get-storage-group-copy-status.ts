@@ -10,6 +10,7 @@ import { type ClusterFacts, copyFactsAt, gatherFacts, passiveHosts, reportOf } f
 import { type Column, declareCommand, type Row } from '../../command.ts';
 import type { HostCondition } from '../../context.ts';
 import { isoTime, type StorageGroup, sameName, selectStorageGroups } from '../../objects.ts';
+import { protectionOf } from '../../protection/protection.ts';
 import { printDuration } from '../../quantities.ts';
 import { flag, name, storageGroupIdentity } from '../../schemas.ts';
 
@@ -73,6 +74,11 @@ const columns: readonly Column[] = [
     name: 'InSync',
     type: 'boolean',
     description: 'The copy has every acknowledged change and can take over automatically.',
+  },
+  {
+    name: 'CoveredByWitnessLog',
+    type: 'boolean',
+    description: 'The copy is not in sync, but the witness log has what it lacks, so it can take over without loss.',
   },
   { name: 'LatestFullBackupTime', type: 'time', description: 'When the last full backup was taken.' },
   { name: 'LatestIncrementalBackupTime', type: 'time', description: 'When the last incremental backup was taken.' },
@@ -159,6 +165,7 @@ function rowOf(facts: ClusterFacts, group: StorageGroup, host: string): Row {
     ReplayQueueLength: view?.replayQueueLength ?? null,
     ...logFields(facts, group, host),
     InSync: group.record.inSync.includes(host),
+    CoveredByWitnessLog: protectionOf(facts, group).coveredCopies.includes(host),
     ...upkeepFields(facts, group, host),
   };
 }

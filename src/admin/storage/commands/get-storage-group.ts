@@ -4,14 +4,16 @@ import { missingCopies } from '../../../cluster/placement/wanted-copies.ts';
 import { knownCopies, traitsOf } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts, reportOf } from '../../cluster-facts.ts';
 import { declareCommand, type Row } from '../../command.ts';
+import type { HostCondition } from '../../context.ts';
 import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
+import { keeperConditions, protectionOf } from '../../protection/protection.ts';
 import { name, storageGroupIdentity } from '../../schemas.ts';
 
 export const getStorageGroup = declareCommand({
   name: 'Get-StorageGroup',
   synopsis: 'Shows storage groups.',
   description:
-    'Shows each storage group as recorded in the cluster: its copies, which one is active, which are in sync, and its replication mode. Get-StorageGroupCopyStatus shows the state of the copies.',
+    'Shows each storage group as recorded in the cluster: its copies, which one is active, which are in sync, its replication mode, and whether new mail is on two machines. Get-StorageGroupCopyStatus shows the state of the copies.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity.optional(),
@@ -42,6 +44,21 @@ export const getStorageGroup = declareCommand({
     },
     { name: 'MissingCopies', type: 'number', description: 'Copies that the cluster still has to add or seed.' },
     { name: 'InSyncCopies', type: 'list', description: 'Copies that have every acknowledged change.' },
+    {
+      name: 'OnTwoMachines',
+      type: 'boolean',
+      description:
+        'Whether every acknowledged change is on two machines: in copies, or in a copy and the witness log. Empty for shared storage.',
+    },
+    { name: 'Protection', type: 'text', description: 'Where new mail is stored, or why not on two machines.' },
+    {
+      name: 'WitnessLog',
+      type: 'text',
+      description: 'Off, NotApplicable, NoKeeper, Ready, Filling, Counting, Stopped or Unusable.',
+    },
+    { name: 'WitnessLogKeeper', type: 'text', description: 'The witness host that keeps its log, or would.' },
+    { name: 'WitnessLogRoomBytes', type: 'number', description: 'How much the logs on that host may still grow.' },
+    { name: 'WitnessLogError', type: 'text', description: 'Why the log is not written, or its keeper is unfit.' },
     {
       name: 'ExposedChanges',
       type: 'number',
@@ -84,18 +101,22 @@ export const getStorageGroup = declareCommand({
     { name: 'LogFilePrefix', type: 'text', description: 'The prefix of its log file names.' },
     { name: 'Epoch', type: 'number', description: 'Incremented by every activation.' },
   ],
-  table: ['Name', 'Server', 'Replicated', 'Mode', 'ActiveCopy', 'InSyncCopies'],
+  table: ['Name', 'Server', 'Replicated', 'Mode', 'ActiveCopy', 'InSyncCopies', 'OnTwoMachines'],
   examples: [
     { line: 'Get-StorageGroup', what: 'Lists the storage groups and the hosts of their active copies.' },
     { line: "Get-StorageGroup 'mbx01\\First Storage Group' -Format List", what: 'Shows everything about one.' },
   ],
   handler: async (context, { Identity: identity, Server: server }) => {
     const facts = await gatherFacts(context);
-    return selectStorageGroups(facts.document, { identity, server }).map((group) => rowOf(facts, group));
+    const groups = selectStorageGroups(facts.document, { identity, server });
+    const conditions = await keeperConditions(context, facts);
+    return groups.map((group) => rowOf(facts, group, conditions));
   },
 });
 
-function rowOf(facts: ClusterFacts, { identity, name: groupName, shownName, server, record }: StorageGroup): Row {
+function rowOf(facts: ClusterFacts, group: StorageGroup, conditions: readonly HostCondition[]): Row {
+  const { identity, name: groupName, shownName, server, record } = group;
+  const { isOnTwoMachines, summary, witnessLog, keeper, fault } = protectionOf(facts, group, conditions);
   const report = record.active === null ? undefined : reportOf(facts, groupName, record.active);
   return {
     Identity: identity,
@@ -109,6 +130,12 @@ function rowOf(facts: ClusterFacts, { identity, name: groupName, shownName, serv
     StandbyCopies: knownCopies(record).standby,
     MissingCopies: missingCopies(record),
     InSyncCopies: record.inSync,
+    OnTwoMachines: isOnTwoMachines,
+    Protection: summary,
+    WitnessLog: witnessLog,
+    WitnessLogKeeper: keeper?.host ?? null,
+    WitnessLogRoomBytes: keeper?.roomBytes ?? null,
+    WitnessLogError: fault ?? keeper?.fault ?? null,
     ExposedChanges: report?.upkeep?.exposedChanges ?? null,
     SuspendedCopies: Object.keys(record.suspended),
     Mounted: record.mounted,

@@ -16,6 +16,8 @@ import { type ClusterFacts, gatherFacts, isServing, viewOf } from '../../cluster
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, type StorageGroup, sameName } from '../../objects.ts';
+import { lossWithLog } from '../../protection/log-takeover.ts';
+import { keeperConditions } from '../../protection/protection.ts';
 import { flag, lineOfText, name, storageGroupIdentity } from '../../schemas.ts';
 import { storageMethods } from '../../storage-methods.ts';
 import { askToFetch, describeExpectedLoss, fromArchiveParameter, recordFetch, withFetch } from '../archive-fetch.ts';
@@ -36,7 +38,7 @@ export const restoreStorageGroupCopy = declareCommand({
   name: 'Restore-StorageGroupCopy',
   synopsis: 'Forces the activation of a copy, accepting possible data loss.',
   description:
-    'Use it when no automatic failover is possible because the only in-sync copy is gone. The copy first fetches the newer changes that the archive has, if one is enabled; if the archive fails, that causes a warning. It is then activated with the data it has; anything more on other copies is lost to clients, and the loss is recorded (Get-LossReport). Refused while another copy is or may still be active, and without -Force, which accepts the loss; on a terminal you confirm twice instead. If you can, recover the lost host instead. If it returns later, its copy quarantines the divergent records and resumes replication, or is Failed because its database contains them: to keep the lost data, save its folder before running Update-StorageGroupCopy. With -ReplaceLocations, the second copy on the same host replaces the first, even an active one: that hands over all its data first, nothing is lost, and clients reconnect. Running it again swaps them back, unless the first run was interrupted or -StandbyMachine names the copy. With -RestorePoint, after Dismount-Database, a standby copy is activated at an earlier point within its lag: later changes are quarantined on its host, Get-QuarantinedChange lists them, and Restore-QuarantinedMail restores their mail.',
+    'Use it when no automatic failover is possible because the only in-sync copy is gone, and no witness log has all its changes. The copy first fetches the newer changes that a witness log has, and those that the archive has, if one is enabled; if the archive fails, that causes a warning. It is then activated with the data it has; anything more on other copies is lost to clients, and the loss is recorded (Get-LossReport). Refused while another copy is or may still be active, and without -Force, which accepts the loss; on a terminal you confirm twice instead. If you can, recover the lost host instead. If it returns later, its copy quarantines the divergent records and resumes replication, or is Failed because its database contains them: to keep the lost data, save its folder before running Update-StorageGroupCopy. With -ReplaceLocations, the second copy on the same host replaces the first, even an active one: that hands over all its data first, nothing is lost, and clients reconnect. Running it again swaps them back, unless the first run was interrupted or -StandbyMachine names the copy. With -RestorePoint, after Dismount-Database, a standby copy is activated at an earlier point within its lag: later changes are quarantined on its host, Get-QuarantinedChange lists them, and Restore-QuarantinedMail restores their mail.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -125,8 +127,15 @@ function mayFetch(facts: ClusterFacts, { group, host, isPlanned }: Candidate): b
   return facts.document.archive !== undefined && !isPlanned && !holdsAll;
 }
 
-/** Asks the copy what it would fetch from the archive. */
 async function expectedLoss(context: AdminContext, facts: ClusterFacts, candidate: Candidate, wanted: Wanted) {
+  const ownLoss = await lossWithArchive(context, facts, candidate, wanted);
+  if (candidate.isPlanned || wanted.RestorePoint !== undefined) return ownLoss;
+  const conditions = await keeperConditions(context, facts);
+  return lossWithLog(facts, candidate.group, candidate.host, { ownLoss, conditions });
+}
+
+/** Asks the copy what it would fetch from the archive. */
+async function lossWithArchive(context: AdminContext, facts: ClusterFacts, candidate: Candidate, wanted: Wanted) {
   const { group, host, loss } = candidate;
   if (!mayFetch(facts, candidate)) return loss;
   const missing = missingOn(facts, group, host);
@@ -144,13 +153,21 @@ function byEarlierVersion(facts: ClusterFacts, candidate: Candidate): ArchiveFet
 
 async function actualLoss(
   context: AdminContext,
-  { group, loss }: Candidate,
+  { group, host, loss }: Candidate,
   wanted: Wanted,
   fetch: ArchiveFetch | null,
 ) {
-  const hasGrown = fetch !== null && fetch.throughLsn !== fetch.fromLsn && wanted.RestorePoint === undefined;
-  const recorded = hasGrown ? member((await context.register()).storageGroups, group.name)?.lossy : undefined;
-  return withFetch(recorded === undefined ? loss : describeMissing(recorded), fetch, 'after');
+  const keeper = group.record.inSync.includes(host) ? undefined : group.record.witnessLog?.keeper;
+  const mayHaveGrown = keeper !== undefined || (fetch !== null && fetch.throughLsn !== fetch.fromLsn);
+  if (!mayHaveGrown || wanted.RestorePoint !== undefined) return withFetch(loss, fetch, 'after');
+  const recorded = member((await context.register()).storageGroups, group.name)?.lossy;
+  if (recorded !== undefined && recorded.epoch > group.record.epoch)
+    return withFetch(describeMissing(recorded), fetch, 'after');
+  return withFetch(
+    keeper === undefined ? loss : `nothing is lost: the witness log on ${keeper} had the rest`,
+    fetch,
+    'after',
+  );
 }
 
 /** Problem('StorageGroupNotFound' | 'CopyActive' | 'CopyNotFound' | 'CopyAmbiguous' | 'CopyUnusable') */
@@ -285,7 +302,9 @@ function onlyUsable(facts: ClusterFacts, group: StorageGroup, cannot: string): s
     throw new Problem('CopyUnusable', `${cannot}: none is usable (${states.join('; ')}). Start their hosts.`);
   }
   if (other === undefined || group.record.sharedStorage) return only;
-  const ends = usable.map((host) => `${host}: ${lossAt(facts, group, host)}`);
+  const ends = usable.map(
+    (host) => `${host}: ${lossWithLog(facts, group, host, { ownLoss: lossAt(facts, group, host), conditions: [] })}`,
+  );
   throw new Problem(
     'CopyAmbiguous',
     `${cannot}: several are usable (${ends.join('. ')}). Choose one with -StandbyMachine.`,

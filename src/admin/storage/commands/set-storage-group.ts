@@ -13,10 +13,12 @@ import {
   setMode,
 } from '../../../cluster/register/configuration-changes.ts';
 import { member, traitsOf } from '../../../cluster/register/register-document.ts';
+import { gatherFacts } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '../../objects.ts';
 import { mustAllowCopies } from '../../placement/place-copies.ts';
+import { mustNotNeedLog } from '../../protection/witness-log-guards.ts';
 import { attachCommand, detachCommand, fenceCommand, fenceOf, force, storageGroupIdentity } from '../../schemas.ts';
 import { nothingGiven } from '../../setting-parameters.ts';
 import { untilServed } from '../../until-applied.ts';
@@ -28,7 +30,7 @@ export const setStorageGroup = declareCommand({
   name: 'Set-StorageGroup',
   synopsis: 'Sets the name, replication mode, logging and number of copies of a storage group.',
   description:
-    'Sets when a change counts as committed: sync (on every in-sync copy), sync-strict (as sync, and never on only one copy) or async (on the active copy). A mode change starts a new epoch, which briefly disconnects clients. Switching to async reduces the in-sync set to the active copy. Circular logging can be turned on or off at any time, and reaches the copies within two seconds; without it, log files are kept until they are backed up, so watch the disk space. A copy that was offline for longer than its log files are retained is reseeded automatically when it returns; with automatic seeding off, it waits for Update-StorageGroupCopy.',
+    'Sets when a change counts as committed: sync (on every in-sync copy), sync-strict (as sync, and always on a second machine too: in a copy or in the witness log) or async (on the active copy). A mode change starts a new epoch, which briefly disconnects clients. Switching to async reduces the in-sync set to the active copy. Circular logging can be turned on or off at any time, and reaches the copies within two seconds; without it, log files are kept until they are backed up, so watch the disk space. A copy that was offline for longer than its log files are retained is reseeded automatically when it returns; with automatic seeding off, it waits for Update-StorageGroupCopy.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -100,6 +102,8 @@ export const setStorageGroup = declareCommand({
     if (copies !== undefined) mustAllowCopies(before, group, copies);
     if ((attach ?? detach) !== undefined) mustBeAttached(group);
     if (fence !== undefined && fenceOf(fence) === null) await mustDoWithoutFence(context, group);
+    if (mode === 'async' && group.record.witnessLog !== undefined)
+      mustNotNeedLog(cannot, await gatherFacts(context), before, ({ name }) => name === group.name);
     let isRefused = false;
     let namesake: StorageGroup | undefined;
     await context.changeRegister((document) => {

@@ -1,6 +1,8 @@
 /** Update-StorageGroupCopy: seeds a copy, that is, rebuilds its baseline from the active one. */
 import { z } from 'zod';
+import { gatherFacts } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
+import { isLastHolder, mustNotNeedHolder, uselessLogWarning } from '../../protection/witness-log-guards.ts';
 import { flag, force, name, storageGroupIdentity } from '../../schemas.ts';
 import { choosePassiveCopy } from '../passive-copy.ts';
 import { requestSeed } from '../seed-request.ts';
@@ -10,7 +12,7 @@ export const updateStorageGroupCopy = declareCommand({
   name: 'Update-StorageGroupCopy',
   synopsis: 'Reseeds a copy: rebuilds it from the active one.',
   description:
-    'Rebuilds the passive copy from a consistent snapshot of the database and message bodies, followed by the log. The active copy keeps serving. Progress is shown; blocks that the copy already has, from an interrupted seed or its old files, are not sent again. The old files are replaced once everything is transferred and verified. Needed after damage or divergence that cannot be repaired automatically.',
+    'Rebuilds the passive copy from a consistent snapshot of the database and message bodies, followed by the log. The active copy keeps serving. Progress is shown; blocks that the copy already has, from an interrupted seed or its old files, are not sent again. The old files are replaced once everything is transferred and verified. Needed after damage or divergence that cannot be repaired automatically. Refused while no copy is active and this one could take over with the witness log.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -41,7 +43,10 @@ export const updateStorageGroupCopy = declareCommand({
   handler: async (context, parameters) => {
     const { Identity: identity, StandbyMachine: machine } = parameters;
     const { DeleteExistingFiles: deleteExistingFiles, ManualResume: manualResume } = parameters;
-    const copy = choosePassiveCopy('seed', await context.register(), identity, machine);
+    const facts = await gatherFacts(context);
+    const copy = choosePassiveCopy('seed', facts.document, identity, machine);
+    mustNotNeedHolder(`Cannot reseed the copy on ${copy.host}`, facts, copy.group, copy.host);
+    if (isLastHolder(facts, copy.group, copy.host)) context.reportProgress(uselessLogWarning(copy.group));
     await requestSeed(context, copy, { ...parameters, deleteExistingFiles, manualResume });
   },
 });

@@ -2,7 +2,7 @@
  * A card for each machine, with its copies, front ends and vote, and one for each other vote. In a large cluster a card
  * counts what is healthy and names what is not, so that a machine with a problem stands out.
  */
-import type { FrontEndReport } from '../../../admin/context.ts';
+import type { FrontEndReport, KeeperCondition } from '../../../admin/context.ts';
 import type { ClusterOverview, CopyOverview, HostOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { size } from '../../parts/sizes.ts';
 import { type HeldCopy, healthyCopies, isHealthy, unhealthyCopies } from '../copy-summary.ts';
@@ -71,6 +71,17 @@ function Vote({ failure }: { failure: string | null }) {
   return failure === null ? <Fact level="good" text="Voting" /> : <Fact level="bad" text="Not voting" />;
 }
 
+function Keeper({ keeper: { logs, usedBytes, roomBytes, fault } }: { keeper: KeeperCondition }) {
+  const state = logs === 0 ? 'Witness log ready' : `Witness log: ${size(usedBytes)}`;
+  return (
+    <>
+      {fault === undefined ? <Fact level="good" text={state} /> : <Fact level="bad" text="Witness log at risk" />}
+      {fault !== undefined && <p class="reason">{fault}</p>}
+      {fault === undefined && roomBytes !== null && <p class="quiet">Room for {size(roomBytes)} of log</p>}
+    </>
+  );
+}
+
 function Machine({ host, picture, isBrief }: { host: HostOverview; picture: ClusterOverview; isBrief: boolean }) {
   const { name, isReachable, maintenance, roles } = host;
   const vote = picture.votes.find((each) => each.name === name && (each.kind === 'host' || each.kind === 'process'));
@@ -94,6 +105,7 @@ function Machine({ host, picture, isBrief }: { host: HostOverview; picture: Clus
         <FrontEnd key={report.role} report={report} />
       ))}
       {vote !== undefined && <Vote failure={vote.failure} />}
+      {host.keeper !== undefined && <Keeper keeper={host.keeper} />}
       {host.freeBytes !== null && <p class="quiet">{size(host.freeBytes)} free</p>}
       {isBrief && held.length > 0 ? (
         <details>

@@ -3,7 +3,7 @@ import type { ClusterOverview, HealthIssue, Place } from '../../../admin/monitor
 import { Icon } from '../../parts/icon.tsx';
 import { Loading, PageHead, Panel } from '../../parts/layout.tsx';
 import type { ClusterEvent } from '../cluster-events.ts';
-import { time } from '../format.ts';
+import { protectionLines, time } from '../format.ts';
 import { Advice } from '../parts/advice.tsx';
 import { type PageProps, TaskButton } from '../parts/page.tsx';
 import { Fact, Mark } from '../parts/status.tsx';
@@ -67,6 +67,9 @@ function Headline({ picture: { headline, registerFault, groups } }: { picture: C
       <div>
         <p role="status">{headline.text}</p>
         {registerFault !== null && <p>{registerFault}</p>}
+        {protectionLines(groups).map((line) => (
+          <p key={line}>{line}</p>
+        ))}
         {failed.slice(0, MOST_BLOCKED_SHOWN).map(({ shownName: name, identity, blocked }) => (
           <Advice key={name} text={`${name}: ${blocked}`} forms={[{ Identity: identity }]} />
         ))}

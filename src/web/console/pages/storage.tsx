@@ -3,6 +3,7 @@ import type { Row } from '../../../admin/command.ts';
 import type { ClusterOverview } from '../../../admin/monitoring/cluster-overview.ts';
 import { Facts, PageHead, Panel } from '../../parts/layout.tsx';
 import { size } from '../../parts/sizes.ts';
+import { sentence } from '../format.ts';
 import { shownValue, textOf } from '../labels.ts';
 import { FormLink } from '../parts/advice.tsx';
 import { List } from '../parts/list.tsx';
@@ -96,6 +97,7 @@ export function StorageGroupPage({ detail, picture }: PageProps) {
                       Status: stateOf(picture, group),
                       'Mailbox server': textOf(group['Server']),
                       'Active copy': textOf(group['ActiveCopy']),
+                      Protection: sentence(textOf(group['Protection'])),
                       'Free space': freeSpace(picture, group),
                     }}
                   />
