@@ -39,6 +39,8 @@ void test('forced activation with an archive', async (t) => {
   ];
   const cluster = await PlannedCluster.form(t, hosts, { witness: { host: 'witness1' }, address: FLOATING });
   await begin(cluster, 'node1', 'node2', 'witness1');
+  // With a witness log the returning node would take over by itself.
+  await cluster.cmdlet('Set-Cluster', { WitnessLog: false });
   const store = join(cluster.root, 'archive');
   await holdfast(['Enable-Archive', store, join(cluster.root, 'archive.key'), '--data', cluster.folder]);
   await untilRow(cluster, 'Get-Archive', (row) => row['Status'] === 'Healthy');
