@@ -1,5 +1,6 @@
 /** The RPC methods by which commands manage a storage group's copy on a host. */
 import * as v from 'valibot';
+import { neededLevel } from '../base/format-levels.ts';
 import { defineMethod } from '../base/wire/method.ts';
 import { count, unchecked } from '../base/wire/schemas.ts';
 import type { ArchiveFetch } from '../cluster/register/archive-record.ts';
@@ -67,6 +68,12 @@ export const storageMethods = {
       isQuorumForced: truth,
     }),
     response: fetched,
+  }),
+  /** Before a forced quorum: the copy fetches what a witness log has beyond its end. */
+  fetchWitnessLog: defineMethod('fetch-witness-log', {
+    ...longCall,
+    level: neededLevel.witnessLog,
+    request: v.object({ ...copy, log: v.object({ id: text, keeper: text }) }),
   }),
   seed: defineMethod('update-copy', {
     ...longCall,

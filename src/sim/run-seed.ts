@@ -178,7 +178,7 @@ function planKeeper(
 /** Where clients come through front ends, a checker expects service that these faults would interrupt. */
 function withFaultsOfKeeper(plan: NemesisPlan, cluster: SimulatedCluster): NemesisPlan {
   const hasFaults = cluster.keeper !== undefined && !cluster.mustKeepTwoMachines && cluster.frontEnds === undefined;
-  return hasFaults ? withFaults(plan, planKeeperFaults(cluster.seed, plan.durationMs)) : plan;
+  return hasFaults ? withFaults(plan, planKeeperFaults(cluster, plan.durationMs)) : plan;
 }
 
 /** Of the archive's and of etcd, where there is one. */

@@ -1,7 +1,8 @@
 /**
  * Plans a forced quorum: the surviving hosts, their state and the possible loss. A preview changes nothing, and shows
- * the plan that the command then carries out. Otherwise the chosen copies first fetch what the archive has: the forced
- * register fixes the end of each log, and begins a new history of the archive.
+ * the plan that the command then carries out. Otherwise the chosen copies first fetch what the witness logs and
+ * the archive have: the forced register fixes the end of each log, releases the witness logs, and begins a new history
+ * of the archive.
  */
 import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -16,6 +17,7 @@ import type { AcceptorReport, AdminContext, HostReport } from '../context.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { askToFetch, describeExpectedLoss, withFetch } from '../storage/archive-fetch.ts';
 import { describeMissing } from '../storage/loss.ts';
+import { storageMethods } from '../storage-methods.ts';
 import { forcedQuorumMethods } from './forced-quorum-methods.ts';
 
 const CANNOT = 'Cannot force the quorum';
@@ -50,13 +52,41 @@ export interface ForceWish {
 
 /** Problem('QuorumHolds' | 'NoSurvivingNode' | 'RegisterUnknown' | 'SurvivorUnfit') */
 export async function planForcedQuorum(context: AdminContext, wish: ForceWish): Promise<ForcePlan> {
-  const first = await surveySurvivors(context);
+  const found = await surveySurvivors(context);
+  const kept = keptLogs(found);
+  if (!wish.isPreview) await fetchKeptLogs(context, kept);
+  const first = wish.isPreview || kept.length === 0 ? found : await surveySurvivors(context);
   const fetches = await fetchOnSurvivors(context, first, wish);
   const { survivors, ...plan } = wish.isPreview || fetches.size === 0 ? first : await surveySurvivors(context);
   if (survivors === undefined)
     return { ...plan, fetches, risks: ['the quorum is forced already, and the other nodes get a vote'] };
   const lossOf = (group: StorageGroup) => describeLoss(group, fetches.get(group.name), wish.isPreview);
-  return { ...plan, fetches, risks: risksOf(survivors, plan.document, lossOf) };
+  const toFetch = (wish.isPreview ? kept : []).map(
+    ({ identity, copy, log }) =>
+      `${identity}: ${copy} first fetches the witness log from ${log.keeper}, which may have those changes`,
+  );
+  return { ...plan, fetches, risks: [...risksOf(survivors, plan.document, lossOf), ...toFetch] };
+}
+
+/** The witness logs on surviving keepers, each with the copy that continues without its writer. */
+function keptLogs({ survivors, document: forced }: SurveyedPlan) {
+  return storageGroupsOf(forced).flatMap(({ name: storageGroup, identity, record: { active: copy } }) => {
+    const { witnessLog: log, inSync = [] } = member(survivors?.document.storageGroups ?? {}, storageGroup) ?? {};
+    if (log === undefined || copy === null || inSync.includes(copy) || survivors?.absent.includes(log.keeper))
+      return [];
+    return [{ storageGroup, identity, copy, log }];
+  });
+}
+
+async function fetchKeptLogs(context: AdminContext, kept: ReturnType<typeof keptLogs>): Promise<void> {
+  const fetches = kept.map(async ({ identity, ...request }) => {
+    context.reportProgress(`${identity}: fetching the witness log from ${request.log.keeper}`);
+    await context.askHost(request.copy, storageMethods.fetchWitnessLog, request).catch((error: unknown) => {
+      if (!isProblem(error)) throw error;
+      context.reportProgress(`Warning: ${identity} continues without the witness log. ${error.message}`);
+    });
+  });
+  await Promise.all(fetches);
 }
 
 async function fetchOnSurvivors(

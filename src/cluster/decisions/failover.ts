@@ -29,7 +29,7 @@ import {
   traitsOf,
 } from '../register/register-document.ts';
 import { missedSwitchPoint } from '../register/switch-points.ts';
-import { type CountingLog, countingLog, isSameLog } from '../register/witness-log.ts';
+import { type CountingLog, countingLog, holdersThroughLog, isSameLog, withoutClaim } from '../register/witness-log.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { estimateLoss, isWithinDial, type LossEstimate } from './estimate-loss.ts';
 import { copyUnfit, type MayNotMount, type MountFacts, mountObstacle } from './mount.ts';
@@ -178,7 +178,7 @@ function decideAsOwner(
 export function hasPossibleSuccessor(group: StorageGroupRecord, owner: string): boolean {
   const isCandidate = (other: string): boolean => other !== owner && activatesItself(group, other);
   if (group.mode === 'async' && group.copies.some(isCandidate)) return true;
-  return hasFailoverTarget(group, owner, countingLog(group) === undefined ? group.inSync : group.copies);
+  return hasFailoverTarget(group, owner, [...group.inSync, ...holdersThroughLog(group)]);
 }
 
 /**
@@ -189,9 +189,12 @@ function yieldsToStandby(group: StorageGroupRecord, owner: string): boolean {
   return activatesItself(group, owner) && group.copies.some((copy) => traitsOf(group, copy).standby !== undefined);
 }
 
-/** Without a possible successor a long wait is useless. The remaining pause keeps a failing copy from spinning. */
+/**
+ * Without a possible successor a long wait is useless, and one that needs the witness log is usually off. The remaining
+ * pause keeps a failing copy from spinning.
+ */
 function abstains(facts: FailoverFacts, group: StorageGroupRecord, timing: ClusterTiming): boolean {
-  const isForOthers = hasPossibleSuccessor(group, facts.copy) || yieldsToStandby(group, facts.copy);
+  const isForOthers = hasPossibleSuccessor(withoutClaim(group), facts.copy) || yieldsToStandby(group, facts.copy);
   return facts.isAbstaining && (isForOthers || facts.stoodStillMs < timing.graceMs);
 }
 

@@ -12,6 +12,10 @@ const REQUEST_TIMEOUTS = 2;
 /** A confirmed renewal is normally less than 0.3 of a lease old. */
 const LATE_RENEWAL_LEASES = 0.65;
 
+export function keeperTimeoutMs({ registerTimeoutMs }: ClusterTiming): number {
+  return REQUEST_TIMEOUTS * registerTimeoutMs;
+}
+
 /** Undefined if the storage group can have no witness log. `witnesses` are the hosts with that role. */
 export function witnessTerms(
   document: RegisterDocument,
@@ -25,7 +29,7 @@ export function witnessTerms(
   if (keepers.length === 0 && group.witnessLog === undefined) return undefined;
   return {
     keepers,
-    timeoutMs: REQUEST_TIMEOUTS * timing.registerTimeoutMs,
+    timeoutMs: keeperTimeoutMs(timing),
     lateRenewalMs: Math.round(LATE_RENEWAL_LEASES * timing.leaseMs),
     ...(group.base && { baseLsn: group.base.lsn }),
     ...(group.witnessLog && { log: group.witnessLog }),

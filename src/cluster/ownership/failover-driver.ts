@@ -10,7 +10,7 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { AddressManager } from '../addresses/address-manager.ts';
 import type { WitnessTerms } from '../copy-control.ts';
-import { decideComparison, mustSkipAhead, unverifiedStart } from '../decisions/compare.ts';
+import { decideComparison, isVerified, mustSkipAhead, unverifiedStart } from '../decisions/compare.ts';
 import type { decideFailover, FailoverDecision } from '../decisions/failover.ts';
 import type { ClockReading } from '../lease.ts';
 import { MAX_EPOCH, UNVERIFIED_EPOCH_SKIP } from '../limits.ts';
@@ -22,7 +22,7 @@ import type { ChangeOutcome } from '../register/register.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from '../register/register-document.ts';
 import { withUnverifiedStart } from '../register/rollback-findings.ts';
 import { withSwitchPoint } from '../register/switch-points.ts';
-import { countingLog } from '../register/witness-log.ts';
+import { countingLog, holdersThroughLog } from '../register/witness-log.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type LeaseDraws, type NodeSession } from './node-session.ts';
@@ -116,6 +116,7 @@ export class FailoverDriver {
     const attempt = { group, epoch, silent, skips };
     const prepared = await this.#prepare(resource, seen, decide, attempt);
     if (prepared === undefined) return undefined;
+    const unconfirmed = unconfirmedBy(resource, attempt, prepared);
     const draws = this.#session.leaseDraws();
     let how = 'nothing';
     let calledMs = this.#clock.monotonicMs();
@@ -136,8 +137,9 @@ export class FailoverDriver {
       const resumed = resumeCopy(taken, storageGroup, copy) ?? taken;
       const led = endStandby(resumed, storageGroup, copy) ?? resumed;
       const view = resource.control.view();
-      const start = unverifiedStart(group, { epoch, fromLsn: view.durableLsn, absent: silent });
-      const marked = skips && lossy === null ? withUnverifiedStart(led, storageGroup, start) : led;
+      const start = unverifiedStart(group, { epoch, fromLsn: view.durableLsn, absent: [...silent, ...unconfirmed] });
+      const hasGap = lossy === null && (skips || mustSkipAhead(group, unconfirmed));
+      const marked = hasGap ? withUnverifiedStart(led, storageGroup, start) : led;
       const noted = withSwitchPoint(document, marked, storageGroup, view);
       const told = this.#withHistory(document, noted, claim, { how: decision.how, silentMs: facts.stoodStillMs });
       return { ...(this.#addresses?.withAddressesTaken(told) ?? told), version: taken.version };
@@ -283,4 +285,9 @@ function inSyncAfter(
   { group, silent }: Attempt,
 ): readonly string[] {
   return inSync.filter((each) => group.mode !== 'sync' || !silent.includes(each));
+}
+
+/** A witness log that could not be read may have records that an unverified copy has lost, like a silent peer (C16). */
+function unconfirmedBy(resource: CopyResource, { group }: Attempt, { fetched }: Preparation): readonly string[] {
+  return fetched === null && !isVerified(resource.control.view(), group) ? holdersThroughLog(group) : [];
 }

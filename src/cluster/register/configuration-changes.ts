@@ -23,7 +23,7 @@ import {
   serverOf,
   traitsOf,
 } from './register-document.ts';
-import { countingLog } from './witness-log.ts';
+import { holdersThroughLog } from './witness-log.ts';
 
 type Changed = RegisterDocument | undefined;
 
@@ -132,7 +132,7 @@ export function removeCopy(
   servingEpoch: number | undefined,
 ): Changed {
   return changeGroup(document, storageGroup, (group) => {
-    const holders = [...group.inSync, ...((countingLog(group) && group.base?.holders) ?? [])];
+    const holders = [...group.inSync, ...holdersThroughLog(group)];
     if (holders.includes(host) && (group.epoch !== servingEpoch || group.active === null)) return undefined;
     const without = (hosts: readonly string[]) => hosts.filter((other) => other !== host);
     const inSync = without(group.inSync);

@@ -17,7 +17,7 @@ export function recordWitnessLog(document: RegisterDocument, claim: OwnerClaim, 
   return isSameLog(group.witnessLog, changed.witnessLog) ? undefined : withGroup(document, claim.storageGroup, changed);
 }
 
-/** Set-Cluster -WitnessLog. Switching it off releases every log, which is always safe: no copy can then use one. */
+/** Set-Cluster -WitnessLog. Switching it off releases every log, so the caller must know that their owners serve. */
 export function setKeepsWitnessLogs(document: RegisterDocument, isOn: boolean): Changed {
   if ((document.keepsWitnessLogs ?? false) === isOn) return undefined;
   if (isOn) return { ...next(document), keepsWitnessLogs: true };

@@ -12,6 +12,11 @@ export function countingLog({ witnessLog }: Pick<StorageGroupRecord, 'witnessLog
   return witnessLog?.claim === undefined ? undefined : { ...witnessLog, claim: witnessLog.claim };
 }
 
+/** The absent copies that hold everything acknowledged together with the witness log. */
+export function holdersThroughLog(group: StorageGroupRecord): readonly string[] {
+  return countingLog(group) === undefined ? [] : (group.base?.holders ?? []);
+}
+
 export function isSameLog(one: WitnessLog | undefined, other: WitnessLog | undefined): boolean {
   return one?.id === other?.id && one?.claim === other?.claim;
 }

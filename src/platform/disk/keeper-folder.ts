@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import type { LogDevice } from '../../log/disk.ts';
 import type { KeeperStorage } from '../../replication/witness/kept-log.ts';
+import { keeperLimits } from '../../replication/witness/limits.ts';
 import { FileSystemDisk, pathInside } from './disk.ts';
 import { diskProblem } from './disk-problem.ts';
 import { freeBytesIn } from './folders.ts';
@@ -10,6 +11,7 @@ import { ThreadLogDevice } from './log-device.ts';
 export class KeeperFolder implements KeeperStorage {
   readonly disk: FileSystemDisk;
   readonly #root: string;
+  #device: SharedDevice | undefined;
 
   /** `root`: an existing folder, absolute. */
   constructor(root: string) {
@@ -18,7 +20,8 @@ export class KeeperFolder implements KeeperStorage {
   }
 
   openDevice(): LogDevice {
-    return new ThreadLogDevice(this.#root);
+    if (this.#device?.takesMore !== true) this.#device = new SharedDevice(new ThreadLogDevice(this.#root));
+    return this.#device.share();
   }
 
   async removeFolder(folder: string): Promise<void> {
@@ -31,5 +34,50 @@ export class KeeperFolder implements KeeperStorage {
     return freeBytesIn(this.#root).catch((error: unknown) => {
       throw diskProblem(error, `check the free space in ${this.#root}`);
     });
+  }
+}
+
+/**
+ * A writing thread for several logs, because a node that fails leaves all its storage groups to the keeper at once. The
+ * thread keeps files open until it ends, so it serves only a limited number of logs in its life.
+ */
+class SharedDevice {
+  readonly #device: LogDevice;
+  #shares = 0;
+  #openShares = 0;
+  #hasEnded = false;
+
+  constructor(device: LogDevice) {
+    this.#device = device;
+  }
+
+  get takesMore(): boolean {
+    return !this.#hasEnded && this.#shares < keeperLimits.logsPerThread;
+  }
+
+  share(): LogDevice {
+    const device = this.#device;
+    let last: Promise<unknown> = Promise.resolve();
+    // A device's first error is final, so a log that is opened again needs another one.
+    const watched = (call: Promise<void>): Promise<void> => {
+      last = call.catch(() => {
+        this.#hasEnded = true;
+      });
+      return call;
+    };
+    this.#shares++;
+    this.#openShares++;
+    return {
+      prepare: (name, sizeBytes) => watched(device.prepare(name, sizeBytes)),
+      append: (name, position, chunks) => watched(device.append(name, position, chunks)),
+      rename: (from, to, options) => watched(device.rename(from, to, options)),
+      close: () => last.then(() => this.#release()),
+    };
+  }
+
+  async #release(): Promise<void> {
+    if (--this.#openShares > 0) return;
+    this.#hasEnded = true;
+    await this.#device.close();
   }
 }

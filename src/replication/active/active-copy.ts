@@ -420,7 +420,7 @@ export class ActiveCopy implements Journal {
       if (this.#ended !== undefined) return undefined;
       const { endLsn } = this.#log;
       // The move publishes the log's end as the hint, which a successor must be able to reach through the keeper.
-      const durableLsn = Math.min(this.#log.durableLsn, this.witness.counts ? this.#commit.keeperLsn : endLsn);
+      const durableLsn = Math.min(this.#log.durableLsn, this.witness.isRequired ? this.#commit.keeperLsn : endLsn);
       // On shared storage the next host reads what this one wrote.
       const targetLsn = host === this.#options.host ? durableLsn : this.#subscriptions.get(host)?.durableLsn;
       return { endLsn, durableLsn, targetLsn, wasConnected: this.#membership.hasSeen(host) };

@@ -23,9 +23,9 @@ import type { CopyOptions } from '../copy-options.ts';
 import { replicationLimits } from '../limits.ts';
 import { POLL_INTERVAL_MS } from '../maintenance/adaptive-poller.ts';
 import { witnessLimits } from '../witness/limits.ts';
-import { LogWriter, type RecentLog, type WriterOptions } from '../witness/log-writer.ts';
+import { LogWriter, newLog, type RecentLog, type WriterOptions } from '../witness/log-writer.ts';
 import { isLogLost } from '../witness/remote-log.ts';
-import { createLog, onFirstKeeper } from '../witness/takeover.ts';
+import { onFirstKeeper, startOfNewLog } from '../witness/takeover.ts';
 import type { CommitPoint, ReplicationMode } from './commit-point.ts';
 
 export interface WitnessMembershipOptions
@@ -63,11 +63,12 @@ export class WitnessMembership {
   #state: WitnessState = 'off';
   #writer: LogWriter | undefined;
   #failure: Failure | undefined;
-  /** The last log that this copy has written, which the register may not name yet. */
+  /** The last log that this copy has tried to create or has written. The register may not name it. */
   #lastLog: WitnessLog | undefined;
   #pendingSteps = 0;
   #hasEnded = false;
   #sentMs = Number.NEGATIVE_INFINITY;
+  #confirmedMs = Number.NEGATIVE_INFINITY;
   #countedMs = Number.NEGATIVE_INFINITY;
   /** When the keeper, and when the register, may be asked again. */
   #retryAtMs = 0;
@@ -90,6 +91,11 @@ export class WitnessMembership {
 
   get counts(): boolean {
     return this.#state === 'counting';
+  }
+
+  /** Commits wait for the keeper. */
+  get isRequired(): boolean {
+    return this.#state !== 'off';
   }
 
   /** For sync-strict: the keeper confirms changes, or is expected to as soon as the absent copy has been dropped. */
@@ -127,8 +133,8 @@ export class WitnessMembership {
   /** `oldest` is the commit that has waited longest. */
   consider(oldest: { readonly lsn: number; readonly sinceMs: number } | undefined, nowMs: number): void {
     if (this.#pendingSteps > 0) return;
-    if (this.#state === 'off' && !this.#isWanted && this.#options.hasPartner())
-      [this.fault, this.#failures, this.#retryAtMs] = [undefined, 0, 0];
+    if (this.#state === 'off' && !this.#isWanted && (!this.#hasKeeper || this.#options.hasPartner()))
+      [this.fault, this.#lastLog, this.#failures, this.#retryAtMs] = [undefined, undefined, 0, 0];
     const facts = this.#facts(oldest, nowMs);
     const step = decideWitnessStep(facts);
     if (step === 'wait' || nowMs < this.#askAtMs) return;
@@ -176,6 +182,8 @@ export class WitnessMembership {
     const { timeoutMs = 0, lateRenewalMs = Number.POSITIVE_INFINITY } = this.#terms ?? {};
     const writer = this.#writer;
     const isAwaited = this.#state !== 'off' && oldest !== undefined && oldest.lsn > commit.keeperLsn;
+    const waitedMs = isAwaited ? nowMs - oldest.sinceMs : 0;
+    const isStalled = Math.min(waitedMs, nowMs - this.#confirmedMs) >= timeoutMs;
     // The service reports the register and responds to a request separately, so the report may be a moment late.
     const isFresh = nowMs - this.#countedMs < replicationLimits.membershipRetryMs;
     return {
@@ -185,7 +193,7 @@ export class WitnessMembership {
       isRecorded: this.#isRecorded || isFresh,
       writer: writer === undefined ? 'none' : (this.#failure ?? (writer.isCaughtUp ? 'caught-up' : 'filling')),
       holdsAll: commit.keeperLsn >= commit.committed,
-      isCommitLate: isAwaited && nowMs - oldest.sinceMs >= timeoutMs,
+      isCommitLate: isAwaited && (isStalled || waitedMs >= witnessLimits.commitTimeouts * timeoutMs),
       slowsRenewals: this.#failure === undefined && this.#sentMs > lease.sentMs && nowMs - lease.sentMs > lateRenewalMs,
       mayRetry: this.#mayRetry,
     };
@@ -204,7 +212,7 @@ export class WitnessMembership {
   async #take(step: WitnessStep): Promise<void> {
     const { requests, storageGroup, epoch } = this.#options;
     const writer = this.#writer;
-    if (step === 'open') return this.#open();
+    if (step === 'open') return this.#open(this.#terms?.baseLsn ?? 0);
     if (step === 'stop') return this.#stop();
     if (step === 'require') return this.#become('joining');
     if (step === 'abandon' || writer === undefined) return this.#abandon();
@@ -212,36 +220,44 @@ export class WitnessMembership {
     else await this.#connect((options) => LogWriter.resume(writer.log, writer.end.entries, options));
   }
 
-  /** Continues the last log if that is possible, because it may already have gigabytes. */
-  async #open(): Promise<void> {
-    const { requests, storageGroup, epoch } = this.#options;
-    const { keepers = [], baseLsn = 0, log: named } = this.#terms ?? {};
+  /**
+   * Continues the last log if that is possible: it may already have gigabytes, or its creation may merely have been
+   * slow. A new log starts after `fromLsn`.
+   */
+  async #open(fromLsn: number): Promise<void> {
+    const { keepers = [], log: named } = this.#terms ?? {};
     const known = this.#lastLog ?? named;
     const claimOrCreate = async (keeper: string, options: WriterOptions): Promise<LogWriter> => {
+      const log = newLog(keeper, options);
       try {
         if (keeper === known?.keeper) return await LogWriter.claim(known, options);
       } catch (error) {
         if (!isLogLost(error)) throw error;
+        // The keeper deletes a log only once the register names another, and the new one may need the room.
+        if (known?.id === named?.id && !isProblem(error, 'WitnessLogMissing')) await this.#name(log);
       }
-      return LogWriter.create(keeper, baseLsn, options);
+      this.#lastLog = log;
+      return LogWriter.create(log, fromLsn, options);
     };
     const inOrder = keepers.toSorted((one, other) => Number(other === known?.keeper) - Number(one === known?.keeper));
-    const writer = await this.#connect((options) => onFirstKeeper(inOrder, (each) => claimOrCreate(each, options)));
-    // Once the register names the new log, the keeper deletes the one before, whose room may be needed.
-    if (writer !== undefined && named !== undefined && writer.log.id !== named.id)
-      await this.#ask(() => requests.requestWitnessLog(storageGroup, epoch, writer.remote.log));
+    await this.#connect((options) => onFirstKeeper(inOrder, (each) => claimOrCreate(each, options)));
+  }
+
+  #name(log: WitnessLog): Promise<RequestResult> {
+    const { requests, storageGroup, epoch } = this.#options;
+    return this.#ask(() => requests.requestWitnessLog(storageGroup, epoch, log));
   }
 
   async #startForShrink(): Promise<CountingLog | undefined> {
-    const { commit, clock, hintLsn = 0 } = this.#options;
-    const { keepers = [], timeoutMs = 0 } = this.#terms ?? {};
+    const { commit, clock, log, hintLsn = 0 } = this.#options;
+    const { baseLsn, timeoutMs = 0 } = this.#terms ?? {};
     if (this.#writer === undefined || this.#failure !== undefined) {
       // Commits may turn to a new log only once the register certainly does not count the old one.
       if (this.#state === 'counting' || this.#state === 'undecided') await this.#stop();
       else this.#abandon();
       if (this.#state !== 'off') return undefined;
-      // Every in-sync copy has both records.
-      await this.#connect((options) => createLog(keepers, Math.max(commit.committed, hintLsn), options));
+      // A base exists already if the copy that leaves has never been recorded as in sync.
+      await this.#open(baseLsn ?? startOfNewLog(log, commit.committed || hintLsn));
     }
     const writer = this.#writer;
     if (writer === undefined) return undefined;
@@ -300,16 +316,14 @@ export class WitnessMembership {
     if (!this.#hasEnded && commit.keeperBecomes(role)) onCommitted();
   }
 
-  /** Undefined after a failure. */
-  async #connect(open: (options: WriterOptions) => Promise<LogWriter>): Promise<LogWriter | undefined> {
+  async #connect(open: (options: WriterOptions) => Promise<LogWriter>): Promise<void> {
     try {
       const writer = await open({ ...this.#options, timeoutMs: this.#terms?.timeoutMs ?? 0 });
       this.#dropWriter();
-      if (this.#hasEnded) return void writer.remote.close();
-      this.#use(writer);
-      return writer;
+      if (this.#hasEnded) writer.remote.close();
+      else this.#use(writer);
     } catch (error) {
-      return void this.#failed(error);
+      this.#failed(error);
     }
   }
 
@@ -338,8 +352,10 @@ export class WitnessMembership {
       if (writer.end.lastLsn < log.endLsn) this.#sentMs = clock.monotonicMs();
       const hasSent = await writer.sendBatch(recent);
       if (this.#writer !== writer) return;
-      if (hasSent) this.#confirmed(writer);
-      else await this.#appended.wait();
+      if (hasSent) {
+        this.#confirmedMs = clock.monotonicMs();
+        this.#confirmed(writer);
+      } else await this.#appended.wait();
     }
   }
 

@@ -10,7 +10,7 @@ import type { Channel } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { entryList, entryRequest, isLogId, keeperMethods } from './keeper-protocol.ts';
 import { keeperRoomBytes } from './keeper-room.ts';
-import { fullKeeper, KeptLog, type KeptLogOptions, missingLog } from './kept-log.ts';
+import { emptyLogBytes, fullKeeper, KeptLog, type KeptLogOptions, missingLog } from './kept-log.ts';
 
 /** The marker of a log that is being deleted. Its remaining files could look like a shorter log, without its fence. */
 const DELETED = '.deleted';
@@ -30,6 +30,8 @@ interface Kept {
   wantedMs: number;
   /** The channel that appended its last entry. */
   writer?: Channel;
+  /** The open channels that have used it. A writer that has reconnected may not have appended anything yet. */
+  readonly users: Set<Channel>;
 }
 
 export class Keeper {
@@ -41,12 +43,12 @@ export class Keeper {
   readonly #handlers = [
     handler(keeperMethods.create, (body, channel: Channel) => this.#create(body, channel)),
     handler(keeperMethods.append, (body, channel: Channel) => this.#append(body, channel)),
-    handler(keeperMethods.describe, async (id) => ({
-      entries: await this.#find(id).log.count(),
+    handler(keeperMethods.describe, async (id, channel: Channel) => ({
+      entries: await this.#find(id, channel).log.count(),
       roomBytes: await this.#roomBytes(),
     })),
-    handler(keeperMethods.read, async ({ id, from, onlyOne }) => {
-      const entries = await this.#find(id).log.read(from, onlyOne ? 0 : this.#options.limits.readBytes);
+    handler(keeperMethods.read, async ({ id, from, onlyOne }, channel: Channel) => {
+      const entries = await this.#find(id, channel).log.read(from, onlyOne ? 0 : this.#options.limits.readBytes);
       return b.encode(
         entryList,
         entries,
@@ -76,6 +78,9 @@ export class Keeper {
     new Rpc(channel, {
       clock,
       handlers: handlersOf(this.#handlers, gate, () => channel),
+      onClose: () => {
+        for (const { users } of this.#logs.values()) users.delete(channel);
+      },
       onInternalError: (method, error) => logger.error({ method, reason: messageOf(error) }, 'a request failed'),
     });
   }
@@ -87,7 +92,7 @@ export class Keeper {
 
   /** K6: deletes the logs that nobody wants. `named` must come from a recent read of the register. */
   async sweep(named: readonly string[]): Promise<void> {
-    const { clock, limits, logger } = this.#options;
+    const { clock, limits } = this.#options;
     if (this.#isSweeping) return;
     this.#isSweeping = true;
     try {
@@ -95,9 +100,6 @@ export class Keeper {
         if (named.includes(id)) kept.wantedMs = clock.monotonicMs();
         if (clock.monotonicMs() - kept.wantedMs >= limits.unnamedMs) await this.#delete(kept);
       }
-    } catch (error) {
-      if (!isProblem(error)) throw error;
-      logger.warn({ reason: error.message }, 'a witness log could not be deleted');
     } finally {
       this.#isSweeping = false;
     }
@@ -108,37 +110,41 @@ export class Keeper {
   }
 
   #add(id: string): Kept {
-    const kept = { log: new KeptLog(id, this.#options), wantedMs: this.#options.clock.monotonicMs() };
+    const wantedMs = this.#options.clock.monotonicMs();
+    const kept = { log: new KeptLog(id, this.#options), wantedMs, users: new Set<Channel>() };
     this.#logs.set(id, kept);
     return kept;
   }
 
-  #find(id: string): Kept {
+  #find(id: string, channel: Channel): Kept {
     const kept = this.#logs.get(id);
     if (kept === undefined) throw missingLog(id);
     kept.wantedMs = this.#options.clock.monotonicMs();
+    kept.users.add(channel);
     return kept;
   }
 
   async #create(body: Buffer, channel: Channel): Promise<void> {
     const { id, entry } = b.decode(entryRequest, body);
-    await this.#requireRoom(entry.length + this.#options.limits.fileBytes);
+    await this.#requireRoom(emptyLogBytes(this.#options.limits));
     if (this.#logs.has(id)) throw new Problem('WitnessLogConflict', `Cannot create the witness log ${id}: it exists`);
     const kept = this.#add(id);
     kept.writer = channel;
+    kept.users.add(channel);
     await kept.log.append(0, entry, false);
     this.#options.logger.info({ id, from: channel.remoteHost }, 'a witness log was created');
   }
 
   async #append(body: Buffer, channel: Channel): Promise<void> {
     const { id, number, evenIfFull, entry } = b.decode(entryRequest, body);
-    const kept = this.#find(id);
+    const kept = this.#find(id, channel);
     if (number === 0) throw new Problem('WitnessLogConflict', 'Cannot append entry 0: it only comes with a new log');
     if (!evenIfFull) await this.#requireRoom(entry.length);
     await kept.log.append(number, entry, evenIfFull);
-    // C7: for a machine that was paused with all its clocks, this is the only sign that it may have been replaced.
-    if (kept.writer !== channel) kept.writer?.close('another copy writes the witness log');
+    if (kept.writer === channel) return;
     kept.writer = channel;
+    // C7: for a machine that was paused with all its clocks, this is the only sign that it may have been replaced.
+    for (const other of kept.users) if (other !== channel) other.close('another copy writes the witness log');
   }
 
   async #requireRoom(sizeBytes: number): Promise<void> {
@@ -156,12 +162,19 @@ export class Keeper {
     return keeperRoomBytes({ usedBytes, freeBytes: this.#space.totalBytes - usedBytes }, limits);
   }
 
+  /** After a failure the next sweep tries again. */
   async #delete({ log }: Kept): Promise<void> {
-    await log.close();
-    await this.#options.storage.disk.writeAtomically(`${log.id}${DELETED}`, Buffer.alloc(0));
-    await this.#removeFiles(log.id);
+    const { storage, logger } = this.#options;
+    try {
+      await log.close();
+      await storage.disk.writeAtomically(`${log.id}${DELETED}`, Buffer.alloc(0));
+      await this.#removeFiles(log.id);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return logger.warn({ id: log.id, reason: error.message }, 'a witness log could not be deleted');
+    }
     this.#logs.delete(log.id);
-    this.#options.logger.info({ id: log.id }, 'a witness log was deleted');
+    logger.info({ id: log.id }, 'a witness log was deleted');
   }
 
   async #removeFiles(id: string): Promise<void> {

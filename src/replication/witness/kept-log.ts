@@ -39,7 +39,7 @@ export interface KeptLogOptions {
 export class KeptLog {
   readonly id: string;
   /** The size of its files, as of the last time that it was open. */
-  sizeBytes = 0;
+  sizeBytes: number;
   readonly #options: KeptLogOptions;
   readonly #requests: BoundedMutex;
   #open: { readonly log: TransactionLog; readonly device: LogDevice } | undefined;
@@ -48,6 +48,7 @@ export class KeptLog {
 
   constructor(id: string, options: KeptLogOptions) {
     this.id = id;
+    this.sizeBytes = emptyLogBytes(options.limits);
     this.#options = options;
     this.#requests = new BoundedMutex('the witness log', options.limits.waitingRequests);
   }
@@ -110,8 +111,7 @@ export class KeptLog {
       const place = { disk: storage.disk, device, folder: this.id, fileSizeBytes: limits.fileBytes };
       const { log } = await TransactionLog.open({ ...this.#options, ...place, ifMissing: 'empty', checks: CHECKS });
       this.#open = { log, device };
-      const spareBytes = (1 + FILES_AHEAD + RESERVE_FILES) * limits.fileBytes;
-      this.sizeBytes = log.closedFiles.reduce((sum, { sizeBytes }) => sum + sizeBytes, spareBytes);
+      this.sizeBytes = log.closedFiles.reduce((sum, { sizeBytes }) => sum + sizeBytes, emptyLogBytes(limits));
       log.onAppended((item) => {
         if (item.type === 'file') this.sizeBytes += log.closedFiles.at(-1)?.sizeBytes ?? 0;
       });
@@ -136,6 +136,11 @@ export class KeptLog {
     this.#damage = new Problem('WitnessLogDamaged', 'Cannot use the witness log: it is damaged', { cause: error });
     return this.#damage;
   }
+}
+
+/** The open file, and those that a transaction log prepares. */
+export function emptyLogBytes({ fileBytes }: KeeperLimits): number {
+  return (1 + FILES_AHEAD + RESERVE_FILES) * fileBytes;
 }
 
 /** A log without its first entry is the remainder of an interrupted `create`. */

@@ -12,6 +12,8 @@ export const keeperLimits = {
   unnamedMs: MINUTE_MS,
   /** The size of a log's files. */
   fileBytes: MIB,
+  /** The logs that share one writing thread. */
+  logsPerThread: 8,
   /** The requests for one log that may wait while the disk hangs. */
   waitingRequests: 16,
   /** A response to a read has entries up to this size, and at least one. */
@@ -27,6 +29,10 @@ export const witnessLimits = {
   leastRoomBytes: 4 * MIB,
   /** How many request timeouts a commit or an activation waits for a new log to be filled. */
   fillTimeouts: 2,
+  /** How many request timeouts a commit waits for a keeper that makes progress, as with a large message. */
+  commitTimeouts: 5,
+  /** A request with a large entry gets further time, as for a link of this speed. */
+  leastBytesPerSecond: MIB,
   /** How often a successor fetches further entries because its claim was too late. */
   claimAttempts: 20,
   /** The pause after a failure, in request timeouts. It doubles with each further one, up to the maximum. */

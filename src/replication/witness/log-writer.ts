@@ -35,15 +35,14 @@ export class LogWriter {
   readonly #options: WriterOptions;
 
   /** Starts a new log after the record `fromLsn`. Problem('WitnessLogStart') if this copy no longer has it. */
-  static async create(keeper: string, fromLsn: number, options: WriterOptions): Promise<LogWriter> {
+  static async create(log: WitnessLog, fromLsn: number, options: WriterOptions): Promise<LogWriter> {
     const chain = await chainOf(options.log, fromLsn);
     if (chain === undefined) {
       const state = `this copy no longer has the log from ${formatLsn(fromLsn)} on, which the other copies miss`;
       throw new Problem('WitnessLogStart', `Cannot start a witness log: ${state}`);
     }
-    const id = options.random.bytes(LOG_ID_BYTES).toString('hex');
     const first = { claim: newClaim(options), lastLsn: fromLsn, chain, items: [] };
-    return LogWriter.#open({ id, keeper }, options, (remote) => remote.append(0, first));
+    return LogWriter.#open(log, options, (remote) => remote.append(0, first));
   }
 
   /** The owner writes to a log again that has stopped counting (K3). */
@@ -148,6 +147,10 @@ function batchOf(available: readonly LogItem[], claim: string): Entry | undefine
   if (last === undefined) return undefined;
   const { lsn, crc } = readFrame(last.bytes);
   return { claim, lastLsn: lsn, chain: crc, items: items.slice(0, count) };
+}
+
+export function newLog(keeper: string, { random }: Pick<WriterOptions, 'random'>): WitnessLog {
+  return { id: random.bytes(LOG_ID_BYTES).toString('hex'), keeper };
 }
 
 export function newClaim({ random }: Pick<WriterOptions, 'random'>): string {

@@ -8,6 +8,7 @@ import type { CopyOptions } from '../copy-options.ts';
 import { type Entry, EntrySealer } from './entries.ts';
 import { entryList, entryRequest, keeperEndpoint, keeperMethods } from './keeper-protocol.ts';
 import { missingLog } from './kept-log.ts';
+import { witnessLimits } from './limits.ts';
 
 export interface RemoteLogOptions extends Pick<CopyOptions, 'network' | 'clock' | 'random' | 'secretsKeys'> {
   readonly timeoutMs: number;
@@ -53,7 +54,8 @@ export class RemoteLog {
   async append(number: number, entry: Entry, { evenIfFull = false } = {}): Promise<LogEnd> {
     const sealed = this.#sealer.seal(number, entry);
     const body = b.encode(entryRequest, { id: this.log.id, number, evenIfFull, entry: sealed }, sealed.length + 64);
-    await call(this.#rpc, number === 0 ? keeperMethods.create : keeperMethods.append, body, this.#timeoutMs);
+    const timeoutMs = this.#timeoutMs + Math.floor((1_000 * body.length) / witnessLimits.leastBytesPerSecond);
+    await call(this.#rpc, number === 0 ? keeperMethods.create : keeperMethods.append, body, timeoutMs);
     return endAt(number, entry);
   }
 

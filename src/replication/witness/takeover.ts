@@ -5,10 +5,11 @@
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { ActivationGrant, WitnessLogRequest } from '../../cluster/copy-control.ts';
 import { type CountingLog, countingLog } from '../../cluster/register/witness-log.ts';
+import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { CopyOptions } from '../copy-options.ts';
 import { type FetchParts, fetchEntries } from './fetch-entries.ts';
 import { witnessLimits } from './limits.ts';
-import { claimedLog, LogWriter, newClaim, type WriterOptions } from './log-writer.ts';
+import { claimedLog, LogWriter, newClaim, newLog } from './log-writer.ts';
 import { RemoteLog } from './remote-log.ts';
 
 type Options = CopyOptions & FetchParts;
@@ -17,7 +18,10 @@ type Options = CopyOptions & FetchParts;
 export async function prepareLog(request: WitnessLogRequest, parts: Options): Promise<CountingLog | null> {
   const options = { ...parts, timeoutMs: request.timeoutMs };
   if (request.kind === 'create') {
-    const writer = await createLog(request.keepers, request.fromLsn, { ...options, log: parts.files.log });
+    const { log } = parts.files;
+    const create = (keeper: string): Promise<LogWriter> =>
+      LogWriter.create(newLog(keeper, parts), startOfNewLog(log, request.fromLsn), { ...options, log });
+    const writer = await onFirstKeeper(request.keepers, create);
     await writer.fill().finally(() => writer.remote.close());
     return writer.log;
   }
@@ -36,9 +40,8 @@ export async function prepareLog(request: WitnessLogRequest, parts: Options): Pr
  * For the moment when the in-sync set loses its second machine. The log of a copy that was just seeded may start after
  * `fromLsn`. Its first record then comes from the seed, so the other copies have that too.
  */
-export function createLog(keepers: readonly string[], fromLsn: number, options: WriterOptions): Promise<LogWriter> {
-  const startLsn = Math.max(fromLsn, options.log.epochEnds[0]?.firstLsn ?? 0);
-  return onFirstKeeper(keepers, (keeper) => LogWriter.create(keeper, startLsn, options));
+export function startOfNewLog(log: TransactionLog, fromLsn: number): number {
+  return Math.max(fromLsn, log.epochEnds[0]?.firstLsn ?? 0);
 }
 
 /** Rejects with the first keeper's Problem if none works. */

@@ -3,6 +3,7 @@ import { storageMethods } from '../../admin/storage-methods.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { handler, type RequestOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
+import { keeperTimeoutMs } from '../../cluster/decisions/witness-log.ts';
 import { resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import { StorageLocks } from '../../processes/copy/storage-lock.ts';
@@ -32,6 +33,9 @@ export function storageHandlers(parts: HandlerParts): readonly RequestHandler[] 
     handler(storageMethods.fetchFromArchive, (request, { onProgress }: Call) =>
       fetchForCommand(parts, request, onProgress),
     ),
+    handler(storageMethods.fetchWitnessLog, async ({ log, ...request }) => {
+      await copyIn(request).prepareWitnessLog({ kind: 'fetch', log, timeoutMs: keeperTimeoutMs(cluster.timing) });
+    }),
     handler(storageMethods.seed, (request, { onProgress }: Call) => seedCopy(parts, request, onProgress)),
     handler(storageMethods.prepare, (request) =>
       prepareCopy({ ...parts, readRegister: contexts.readRegister }, request),

@@ -15,7 +15,9 @@ import type { PlannedFault } from './nemesis.ts';
 
 type KeeperFault = (keeper: SimulatedKeeper, cluster: SimulatedCluster, random: Random) => () => void;
 
-const WATCH_MS = 20;
+/** In grace periods: how often a fault looks at the cluster, and how long it lasts at most. */
+const WATCH_GRACES = 0.01;
+const LONGEST_GRACES = 12;
 /** Each of a vote's syncs takes this share of the register's timeout while the keeper writes. */
 const SLOW_VOTE_TIMEOUTS = 0.4;
 
@@ -42,10 +44,10 @@ function noteShortenedLogs(cluster: SimulatedCluster): void {
 }
 
 /** Calls `look` until it returns true or the fault ends. Returns the function that ends it. */
-function watching({ time }: SimulatedCluster, look: () => boolean): () => void {
+function watching({ time, timing }: SimulatedCluster, look: () => boolean): () => void {
   let isOver = false;
   const again = (): void => {
-    if (!isOver && !look()) time.after(WATCH_MS, again);
+    if (!isOver && !look()) time.after(WATCH_GRACES * timing.graceMs, again);
   };
   again();
   return () => {
@@ -206,12 +208,15 @@ export function drawsKeeper(seed: number, mode: ReplicationMode): boolean {
 }
 
 /** Up to two long faults that leave one node alone, and up to three of the keeper, mostly within those. */
-export function planKeeperFaults(seed: number, durationMs: number): readonly Omit<PlannedFault, 'number'>[] {
+export function planKeeperFaults(
+  { seed, timing }: SimulatedCluster,
+  durationMs: number,
+): readonly Omit<PlannedFault, 'number'>[] {
   const random = new SeededRandom(seed ^ 0x6ee2);
   const planned = (kinds: object, fromMs: number, spanMs: number): Omit<PlannedFault, 'number'> => ({
     kind: oneOf(random, Object.keys(kinds) as (keyof typeof keeperFaults)[]),
     atMs: Math.min(fromMs + random.below(1 + spanMs), durationMs - 1),
-    lastsMs: random.below(durationMs / 2),
+    lastsMs: random.below(Math.min(durationMs / 2, LONGEST_GRACES * timing.graceMs)),
     seed: random.below(0x1_0000_0000),
   });
   const absences = Array.from({ length: random.below(3) }, () => planned(ofTheNodes, 0, durationMs / 2));

@@ -26,6 +26,7 @@ interface FileRange extends KeptRange {
 export class KeptRanges {
   readonly #disk: SimulatedDisk;
   readonly #files = new Map<string, FileRange>();
+  readonly #logs = new Map<string, { readonly changes: number; readonly range: KeptRange | undefined }>();
 
   constructor(disk: SimulatedDisk) {
     this.#disk = disk;
@@ -33,6 +34,12 @@ export class KeptRanges {
 
   of(id: string): KeptRange | undefined {
     const folder = `${KEEPER_FOLDER}/${id}`;
+    const changes = this.#disk.changesOf(folder);
+    if (this.#logs.get(id)?.changes !== changes) this.#logs.set(id, { changes, range: this.#readLog(id, folder) });
+    return this.#logs.get(id)?.range;
+  }
+
+  #readLog(id: string, folder: string): KeptRange | undefined {
     const files = this.#disk.durableList(folder).map((name) => this.#read(id, `${folder}/${name}`));
     const highest = (name: keyof KeptRange): number => Math.max(0, ...files.map((file) => file[name]));
     const range = { afterLsn: highest('afterLsn'), lastLsn: highest('lastLsn'), entries: highest('entries') };

@@ -23,7 +23,7 @@ export const startClusterNode = declareCommand({
   name: 'Start-ClusterNode',
   synopsis: 'Forces the quorum after a majority of the votes is permanently lost.',
   description:
-    'The nodes that still respond become the whole cluster, with new votes in place of the old ones or of etcd. Nodes and witnesses that do not respond are evicted. Each storage group continues on the surviving copy with the longest log, which first fetches the newer changes that the archive has, and the possible loss is recorded (Get-LossReport). Switch the absent hosts off first: if they run and have a majority, both sides serve until they reach each other (split brain). Refused while a majority of the votes responds. -WhatIf shows what may be lost; on a terminal you confirm twice. If the command is interrupted, run it again.',
+    'The nodes that still respond become the whole cluster, with new votes in place of the old ones or of etcd. Nodes and witnesses that do not respond are evicted. Each storage group continues on the surviving copy with the longest log, which first fetches the newer changes that a witness log or the archive has, and the possible loss is recorded (Get-LossReport). Switch the absent hosts off first: if they run and have a majority, both sides serve until they reach each other (split brain). Refused while a majority of the votes responds. -WhatIf shows what may be lost; on a terminal you confirm twice. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
       ForceQuorum: flag('Continues without the absent hosts, accepting possible data loss. Required.'),
