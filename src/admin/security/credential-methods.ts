@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { text } from '../../base/wire/schemas.ts';
-import { MAX_AUTHORITY_LENGTH } from '../../cluster/register/credential-replacement.ts';
+import { MAX_AUTHORITY_LENGTH } from '../../cluster/credential-replacement.ts';
 import { longCall } from '../host-methods.ts';
 
 const pem = text(MAX_AUTHORITY_LENGTH);

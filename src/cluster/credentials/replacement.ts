@@ -8,8 +8,8 @@
  *   retired     hosts forget the old authority and the old heartbeat key
  */
 import { Problem } from '../../base/problem.ts';
+import { type CredentialReplacement, replacementSteps } from '../credential-replacement.ts';
 import { next } from '../register/changes.ts';
-import { type CredentialReplacement, replacementSteps } from '../register/credential-replacement.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 
 type Changed = RegisterDocument | undefined;

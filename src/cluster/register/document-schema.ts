@@ -12,6 +12,7 @@ import { selfServiceSettings } from '../../settings/self-service-settings.ts';
 import { storedEntries } from '../../settings/setting.ts';
 import { switchedSettings } from '../../settings/switched-protocols.ts';
 import { hubSettings, sendingLimitSettings, smtpConnectionSettings } from '../../settings/transport-settings.ts';
+import { MAX_AUTHORITY_LENGTH, replacementSteps } from '../credential-replacement.ts';
 import {
   MAX_ACCEPTED_DOMAINS_BYTES,
   MAX_ADMINISTRATORS,
@@ -34,7 +35,6 @@ import {
   MAX_UID_GAPS,
 } from '../limits.ts';
 import { MAX_GRACE_MS, MIN_GRACE_MS } from '../timing.ts';
-import { MAX_AUTHORITY_LENGTH, replacementSteps } from './credential-replacement.ts';
 import { failoverTestEvents } from './failover-tests.ts';
 import { failoverKinds } from './past-failovers.ts';
 import { isValidRegisterName } from './valid-name.ts';

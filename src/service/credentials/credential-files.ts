@@ -8,8 +8,8 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isMissing, isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
+import type { CredentialReplacement } from '../../cluster/credential-replacement.ts';
 import { hasReached } from '../../cluster/credentials/replacement.ts';
-import type { CredentialReplacement } from '../../cluster/register/credential-replacement.ts';
 import { readHostTrust, trustPaths } from '../../platform/certificates/host-trust.ts';
 import {
   certificatesIn,

@@ -4,7 +4,7 @@ import { quickCall } from '../../admin/host-methods.ts';
 import { keyPairSchema } from '../../admin/security/credential-methods.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { defineMethod } from '../../base/wire/method.ts';
-import { replacementSteps } from '../../cluster/register/credential-replacement.ts';
+import { replacementSteps } from '../../cluster/credential-replacement.ts';
 import { hexKey, keyRingSchema } from '../../platform/config/secrets-key.ts';
 
 const ofKeys = { ...quickCall, level: neededLevel.secretsKey };

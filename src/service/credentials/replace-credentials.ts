@@ -10,6 +10,7 @@ import { X509Certificate } from 'node:crypto';
 import type { NewCredentials } from '../../admin/security/credential-methods.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
+import type { CredentialReplacement } from '../../cluster/credential-replacement.ts';
 import {
   advanceReplacement,
   announceReplacement,
@@ -18,7 +19,6 @@ import {
   REPLACEMENT_COMMAND,
 } from '../../cluster/credentials/replacement.ts';
 import { mapAlertSecrets } from '../../cluster/credentials/sealed-fields.ts';
-import type { CredentialReplacement } from '../../cluster/register/credential-replacement.ts';
 import { keyOfHost } from '../../cluster/register/host-keys.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { signCertificate } from '../../platform/certificates/certificates.ts';
