@@ -1,6 +1,7 @@
 /** docs/failures/forced-quorum.md, played on real processes. tests/large/forced-quorum.test.ts plays it with etcd. */
 import assert from 'node:assert/strict';
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { hostFiles } from '../../src/platform/config/cluster-files.ts';
@@ -134,4 +135,30 @@ void test('forced quorum: the survivor was not in sync', async (t) => {
     await cluster.join(words, 'is the witness');
     assert.deepEqual(await cluster.votes(), ['node1', 'node3', 'witness2']);
   });
+});
+
+void test('forced quorum: the voting share is lost, and the keeper survives: its log is fetched first', async (t) => {
+  const hosts = [
+    { name: 'node1', roles: ALL_ROLES, address: '127.0.0.2' },
+    { name: 'node2', roles: ALL_ROLES, address: '127.0.0.3' },
+    { name: 'keeper1', roles: ['witness'], address: '127.0.0.4' },
+  ];
+  const share = mkdtempSync(join(tmpdir(), 'holdfast-share-'));
+  t.after(() => rmSync(share, { recursive: true, force: true }));
+  const cluster = await PlannedCluster.form(t, hosts, { witness: { share }, address: FLOATING });
+  await begin(cluster, 'node1', 'node2', 'keeper1');
+  await untilRow(cluster, 'Get-StorageGroup', (row) => String(row['InSyncCopies']).includes(','));
+  await cluster.kill('node1');
+  cluster.asked = 'node2';
+  await untilRow(cluster, 'Get-StorageGroup', (row) => String(row['InSyncCopies']) === 'node2');
+  await append(cluster, 3, 4);
+  await cluster.kill('node2');
+  rmSync(share, { recursive: true });
+  cluster.start('node1');
+  cluster.asked = 'node1';
+  await assertStatusNamesCommand(cluster);
+  assert.match((await cluster.type(...FORCE, '-WhatIf')).text, /node1 first fetches the witness log from keeper1/);
+  const { code, text } = await cluster.type(...FORCE, '-Confirm:false');
+  assert.equal(code, 0, text);
+  assert.deepEqual(await inbox(cluster), [1, 2, 3, 4]);
 });

@@ -10,15 +10,15 @@ import type { SimulatedKeeper } from '../keeper/simulated-keeper.ts';
 import { type Checker, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 
-/** One late renewal may be over before the copy looks. */
-const TOLERATED_LATE_RENEWALS = 2;
+/** The first late renewal may reach the register before the request to stop. */
+const TOLERATED_LATE_RENEWALS = 1;
 
 export class OnTwoMachines implements Checker {
   readonly name = 'acknowledged on two machines';
   readonly #cluster: SimulatedCluster;
   readonly #keeper: SimulatedKeeper;
   #promisedLsn = 0;
-  #renewal = { claim: '', atMs: 0, entries: 0, late: 0 };
+  #renewal = { claim: '', untilMs: 0, entries: 0, late: 0 };
 
   constructor(cluster: SimulatedCluster, keeper: SimulatedKeeper) {
     this.#cluster = cluster;
@@ -54,15 +54,15 @@ export class OnTwoMachines implements Checker {
   }
 
   /** K7: a log that keeps making the lease expire must stop counting. */
-  leased(): void {
-    const { group, time, timing } = this.#cluster;
+  leased(_host: SimulatedHost, forMs: number): void {
+    const { group, time } = this.#cluster;
     const log = group && countingLog(group);
     if (log === undefined || !this.#keeper.slowsVote) return;
     const last = this.#renewal;
     const entries = this.#keeper.range(log.id)?.entries ?? 0;
-    const isLate = time.nowMs - last.atMs > timing.leaseMs && entries > last.entries;
+    const isLate = time.nowMs > last.untilMs && entries > last.entries;
     const late = last.claim === log.claim ? last.late + Number(isLate) : 0;
-    this.#renewal = { claim: log.claim, atMs: time.nowMs, entries, late };
+    this.#renewal = { claim: log.claim, untilMs: time.nowMs + forMs, entries, late };
     if (late > TOLERATED_LATE_RENEWALS)
       throw new Violation('K7', `the witness log still counts after it has delayed ${late} renewals`);
   }

@@ -105,12 +105,14 @@ const ofTheKeeper = {
   "keeper's disk fails": diskState('isFailing', 'its disk fails (EIO at every sync)'),
   "keeper's disk is full": diskState('isFull', 'its disk is full'),
   'keeper has no room': diskState('isNearlyFull', 'its logs have reached their limit'),
-  /** The vote and the logs share a disk that cannot serve both. */
+  /** The passive nodes are off, and the vote and the logs share a disk that cannot serve both. */
   'keeper slows the vote': ofKeeper((keeper, cluster) => {
     const { time, timing, shareDisk } = cluster;
     let written = { entries: 0, atMs: Number.NEGATIVE_INFINITY };
     cluster.story.tell('keeper', 'its writes slow the vote');
     keeper.slowsVote = true;
+    const passive = cluster.hosts.filter((host) => host !== (cluster.serving ?? host));
+    for (const host of passive) host.kill();
     const end = watching(cluster, () => {
       const entries = keeper.range(cluster.group?.witnessLog?.id ?? '')?.entries ?? 0;
       if (entries !== written.entries) written = { entries, atMs: time.nowMs };
@@ -122,6 +124,7 @@ const ofTheKeeper = {
       end();
       keeper.slowsVote = false;
       shareDisk.slowMs = 0;
+      for (const host of passive) host.start();
     };
   }),
   'witness logs switched off': ofKeeper((_keeper, cluster) => {

@@ -63,4 +63,8 @@ export const likelySeeds: Readonly<Record<string, number>> = {
   'heartbeats decide': 4,
   'seed not synced': 5,
   'lost state accepted': 3,
+  'log starts after the shrink': 3,
+  "log starts at the successor's end": 5,
+  'log stops counting by itself': 5,
+  'log before the vote': 5,
 };

@@ -107,7 +107,7 @@ export const witnessLogBugs: readonly PlantedBug[] = [
   },
   {
     ...world,
-    faults: ['passive copy away', 'keeper slows the vote'],
+    faults: ['keeper slows the vote'],
     keeper: 'fails',
     hasLongFaults: true,
     name: 'log before the vote',
