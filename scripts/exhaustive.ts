@@ -1,13 +1,16 @@
 /**
- * `npm run sim -- --exhaustive`: the register, the lease and the in-sync set, every world within bounds after the
- * other, and the planted faults that prove the search sees. A broken promise is told as the shortest way to it.
+ * `npm run sim -- --exhaustive`: searches every state of the register, the lease, the in-sync set and the witness log
+ * within bounds, and then the planted faults. It prints the shortest history that leads to each violation.
  *
  *   --states N    no search goes on beyond so many states (1000000: about a minute and a gigabyte on one core)
  */
 import { largerBounds, smallBounds } from '../src/sim/exhaustive/bounds.ts';
+import { largerKeeperBounds } from '../src/sim/exhaustive/keeper/bounds.ts';
+import { keeperModel } from '../src/sim/exhaustive/keeper/model.ts';
+import { keeperFaults } from '../src/sim/exhaustive/keeper/planted-faults.ts';
 import { exhaustiveModel } from '../src/sim/exhaustive/model.ts';
 import { plantedFaults } from '../src/sim/exhaustive/planted-faults.ts';
-import { type SearchResult, searchBreadthFirst } from '../src/sim/exhaustive/search.ts';
+import { type Graph, type SearchResult, searchBreadthFirst } from '../src/sim/exhaustive/search.ts';
 import { columns } from './columns.ts';
 
 type Row = readonly string[];
@@ -23,21 +26,25 @@ const HEAD: Row = ['bounds', 'states', 'steps', 'depth', 'seconds', 'end'];
 export function runExhaustive(maxStates: number): boolean {
   const rows = [HEAD];
   let isGood = true;
-  for (const { name, bounds } of largerBounds) {
-    const result = timed(() => searchBreadthFirst(exhaustiveModel(bounds), maxStates));
+  const prove = <W>(name: string, graph: Graph<W>): void => {
+    const result = timed(() => searchBreadthFirst(graph, maxStates));
     const end = result.violation === undefined ? (result.isComplete ? 'all seen' : 'cut off') : 'BROKEN';
     rows.push(rowOf(name, result, end));
     console.log(`${name}: ${result.states} states in ${result.seconds.toFixed(1)} s, ${end}`);
     if (result.violation !== undefined) tell(name, result.violation);
     isGood &&= result.violation === undefined;
-  }
-  for (const { name, rules, bounds } of plantedFaults) {
-    const model = exhaustiveModel({ ...smallBounds, ...bounds }, rules);
-    const result = timed(() => searchBreadthFirst(model, maxStates));
+  };
+  const find = <W>(name: string, graph: Graph<W>): void => {
+    const result = timed(() => searchBreadthFirst(graph, maxStates));
     rows.push(rowOf(`planted: ${name}`, result, result.violation === undefined ? 'NOT FOUND' : 'found'));
     if (result.violation !== undefined) tell(name, result.violation);
     isGood &&= result.violation !== undefined;
-  }
+  };
+  for (const { name, bounds } of largerBounds) prove(name, exhaustiveModel(bounds));
+  for (const { name, bounds } of largerKeeperBounds) prove(`keeper: ${name}`, keeperModel(bounds));
+  for (const { name, rules, bounds } of plantedFaults)
+    find(name, exhaustiveModel({ ...smallBounds, ...bounds }, rules));
+  for (const { name, rules, bounds } of keeperFaults) find(name, keeperModel(bounds, rules));
   console.log(`\n${columns(rows)}`);
   return isGood;
 }
