@@ -114,6 +114,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'searches in a tracking log of 1,000,000 events',
     run: async (options) => (await import('./tracking.ts')).benchTracking(options),
   },
+  witness: {
+    what: 'messages/s with one node off, and how soon a node serves that has missed 1 GB',
+    run: async (options) => (await import('./witness-log.ts')).benchWitnessLog(options),
+  },
 };
 
 const COMPARABLE = Object.keys(PARTS).filter((name) => PARTS[name]?.rounds !== undefined);
@@ -134,7 +138,7 @@ Options
   --busy        other programs compete for all cores (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
   --only TEXT   only the rows whose names contain TEXT (calendar, cluster, failover, fairness, imap, rest,
-                delivery with --peer); separate several with |, as in 'pair|4 nodes'
+                witness, delivery with --peer); separate several with |, as in 'pair|4 nodes'
   --data DIR    measures the disk that holds DIR (default: the system's temporary folder)
   --baseline COMMIT
                 alternates with that commit, and prints both figures and their ratio (${COMPARABLE.join(', ')})
