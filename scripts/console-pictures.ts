@@ -7,7 +7,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { noHistory, withReading } from '../src/admin/monitoring/history.ts';
-import { FakeCluster, GROUP, NOW_MS } from '../src/admin/testing/fake-cluster.ts';
+import { BASE_LSN, LOG, pairWithKeeper } from '../src/admin/testing/degraded-cluster.ts';
+import { type FakeCluster, GROUP, NOW_MS } from '../src/admin/testing/fake-cluster.ts';
 import { HANG_LIMIT_MS } from '../src/base/testing/hang-limit.ts';
 import { GIB, MINUTE_MS } from '../src/base/units.ts';
 import { openBrowser, serveConsole, TOKEN } from '../tests/support/console-page.ts';
@@ -42,7 +43,15 @@ function takeOver(cluster: FakeCluster): void {
   const story = { storageGroup: GROUP, epoch: 2, from: A, to: B, how: 'in-sync', silentMs: 1_930 } as const;
   cluster.silentHosts.add(A);
   cluster.acceptorFailures.set(A, 'it does not answer');
-  cluster.group = { ...cluster.group, epoch: 2, active: B, inSync: [B] };
+  cluster.group = {
+    ...cluster.group,
+    epoch: 2,
+    active: B,
+    inSync: [B],
+    base: { lsn: BASE_LSN, holders: [A] },
+    witnessLog: { ...LOG, claim: 'claim' },
+  };
+  cluster.conditions[LOG.keeper] = { keeper: { logs: 1, usedBytes: 2e6, roomBytes: 10 * GIB - 2e6 } };
   cluster.changeView(B, { state: 'active' });
   cluster.takeOvers = [
     {
@@ -120,7 +129,7 @@ async function makePictures(page: Page, base: string, cluster: FakeCluster): Pro
   await keep(page, 'console-plots');
 }
 
-const cluster = new FakeCluster();
+const cluster = pairWithKeeper();
 for (const method of ['groups-with', 'dkim-keys', 'send-connectors']) cluster.copyAnswers[method] = [];
 const served = await serveConsole(cluster, { history });
 const browser = await openBrowser();

@@ -147,6 +147,7 @@ test('protection: the owner is dead: pending while a copy can use the log, and o
   };
   const cluster = ownerDead();
   assert.equal(await stateOf(cluster), 'Online Pending: ');
+  assert.match(String((await status(cluster))[2]), /^the latest mail was written to/);
   cluster.silentHosts.add(KEEPER);
   assert.match(await stateOf(cluster), /^Failed: .*node2 needs the witness log on hub1, which does not answer/);
   cluster.silentHosts.delete(KEEPER);

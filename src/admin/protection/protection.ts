@@ -66,7 +66,7 @@ export function protectionOf(
   const spansMachines = record.mode !== 'async' && !isOnOneMachine(record.inSync);
   return {
     isOnTwoMachines: record.sharedStorage ? null : spansMachines || isCounting,
-    summary: summaryOf(record, witnessLog, host),
+    summary: summaryOf(record, witnessLog, { keeper: host, isServed: isServing(facts, group) }),
     witnessLog,
     keeper,
     fault,
@@ -163,13 +163,20 @@ const whyNoLog: Partial<Record<WitnessLogState, string>> = {
   Unusable: 'a copy on another machine must catch up first',
 };
 
-function summaryOf(record: StorageGroupRecord, state: WitnessLogState, keeper: string | undefined): string {
+function summaryOf(
+  record: StorageGroupRecord,
+  state: WitnessLogState,
+  { keeper, isServed }: { readonly keeper: string | undefined; readonly isServed: boolean },
+): string {
   if (record.sharedStorage) return 'new mail is on shared storage';
   if (record.mode === 'async') return 'new mail is acknowledged on one machine, because the mode is async';
   const machines = [...new Set(record.inSync.map(hostOf))];
   const names = machines.join(', ');
   if (machines.length > 1)
     return `new mail is on ${machines.length === 2 ? 'two' : machines.length} machines: ${names}`;
+  // Only an active copy notices that the keeper has lost the log.
+  if (state === 'Counting' && !isServed)
+    return `the latest mail was written to ${names} and the witness log on ${keeper}`;
   if (state === 'Counting') return `new mail is on two machines: ${names}, and the witness log on ${keeper}`;
   const disks = record.inSync.length > 1 ? 'two disks of one machine' : 'one machine only';
   if (!hasSecondMachine(record)) return `new mail is on ${disks}: ${names}`;

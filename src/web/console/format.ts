@@ -75,7 +75,7 @@ export function progressIn(line: string): number | undefined {
 
 /** Turns a clause of the server into a sentence. */
 export function sentence(clause: string): string {
-  return `${clause.replace(/^new /, 'New ')}.`;
+  return `${clause.replace(/^(new|the) /, (word) => word.charAt(0).toUpperCase() + word.slice(1))}.`;
 }
 
 /** Where the new mail of the served storage groups is. Those in the same state share a line. */
