@@ -22,7 +22,7 @@ export function headlineOf({
     return { level: 'bad', text: 'The mail is intact, but users cannot reach it: no front end is available.' };
   const offline = groups.filter(({ state }) => state === 'offline');
   if (offline.length > 0) return { level: 'weak', text: `${listed(offline)} was taken offline by an administrator.` };
-  if (troubles.length === 0) return { level: 'good', text: `All is well. ${promise(frontEnds.length)}` };
+  if (troubles.length === 0) return { level: 'good', text: `All is well.${promise(groups, frontEnds.length)}` };
   if (troubles.every(({ node }) => node !== undefined))
     return { level: 'weak', text: `Mail is served. In maintenance: ${troubles.map(({ node }) => node).join(', ')}.` };
   const count = troubles.length === 1 ? 'One problem needs' : `${troubles.length} problems need`;
@@ -30,8 +30,9 @@ export function headlineOf({
 }
 
 /** Behind a single front end the mail is as safe, and nobody gets at it while that machine is down. */
-function promise(frontEnds: number): string {
-  return frontEnds > 1 ? 'Any one machine may fail.' : 'No mail is lost if one machine fails.';
+function promise(groups: ClusterOverview['groups'], frontEnds: number): string {
+  if (groups.some(({ protection }) => protection.isOnTwoMachines === false)) return '';
+  return frontEnds > 1 ? ' Any one machine may fail.' : ' No mail is lost if one machine fails.';
 }
 
 function listed(groups: readonly { readonly shownName: string }[]): string {

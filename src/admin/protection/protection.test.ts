@@ -140,6 +140,15 @@ test('protection: async, shared storage, two disks, a new copy, and logs turned 
   ]);
 });
 
+test('protection: two disks of one machine: the headline does not promise that a machine may fail', async () => {
+  const cluster = pairWithKeeper();
+  assert.equal((await overviewOf(cluster)).headline.text, 'All is well. No mail is lost if one machine fails.');
+  const copies = [FIRST, `${FIRST}:local`];
+  cluster.group = { ...cluster.group, copies, inSync: copies };
+  cluster.changeView(`${FIRST}:local`, {});
+  assert.equal((await overviewOf(cluster)).headline.text, 'All is well.');
+});
+
 test('protection: the owner is dead: pending while a copy can use the log, and otherwise failed with the cause', async () => {
   const stateOf = async (cluster: FakeCluster) => {
     const [row = {}] = await rows(cluster, 'Get-ClusteredMailboxServerStatus');

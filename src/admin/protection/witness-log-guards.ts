@@ -23,7 +23,7 @@ function dependingOnLog(facts: ClusterFacts, document: RegisterDocument): readon
   return storageGroupsOf(document).filter((group) => countingLog(group.record) !== undefined && !isServed(group));
 }
 
-/** Refuses a command that discards the log of a storage group for which `isAffected` holds. Problem('WitnessLogNeeded') */
+/** Refuses a command that discards the logs of the affected storage groups. Problem('WitnessLogNeeded') */
 export function mustNotNeedLog(
   cannot: string,
   facts: ClusterFacts,
