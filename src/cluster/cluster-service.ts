@@ -244,7 +244,8 @@ export class ClusterService implements CopyRequests {
       (document) =>
         shrinkInSync(document, claim) ?? (log === null ? undefined : recordWitnessLog(document, claim, log)),
     );
-    return resultOf(outcome, claim, (group) => group.inSync.every((host) => inSync.includes(host)));
+    const hasLog = (group: StorageGroupRecord): boolean => log === null || isSameLog(group.witnessLog, log);
+    return resultOf(outcome, claim, (group) => group.inSync.every((host) => inSync.includes(host)) && hasLog(group));
   }
 
   async requestWitnessLog(storageGroup: string, epoch: number, log: WitnessLog | null): Promise<RequestResult> {

@@ -144,11 +144,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const onPeeked = peekListener(onNews, () => tasks);
   const hooks = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
   const cluster: ClusterService = openClusterService(parts, { ...votes, network }, hooks);
-  const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
-  const jobs = new JobSupervisor({ config, dataFolder, register, clock: machineClock, logger });
-  const keeper = new HostKeeper({ ...parts, hangMs: () => hangLimitMs(cluster.timing), clock: machineClock });
-  for (const part of [copies, jobs]) onLost.push((peer, name) => part.networkLost(peer, name));
-  onBack.push((peer, name) => copies.networkBack(peer, name));
+  const { copies, jobs, keeper } = openSupervisors(parts, cluster, { register, onLost, onBack });
   const frontEnds = new HostFrontEnds({ ...parts, areCopiesOpen: () => areOpen(copies), clock: machineClock });
   const addresses = new HostAddresses({ config, frontEnds, networks, cluster, links, clock: machineClock, logger });
   const onChanged = (): void => {
@@ -158,16 +154,9 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   };
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
-  const sources = {
-    links,
-    jobs,
-    keeper,
-    roles: frontEnds.processes,
-    addressFault: () => addresses.fault,
-    configFaults,
-  };
+  const sources = { links, jobs, keeper, roles: frontEnds.processes, configFaults };
   const alarm = new WitnessAlarm({ ...parts, links, networks, uptimeMs: () => uptime() * 1_000, clock: machineClock });
-  const reports = reportsOf(config, votes, cluster, () => tasks);
+  const reports = { ...reportsOf(config, votes, cluster, () => tasks), addressFault: () => addresses.fault };
   const conditions = new HostConditions({ config, dataFolder, ...sources, ...reports, alarm, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const settings = new LocalSettingsWriter(dataFolder, machineClock, logger);
@@ -213,6 +202,21 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       votes.close();
     },
   };
+}
+
+/** The processes that have connections of their own to other hosts. */
+function openSupervisors(
+  { config, dataFolder, logger }: HostParts,
+  cluster: ClusterService,
+  { register, onLost, onBack }: Pick<ReturnType<typeof openRegister>, 'register' | 'onLost' | 'onBack'>,
+) {
+  const common = { config, dataFolder, clock: machineClock, logger };
+  const copies = new HostCopies({ ...common, cluster });
+  const jobs = new JobSupervisor({ ...common, register });
+  const keeper = new HostKeeper({ ...common, hangMs: () => hangLimitMs(cluster.timing) });
+  for (const part of [copies, jobs]) onLost.push((peer, name) => part.networkLost(peer, name));
+  onBack.push((peer, name) => copies.networkBack(peer, name));
+  return { copies, jobs, keeper };
 }
 
 /** The sources of the host's status report. */
@@ -268,7 +272,7 @@ function openEdited(parts: HostParts, hostList: HostList, { admin, contexts }: A
   });
 }
 
-/** Opens the cluster port, which the copies and the keeper share, and the fast path. Returns the function that closes both. */
+/** Opens the cluster port, shared by the copies and the keeper, and the fast path. The result closes both. */
 function listenForRequests(
   parts: HostParts,
   { admin, contexts }: Administration,

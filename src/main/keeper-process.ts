@@ -10,7 +10,6 @@ import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { adoptHosts } from '../platform/config/adopt-hosts.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import type { HostConfig } from '../platform/config/config.ts';
-import { KeeperFolder } from '../platform/disk/keeper-folder.ts';
 import { locateEndpoint } from '../platform/network/endpoints.ts';
 import { IpcChannel } from '../platform/network/ipc-channel.ts';
 import { receiveSockets } from '../platform/network/socket-pipe.ts';
@@ -26,6 +25,7 @@ import type {
   KeeperServiceNotices,
   KeeperServiceRequests,
 } from '../processes/keeper/keeper-calls.ts';
+import { KeeperFolder } from '../processes/keeper/keeper-folder.ts';
 import { Keeper } from '../replication/witness/keeper.ts';
 import { keeperEndpoint } from '../replication/witness/keeper-protocol.ts';
 import { keeperLimits as limits } from '../replication/witness/limits.ts';

@@ -80,6 +80,11 @@ export class ChangeRecorder {
     return step();
   }
 
+  /** See `Journal.admitRepeat`. */
+  admitRepeat(): void {
+    this.#options.journal.admitRepeat?.();
+  }
+
   /** Records all facts, or none if the journal does not admit them now. Returns the LSN of the last one. */
   record(wanted: readonly Fact[], prepared?: PreparedFrames): number {
     assert(this.#gate === undefined, 'No change while the database commits');

@@ -203,6 +203,19 @@ test('case 31: a forced activation first fetches what a log that no longer count
   }, failing);
 });
 
+test('case 31: a forced activation waits for a keeper that restarts, and loses nothing', async () => {
+  await scenario(async (stage) => {
+    const { a, b, keeper } = await degrade(stage);
+    a.loseCopyDisk();
+    keeper.kill();
+    b.start();
+    await stage.sleep(3_500);
+    await Promise.all([stage.activate(b), stage.sleep(1_500).then(() => keeper.start())]);
+    await assertMessages(stage, 7);
+    assert.equal(stage.cluster.group?.lossy, undefined);
+  }, failing);
+});
+
 test('case 31: a keeper that restarts while no change waits: the log never stops counting', async () => {
   await scenario(async (stage) => {
     const { keeper } = await degrade(stage);
@@ -341,6 +354,26 @@ test('sync-strict: with a witness log it accepts changes while either node is of
       await refused.ended;
     },
     { ...healthy, mode: 'sync-strict' },
+  );
+});
+
+test('sync-strict: a delivery that reached one disk before a restart is not confirmed when it is repeated', async () => {
+  await scenario(
+    async (stage) => {
+      const { a, keeper } = await degrade(stage);
+      keeper.losePower();
+      const delivery = stage.startDelivery();
+      await stage.sleep(500);
+      a.kill();
+      a.start();
+      await stage.servesOn(a, 20_000);
+      await assertMessages(stage, 8);
+      await stage.stays('it is not confirmed', () => !delivery.isAnswered(), 8_000);
+      keeper.start();
+      await delivery.ended;
+      await assertMessages(stage, 8);
+    },
+    { ...failing, mode: 'sync-strict' },
   );
 });
 

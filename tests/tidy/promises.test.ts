@@ -237,6 +237,16 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['It first describes and quantifies', FORCE, 'activation by force: without -Force'],
   ['It never overrides', MODES, 'guarantee: an administrator: never overrules'],
   ['It records the loss', MODES, 'guarantee: async: beyond the dial'],
+  [
+    'Restore-StorageGroupCopy and a forced quorum first fetch',
+    'tests/scenarios/forced-from-archive.test.ts',
+    'forced activation: the lost copy has archived two epochs',
+  ],
+  [
+    'If the archive cannot be read',
+    'tests/long/forced-from-archive.test.ts',
+    'forced activation: the share is not mounted',
+  ],
   ['Restore-ClusterVote lets', ACCEPTORS, 'acceptor set: a vote is lost and given back:'],
   ['A majority of the others', ACCEPTORS, 'acceptor set: an old backup of a vote'],
   ['The old state of that acceptor', ACCEPTORS, 'acceptor set: an old backup of a vote'],

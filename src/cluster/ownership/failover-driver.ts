@@ -160,7 +160,8 @@ export class FailoverDriver {
       decide({ ...resource.facts(seen, this.#clock.monotonicMs()), ...fetched }, this.#timing);
     const decision = decideNow();
     if (decision.kind !== 'take' || decision.lossy?.isSetBack === true) return { fetched: null };
-    const planned = { inSync: inSyncAfter(decision, attempt), isLossy: decision.lossy !== null };
+    const isForced = decision.how === 'administrator';
+    const planned = { inSync: inSyncAfter(decision, attempt), isLossy: decision.lossy !== null, isForced };
     const prepared = await prepareWitnessLog(resource, seen, planned, this.#options);
     const after = decideNow(prepared);
     if (after.kind === 'take' || countingLog(attempt.group) === undefined) return prepared;

@@ -3,14 +3,18 @@
  * record that it will ever acknowledge to the previous owner. A failure here is not final: a copy that is in sync takes
  * over without a log.
  */
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { messageOf } from '../../base/problem.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
 import type { WitnessLogRequest, WitnessTerms } from '../copy-control.ts';
 import { decidePreparation, type PlannedFailover } from '../decisions/witness-log.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import { type CountingLog, isSameLog } from '../register/witness-log.ts';
 import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type NodeSession } from './node-session.ts';
+
+/** A forced activation gives up what it could not fetch, so it must outlast a restart of the keeper. */
+const FORCED_FETCH_ATTEMPTS = 5;
 
 export type TermsOf = (document: RegisterDocument, storageGroup: string) => WitnessTerms | undefined;
 
@@ -26,6 +30,7 @@ export interface Preparation {
 interface PreparationParts {
   readonly session: NodeSession;
   readonly termsOf: TermsOf;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -33,8 +38,8 @@ interface PreparationParts {
 export async function prepareWitnessLog(
   resource: CopyResource,
   seen: RegisterDocument,
-  planned: PlannedFailover,
-  { session, termsOf, logger }: PreparationParts,
+  planned: PlannedFailover & { readonly isForced: boolean },
+  { session, termsOf, clock, logger }: PreparationParts,
 ): Promise<Preparation> {
   const { storageGroup } = resource;
   const group = member(seen.storageGroups, storageGroup);
@@ -43,7 +48,8 @@ export async function prepareWitnessLog(
   try {
     if (!(await isCurrent(request, storageGroup, session))) return { fetched: null };
     if (request.kind !== 'create') resource.waitReason = `it is fetching the witness log from ${request.log.keeper}`;
-    const log = await resource.control.prepareWitnessLog(request);
+    const attempts = planned.isForced && request.kind !== 'create' ? FORCED_FETCH_ATTEMPTS : 1;
+    const log = await askCopy(resource, request, attempts, clock);
     return { ...(log && { log }), fetched: request.kind === 'claim' ? request.log : null };
   } catch (error) {
     const fault = messageOf(error);
@@ -51,6 +57,17 @@ export async function prepareWitnessLog(
     return { fetched: null, fault };
   } finally {
     resource.waitReason = undefined;
+  }
+}
+
+async function askCopy(resource: CopyResource, request: WitnessLogRequest, attempts: number, clock: Clock) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await resource.control.prepareWitnessLog(request);
+    } catch (error) {
+      if (attempt === attempts || !isProblem(error) || !error.temporary) throw error;
+      await sleep(clock, request.timeoutMs / 2);
+    }
   }
 }
 

@@ -74,7 +74,7 @@ export function copiesIn({ hosts }: Pick<HostConfig, 'hosts'>, storageGroup: str
 
 /**
  * The ways to an endpoint, best first; none = it is not in the configuration. `HOST/cluster` is a host's cluster
- * service, `HOST/queue` its hub, `HOST/keeper` the keeper of a witness, `COPY/copy/STORAGE GROUP` the process of a copy.
+ * service, `HOST/queue` its hub, `HOST/keeper` its keeper, `COPY/copy/STORAGE GROUP` the process of a copy.
  * For an endpoint of this host: where it listens.
  */
 export function locateEndpoint(

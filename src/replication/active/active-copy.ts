@@ -212,6 +212,14 @@ export class ActiveCopy implements Journal {
     if (this.#options.isDraining()) throw notActive('it is being moved to another host');
     checkMayWrite(kinds, this.#options.formats, this.#options.formatLevel);
     this.#admitToLog(payloadBytes);
+    this.#requireSecondPlace();
+  }
+
+  admitRepeat(): void {
+    this.#requireSecondPlace();
+  }
+
+  #requireSecondPlace(): void {
     if (this.#options.mode !== 'sync-strict') return;
     const { seconds } = this.#options.copies;
     const hasSecondPlace =
@@ -419,8 +427,10 @@ export class ActiveCopy implements Journal {
     return drain(this.#options.clock, timeoutMs, () => {
       if (this.#ended !== undefined) return undefined;
       const { endLsn } = this.#log;
-      // The move publishes the log's end as the hint, which a successor must be able to reach through the keeper.
-      const durableLsn = Math.min(this.#log.durableLsn, this.witness.isRequired ? this.#commit.keeperLsn : endLsn);
+      // The move publishes the log's end as the hint, so every other possible successor must be able to reach it too.
+      const others = this.#commit.required().filter((copy) => copy !== host);
+      const keptLsn = this.witness.isRequired ? this.#commit.keeperLsn : endLsn;
+      const durableLsn = Math.min(this.#log.durableLsn, keptLsn, ...others.map((copy) => this.#commit.durableAt(copy)));
       // On shared storage the next host reads what this one wrote.
       const targetLsn = host === this.#options.host ? durableLsn : this.#subscriptions.get(host)?.durableLsn;
       return { endLsn, durableLsn, targetLsn, wasConnected: this.#membership.hasSeen(host) };

@@ -243,9 +243,10 @@ export class WitnessMembership {
     await this.#connect((options) => onFirstKeeper(inOrder, (each) => claimOrCreate(each, options)));
   }
 
-  #name(log: WitnessLog): Promise<RequestResult> {
+  async #name(log: WitnessLog): Promise<void> {
     const { requests, storageGroup, epoch } = this.#options;
-    return this.#ask(() => requests.requestWitnessLog(storageGroup, epoch, log));
+    if ((await this.#ask(() => requests.requestWitnessLog(storageGroup, epoch, log))) === 'unknown')
+      throw temporaryProblem('NoQuorum', 'Cannot replace the witness log: the register does not answer');
   }
 
   async #startForShrink(): Promise<CountingLog | undefined> {

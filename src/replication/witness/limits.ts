@@ -1,4 +1,4 @@
-/** Every bound of witness logs. The timeouts between hosts follow the takeover time (cluster/decisions/witness-log.ts). */
+/** Every bound of witness logs. Timeouts between hosts follow the takeover time (cluster/decisions/witness-log.ts). */
 import { GIB, KIB, MIB, MINUTE_MS } from '../../base/units.ts';
 
 export const keeperLimits = {

@@ -1,4 +1,4 @@
-/** A copy's connection to one witness log. It seals and opens the entries. After a failure the caller opens a new one. */
+/** A copy's connection to one witness log. It seals and opens the entries. It is not reused after a failure. */
 import * as b from '../../base/binary.ts';
 import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';

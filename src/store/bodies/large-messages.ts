@@ -46,6 +46,7 @@ type Port = Omit<ChangePort, 'bringIn' | 'record'>;
 /** The part of the ChangeRecorder that is used here. */
 interface Recorder {
   readonly writesFrames: boolean;
+  admitRepeat(): void;
   record(facts: readonly Fact[], prepared?: PreparedFrames): number;
 }
 
@@ -112,6 +113,7 @@ export class LargeMessages {
 
   #take<T>({ facts, result }: Plan<T>, prepared: PreparedFrames | undefined): T {
     if (facts.length > 0) this.#recorder.record(facts, prepared);
+    else this.#recorder.admitRepeat();
     return result;
   }
 
@@ -123,7 +125,7 @@ export class LargeMessages {
     const { facts, result, firstId } = await this.#port.change((state) => {
       return { ...plan(state), firstId: state.tally.nextBodyId };
     });
-    if (facts.length === 0) return result;
+    if (facts.length === 0) return this.#take({ facts, result }, prepared);
     const large = new Map(messages.filter((message) => this.#isLarge(message)).map((each) => [each.bytes, each]));
     const nextBodyId = this.#roomFrom() + BODIES_MEANWHILE;
     const coming = new Map<number, Incoming>();

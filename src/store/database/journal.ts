@@ -11,6 +11,11 @@ export interface Journal {
    * 'FormatLevelTooLow'. If it returns, `append` of these kinds cannot fail in the same event-loop turn.
    */
   admit(payloadBytes: number, kinds: readonly number[]): void;
+  /**
+   * Called before a delivery is confirmed without a new record. The first attempt may have left it on one disk, so this
+   * throws 'NotRedundant' if a new record would.
+   */
+  admitRepeat?(): void;
   nextLsn(): number;
   /** Queues a record that the store has applied under `nextLsn()`. `payload` is invalid after the call. */
   append(kind: number, payload: Uint8Array): number;

@@ -1,12 +1,12 @@
 /** The folder in which a witness keeps logs: the `KeeperStorage` port on the file system. */
 import { rm } from 'node:fs/promises';
 import type { LogDevice } from '../../log/disk.ts';
+import { FileSystemDisk, pathInside } from '../../platform/disk/disk.ts';
+import { diskProblem } from '../../platform/disk/disk-problem.ts';
+import { freeBytesIn } from '../../platform/disk/folders.ts';
+import { ThreadLogDevice } from '../../platform/disk/log-device.ts';
 import type { KeeperStorage } from '../../replication/witness/kept-log.ts';
 import { keeperLimits } from '../../replication/witness/limits.ts';
-import { FileSystemDisk, pathInside } from './disk.ts';
-import { diskProblem } from './disk-problem.ts';
-import { freeBytesIn } from './folders.ts';
-import { ThreadLogDevice } from './log-device.ts';
 
 export class KeeperFolder implements KeeperStorage {
   readonly disk: FileSystemDisk;
