@@ -1,4 +1,5 @@
 /** What the witness log means for a forced activation, which first fetches what that log has. */
+import { HAS_ALL_CHANGES } from '../../cluster/decisions/failover.ts';
 import { type ClusterFacts, reachableHosts, reportOf } from '../cluster-facts.ts';
 import type { HostCondition } from '../context.ts';
 import type { StorageGroup } from '../objects.ts';
@@ -31,5 +32,5 @@ export function lossWithLog(
 
 /** After a failed fetch, the copy's host reports that it waits because only the in-sync copies are complete. */
 function fetchFault(facts: ClusterFacts, { name }: StorageGroup, copy: string): string | undefined {
-  return /has all acknowledged changes\. (.+)/s.exec(reportOf(facts, name, copy)?.waitReason ?? '')?.[1];
+  return reportOf(facts, name, copy)?.waitReason?.split(`${HAS_ALL_CHANGES}. `)[1];
 }

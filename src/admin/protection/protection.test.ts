@@ -152,7 +152,7 @@ test('protection: two disks of one machine: the headline does not promise that a
 test('protection: the owner is dead: pending while a copy can use the log, and otherwise failed with the cause', async () => {
   const stateOf = async (cluster: FakeCluster) => {
     const [row = {}] = await rows(cluster, 'Get-ClusteredMailboxServerStatus');
-    return `${row['State']}: ${row['FailedResources']}`;
+    return [row['State'], row['FailedResources']].map(String).join(': ');
   };
   const cluster = ownerDead();
   assert.equal(await stateOf(cluster), 'Online Pending: ');

@@ -77,6 +77,9 @@ export type FailoverDecision =
       readonly lossy: Loss | null;
     };
 
+/** Ends the reason of a copy that is not in sync. After a failed fetch of the witness log, its fault follows. */
+export const HAS_ALL_CHANGES = 'has all acknowledged changes';
+
 /** How long each more preferred host gets to fence the owner: a fence command may take this long. */
 const FENCE_TURN_MS = 15_000;
 /**
@@ -118,7 +121,7 @@ function decideOwnership(facts: FailoverFacts, timing: ClusterTiming): FailoverD
   if (group.inSync.includes(facts.copy)) return take(facts, group, 'in-sync', null);
   if (witnessLog !== undefined) return take(facts, group, 'witness-log', null);
   if (group.mode !== 'async') {
-    return { kind: 'wait', reason: `only ${group.inSync.join(', ')} has all acknowledged changes` };
+    return { kind: 'wait', reason: `only ${group.inSync.join(', ')} ${HAS_ALL_CHANGES}` };
   }
   return decideWithLoss(facts, group);
 }

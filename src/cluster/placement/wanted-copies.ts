@@ -102,7 +102,7 @@ export function chooseNextNode(
   });
 }
 
-/** In sync-strict every commit would wait for it. So it is a standby copy without a lag until it has caught up. */
+/** sync-strict would refuse mail until a first other machine has caught up. So it is a standby copy until then. */
 export function addWantedCopy(document: RegisterDocument, storageGroup: string, node: string): Changed {
   const group = member(document.storageGroups, storageGroup);
   if (group === undefined || unplacedCopies(group) === 0) return undefined;

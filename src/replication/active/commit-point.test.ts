@@ -105,10 +105,23 @@ test('commit point: any order of events: it never goes back and never passes a r
   }
 });
 
-test('commit point: a copy is removed: in sync by the register it is required all the same, in sync-strict it is not when the register has let it go', () => {
+test('commit point: sync-strict with three copies: any second machine suffices, and so does a log that counts', () => {
+  const copies = new CopyHosts('a', { copies: ['a', 'b', 'c'] });
+  const commit = new CommitPoint({ mode: 'sync-strict', copies, inSync: ['a'], startLsn: 0 });
+  commit.localDurable(10);
+  assert.equal(commit.committed, 0);
+  commit.remoteDurable('c', 4);
+  assert.equal(commit.committed, 4);
+  commit.keeperBecomes('required');
+  commit.keeperDurable(8);
+  assert.equal(commit.committed, 4);
+  commit.keeperBecomes('counts');
+  assert.equal(commit.committed, 8);
+});
+
+test('commit point: a removed copy is required until the register has dropped it from the in-sync set', () => {
   const copies = new CopyHosts('a', { copies: ['a', 'b', 'c'] });
   const commit = new CommitPoint({ mode: 'sync-strict', copies, inSync: ['a', 'b'], startLsn: 0 });
-  assert.deepEqual([...commit.required()].sort(), ['b', 'c']);
   commit.localDurable(10);
   copies.become({ copies: ['a'] });
   assert.equal(commit.reconsider(), false);

@@ -212,7 +212,7 @@ function settled(document: RegisterDocument, storageGroup: string): RegisterDocu
   return group && wantCopies(document, storageGroup, plannedCopies(group));
 }
 
-/** A standby copy is Healthy while some log files behind, and sync-strict would refuse mail until it has them. */
+/** A standby copy is Healthy while some log files behind, and sync-strict may refuse mail until it has them. */
 function hasCaughtUp(facts: ClusterFacts, { group, host }: Filling): boolean {
   const isClose = group.record.mode !== 'sync-strict' || (viewOf(facts, group.name, host)?.copyQueueLength ?? 0) <= 1;
   return isClose && copyStatusAt(facts, group.name, host) === 'Healthy';
