@@ -167,7 +167,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     forgetOldTokens(document, register);
   };
   const served = { ...common, settings, keptRegister, local, frontEnds, addresses, clock: machineClock, logger };
-  const administration = openAdministration({ ...served, jobs, alarm, onChanged: onSeen });
+  const administration = openAdministration({ ...served, jobs, alarm, keeper, onChanged: onSeen });
   const { tasks, copyMoves } = administration;
   const edited = openEdited(parts, hostList, administration);
   const stopListening = listenForRequests(parts, administration, { copies, keeper }, { network, local });

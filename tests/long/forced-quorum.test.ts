@@ -1,6 +1,6 @@
 /** docs/failures/forced-quorum.md, played on real processes. tests/large/forced-quorum.test.ts plays it with etcd. */
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -152,8 +152,12 @@ void test('forced quorum: the voting share is lost, and the keeper survives: its
   cluster.asked = 'node2';
   await untilRow(cluster, 'Get-StorageGroup', (row) => String(row['InSyncCopies']) === 'node2');
   await append(cluster, 3, 4);
+  const names = hostFiles.witnessLogNames(cluster.dataOf('keeper1'));
+  await untilRow(cluster, 'Get-StorageGroup', () => existsSync(names) && readFileSync(names).includes('First Storage'));
   await cluster.kill('node2');
+  await cluster.kill('keeper1');
   rmSync(share, { recursive: true });
+  cluster.start('keeper1');
   cluster.start('node1');
   cluster.asked = 'node1';
   await assertStatusNamesCommand(cluster);

@@ -8,6 +8,10 @@ import type { SurvivingCopy } from '../../cluster/quorum/forced-register.ts';
 
 const order = { callers: commandHosts, level: neededLevel.forcedQuorum };
 
+export const logNamesSchema = v.array(v.object({ storageGroup: v.string(), id: v.string() }));
+
+export type LogNames = v.InferOutput<typeof logNamesSchema>;
+
 export const forcedQuorumMethods = {
   /** A host without a majority opens its copies for this, which may take a minute. */
   survey: defineMethod('survey-survivor', {
@@ -21,6 +25,13 @@ export const forcedQuorumMethods = {
       document: unchecked<unknown>(),
       copies: unchecked<readonly SurvivingCopy[]>(),
     }),
+  }),
+  /** The witness logs of a keeper, according to the last register that it has read. */
+  witnessLogs: defineMethod('name-witness-logs', {
+    ...order,
+    level: neededLevel.witnessLog,
+    timeoutMs: 15_000,
+    response: logNamesSchema,
   }),
   /** Makes the host's vote the only one, with this register. */
   force: defineMethod('force-quorum', { ...order, timeoutMs: 15_000, request: unchecked<unknown>() }),

@@ -11,7 +11,12 @@ import { MAX_ACCEPTORS } from '../../cluster/limits.ts';
 import { forcedRegister, hostsToEvict, type Survivors } from '../../cluster/quorum/forced-register.ts';
 import { type ForcedDocument, isJustForced } from '../../cluster/quorum/forced-set.ts';
 import type { ArchiveFetch } from '../../cluster/register/archive-record.ts';
-import { member, parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import {
+  member,
+  parseRegisterDocument,
+  type RegisterDocument,
+  type WitnessLog,
+} from '../../cluster/register/register-document.ts';
 import { type AcceptorPlace, votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import type { AcceptorReport, AdminContext, HostReport } from '../context.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
@@ -53,7 +58,7 @@ export interface ForceWish {
 /** Problem('QuorumHolds' | 'NoSurvivingNode' | 'RegisterUnknown' | 'SurvivorUnfit') */
 export async function planForcedQuorum(context: AdminContext, wish: ForceWish): Promise<ForcePlan> {
   const found = await surveySurvivors(context);
-  const kept = keptLogs(found);
+  const kept = keptLogs(found, await logsOnKeepers(context, found));
   if (!wish.isPreview) await fetchKeptLogs(context, kept);
   const first = wish.isPreview || kept.length === 0 ? found : await surveySurvivors(context);
   const fetches = await fetchOnSurvivors(context, first, wish);
@@ -68,13 +73,30 @@ export async function planForcedQuorum(context: AdminContext, wish: ForceWish): 
   return { ...plan, fetches, risks: [...risksOf(survivors, plan.document, lossOf), ...toFetch] };
 }
 
-/** The witness logs on surviving keepers, each with the copy that continues without its writer. */
-function keptLogs({ survivors, document: forced }: SurveyedPlan) {
-  return storageGroupsOf(forced).flatMap(({ name: storageGroup, identity, record: { active: copy } }) => {
-    const { witnessLog: log, inSync = [] } = member(survivors?.document.storageGroups ?? {}, storageGroup) ?? {};
-    if (log === undefined || copy === null || inSync.includes(copy) || survivors?.absent.includes(log.keeper))
+/** By storage group. The survivors' register may be older than these logs, because their nodes were off. */
+async function logsOnKeepers(context: AdminContext, { survivors }: SurveyedPlan) {
+  if (survivors?.document.keepsWitnessLogs !== true) return new Map<string, WitnessLog>();
+  const keepers = context.configuration.hosts.filter(
+    ({ name, roles }) => roles.includes('witness') && !survivors.absent.includes(name),
+  );
+  const logs = keepers.map(async ({ name: keeper }) => {
+    const names = await context.askHost(keeper, forcedQuorumMethods.witnessLogs, undefined).catch((error: unknown) => {
+      if (!isProblem(error)) throw error;
+      context.reportProgress(`Warning: ${keeper} may have a witness log with more mail. ${error.message}`);
       return [];
-    return [{ storageGroup, identity, copy, log }];
+    });
+    return names.map(({ storageGroup, id }) => [storageGroup, { id, keeper }] as const);
+  });
+  return new Map((await Promise.all(logs)).flat());
+}
+
+/** The witness logs on surviving keepers, each with the copy that continues without its writer. */
+function keptLogs({ survivors, document: forced }: SurveyedPlan, onKeepers: ReadonlyMap<string, WitnessLog>) {
+  return storageGroupsOf(forced).flatMap(({ name: storageGroup, identity, record: { active: copy } }) => {
+    const { witnessLog: named, inSync = [] } = member(survivors?.document.storageGroups ?? {}, storageGroup) ?? {};
+    const log = onKeepers.get(storageGroup) ?? named;
+    if (log === undefined || copy === null || survivors?.absent.includes(log.keeper)) return [];
+    return log.id === named?.id && inSync.includes(copy) ? [] : [{ storageGroup, identity, copy, log }];
   });
 }
 

@@ -57,6 +57,7 @@ export const hostFiles = {
   jobs: (dataFolder: string) => join(dataFolder, 'jobs'),
   /** The logs that a witness keeps. */
   witnessLogs: (dataFolder: string) => join(dataFolder, 'witness-logs'),
+  witnessLogNames: (dataFolder: string) => join(dataFolder, 'witness-log-names.json'),
   copies: (dataFolder: string) => join(dataFolder, 'copies'),
   /** The secret by which hosts of this cluster know each other's heartbeats. */
   heartbeatKey: (dataFolder: string) => join(dataFolder, 'heartbeat.key'),

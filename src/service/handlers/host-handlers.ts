@@ -38,6 +38,7 @@ import { etcdWarnings } from '../register/etcd-warnings.ts';
 import { forcedQuorumHandlers } from '../register/forced-quorum.ts';
 import type { HostRegister } from '../register/host-register.ts';
 import type { CopyMoves } from '../supervision/copy-moves.ts';
+import type { HostKeeper } from '../supervision/host-keeper.ts';
 import { trackingHandlers } from '../tracking/host-tracking.ts';
 import { archiveHandlers } from './archive-handlers.ts';
 import { copySendingSettings } from './copy-sending-settings.ts';
@@ -57,6 +58,7 @@ export interface HandlerParts
   readonly hostList: HostList;
   readonly addresses: Pick<HostAddresses, 'handlers'>;
   readonly alarm: Pick<WitnessAlarm, 'test'>;
+  readonly keeper: Pick<HostKeeper, 'logNames'>;
 }
 
 export function hostHandlers(parts: HandlerParts): readonly RequestHandler[] {

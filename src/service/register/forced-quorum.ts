@@ -15,6 +15,7 @@ import type { HostConfig } from '../../platform/config/config.ts';
 import type { FileAcceptor } from '../../platform/disk/file-acceptor.ts';
 import type { HostNetworks } from '../network/host-networks.ts';
 import type { HostCopies } from '../supervision/host-copies.ts';
+import type { HostKeeper } from '../supervision/host-keeper.ts';
 import type { HostRegister } from './host-register.ts';
 
 const PEEK_TIMEOUT_MS = 3_000;
@@ -24,6 +25,7 @@ export interface SurvivorOptions extends Pick<HostRegister, 'register' | 'keptRe
   readonly config: HostConfig;
   readonly cluster: Pick<ClusterService, 'status' | 'nudge'>;
   readonly copies: Pick<HostCopies, 'openWithoutQuorum'>;
+  readonly keeper: Pick<HostKeeper, 'logNames'>;
   readonly logger: Logger;
 }
 
@@ -31,6 +33,7 @@ export function forcedQuorumHandlers(options: SurvivorOptions) {
   const { register, cluster, logger } = options;
   return [
     handler(forcedQuorumMethods.survey, () => survey(options)),
+    handler(forcedQuorumMethods.witnessLogs, () => options.keeper.logNames.read()),
     handler(forcedQuorumMethods.force, async (given) => {
       const document = parseRegisterDocument(given);
       await register.force({ ...document, votes: present(document.votes, 'A forced register names its votes') });

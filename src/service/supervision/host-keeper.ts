@@ -30,6 +30,7 @@ import { isLogId, keeperEndpoint } from '../../replication/witness/keeper-protoc
 import { keeperRoomBytes } from '../../replication/witness/keeper-room.ts';
 import { keeperLimits } from '../../replication/witness/limits.ts';
 import { RoleProcess } from './role-process.ts';
+import { WitnessLogNames } from './witness-log-names.ts';
 
 const SWEEP_TIMEOUT_MS = 2_000;
 const WAKE_TIMEOUT_MS = 2_000;
@@ -57,6 +58,7 @@ interface Running {
 
 export class HostKeeper {
   readonly serverName: string;
+  readonly logNames: WitnessLogNames;
   readonly #options: HostKeeperOptions;
   #running: Running | undefined;
   /** As the process last reported. Undefined while it is unknown whether the folder has logs. */
@@ -68,6 +70,7 @@ export class HostKeeper {
 
   constructor(options: HostKeeperOptions) {
     this.#options = options;
+    this.logNames = new WitnessLogNames(options.config.host, options.dataFolder, options.logger);
     this.serverName = serverNameOf(keeperEndpoint(options.config.host));
   }
 
@@ -95,6 +98,7 @@ export class HostKeeper {
       this.#isWitness && (this.#running !== undefined || this.#fault !== undefined || (await this.#hasLogs()));
     if (!isNeeded || this.#isStopped) return;
     const running = this.#running ?? this.#start();
+    void this.logNames.seen(document);
     const sweep = running.calls.question('sweep', SWEEP_TIMEOUT_MS);
     const report = await sweep(namedWitnessLogs(document)).catch(ignoreProblem);
     if (report === undefined || this.#running !== running) return;

@@ -34,6 +34,7 @@ const COSTS_A_SEED: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'copy restored',
   'database rotten',
   'disk nearly full',
+  'last copy lost',
   'log rotten',
   'node evicted',
 ]);
