@@ -29,7 +29,7 @@ export const failedWithJmap: readonly number[] = [27_000_164, 27_000_303, 27_000
 const failedWithoutKeeper = [...failedSeeds, ...failedOnEtcd, ...failedAsDrawn, ...failedWithJmap];
 
 /** Seeds that failed with a keeper. Those above run without one, whatever they would draw. */
-const failedWithKeeper: readonly number[] = [];
+const failedWithKeeper: readonly number[] = [30_002_190, 30_002_339];
 
 export const everyFailedSeed: readonly number[] = [...failedWithoutKeeper, ...failedWithKeeper];
 

@@ -186,7 +186,8 @@ function withFaultsOfStores(plan: NemesisPlan, cluster: SimulatedCluster, isTigh
   const { seed, mode, archive, etcd } = cluster;
   const archived =
     archive === undefined ? plan : withFaults(plan, planArchiveFaults(seed, plan.durationMs, { mode, isTight }));
-  return etcd === undefined
+  // A late renewal stops the witness log, whatever its cause (K7). So where the log must count, only nodes may fail.
+  return etcd === undefined || cluster.mustKeepTwoMachines
     ? archived
     : withFaults(archived, planEtcdFaults(seed, plan.durationMs, cluster.hasMovingVotes));
 }
