@@ -11,16 +11,18 @@ import { keeperLimits } from '../../replication/witness/limits.ts';
 export class KeeperFolder implements KeeperStorage {
   readonly disk: FileSystemDisk;
   readonly #root: string;
-  #device: SharedDevice | undefined;
+  #device: SharedDevice;
 
   /** `root`: an existing folder, absolute. */
   constructor(root: string) {
     this.#root = root;
     this.disk = new FileSystemDisk(root);
+    // The thread takes a while to start, and a failover may be about to wait for it.
+    this.#device = new SharedDevice(new ThreadLogDevice(root));
   }
 
   openDevice(): LogDevice {
-    if (this.#device?.takesMore !== true) this.#device = new SharedDevice(new ThreadLogDevice(this.#root));
+    if (!this.#device.takesMore) this.#device = new SharedDevice(new ThreadLogDevice(this.#root));
     return this.#device.share();
   }
 

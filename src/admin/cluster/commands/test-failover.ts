@@ -167,8 +167,7 @@ async function frontEndOf(context: AdminContext, active: string): Promise<string
 async function crash(context: AdminContext, { name: storageGroup, record }: StorageGroup): Promise<void> {
   const first = record.active ?? '';
   for (let death = 0; death < MAX_DEATHS; death++) {
-    await untilServed(context, storageGroup);
-    if ((await activeMachine(context, storageGroup)) !== hostOf(first)) return;
+    if ((await untilServed(context, storageGroup)) !== hostOf(first)) return;
     await context.askHost(first, storageMethods.kill, { storageGroup });
     await pause(DEATH_NOTICED_MS);
   }
@@ -188,17 +187,18 @@ function untilMovable(context: AdminContext, name: string, target: string): Prom
   });
 }
 
-/** Problem('NotActive') */
-function untilServed(context: AdminContext, storageGroup: string): Promise<void> {
+/** Returns the machine that serves. Problem('NotActive') */
+function untilServed(context: AdminContext, storageGroup: string): Promise<string> {
   return untilAccepted(context, (facts) => {
-    if (isServing(facts, findStorageGroup(facts.document, storageGroup))) return;
+    const group = findStorageGroup(facts.document, storageGroup);
+    if (isServing(facts, group)) return hostOf(group.record.active ?? '');
     const state = `no copy of ${storageGroup} serves. Get-StorageGroupCopyStatus says why`;
     throw new Problem('NotActive', `Cannot continue the test: ${state}.`);
   });
 }
 
 /** Polls until `check` no longer throws. */
-async function untilAccepted(context: AdminContext, check: (facts: ClusterFacts) => void): Promise<void> {
+async function untilAccepted<T>(context: AdminContext, check: (facts: ClusterFacts) => T): Promise<T> {
   const deadlineMs = Date.now() + SERVED_LIMIT_MS;
   for (;;) {
     const facts = await gatherFacts(context);
