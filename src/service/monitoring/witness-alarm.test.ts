@@ -42,10 +42,12 @@ class Site {
 
   static async open(t: TestContext): Promise<Site> {
     const site = new Site();
-    const server = createServer(async (request, response) => {
-      const alert = JSON.parse(await textOf(request)) as AlertText;
-      if (!alert.subject.endsWith('alerts come here')) site.alerts.push(alert);
-      response.end();
+    const server = createServer((request, response) => {
+      void textOf(request).then((text) => {
+        const alert = JSON.parse(text) as AlertText;
+        if (!alert.subject.endsWith('alerts come here')) site.alerts.push(alert);
+        response.end();
+      });
     });
     site.#webhook = `http://127.0.0.1:${await listenOnLoopback(t, server)}/`;
     t.after(() => Promise.all([...site.#alarms.keys()].map((name) => site.stop(name))));
