@@ -33,7 +33,7 @@ import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
 import { runShellCommand } from '../platform/process/shell-command.ts';
-import { notifySystemd } from '../platform/process/systemd-watchdog.ts';
+import { SystemdWatchdog } from '../platform/process/systemd-watchdog.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
 import { endOnInternalError } from '../processes/common/lifeline.ts';
 import { LocalSettingsWriter } from '../processes/common/local-settings.ts';
@@ -88,12 +88,14 @@ export async function runHost(dataFolder: string): Promise<void> {
     process.stderr.write(`${reason}\n`);
     endProcess(1);
   };
-  notifySystemd(machineClock, logger);
+  const systemd = new SystemdWatchdog({ clock: machineClock, logger });
   const start = await startConfig(dataFolder, logger);
-  const host = openHost({ ...start, dataFolder, identity, logger, fail });
+  const host = openHost({ ...start, dataFolder, identity, logger, fail, systemd });
   await host.start();
+  systemd.ready();
   logger.info({ roles: hostEntry(start.config, start.config.host).roles }, 'the host is up');
   await untilAskedToStop();
+  systemd.stopping();
   await host.stop();
   lock.release();
   logger.info({}, 'the host has stopped');
@@ -109,6 +111,7 @@ interface HostParts {
   readonly identity: TlsIdentity;
   readonly logger: Logger;
   readonly fail: (reason: string) => never;
+  readonly systemd: SystemdWatchdog;
 }
 
 /** In memory only, so it has nothing to log. */
@@ -162,7 +165,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const settings = new LocalSettingsWriter(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
-    for (const part of [frontEnds, settings, votes, tasks.internet, alarm]) part.seen(document);
+    for (const part of [frontEnds, settings, votes, tasks.internet, alarm, parts.systemd]) part.seen(document);
     for (const part of [copyMoves, tasks.credentials, keeper]) void part.seen(document);
     forgetOldTokens(document, register);
   };

@@ -9,6 +9,7 @@ import { waitFor } from '../support/wait.ts';
 import { folderWithPackage, SystemdMachine, skipWithoutSystemd } from './systemd-machine.ts';
 
 const DEMO = '--data /var/tmp/demo';
+const DROP_INS = '/etc/systemd/system/holdfast.service.d';
 
 test('packages: Debian’s, below systemd: one line makes the machine a node, and its service goes on by itself', {
   skip: skipWithoutSystemd,
@@ -39,8 +40,34 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
   await waitFor('the new node is up', isUp);
 
   await killAndStop(machine, () => waitFor('the new node is up again', isUp));
+  await limitsFollowTheTakeoverTime(machine);
+  await slowStartIsSpared(machine);
   await upgradesRespectTheUnit(machine);
 });
+
+async function limitsFollowTheTakeoverTime(machine: SystemdMachine) {
+  const untilPeriod = (period: string) =>
+    waitFor(`the watchdog's period is ${period}`, () =>
+      machine.type(`systemctl show holdfast --value -p WatchdogUSec | grep -x '${period}'`),
+    );
+  await untilPeriod('20s');
+  await machine.type(`holdfast Set-Cluster -TakeoverTime 19s ${DEMO}`);
+  await untilPeriod('3min 20s');
+}
+
+/** The delay before the program runs is longer than the watchdog's period, as on a slow machine. */
+async function slowStartIsSpared(machine: SystemdMachine) {
+  const slow = "ExecStart=\nExecStart=/bin/sh -c 'sleep 21; exec holdfast host --data /var/lib/holdfast'";
+  const restartWith = async (settings: string) => {
+    await machine.type(`mkdir -p ${DROP_INS} && cat >${DROP_INS}/test.conf`, `[Service]\n${settings}\n`);
+    await machine.type('systemctl daemon-reload && systemctl reset-failed && systemctl restart holdfast');
+    await waitFor('the service listens', () => machine.type('ss -ltn | grep 127.0.0.5:'));
+    assert.equal(await machine.type('systemctl show holdfast --value -p NRestarts'), '0\n');
+  };
+  await restartWith(slow);
+  await restartWith('WatchdogSec=0');
+  await machine.type(`rm ${DROP_INS}/test.conf && systemctl daemon-reload`);
+}
 
 /** Runs the maintainer scripts as dpkg does in an upgrade, which saves unpacking the package three times. */
 async function upgradesRespectTheUnit(machine: SystemdMachine) {
@@ -51,6 +78,8 @@ async function upgradesRespectTheUnit(machine: SystemdMachine) {
   };
   assert.equal(await stateAfter('systemctl disable holdfast'), 'disabled active\n');
   assert.equal(await stateAfter('systemctl stop holdfast'), 'disabled inactive\n');
+  const broken = `printf '[Service]\\nRestart=no\\nExecStart=\\nExecStart=/bin/false\\n' >${DROP_INS}/test.conf`;
+  assert.equal(await stateAfter(`${broken} && systemctl enable holdfast`), 'enabled failed\n');
   assert.equal(await stateAfter('systemctl mask holdfast'), 'masked inactive\n');
   const install = '/var/lib/dpkg/info/holdfast.postinst configure';
   assert.equal(await stateAfter('true', install), 'masked inactive\n');
@@ -72,6 +101,7 @@ async function killAndStop(machine: SystemdMachine, untilUp: () => Promise<unkno
     (await show('WatchdogTimestampMonotonic')) === heard ? undefined : true,
   );
   assert.equal(await show('NRestarts'), '1');
+  await waitFor('the start is over', async () => ((await show('WatchdogUSec')) === '20s' ? true : undefined));
   await machine.type(`kill -STOP ${await show('MainPID')}`);
   await untilRestart('2');
 }

@@ -107,9 +107,15 @@ async function systemctl(verb: string, ...words: readonly string[]): Promise<voi
   try {
     await promisify(execFile)('systemctl', [verb, ...words]);
   } catch (error) {
+    // The first line is Node's, and repeats the command.
+    const [first = '', reason = first] = messageOf(error).trim().split('\n');
+    const next =
+      process.getuid?.() === 0
+        ? `See "journalctl -u ${SERVICE}", fix the cause and run the command again`
+        : 'Run the command as root';
     throw new Problem(
       'ServiceNotStarted',
-      `Cannot ${verb} the service ${SERVICE}: ${messageOf(error).trim().split('\n').at(-1)}. Run the command as root; it resumes where it stopped.`,
+      `Cannot ${verb} the service ${SERVICE}: ${reason.replace(/\.$/, '')}. ${next}; it resumes where it stopped.`,
       { cause: error },
     );
   }
