@@ -7,6 +7,7 @@ import {
   chmodSync,
   copyFileSync,
   cpSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -18,6 +19,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { KIB } from '../src/base/units.ts';
 import { completionScript } from '../src/tools/shell/completion.ts';
 import { hasProgram } from './peers.ts';
 import { projectRoot } from './source-tree.ts';
@@ -58,6 +60,12 @@ function licences(): string {
   return [`Holdfast\n\n${own}`, ...texts].join(`\n${'-'.repeat(80)}\n\n`);
 }
 
+/** As in deb-substvars(5): each file and link is rounded up, and anything else counts as 1 KiB. */
+function installedSizeKib(root: string): number {
+  const entries = readdirSync(root, { recursive: true, encoding: 'utf8' }).map((path) => lstatSync(join(root, path)));
+  return entries.reduce((sum, entry) => sum + (entry.isDirectory() ? 1 : Math.ceil(entry.size / KIB)), 0);
+}
+
 function fillDebianTree(root: string): void {
   const library = join(root, 'usr/lib/holdfast');
   mkdirSync(join(library, 'bin'), { recursive: true });
@@ -76,10 +84,14 @@ function fillDebianTree(root: string): void {
   put(join(root, 'usr/share/fish/vendor_completions.d/holdfast.fish'), completionScript(['fish']));
   put(join(root, 'usr/lib/systemd/system/holdfast.service'), readFileSync(join(packaging, 'holdfast.service'), 'utf8'));
   put(join(root, 'etc/holdfast/plan.yaml'), readFileSync(join(packaging, 'plan.yaml'), 'utf8'));
+  const sizeKib = String(installedSizeKib(root));
   for (const name of readdirSync(join(packaging, 'debian'))) {
     const text = readFileSync(join(packaging, 'debian', name), 'utf8');
     const isScript = text.startsWith('#!');
-    const filled = text.replace('@VERSION@', version).replace('@ARCHITECTURE@', architecture);
+    const filled = text
+      .replace('@VERSION@', version)
+      .replace('@ARCHITECTURE@', architecture)
+      .replace('@INSTALLED_SIZE@', sizeKib);
     put(join(root, 'DEBIAN', name), filled, isScript ? 0o755 : 0o644);
   }
 }

@@ -258,6 +258,8 @@ export interface HostCondition {
   readonly addressFault?: string;
   /** True if a log line has been waiting for the disk for seconds. */
   readonly isLogHung?: boolean;
+  /** Why the systemd unit that runs the service will not start at the next boot. */
+  readonly unitObstacle?: 'disabled' | 'masked';
   /** Set while a node is too slow to keep its lease. */
   readonly overload?: OverloadReport | undefined;
   /** Load balancers should send no clients here. */

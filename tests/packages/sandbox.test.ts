@@ -20,7 +20,9 @@ test('packages: in the sandbox of the unit, backups, second disks, and alert, ad
   assert.ok(Number(exposure) < 4, exposure);
   await machine.type('ip link add eth0 type veth peer eth1 && ip address add 192.0.2.11/24 dev eth0');
   await machine.type('ip link set eth0 up && ip link set eth1 up');
+  await machine.type('systemctl disable holdfast');
   await machine.type('holdfast setup --domain example.org --admin anna', 'a console password\na mailbox password\n');
+  assert.equal(await machine.type('systemctl is-enabled holdfast'), 'enabled\n');
   await machine.type('install -d -o holdfast /srv/backup /srv/disk2 /srv/said /srv/san /srv/san/mail /mnt/sales');
 
   await machine.type(`holdfast Backup-StorageGroup ${GROUP} -Path /srv/backup`);

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { test } from 'node:test';
+import type { Row } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 import { folderWithPackage, SystemdMachine, skipWithoutSystemd } from './systemd-machine.ts';
 
@@ -17,6 +18,11 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
   const machine = await SystemdMachine.start(t, 'machine', await folderWithPackage(t));
   await machine.type('dpkg --force-depends --install holdfast.deb');
   assert.equal(await machine.type('systemctl is-enabled holdfast'), 'enabled\n');
+  const statedKib = Number(await machine.type('dpkg-deb --field holdfast.deb Installed-Size'));
+  const unpackedKib = Number(await machine.type('dpkg-deb --fsys-tarfile holdfast.deb | wc -c')) / 1024;
+  assert.ok(Math.abs(statedKib / unpackedKib - 1) < 0.02, `${statedKib} KiB for ${unpackedKib}`);
+  // As in an image, where systemd did not run during the installation.
+  await machine.type('systemctl disable holdfast');
 
   const demo = spawn('nsenter', machine.wordsOf(`holdfast demo ${DEMO} --users 1 --doors hub 2>&1`));
   let said = '';
@@ -38,12 +44,33 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
   assert.equal(await machine.type('systemctl is-active holdfast'), 'active\n');
   assert.equal(await machine.type('stat --format %U /var/lib/holdfast/holdfast.yaml'), 'holdfast\n');
   await waitFor('the new node is up', isUp);
+  assert.equal(await machine.type('systemctl is-enabled holdfast'), 'enabled\n');
+  await healthNamesTheUnit(machine);
 
   await killAndStop(machine, () => waitFor('the new node is up again', isUp));
   await limitsFollowTheTakeoverTime(machine);
   await slowStartIsSpared(machine);
   await upgradesRespectTheUnit(machine);
 });
+
+/** The hosts of the demo, which no unit runs, are never named. */
+async function healthNamesTheUnit(machine: SystemdMachine) {
+  const failures = async () => {
+    const rows = JSON.parse(await machine.type(`holdfast Test-ReplicationHealth -Format Json ${DEMO}`)) as Row[];
+    return rows.filter((row) => row['Check'] === 'StartAtBoot');
+  };
+  for (const verb of ['disable', 'mask']) {
+    await machine.type(`systemctl ${verb} holdfast`);
+    const [failure, ...others] = await waitFor('the check fails', async () => {
+      const rows = await failures();
+      return rows.length > 0 ? rows : undefined;
+    });
+    assert.deepEqual([failure?.['Server'], others], ['mbx01-node3', []]);
+    await machine.type(/as root: (.+)$/.exec(String(failure?.['Error']))?.[1] ?? assert.fail('no next step'));
+    await waitFor('the check passes', async () => ((await failures()).length === 0 ? true : undefined));
+    assert.equal(await machine.type('systemctl is-enabled holdfast'), 'enabled\n');
+  }
+}
 
 async function limitsFollowTheTakeoverTime(machine: SystemdMachine) {
   const untilPeriod = (period: string) =>

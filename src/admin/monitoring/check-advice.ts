@@ -204,6 +204,11 @@ const advice: Readonly<Record<string, Advice>> = {
     'overload',
     'Reduce its load, or allow more time with Set-Cluster -TakeoverTime.',
   ),
+  StartAtBoot: {
+    title: 'A host will not start after a reboot',
+    next: 'Run systemctl enable holdfast on that host. Unmask a masked unit first.',
+    page: 'docs/guide/installation.md',
+  },
   QueueDiskSpace: failures('A disk is nearly full', 'disk-full', 'Free space on that disk. Delete nothing in queues/.'),
   QueueRedundancy: failures(
     'Queued mail is not redundant',

@@ -37,6 +37,7 @@ export function hostChecks(
       ...internetChecks(condition),
       ...moveChecks(condition),
       ...overloadChecks(condition),
+      ...startChecks(condition),
       ...(condition.isLogHung === true ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
     ];
   });
@@ -92,6 +93,13 @@ function overloadChecks({ host: server, overload }: HostCondition): readonly Che
   const state = `this host is overloaded, and has lost storage groups while it was running (${facts.join(', ')})`;
   const error = `${state}. Reduce the load on its CPUs, disks and network${setting}`;
   return [{ server, check: 'HostOverload', error }];
+}
+
+function startChecks({ host: server, unitObstacle }: HostCondition): readonly CheckResult[] {
+  if (unitObstacle === undefined) return [];
+  const next = `${unitObstacle === 'masked' ? 'systemctl unmask holdfast && ' : ''}systemctl enable holdfast`;
+  const error = `holdfast.service is ${unitObstacle}, so this host stays down after a reboot. Run there, as root: ${next}`;
+  return [{ server, check: 'StartAtBoot', error }];
 }
 
 function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostCondition): readonly CheckResult[] {

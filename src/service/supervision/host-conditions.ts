@@ -16,6 +16,7 @@ import type { ClientPorts, HostConfig } from '../../platform/config/config.ts';
 import { freeBytesIn } from '../../platform/disk/folders.ts';
 import { type MailPort, probePort } from '../../platform/network/probe-port.ts';
 import { logWaitedMs } from '../../platform/process/pino-logger.ts';
+import { unitObstacle } from '../../platform/process/systemd-unit.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
 import { type HostLinks, ignoreProblem } from '../../processes/common/host-links.ts';
 import { hostCertificateFault } from '../security/host-identity.ts';
@@ -78,10 +79,11 @@ export class HostConditions {
 
   async #gather(): Promise<HostCondition> {
     const { config, dataFolder, roles, clock } = this.#options;
-    const [freeBytes, etcdFault, jobTurns, ...frontEnds] = await Promise.all([
+    const [freeBytes, etcdFault, jobTurns, unit, ...frontEnds] = await Promise.all([
       freeBytesIn(dataFolder).catch(() => null),
       this.#options.etcdFault(),
       this.#options.jobs.turns(),
+      unitObstacle(),
       ...roles.map((role) => checkFrontEnd(role, config.clients)),
     ]);
     const wallMs = clock.wallMs();
@@ -106,6 +108,7 @@ export class HostConditions {
       overload: this.#options.overload(),
       turns: this.#turns.report(),
       ...(jobTurns !== undefined && { jobTurns }),
+      ...(unit !== undefined && { unitObstacle: unit }),
       isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };
     return fault === undefined ? own : { ...own, addressFault: fault };

@@ -13,11 +13,11 @@ import { SERVICE_DATA_FOLDER } from '../../platform/config/default-data-folder.t
 import { PROGRAM_NAME } from '../../platform/config/program-name.ts';
 import { lockFolder } from '../../platform/disk/folder-lock.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
+import { UNIT_NAME as SERVICE } from '../../platform/process/systemd-unit.ts';
 import { exitReason } from '../demo/processes.ts';
 import { usageError } from './arguments.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
-const SERVICE = 'holdfast';
 const ADDRESS_DROP_IN = `/etc/systemd/system/${SERVICE}.service.d/address.conf`;
 
 export interface StartedService {
@@ -57,6 +57,8 @@ export async function startService(dataFolder: string, movesAddress: boolean): P
   if (!isSystemService(dataFolder)) return below(dataFolder);
   giveToOwner(dataFolder);
   if (movesAddress) await allowAddresses();
+  // A package that was installed into an image, where systemd did not run, has left the unit disabled.
+  await systemctl('enable', '--quiet', SERVICE);
   await systemctl('start', SERVICE);
   return keptBySomebody(dataFolder, () => systemctl('stop', SERVICE));
 }
