@@ -39,5 +39,5 @@ test('systemd unit: a shell, a container, another unit or another system runs th
     '0::/system.slice/my-holdfast.service\n',
     undefined,
   ])
-    assert.equal(await obstacleOn(t, groups), undefined, groups);
+    assert.equal(await obstacleOn(t, groups), undefined, String(groups));
 });
