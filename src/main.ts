@@ -2,8 +2,10 @@
  * The program's entry point. It loads only the part that the first word names, so that an administrator's command does
  * not wait for the mail server's code. Any error ends as one line on stderr and an exit code other than 0.
  */
+
 import { isProblem, messageOf } from './base/problem.ts';
 import { sendExitReason, sendPulses } from './platform/process/pulse.ts';
+import { followServiceScale } from './platform/process/timeout-scale.ts';
 import {
   checkRuntime,
   copyArguments,
@@ -19,7 +21,10 @@ import { ownBuild } from './tools/shell/fast-path-protocol.ts';
 async function run(words: readonly string[]): Promise<void> {
   checkRuntime(process.versions);
   const [first = '--help', ...rest] = words;
-  if (serviceCommands.includes(first)) sendPulses();
+  if (serviceCommands.includes(first)) {
+    sendPulses();
+    followServiceScale();
+  }
   switch (first) {
     case '--help':
     case '-h':

@@ -310,6 +310,8 @@ export interface AcceptorReport {
   readonly etcd?: EtcdSettings;
   /** Why the vote does not count now; null if it responded with its state. */
   readonly failure: string | null;
+  /** The failure is only a timeout, and nothing shows that the vote is gone. */
+  readonly isLate?: true;
   /** Present while the vote is unverified: the votes with which it has yet to be compared. */
   readonly awaitedVotes?: readonly string[];
 }

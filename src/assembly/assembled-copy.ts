@@ -47,7 +47,7 @@ export class AssembledCopy {
 
   constructor(options: AssemblyOptions) {
     this.#options = options;
-    this.#mail = new CopyService(options);
+    this.#mail = new CopyService({ ...options, activeUntilMs: () => this.copy.leasedUntilMs });
     this.copies = new CopyHosts(options.host, options.known);
     const returnMail: ReturnMail = (host) =>
       returnMailTo(host, { ...options, responseTimeoutMs: replicationLimits.returnAnswerMs });

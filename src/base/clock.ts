@@ -10,6 +10,8 @@ export interface Clock {
   wallMs(): number;
   /** Calls `fire` once, after at least `delayMs`. */
   after(delayMs: number, fire: () => void): Cancel;
+  /** The factor by which timeouts grow for slow machines (async/timeout-scale.ts). Absent: 1. */
+  timeoutScale?(): number;
 }
 
 export function sleep(clock: Clock, delayMs: number): Promise<void> {

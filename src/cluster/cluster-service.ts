@@ -48,9 +48,6 @@ import { recordWitnessLog } from './register/witness-log-changes.ts';
 import type { ClusterServiceOptions, ServiceStatus } from './service-options.ts';
 import { type ClusterTiming, checkTiming } from './timing.ts';
 
-/** A stopping service waits no longer for the register, whatever the takeover time. */
-const STOP_TIMEOUT_MS = 3_000;
-
 export class ClusterService implements CopyRequests {
   readonly #host: string;
   readonly #register: Register;
@@ -90,7 +87,7 @@ export class ClusterService implements CopyRequests {
     this.#onPeeked = options.onPeeked;
     this.#session = new NodeSession({
       ...options,
-      timeoutMs: () => Math.min(this.#timing.registerTimeoutMs, this.#isStopped ? STOP_TIMEOUT_MS : Infinity),
+      timeoutMs: () => this.#timing.registerTimeoutMs,
       retryMs: options.timing.registerTimeoutMs,
       onJoinTimedOut: () => this.#obeyed.joinTimedOut(),
       onChosen: (document) => this.#reconcile(document),

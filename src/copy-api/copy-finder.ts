@@ -3,7 +3,9 @@
  * highest epoch. Two copies may briefly both claim to be active. The older one is fenced, so following it costs a
  * refused request, never a wrong response.
  */
+
 import { present } from '../base/assert.ts';
+import { scaledMs } from '../base/async/timeout-scale.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { ResponseOf } from '../base/wire/method.ts';
@@ -86,7 +88,7 @@ export class CopyFinder {
   }
 
   /** The active copy as soon as there is one; undefined when there is none within `timeoutMs`. */
-  whenActive(timeoutMs: number): Promise<ActiveCopy | undefined> {
+  whenActive(usualMs: number): Promise<ActiveCopy | undefined> {
     if (this.#active !== undefined) return Promise.resolve(this.#active);
     return new Promise((resolve) => {
       const finish = (active: ActiveCopy | undefined) => {
@@ -95,7 +97,7 @@ export class CopyFinder {
         resolve(active);
       };
       const undo = this.onChange((active) => active !== undefined && finish(active));
-      const cancel = this.#options.clock.after(timeoutMs, () => finish(undefined));
+      const cancel = this.#options.clock.after(scaledMs(this.#options.clock, usualMs), () => finish(undefined));
     });
   }
 

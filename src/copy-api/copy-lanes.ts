@@ -2,7 +2,9 @@
  * Channels to copies for many sessions: all that go to one copy are lanes of one connection (base/wire/lanes.ts).
  * Copies of an earlier version do not know lanes; there each session has a connection of its own.
  */
+
 import { withTimeout } from '../base/async/timeout.ts';
+import { scaledMs } from '../base/async/timeout-scale.ts';
 import type { Clock } from '../base/clock.ts';
 import { temporaryProblem } from '../base/problem.ts';
 import { Lanes } from '../base/wire/lanes.ts';
@@ -40,7 +42,7 @@ export class CopyLanes {
     carrier.onFrame(() => resolve('known'));
     carrier.onClose(() => resolve('unknown'));
     carrier.send(encodeHello({ service: LANES_SERVICE }));
-    const response = await withTimeout(this.#clock, timeoutMs, promise);
+    const response = await withTimeout(this.#clock, scaledMs(this.#clock, timeoutMs), promise);
     if (response === 'known') return new Lanes({ carrier, onClose: () => this.#connections.delete(endpoint) });
     carrier.close('no answer');
     if (response === 'unknown') return undefined;

@@ -2,7 +2,9 @@
  * Removes an address from a mailbox when the directory has given it to another user. Only a fresh directory response
  * counts: two hosts that cached different owners would keep taking the address from each other.
  */
+
 import { withTimeout } from '../base/async/timeout.ts';
+import { scaledMs } from '../base/async/timeout-scale.ts';
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
@@ -53,7 +55,7 @@ export class AddressWatch {
   }
 
   #inTime(look: Promise<boolean>): Promise<boolean> {
-    return withTimeout(this.#clock, directoryLimits.lookupWaitMs, look, () => false);
+    return withTimeout(this.#clock, scaledMs(this.#clock, directoryLimits.lookupWaitMs), look, () => false);
   }
 
   async #look({ finder, address }: FoundMailbox): Promise<boolean> {

@@ -1,5 +1,7 @@
 /** Sends a front end's requests to the storage group that has a mailbox, and retries across failovers and moves. */
+
 import { backoffMs, retry } from '../base/async/retry.ts';
+import { scaledMs } from '../base/async/timeout-scale.ts';
 import { BoundedMap } from '../base/bounded-map.ts';
 import type { Clock } from '../base/clock.ts';
 import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
@@ -45,7 +47,7 @@ export class MailboxRouter {
       if (!isProblem(error) || !error.temporary || ['Internal', 'TimedOut'].includes(error.code)) return undefined;
       // A mailbox may have left a storage group before that went down.
       if (['MailboxMoved', 'NoActiveCopy'].includes(error.code)) this.#locations.delete(wanted.guid);
-      deadlineMs ??= clock.monotonicMs() + routerLimits.retryMs;
+      deadlineMs ??= clock.monotonicMs() + scaledMs(clock, routerLimits.retryMs);
       if (this.#isClosed || clock.monotonicMs() >= deadlineMs) return undefined;
       return backoffMs(retries, routerLimits.firstRetryPauseMs, routerLimits.maxRetryPauseMs);
     });

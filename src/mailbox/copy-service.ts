@@ -64,6 +64,8 @@ export interface CopyServiceOptions {
   readonly searchReader?: SearchReader | undefined;
   /** Read at each use. */
   readonly site?: MailSite | undefined;
+  /** The end of the copy's own lease, on the monotonic clock. */
+  readonly activeUntilMs?: () => number;
   /** The methods of a higher layer that share this service's channels. They apply the commit rule themselves. */
   readonly dav?: { readonly handlers: readonly CopyHandler[] } | undefined;
 }

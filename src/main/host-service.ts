@@ -3,6 +3,7 @@
  * processes, and the listener for administrators and other hosts. Client traffic does not pass through this process, so
  * it cannot delay a lease renewal. Nor does the mail of imports, exports and moves, which the job process handles.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { storageMethods } from '../admin/storage-methods.ts';
@@ -15,6 +16,7 @@ import type { AddressPort } from '../cluster/addresses/address-manager.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
 import { hangLimitMs } from '../cluster/decisions/hang.ts';
 import { Announcements } from '../cluster/heartbeat/announcements.ts';
+import { isUnheard } from '../cluster/heartbeat/heartbeats.ts';
 import { forgetOldRecords } from '../cluster/join/join-records.ts';
 import { RegisterChangeDetector } from '../cluster/register/change-detector.ts';
 import { formatRange, softwareName } from '../cluster/register/format-level.ts';
@@ -22,7 +24,7 @@ import { isInMaintenance } from '../cluster/register/node-maintenance.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { ClusterServiceOptions } from '../cluster/service-options.ts';
-import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
+import { defaultTiming } from '../cluster/timing.ts';
 import { watchHostTrust } from '../platform/certificates/host-trust.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
 import { type HostConfig, hostEntry, loadWrittenConfig } from '../platform/config/config.ts';
@@ -34,6 +36,7 @@ import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { pinoLogger } from '../platform/process/pino-logger.ts';
 import { runShellCommand } from '../platform/process/shell-command.ts';
 import { SystemdWatchdog } from '../platform/process/systemd-watchdog.ts';
+import { scaledTimeout, setTimeoutScale } from '../platform/process/timeout-scale.ts';
 import { HostLinks } from '../processes/common/host-links.ts';
 import { endOnInternalError } from '../processes/common/lifeline.ts';
 import { LocalSettingsWriter } from '../processes/common/local-settings.ts';
@@ -53,6 +56,7 @@ import { openHostNetworks } from '../service/network/host-networks.ts';
 import { watchHostReach } from '../service/network/host-reach.ts';
 import { watchForForcedQuorum } from '../service/register/forced-quorum.ts';
 import { type HostRegister, openHostRegister } from '../service/register/host-register.ts';
+import { HostTimeouts } from '../service/register/host-timeouts.ts';
 import { voteHandler } from '../service/register/open-votes.ts';
 import { etcdFault } from '../service/register/vote-reports.ts';
 import { belongsTo, gateBy, takesCommands } from '../service/security/host-callers.ts';
@@ -88,9 +92,11 @@ export async function runHost(dataFolder: string): Promise<void> {
     process.stderr.write(`${reason}\n`);
     endProcess(1);
   };
+  const timeouts = new HostTimeouts(dataFolder);
+  setTimeoutScale(timeouts.scale);
   const systemd = new SystemdWatchdog({ clock: machineClock, logger });
   const start = await startConfig(dataFolder, logger);
-  const host = openHost({ ...start, dataFolder, identity, logger, fail, systemd });
+  const host = openHost({ ...start, dataFolder, identity, logger, fail, systemd, timeouts });
   await host.start();
   systemd.ready();
   logger.info({ roles: hostEntry(start.config, start.config.host).roles }, 'the host is up');
@@ -112,6 +118,7 @@ interface HostParts {
   readonly logger: Logger;
   readonly fail: (reason: string) => never;
   readonly systemd: SystemdWatchdog;
+  readonly timeouts: HostTimeouts;
 }
 
 /** In memory only, so it has nothing to log. */
@@ -122,7 +129,7 @@ function forgetOldTokens(document: RegisterDocument, register: Register): void {
   tokenAges.observe(Object.keys(document.joining ?? {}));
   const ageMs = (id: string): number => tokenAges.ageMs(id);
   if (forgetOldRecords(document, ageMs) === undefined) return;
-  void register.change((current) => current && forgetOldRecords(current, ageMs), { timeoutMs: FORGET_TIMEOUT_MS });
+  void register.change((current) => current && forgetOldRecords(current, ageMs), scaledTimeout(FORGET_TIMEOUT_MS));
 }
 
 /** Passes each read of the register to the background tasks, and calls `onChange` if the console should show it. */
@@ -142,11 +149,12 @@ function stopEvicted(): void {
 function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<void> } {
   const { config, dataFolder, logger } = parts;
   const onNews = (): void => frontEnds.clusterChanged();
-  const { network, networks, onLost, onBack, links, ...votes } = openRegister(parts, onNews, () => cluster.timing);
+  const { network, networks, onLost, onBack, links, ...votes } = openRegister(parts, onNews);
   const { local, register, keptRegister } = votes;
   const onPeeked = peekListener(onNews, () => tasks);
   const hooks = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
   const cluster: ClusterService = openClusterService(parts, { ...votes, network }, hooks);
+  parts.timeouts.follow(cluster.timing);
   const { copies, jobs, keeper } = openSupervisors(parts, cluster, { register, onLost, onBack });
   const frontEnds = new HostFrontEnds({ ...parts, areCopiesOpen: () => areOpen(copies), clock: machineClock });
   const addresses = new HostAddresses({ config, frontEnds, networks, cluster, links, clock: machineClock, logger });
@@ -165,7 +173,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const settings = new LocalSettingsWriter(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
-    for (const part of [frontEnds, settings, votes, tasks.internet, alarm, parts.systemd]) part.seen(document);
+    for (const part of [parts.timeouts, frontEnds, settings, votes, tasks.internet, alarm, parts.systemd])
+      part.seen(document);
     for (const part of [copyMoves, tasks.credentials, keeper]) void part.seen(document);
     forgetOldTokens(document, register);
   };
@@ -336,11 +345,7 @@ function notifyAll(listeners: readonly OnNetwork[]): OnNetwork {
   };
 }
 
-function openRegister(
-  { config, dataFolder, logger, fail }: HostParts,
-  onChange: () => void,
-  timing: () => ClusterTiming,
-) {
+function openRegister({ config, dataFolder, logger, fail }: HostParts, onChange: () => void) {
   const onLost: OnNetwork[] = [];
   const onBack: OnNetwork[] = [];
   const announcements = new Announcements({ host: config.host, clock: machineClock, timing: defaultTiming });
@@ -361,8 +366,7 @@ function openRegister(
     onListenError: (_endpoint, problem) => fail(problem.message),
   });
   onLost.push((peer, name) => network.closeOver(peer, name, silenceReasons.networkLost(name)));
-  const timeoutScale = (): number => timing().registerTimeoutMs / defaultTiming.registerTimeoutMs;
-  const links = new HostLinks({ network, clock: machineClock, timeoutScale });
+  const links = new HostLinks({ network, clock: machineClock, isDown: (peer) => isUnheard(networks.status(), peer) });
   const votes = openHostRegister({
     config,
     dataFolder,

@@ -276,6 +276,10 @@ export class Copy implements CopyControl {
     return this.#steps.run(() => this.#activate(grant));
   }
 
+  get leasedUntilMs(): number {
+    return this.#role.lease.untilMs;
+  }
+
   leaseHeldUntil(untilMs: number, epoch: number, wallOffsetMs: number, sentMs?: number): void {
     this.#role.lease.heldUntil(untilMs, epoch, wallOffsetMs, sentMs);
     this.#active?.leaseRenewed();

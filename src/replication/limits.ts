@@ -1,5 +1,8 @@
 /** Every bound of replication, in one place. */
+
+import { type ScaledClock, scaledMs } from '../base/async/timeout-scale.ts';
 import { DAY_MS, GIB, MIB, MINUTE_MS } from '../base/units.ts';
+import type { ShrinkPolicy } from '../cluster/decisions/shrink.ts';
 export const replicationLimits = {
   /** Log bytes sent to a copy beyond what it has applied. */
   windowBytes: 16 * MIB,
@@ -108,3 +111,13 @@ export const replicationLimits = {
   /** After a seed the log behind it is kept for so long until the copy follows. */
   seedReturnMs: 10 * MINUTE_MS,
 };
+
+/** How long a commit waits for another copy. A closed connection is no sign of slowness, so that wait is not scaled. */
+export function shrinkPolicy(clock: ScaledClock): ShrinkPolicy {
+  const { slowCopyMs, absentCopyMs, firstConnectionMs } = replicationLimits;
+  return {
+    slowCopyMs: scaledMs(clock, slowCopyMs),
+    absentCopyMs,
+    firstConnectionMs: scaledMs(clock, firstConnectionMs),
+  };
+}

@@ -7,7 +7,6 @@ import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
 import type { EtcdAccess } from '../cluster/quorum/etcd-votes.ts';
 import type { Decide, Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
-import type { ClusterTiming } from '../cluster/timing.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { KeptOnDisk } from './etcd/kept-on-disk.ts';
 import type { HostOptions } from './host-options.ts';
@@ -24,8 +23,6 @@ export interface HostRegisterOptions {
   readonly announcements: Announcements;
   readonly disk: SimulatedDisk;
   readonly process: SimulatedProcess;
-  /** The host, whose service says how long requests may take. */
-  readonly node: { readonly service: { readonly timing: ClusterTiming } | undefined };
 }
 
 /** `acceptorSet`: where the set of votes changes. */
@@ -35,10 +32,8 @@ export function openHostRegister(options: HostRegisterOptions): {
 } {
   const { host, network, clock, own, announcements } = options;
   const { name, votes, identity, ports } = host;
-  const timeoutScale = (): number =>
-    (options.node.service ?? host).timing.registerTimeoutMs / host.timing.registerTimeoutMs;
   const asked = votes.map((vote) =>
-    vote === name ? own.as(vote, identity) : remoteVote(vote, identity, network, clock, timeoutScale),
+    vote === name ? own.as(vote, identity) : remoteVote(vote, identity, network, clock),
   );
   const acceptors = ports.wrapAcceptors?.(asked, name) ?? asked;
   const user = {
@@ -47,7 +42,6 @@ export function openHostRegister(options: HostRegisterOptions): {
     clock,
     random: options.random,
     own,
-    timeoutScale,
     logger: host.story.logger(name),
     rules: ports.voteComparison,
     announcements,

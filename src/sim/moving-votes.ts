@@ -29,7 +29,6 @@ export interface VotesUser {
   /** On its own disk. */
   readonly own?: SimulatedVote;
   readonly etcd?: EtcdAccess | undefined;
-  readonly timeoutScale?: () => number;
 }
 
 type OnChosen = (before: RegisterDocument | undefined, after: RegisterDocument) => void;
@@ -71,7 +70,7 @@ export class MovingVotes {
         ask:
           place.name === name && own !== undefined
             ? (request) => own.ask(request)
-            : askRemoteVote(place.name, network, clock, user.timeoutScale),
+            : askRemoteVote(place.name, network, clock),
       }),
       onLearned: (set) => void this.#known.set(name, set),
       proposer: name,

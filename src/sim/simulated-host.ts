@@ -232,7 +232,7 @@ export class SimulatedHost {
   #register(service: SimulatedProcess, own: SimulatedVote, announcements: Announcements): Register {
     const network = this.#options.network.of(this.name, service, this.#isDown);
     const common = { host: this.#options, network, clock: this.#clockOf(service), random: this.#derivedRandom(), own };
-    const parts = { announcements, disk: this.disk, process: service, node: this };
+    const parts = { announcements, disk: this.disk, process: service };
     const { register, acceptorSet } = openHostRegister({ ...common, ...parts });
     this.acceptorSet = acceptorSet;
     return register;

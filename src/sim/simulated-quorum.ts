@@ -1,4 +1,5 @@
 /** The votes of a simulated cluster: its witnesses and etcd, its first register, and the administrator's access. */
+
 import { assert } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
 import type { SeededRandom } from '../base/random.ts';
@@ -9,6 +10,7 @@ import { addServer, addStorageGroup, setFenceCommand, setTraits } from '../clust
 import type { Decide, Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { setKeepsWitnessLogs } from '../cluster/register/witness-log-changes.ts';
+import { timeoutScale } from '../cluster/timing.ts';
 import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
@@ -85,8 +87,10 @@ export class SimulatedQuorum {
     );
   }
 
-  readonly #onChosen = (before: RegisterDocument | undefined, after: RegisterDocument): void =>
+  readonly #onChosen = (before: RegisterDocument | undefined, after: RegisterDocument): void => {
+    this.#world.time.timeoutScale = timeoutScale(after.takeoverMs ?? 0);
     this.#world.check((checker) => checker.chosen?.(before, after));
+  };
 
   #firstPlaces(): readonly AcceptorPlace[] {
     if (this.beginsInEtcd) return [etcdPlace];

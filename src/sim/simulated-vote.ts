@@ -125,18 +125,12 @@ export class SimulatedVote {
 }
 
 /** Another host's vote. */
-export function remoteVote(
-  host: string,
-  identity: AcceptorIdentity,
-  network: Network,
-  clock: Clock,
-  timeoutScale?: () => number,
-): Acceptor {
-  return acceptorFrom(host, identity, askRemoteVote(host, network, clock, timeoutScale));
+export function remoteVote(host: string, identity: AcceptorIdentity, network: Network, clock: Clock): Acceptor {
+  return acceptorFrom(host, identity, askRemoteVote(host, network, clock));
 }
 
 /** Over a connection that is opened again when it broke. */
-export function askRemoteVote(host: string, network: Network, clock: Clock, timeoutScale = () => 1): AskAcceptor {
+export function askRemoteVote(host: string, network: Network, clock: Clock): AskAcceptor {
   let connection: Promise<Rpc> | undefined;
   const read = decodedLast((bytes) => parseAcceptorReply(JSON.parse(bytes.toString('utf8'))));
   const connect = async (): Promise<Rpc> => {
@@ -153,7 +147,7 @@ export function askRemoteVote(host: string, network: Network, clock: Clock, time
   return async (request) => {
     connection ??= connect();
     const rpc = await connection;
-    return read(await rpc.ask(ASK, Buffer.from(JSON.stringify(request)), ASK_TIMEOUT_MS * timeoutScale()));
+    return read(await rpc.ask(ASK, Buffer.from(JSON.stringify(request)), ASK_TIMEOUT_MS));
   };
 }
 

@@ -2,10 +2,12 @@
  * `holdfast setup` when things are in the way, and when it is killed. In a network namespace, because a cluster with a
  * public name asks DNS about its domain. tests/packages/going-live.test.ts has the way without accidents.
  */
+
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { readTakeoverNote } from '../../src/platform/config/takeover-note.ts';
 import { Daemon } from '../support/daemon.ts';
 import { NetworkLab, skipWithoutLab } from '../support/network-lab.ts';
 import { HOLDFAST, runProgram } from '../support/program.ts';
@@ -60,11 +62,12 @@ test('setup: it and the joins are killed at every step and run again: one cluste
     readdirSync(audit).some((name) => readFileSync(join(audit, name), 'utf8').includes(command));
   const commands = ['ExchangeAdministrator', '-Mailbox', 'New-SendConnector', 'New-DkimKey'];
   for (const isThere of [has('setup.json'), has('holdfast.yaml'), ...commands.map(hasBegun)]) {
-    await node1.start(SETUP, /^/);
+    await node1.start(`${SETUP} --takeover-time 3s`, /^/);
     await waitFor('it has come so far', async () => isThere() || assert.fail(node1.daemon.output));
     await node1.daemon.stop();
   }
-  await node1.start(SETUP, RUNS);
+  await node1.start(`${SETUP} --takeover-time 4s`, RUNS);
+  assert.match(await node1.run('setup --takeover-time 2min'), /--takeover-time must be a time of 1\.5 s to 60 s/);
   assert.match(await node1.run('setup --domain other.test'), /has node1 of bücher\.test\. Add-AcceptedDomain/);
   const [forWitness, forNode] = (await node1.run('setup')).match(/join \w{20,}/g) ?? [];
   const joinNode = `${forNode} --name node2 --address 127.0.0.22`;
@@ -79,6 +82,8 @@ test('setup: it and the joins are killed at every step and run again: one cluste
     'Get-DkimKey',
   ])
     assert.equal(JSON.parse(await node2.run(`${command} -Format Json`)).length, 1, command);
+  assert.equal(JSON.parse(await node2.run('Get-Cluster -Format Json'))[0].TakeoverTime, '4 s');
+  for (const { data } of [node1, node2, witness]) assert.equal(readTakeoverNote(data), 4_000);
   assert.match(
     await node2.run('Get-DnsRecord BÜCHER.test. -ZoneFile'),
     /^xn--bcher-kva\.test\. 3600 IN MX 10 mail\.xn--bcher-kva\.test\.$/m,

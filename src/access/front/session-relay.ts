@@ -7,6 +7,7 @@
  * The client notices only a delay. A client that has received part of a response cannot be resumed. It is disconnected
  * at once, so that it reconnects sooner.
  */
+import { scaledMs, unscaledMs } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -162,10 +163,10 @@ export class SessionRelay {
     const { clock, finder, client } = this.#options;
     // Stay paused until the new session responds: a copy that is just dying would lose the client's input.
     client.pause();
-    const deadlineMs = this.#resumeUntilMs ?? clock.monotonicMs() + relayLimits.resumeTimeoutMs;
+    const deadlineMs = this.#resumeUntilMs ?? clock.monotonicMs() + scaledMs(clock, relayLimits.resumeTimeoutMs);
     this.#resumeUntilMs = deadlineMs;
     while (!this.#isClosed && clock.monotonicMs() < deadlineMs) {
-      const copy = await finder.whenActive(deadlineMs - clock.monotonicMs());
+      const copy = await finder.whenActive(unscaledMs(clock, deadlineMs - clock.monotonicMs()));
       if (copy === undefined || mayLackSince(copy, epoch)) break;
       // This may be the copy that has just failed, if the failure is not known yet.
       if (copy.epoch <= epoch) await sleep(clock, relayLimits.resumePauseMs);

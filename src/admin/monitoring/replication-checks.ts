@@ -7,7 +7,7 @@ import { checkNetworks } from '../../cluster/networks/check-networks.ts';
 import { unplacedCopies } from '../../cluster/placement/wanted-copies.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import { openForks, uncomparedCopies } from '../../cluster/register/rollback-findings.ts';
-import { FORCE_QUORUM_ADVICE } from '../../cluster/votes/acceptor-places.ts';
+import { adviceFromReports } from '../../cluster/votes/quorum-advice.ts';
 import { WITNESS_MISSING } from '../cluster/quorum.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
 import { type ClusterFacts, copyFactsAt, passiveHosts, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
@@ -45,7 +45,7 @@ export function quorumChecks(
   const majority = Math.floor(acceptors.length / 2) + 1;
   const quorum =
     votes < majority
-      ? `${votes} of ${acceptors.length} votes answer, ${majority} are needed: ${faults(acceptors)}. ${FORCE_QUORUM_ADVICE}`
+      ? `${votes} of ${acceptors.length} votes answer, ${majority} are needed: ${faults(acceptors)}. ${adviceFromReports(acceptors)}`
       : (registerFault ?? lostVotes(acceptors, silent) ?? (acceptors.length % 2 === 0 ? WITNESS_MISSING : undefined));
   return [
     {

@@ -49,7 +49,7 @@ export interface ConnectOptions {
 }
 
 export interface Network {
-  /** Problem('Unreachable') when there is no connection within `timeoutMs`. */
+  /** Problem('Unreachable') when there is no connection within `timeoutMs`, scaled for slow machines. */
   connect(endpoint: EndpointName, timeoutMs: number, options?: ConnectOptions): Promise<Channel>;
   /** Accepts channels for one endpoint of this host, until the returned function is called. */
   listen(endpoint: EndpointName, accept: (channel: Channel) => void): () => void;

@@ -4,7 +4,9 @@
  *
  * Frame: kind u8 · id u32 · for requests and notices the method (length u8, ASCII) · body.
  */
+
 import { assert } from '../assert.ts';
+import { scaledMs } from '../async/timeout-scale.ts';
 import { ByteReader, ByteWriter } from '../bytes.ts';
 import type { Cancel, Clock } from '../clock.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../problem.ts';
@@ -72,8 +74,11 @@ export class Rpc {
     return this.#sentBytes - this.#arrivedBytes;
   }
 
-  /** Rejects with the other side's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
-  ask(method: string, body: Frame, timeoutMs: number): Promise<Buffer> {
+  /**
+   * Rejects with the other side's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. The
+   * timeout is scaled for slow machines.
+   */
+  ask(method: string, body: Frame, usualTimeoutMs: number): Promise<Buffer> {
     if (this.#closed !== undefined) return Promise.reject(this.#channelClosed(method, this.#closed));
     if (this.#open.size >= MAX_OPEN_REQUESTS)
       return Promise.reject(this.#cannotAsk('Busy', method, 'too many requests are pending'));
@@ -81,6 +86,7 @@ export class Rpc {
     this.#nextId = id >= 0xffff_ffff ? 1 : id + 1;
     const answer = Promise.withResolvers<Buffer>();
     const frame = encodeFrame(KIND_REQUEST, id, method, body);
+    const timeoutMs = scaledMs(this.#options.clock, usualTimeoutMs);
     const cancelTimeout = this.#options.clock.after(timeoutMs, () => {
       this.#open.delete(id);
       answer.reject(this.#cannotAsk('TimedOut', method, `no answer within ${timeoutMs} ms`));

@@ -5,7 +5,9 @@
  * As with storage groups, a peek only justifies an attempt, and only chosen documents decide what is held. Two hosts
  * may still hold an address briefly. That is harmless, because both lead to the same active copy.
  */
+
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -188,7 +190,7 @@ export class AddressManager {
         ]),
       );
       this.#onTaken = () => taken.resolve();
-      await withTimeout(clock, HANDOVER_LIMIT_MS, taken.promise);
+      await withTimeout(clock, scaledMs(clock, HANDOVER_LIMIT_MS), taken.promise);
     }
     this.end();
   }

@@ -3,6 +3,7 @@
  * heartbeats over the clients' network cannot know whose cable has failed. Its front end is then doubtful, and yields
  * only to an open one.
  */
+import { type ScaledClock, scaledMs } from '../../base/async/timeout-scale.ts';
 
 /** `closed`: its processes do not answer, or its network card has no cable. */
 export type FrontEndState = 'open' | 'doubtful' | 'closed';
@@ -55,12 +56,14 @@ export class SteadyFrontEnd {
     return this.#reported;
   }
 
-  observe(facts: FrontEndFacts, nowMs: number): void {
+  /** `clock` scales the limits for slow machines. */
+  observe(facts: FrontEndFacts, nowMs: number, clock: ScaledClock = {}): void {
     this.#beganMs ??= nowMs;
     if (facts.answers) this.#answeredMs = nowMs;
-    const seen = judgeFrontEnd({ ...facts, answers: nowMs - this.#answeredMs < SILENT_MS });
+    const seen = judgeFrontEnd({ ...facts, answers: nowMs - this.#answeredMs < scaledMs(clock, SILENT_MS) });
     if (seen === 'closed') this.#closedMs = nowMs;
-    const isStarting = this.#reported === undefined && seen === 'closed' && nowMs - this.#beganMs < START_LIMIT_MS;
+    const isStarting =
+      this.#reported === undefined && seen === 'closed' && nowMs - this.#beganMs < scaledMs(clock, START_LIMIT_MS);
     if (isStarting) return;
     this.#isOnProbation = seen === 'closed' || (this.#isOnProbation && nowMs - this.#closedMs < REOPENED_AFTER_MS);
     this.#reported = seen === 'open' && this.#isOnProbation ? 'doubtful' : seen;

@@ -3,15 +3,21 @@
  * other host would take over, and clients would get no response. The host watches the process from outside
  * (base/watchdog.ts), counts a hung copy as failed, and gives its storage group up if another copy may take over.
  */
+import { type ScaledClock, scaledMs } from '../../base/async/timeout-scale.ts';
 import { describeStall, type Stall } from '../../base/watchdog.ts';
 import type { CopyView } from '../copy-control.ts';
 import type { StorageGroupRecord } from '../register/register-document.ts';
-import type { ClusterTiming } from '../timing.ts';
+import { type ClusterTiming, defaultTiming } from '../timing.ts';
 import { hasPossibleSuccessor } from './failover.ts';
 
 /** A longer takeover time (Set-Cluster -TakeoverTime) indicates slow machines, so the limit grows with it. */
 export function hangLimitMs({ hangMs, graceMs }: Pick<ClusterTiming, 'hangMs' | 'graceMs'>): number {
   return Math.max(hangMs, 2 * graceMs);
+}
+
+/** The same, where the cluster's timing is known only by the clock's scale. */
+export function scaledHangLimitMs(clock: ScaledClock): number {
+  return hangLimitMs({ hangMs: defaultTiming.hangMs, graceMs: scaledMs(clock, defaultTiming.graceMs) });
 }
 
 /** The copy's last view, corrected by its watchdog. `folder` is the copy's folder. */

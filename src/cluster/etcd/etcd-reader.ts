@@ -143,7 +143,10 @@ export class EtcdReader {
     const { etcd, identity, check } = this.#options;
     if (this.#hasGoneBack) {
       const expected = [[OWNER, ownerText(identity)] as const];
-      await etcd.transact({ expected, writes: [[OWNER, undefined]], reads: [], otherwise: [] }, LONG_TIMEOUT_MS);
+      await etcd.transact(
+        { expected, writes: [[OWNER, undefined]], reads: [], otherwise: [] },
+        this.#scaled(LONG_TIMEOUT_MS),
+      );
     }
     await check();
   }

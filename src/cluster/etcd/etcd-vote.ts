@@ -151,7 +151,9 @@ export class EtcdVote {
   /** One member that hangs must not hold a check up. After two failures it is more likely that all are slow. */
   async #loadQuickly(): Promise<Loaded> {
     try {
-      const loaded = await this.#load(this.#failedChecks < 2 ? REQUEST_TIMEOUT_MS : this.#longTimeoutMs);
+      const loaded = await this.#load(
+        this.#failedChecks < 2 ? scaledMs(REQUEST_TIMEOUT_MS, this.#memory.document) : this.#longTimeoutMs,
+      );
       this.#failedChecks = 0;
       return loaded;
     } catch (error) {

@@ -14,7 +14,10 @@ export const REQUEST_TIMEOUT_MS = 500;
 export const LONG_TIMEOUT_MS = 1_400;
 /** A watched key without an event for this long is read. It lies between the renewal interval and the grace. */
 export const WATCH_SILENCE_MS = 1_000;
-/** After so long without an answer, etcd is checked before it is believed: it may have been restored meanwhile. */
+/**
+ * After so long without an answer, etcd is checked before it is believed: it may have been restored meanwhile.
+ * That is a rule of safety (E7), so it applies unscaled.
+ */
 export const OUTAGE_MS = 1_400;
 /**
  * No lease was renewed during an outage. The holders get this long to renew before a failover, because a request that

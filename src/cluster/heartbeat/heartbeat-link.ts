@@ -9,8 +9,9 @@
  * A link that was down is up again only after several heartbeats in a row, because a flapping network is not worth
  * switching to while the others carry the traffic.
  */
+import { type ScaledClock, scaledMs, timeoutScaleOf } from '../../base/async/timeout-scale.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
-import type { HeartbeatSettings } from '../networks/cluster-network.ts';
+import { defaultHeartbeat, type HeartbeatSettings } from '../networks/cluster-network.ts';
 import { type Beat, NOBODY_HEARD } from './heartbeat-codec.ts';
 
 /** `starting`: no heartbeat has arrived yet, and it is too early to call the link down. */
@@ -34,6 +35,7 @@ const MAX_RETIRED_RUNS = 256;
 export class HeartbeatLink {
   #settings: HeartbeatSettings;
   readonly #ownRun: string;
+  readonly #clock: ScaledClock;
   #sequence = 0;
   #peerRun = NOBODY_HEARD;
   #peerSequence = 0;
@@ -44,10 +46,13 @@ export class HeartbeatLink {
   /** The last run of the peer that has sent a summary of the register. */
   #announcingRun: string | undefined;
   #heardAtMs: number;
+  /** When a restarted peer first greeted, if none of its heartbeats has counted since. */
+  #restartedAtMs: number | undefined;
   #beatsInRow = 0;
   #state: LinkState = 'starting';
 
-  constructor(settings: HeartbeatSettings, ownRun: string, nowMs: number) {
+  constructor(settings: HeartbeatSettings, ownRun: string, nowMs: number, clock: ScaledClock = {}) {
+    this.#clock = clock;
     this.#settings = settings;
     this.#ownRun = ownRun;
     this.#heardAtMs = nowMs;
@@ -82,6 +87,7 @@ export class HeartbeatLink {
     if (this.#retiredRuns.has(beat.run) || beat.run === NOBODY_HEARD) return 'refused';
     if (beat.run === this.#peerRun && beat.sequence <= this.#peerSequence) return 'refused';
     if (beat.echo !== this.#ownRun) {
+      if (beat.run !== this.#peerRun) this.#restartedAtMs ??= nowMs;
       this.#greetingRun = beat.run;
       this.#greetedAtMs = nowMs;
       return 'greeting';
@@ -90,6 +96,7 @@ export class HeartbeatLink {
     this.#peerSequence = beat.sequence;
     if (beat.summary !== undefined) this.#announcingRun = beat.run;
     this.#heardAtMs = nowMs;
+    this.#restartedAtMs = undefined;
     this.#beatsInRow += 1;
     return 'counted';
   }
@@ -108,6 +115,9 @@ export class HeartbeatLink {
   update(nowMs: number): LinkState {
     const silentMs = nowMs - this.#heardAtMs;
     if (silentMs > this.#toleranceMs) {
+      // The silence was that of the peer's earlier run. A verdict now would close the connections of its new one.
+      if (this.#state === 'up' && nowMs - (this.#restartedAtMs ?? Number.NEGATIVE_INFINITY) < this.#toleranceMs / 2)
+        return this.#state;
       this.#beatsInRow = 0;
       this.#state = nowMs - this.#greetedAtMs <= this.#toleranceMs ? 'one-way' : 'down';
     } else if (this.#beatsInRow > 0 && (this.#state === 'starting' || this.#beatsInRow >= RECOVERY_BEATS)) {
@@ -124,11 +134,23 @@ export class HeartbeatLink {
     return isMissed || this.#isSilent(nowMs);
   }
 
+  /** The time since any datagram of the peer arrived, or since this link was created. */
+  silentForMs(nowMs: number): number {
+    return nowMs - Math.max(this.#heardAtMs, this.#greetedAtMs);
+  }
+
   #isSilent(nowMs: number): boolean {
     return nowMs - this.#heardAtMs > this.#toleranceMs / 2;
   }
 
+  /** With a longer takeover time, a slow peer gets at least the default tolerance, scaled. */
   get #toleranceMs(): number {
-    return this.#settings.intervalMs * this.#settings.toleratedMissed;
+    const configuredMs = toleranceOf(this.#settings);
+    if (timeoutScaleOf(this.#clock) === 1) return configuredMs;
+    return Math.max(configuredMs, scaledMs(this.#clock, toleranceOf(defaultHeartbeat)));
   }
+}
+
+function toleranceOf({ intervalMs, toleratedMissed }: HeartbeatSettings): number {
+  return intervalMs * toleratedMissed;
 }

@@ -30,6 +30,7 @@ class World {
   readonly losses: string[] = [];
   /** Time that passed while no process ran. */
   stunnedMs = 0;
+  timeoutScale = 1;
   networks = networks;
   #seed: number;
 
@@ -47,6 +48,7 @@ class World {
       clock: {
         monotonicMs: () => this.clock.monotonicMs() + this.stunnedMs,
         wallMs: () => this.clock.wallMs(),
+        timeoutScale: () => this.timeoutScale,
         after: (delayMs, fire) => this.clock.after(delayMs, fire),
       },
       random: new SeededRandom(this.#seed++),
@@ -91,6 +93,34 @@ test('heartbeats: one network cut: down within the tolerance, the other stays up
   assert.equal(states(a)['Private'], 'down');
   await world.clock.advance(1_500);
   assert.equal(states(a)['Private'], 'up');
+});
+
+test('heartbeats: a longer takeover time: the tolerance grows with it', async () => {
+  const world = new World();
+  world.timeoutScale = 10;
+  const [a, b] = [world.host('a'), world.host('b')];
+  await world.clock.advance(2_000);
+  b.stop();
+  await world.clock.advance(19_000);
+  assert.deepEqual(world.losses, []);
+  assert.ok(a.silentForMs('b') >= 19_000);
+  await world.clock.advance(2_000);
+  assert.deepEqual(world.losses, ['b on Private', 'b on Mixed']);
+});
+
+test('heartbeats: a host restarts at any moment: no verdict on its earlier run closes its new connections', async () => {
+  for (let awayMs = 50; awayMs < 3_000; awayMs += 50) {
+    const world = new World();
+    const [a, b] = [world.host('a'), world.host('b')];
+    await world.clock.advance(2_000);
+    b.stop();
+    await world.clock.advance(awayMs);
+    world.losses.length = 0;
+    world.host('b');
+    await world.clock.advance(3_000);
+    assert.deepEqual(world.losses, [], `after ${awayMs} ms`);
+    assert.deepEqual(states(a), { Private: 'up', Mixed: 'up' });
+  }
 });
 
 const summary = { version: 2 ** 40, checksum: 0xffff_ffff, incarnation: 3, lease: 40 };

@@ -142,6 +142,12 @@ export class Heartbeats implements Announcer {
     return way !== undefined && (way.link.state === 'down' || way.link.state === 'one-way');
   }
 
+  /** The time since the peer's last datagram on any network. Infinite without heartbeats. */
+  silentForMs(to: string): number {
+    const nowMs = this.#options.clock.monotonicMs();
+    return Math.min(...this.#ways.filter(({ peer }) => peer === to).map(({ link }) => link.silentForMs(nowMs)));
+  }
+
   /** One network per peer is enough: the periodic heartbeats repeat the summary on all of them. */
   announce(): void {
     if (this.#isStopped) return;
@@ -219,6 +225,12 @@ export class Heartbeats implements Announcer {
   }
 }
 
+/** Whether the peer's heartbeats are missing on every network that has them. */
+export function isUnheard(links: readonly LinkStatus[], to: string): boolean {
+  const own = links.filter(({ peer }) => peer === to);
+  return own.length > 0 && own.every(({ state }) => state === 'down');
+}
+
 function isSame(one: HeartbeatSettings, other: HeartbeatSettings): boolean {
   return one.intervalMs === other.intervalMs && one.toleratedMissed === other.toleratedMissed;
 }
@@ -241,6 +253,6 @@ function waysOf({ host, networks, clock }: HeartbeatsOptions, run: string): read
     .flatMap((network) =>
       Object.keys(network.addresses)
         .filter((peer) => peer !== host)
-        .map((peer) => ({ network, peer, link: new HeartbeatLink(network.heartbeat, run, nowMs) })),
+        .map((peer) => ({ network, peer, link: new HeartbeatLink(network.heartbeat, run, nowMs, clock) })),
     );
 }

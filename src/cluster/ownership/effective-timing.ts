@@ -2,8 +2,9 @@
  * The timing in effect on this host, as one ClusterTiming with live getters. The host never uses a longer lease or a
  * shorter grace than the register records for it (takeover-times.ts). It applies a safe change before recording it, and
  * any other change afterwards. A change with an unknown outcome counts as possibly made until the register responds
- * again. The register's timeouts grow with the grace.
+ * again. The timeouts grow with the grace.
  */
+import { timeoutScaleOf } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -33,11 +34,12 @@ export class EffectiveTiming {
   #aimedMs = 0;
   #isBusy = false;
   /** The factor of the timeouts until the register has answered once. */
-  #guessedScale: number | undefined = 1;
+  #guessedScale: number | undefined;
 
   constructor(options: EffectiveTimingOptions) {
     this.#options = options;
     this.#recorded = options.timing;
+    this.#guessedScale = timeoutScaleOf(options.clock);
     const inUse = (): TakeoverTimes => this.#inUse();
     const scaled = (ms: number): number => Math.round(ms * this.#scale);
     this.timing = {
@@ -54,8 +56,14 @@ export class EffectiveTiming {
       get peekTimeoutMs() {
         return scaled(options.timing.peekTimeoutMs);
       },
+      get drainTimeoutMs() {
+        return scaled(options.timing.drainTimeoutMs);
+      },
+      get abstainMs() {
+        return scaled(options.timing.abstainMs);
+      },
       get ownerPatienceMs() {
-        return Math.max(options.timing.ownerPatienceMs, 2 * inUse().graceMs);
+        return scaled(options.timing.ownerPatienceMs);
       },
     };
   }

@@ -4,6 +4,7 @@
  */
 
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { FrontEndState } from '../addresses/front-end-state.ts';
@@ -82,7 +83,7 @@ export class ReachWatch {
     this.#sinceMs.set(storageGroup, sinceMs);
     if (nowMs - sinceMs + JITTER_MS < MOVE_DELAY_MS * timeoutScale(cluster.timing.graceMs)) return;
     const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view?.doors?.length === 0;
-    if (isGuess && nowMs - sinceMs < (this.#options.unreachedPatienceMs ?? 0)) return;
+    if (isGuess && nowMs - sinceMs < scaledMs(this.#options.clock, this.#options.unreachedPatienceMs ?? 0)) return;
     logger.warn({ storageGroup, target }, 'clients cannot reach this copy: handing over');
     const response = await cluster.handOff(storageGroup, target);
     if (response.kind !== 'moved') logger.warn({ storageGroup, target, ...response }, 'not handed over');

@@ -12,6 +12,7 @@
  */
 
 import { withDeadline } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -40,14 +41,7 @@ import {
   type VoteSet,
 } from '../register/vote-set.ts';
 import { type Acceptor, type AcceptorReply, type AskAcceptor, acceptorFrom } from '../votes/acceptor.ts';
-import {
-  type AcceptorPlace,
-  ETCD_NAME,
-  type EtcdPlace,
-  etcdAmong,
-  howToRegainQuorum,
-  pathOf,
-} from '../votes/acceptor-places.ts';
+import { type AcceptorPlace, ETCD_NAME, type EtcdPlace, etcdAmong, pathOf } from '../votes/acceptor-places.ts';
 import { CasPaxosRegister } from '../votes/caspaxos-register.ts';
 import type { ComparisonRules } from '../votes/vote-comparison.ts';
 import { type EtcdAccess, EtcdVotes } from './etcd-votes.ts';
@@ -78,8 +72,6 @@ export interface AcceptorSetOptions {
   readonly openVote: (place: Exclude<AcceptorPlace, EtcdPlace>) => Vote;
   /** Absent: etcd is never among its votes. */
   readonly etcd?: EtcdAccess | undefined;
-  /** The factor for the timeout of one request (timing.ts). Absent: 1. */
-  readonly timeoutScale?: () => number;
   readonly onLearned?: (set: KnownSet) => void;
   /** As in CasPaxosOptions. */
   readonly proposer: string;
@@ -228,7 +220,11 @@ export class AcceptorSet implements Register {
     await this.#mustHaveMajority(places, newcomers);
     const invitations = await this.#invite(newcomers, renewed?.incarnation ?? present.incarnation);
     const change = { present, places, invitations };
-    const outcome = await askRegister(this.#present.register, (document) => document && decideVotes(document, change));
+    const outcome = await askRegister(
+      this.#present.register,
+      this.#options.clock,
+      (document) => document && decideVotes(document, change),
+    );
     const decided = outcome.kind === 'changed' ? outcome.document.votes : this.#learnedResultOf(change);
     if (decided === undefined || Object.entries(invitations).some(([name, text]) => decided.awaited[name] !== text)) {
       throw temporaryProblem(
@@ -306,6 +302,7 @@ export class AcceptorSet implements Register {
     if (arrived.length === 0) return;
     await askRegister(
       this.#present.register,
+      this.#options.clock,
       (document) => document && noteArrivals(document, set.incarnation, arrived),
     );
   }
@@ -403,9 +400,9 @@ export class AcceptorSet implements Register {
   }
 
   #ask(place: AcceptorPlace, request: Parameters<AskAcceptor>[0]): Promise<AcceptorReply> {
-    const { clock, timeoutScale = () => 1 } = this.#options;
+    const { clock } = this.#options;
     const response = this.#voteAt(place).ask(request);
-    const deadlineMs = clock.monotonicMs() + RESPONSE_TIMEOUT_MS * timeoutScale();
+    const deadlineMs = clock.monotonicMs() + scaledMs(clock, RESPONSE_TIMEOUT_MS);
     return withDeadline(clock, deadlineMs, `ask ${place.name}`, response);
   }
 
@@ -416,13 +413,13 @@ export class AcceptorSet implements Register {
 
   /** Afterwards the present set is the one in force, and complete enough to decide. */
   async #readDocument(): Promise<RegisterDocument> {
-    const outcome = await askRegister(this, () => undefined);
+    const outcome = await askRegister(this, this.#options.clock, () => undefined);
     await this.#completing;
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
     const said = 'reason' in outcome ? ` (${outcome.reason})` : '';
     throw temporaryProblem(
       'NoQuorum',
-      `Cannot change the set of votes: no majority of the current set answers${said}. ${howToRegainQuorum(this.places)}.`,
+      `Cannot change the set of votes: no majority of the current set answers${said}. Get-ClusterQuorum shows which votes are missing, and what to do.`,
     );
   }
 

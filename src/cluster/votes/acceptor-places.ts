@@ -48,14 +48,6 @@ export function pathOf(place: AcceptorPlace): string | undefined {
   return 'path' in place ? place.path : undefined;
 }
 
-export function howToRegainQuorum(places: readonly AcceptorPlace[]): string {
-  return etcdAmong(places) === undefined
-    ? `Start the hosts that are down, or bring the witness back. ${FORCE_QUORUM_ADVICE}`
-    : `Bring etcd back; Get-ClusterQuorum says what is wrong with it. ${FORCE_QUORUM_ADVICE}`;
-}
-
-export const FORCE_QUORUM_ADVICE = 'If the majority is lost for good, run Start-ClusterNode -ForceQuorum';
-
 /** The share's name among the votes, and the quorum disk's: no host may have it. */
 export const SHARE_NAME = 'witness';
 export const DISK_NAME = 'quorum';

@@ -9,6 +9,7 @@
 
 import { present } from '../../base/assert.ts';
 import { SingleFlight } from '../../base/async/single-flight.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -423,7 +424,7 @@ export class Authenticator {
 
   async #findAcrossFailover(user: string): Promise<LoginMailbox | undefined | 'unavailable'> {
     const { clock } = this.#options;
-    const deadlineMs = clock.monotonicMs() + authenticationLimits.failoverMs;
+    const deadlineMs = clock.monotonicMs() + scaledMs(clock, authenticationLimits.failoverMs);
     for (;;) {
       const mailbox = await this.#find(user);
       if (mailbox !== 'unavailable' || clock.monotonicMs() >= deadlineMs) return mailbox;

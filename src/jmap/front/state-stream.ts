@@ -4,6 +4,7 @@
  */
 
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
@@ -49,7 +50,7 @@ export class StateStream {
   async start(): Promise<void> {
     const { clock, sessions } = this.#parts;
     const { user, lastEventId } = this.#subscriber;
-    await withTimeout(clock, jmapLimits.listTimeoutMs, this.#followAll(await sessions.current(user)));
+    await withTimeout(clock, scaledMs(clock, jmapLimits.listTimeoutMs), this.#followAll(await sessions.current(user)));
     if (this.#phase === 'closed') return;
     this.#phase = 'open';
     if (lastEventId !== undefined && lastEventId !== digestOf(this.#allStates())) this.#report(this.#allStates());

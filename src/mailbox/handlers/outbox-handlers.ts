@@ -1,7 +1,7 @@
 /** Handles the requests of hubs and administrators about outgoing mail. */
 import { Problem } from '../../base/problem.ts';
 import { handler } from '../../base/wire/method.ts';
-import { OUTGOING_LEASE_MS, outgoingMethods } from '../../copy-api/outgoing-methods.ts';
+import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { type AccountState, senderMethods } from '../../copy-api/sender-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { connectorFor } from '../../mail/transit/send-connector.ts';
@@ -16,13 +16,15 @@ export const outboxHandlers: readonly CopyHandler[] = [
   })),
   committed(outgoingMethods.take, async (store, request, { outgoing, caller }) => {
     const work = outgoing();
+    // Read first, so that the hub is told no longer a lease than it is granted.
+    const { leaseMs } = work;
     const taken = await work.take(caller, request);
     const isIdle = taken.work.length === 0;
     const settings = isIdle
       ? { connectors: [] }
       : { connectors: sendConnectors(store), signingKeys: signingKeys(store) };
     const { retries } = work.queues;
-    return { ...taken, leaseMs: OUTGOING_LEASE_MS, ...settings, ...(retries > 0 && { retries }) };
+    return { ...taken, leaseMs, ...settings, ...(retries > 0 && { retries }) };
   }),
   committed(outgoingMethods.contents, (_, { id, from, asItCame }, { outgoing }) => {
     const piece = asItCame === true ? outgoing().pieceAsItCame(id, from) : outgoing().piece(id, from);

@@ -40,3 +40,16 @@ test('outgoing leases: a takeover: what was there waits for its holder, who goes
   await clock.advance(1);
   assert.deepEqual([leases.isFree(3), leases.isFree(7)], [false, true]);
 });
+
+test('outgoing leases: slow machines: a lease lasts as long as that of the active copy, and a successor waits longer', async () => {
+  const clock = Object.assign(new ManualClock(), { timeoutScale: () => 30_000 / 1_900 });
+  const activeUntilMs = clock.monotonicMs() + 26_900;
+  const leases = new OutgoingLeases(clock, 0, () => activeUntilMs);
+  leases.grant('hub1', 1);
+  assert.equal(leases.leaseMs, 26_900);
+  const successor = new OutgoingLeases(clock, 1);
+  await clock.advance(26_000);
+  assert.deepEqual([leases.isFree(1), leases.leaseMs], [false, OUTGOING_LEASE_MS]);
+  await clock.advance(1_000);
+  assert.deepEqual([leases.isFree(1), successor.isFree(1)], [true, false]);
+});

@@ -3,6 +3,7 @@
  * stops before the last byte if it could not. Leases are not logged: after a failover, older messages wait for one
  * lease period, in which their holders claim them again.
  */
+import { scaledMs, timeoutScaleOf } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OUTGOING_LEASE_MS } from '../../copy-api/outgoing-methods.ts';
 
@@ -13,14 +14,27 @@ interface Lease {
 
 export class OutgoingLeases {
   readonly #clock: Clock;
+  /** The end of the lease under which this copy is active. */
+  readonly #activeUntilMs: () => number;
   readonly #leases = new Map<number, Lease>();
   /** The leases that the previous active copy may have granted: for messages up to `id`, until `untilMs`. */
   readonly #former: { readonly id: number; readonly untilMs: number };
 
   /** When a copy begins to serve. `lastId`: of the messages that are there. */
-  constructor(clock: Clock, lastId: number) {
+  constructor(clock: Clock, lastId: number, activeUntilMs: () => number = () => 0) {
     this.#clock = clock;
-    this.#former = { id: lastId, untilMs: clock.monotonicMs() + OUTGOING_LEASE_MS };
+    this.#activeUntilMs = activeUntilMs;
+    // Scaled, this is longer than the grace period, and so than the lease of any earlier active copy.
+    this.#former = { id: lastId, untilMs: clock.monotonicMs() + scaledMs(clock, OUTGOING_LEASE_MS) };
+  }
+
+  /**
+   * A slow hub needs longer to renew. The limit is the active copy's own lease, not the scale of this host's timeouts:
+   * while the takeover time changes, the next active copy may have a smaller one.
+   */
+  get leaseMs(): number {
+    const leftMs = timeoutScaleOf(this.#clock) === 1 ? 0 : this.#activeUntilMs() - this.#clock.monotonicMs();
+    return Math.floor(Math.max(OUTGOING_LEASE_MS, leftMs));
   }
 
   /**
@@ -50,6 +64,6 @@ export class OutgoingLeases {
   }
 
   grant(hub: string, id: number): void {
-    this.#leases.set(id, { hub, untilMs: this.#clock.monotonicMs() + OUTGOING_LEASE_MS });
+    this.#leases.set(id, { hub, untilMs: this.#clock.monotonicMs() + this.leaseMs });
   }
 }

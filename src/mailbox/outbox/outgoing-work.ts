@@ -58,6 +58,8 @@ export interface OutgoingWorkOptions {
   readonly track?: Track | undefined;
   /** Absent: only the name of the host is known. */
   readonly site?: MailSite | undefined;
+  /** The end of the copy's own lease, on the monotonic clock. */
+  readonly activeUntilMs?: () => number;
 }
 
 export interface TakeRequest {
@@ -79,7 +81,7 @@ export class OutgoingWork {
   constructor(options: OutgoingWorkOptions) {
     this.#options = options;
     const { clock, store } = options;
-    this.#leases = new OutgoingLeases(clock, store.outbox.lastId);
+    this.#leases = new OutgoingLeases(clock, store.outbox.lastId, options.activeUntilMs);
     this.#index = new OutgoingIndex({
       outbox: store.outbox,
       clock,
@@ -87,6 +89,10 @@ export class OutgoingWork {
     });
     this.held = new HeldMail(store, clock);
     this.queues = new OutgoingQueues(store, this.#index, clock, (id) => this.#trackRemoval(id));
+  }
+
+  get leaseMs(): number {
+    return this.#leases.leaseMs;
   }
 
   async take(hub: string, request: TakeRequest): Promise<{ kept: readonly number[]; work: OutgoingWorkItem[] }> {

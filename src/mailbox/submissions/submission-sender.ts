@@ -5,6 +5,7 @@
  */
 
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
@@ -78,14 +79,20 @@ export class SubmissionSender implements SubmissionPort {
   }
 
   async check(submission: Submission): Promise<SubmissionRefusal | undefined> {
-    const outcome = await withTimeout(this.#options.clock, limits.clientWaitMs, this.#offer(submission));
+    const outcome = await withTimeout(
+      this.#options.clock,
+      scaledMs(this.#options.clock, limits.clientWaitMs),
+      this.#offer(submission),
+    );
     return outcome !== undefined && 'replies' in outcome ? outcome.refusal : undefined;
   }
 
   async firstAttempt(id: string): Promise<SubmissionRefusal | undefined> {
     const { promise, resolve } = Promise.withResolvers<SubmissionRefusal | undefined>();
     this.#waiting.set(id, resolve);
-    const cancel = this.#options.clock.after(limits.clientWaitMs, () => this.#respond(id));
+    const cancel = this.#options.clock.after(scaledMs(this.#options.clock, limits.clientWaitMs), () =>
+      this.#respond(id),
+    );
     return await promise.finally(cancel);
   }
 

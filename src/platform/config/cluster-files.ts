@@ -104,6 +104,8 @@ export const hostFiles = {
   setup: (dataFolder: string) => join(dataFolder, 'setup.json'),
   /** At which the cluster writes, for the queues. */
   formatLevel: (dataFolder: string) => join(dataFolder, 'format-level.json'),
+  /** The register's takeover time, as last seen. */
+  takeoverTime: (dataFolder: string) => join(dataFolder, 'takeover-time.json'),
   /** The named accounts of the HTTP interface. */
   administrators: (dataFolder: string) => join(dataFolder, 'administrators.json'),
   /** Those of them who are bound to domains. Earlier versions must not find them among the others. */

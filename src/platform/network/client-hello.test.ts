@@ -10,7 +10,7 @@ import { createHelloReader, serverNameIn } from './client-hello.ts';
 async function reader(t: TestContext, limitMs = HANG_LIMIT_MS) {
   const [hello, fault] = [Promise.withResolvers<{ socket: Socket; bytes: Buffer }>(), Promise.withResolvers<string>()];
   const server = createHelloReader({
-    limitMs,
+    limitMs: () => limitMs,
     onHello: (socket, bytes) => hello.resolve({ socket, bytes }),
     onFault: (_address, reason) => fault.resolve(reason),
   });

@@ -20,7 +20,7 @@ const SERVER_NAME = 0;
 const NAME_HEAD_BYTES = 5;
 
 export interface HelloReaderOptions {
-  readonly limitMs: number;
+  readonly limitMs: () => number;
   /** `hello` is back in the socket's buffer, and the socket is paused. */
   readonly onHello: (socket: Socket, hello: Buffer) => void;
   readonly onFault: (remoteAddress: string, reason: string) => void;
@@ -32,7 +32,9 @@ export function createHelloReader(options: HelloReaderOptions): Server {
   return createServer({ highWaterMark: 1 }, (socket) => readHello(socket, options));
 }
 
-function readHello(socket: Socket, { limitMs, onHello, onFault }: HelloReaderOptions): void {
+function readHello(socket: Socket, options: HelloReaderOptions): void {
+  const { onHello, onFault } = options;
+  const limitMs = options.limitMs();
   const { remoteAddress = '' } = socket;
   let bytes: Buffer = Buffer.alloc(0);
   let reason = 'it closed before the handshake';

@@ -77,7 +77,7 @@ export class LocalSockets implements Network {
   }
 
   #channel(socket: Socket, lent?: LentFrames): Channel {
-    return new TlsChannel(socket, { host: this.#options.host }, '', lent);
+    return new TlsChannel(socket, { host: this.#options.host }, '', { decoder: lent });
   }
 
   /** Names of storage groups may have any length. */

@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { assert } from '../../base/assert.ts';
 import { onEveryTick } from '../../base/async/ticks.ts';
+import { type ScaledClock, scaledMs } from '../../base/async/timeout-scale.ts';
 import { BufferPool } from '../../base/buffer-pool.ts';
 import { hold } from '../../base/discard.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -60,6 +61,13 @@ export function keyOf(socket: Socket): string {
   return certificate === undefined ? '' : keyOfCertificate(certificate);
 }
 
+interface ChannelOptions {
+  /** `LentFrames` reads the socket itself. */
+  readonly decoder?: FrameDecoder | LentFrames | undefined;
+  /** Scales the timeouts. */
+  readonly clock?: ScaledClock;
+}
+
 export class TlsChannel implements Channel {
   readonly remoteHost: string;
   readonly remoteKey: string;
@@ -67,6 +75,7 @@ export class TlsChannel implements Channel {
   readonly isAdministrator: boolean;
   readonly network: string;
   readonly #socket: Socket;
+  readonly #clock: ScaledClock;
   readonly #decoder: FrameDecoder | LentFrames;
   readonly #outgoing = new ByteQueue();
   /** Oldest first. */
@@ -91,14 +100,15 @@ export class TlsChannel implements Channel {
   readonly #drainWaiters = new DrainWaiters();
   readonly #stopHeartbeat: () => void;
 
-  /** `holder` is undefined for a guest, whose name is empty. A `LentFrames` decoder reads the socket itself. */
+  /** `holder` is undefined for a guest, whose name is empty. */
   constructor(
     socket: Socket,
     holder: Holder | undefined,
     network: string,
-    decoder: FrameDecoder | LentFrames = new FrameDecoder(),
+    { decoder = new FrameDecoder(), clock = backgroundClock }: ChannelOptions = {},
   ) {
     this.#decoder = decoder;
+    this.#clock = clock;
     this.remoteHost = holder?.host ?? holder?.administrator ?? '';
     this.remoteKey = keyOf(socket);
     this.remoteAddress = socket.remoteAddress;
@@ -288,9 +298,10 @@ export class TlsChannel implements Channel {
   }
 
   #beat(): void {
-    if (!this.#paused && performance.now() - this.#heardAt > SILENCE_LIMIT_MS) {
+    const limitMs = scaledMs(this.#clock, SILENCE_LIMIT_MS);
+    if (!this.#paused && performance.now() - this.#heardAt > limitMs) {
       this.#socket.destroy();
-      return this.#end(silenceReasons.timeout(SILENCE_LIMIT_MS));
+      return this.#end(silenceReasons.timeout(limitMs));
     }
     // A heartbeat in the middle of a frame would be taken for a part of it.
     if (!this.#sentSinceHeartbeat && this.unsentBytes === 0) this.#socket.write(Buffer.alloc(4));
@@ -303,7 +314,7 @@ export class TlsChannel implements Channel {
     this.#stopHeartbeat();
     this.#releaseDrained();
     const socket = this.#socket;
-    setTimeout(() => socket.destroy(), CLOSE_LIMIT_MS).unref();
+    setTimeout(() => socket.destroy(), scaledMs(this.#clock, CLOSE_LIMIT_MS)).unref();
     queueMicrotask(() => this.#closeHandler?.(reason));
   }
 }

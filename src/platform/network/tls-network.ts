@@ -12,20 +12,24 @@
  * A frame is its length (u32, little endian) and its bytes. Length 0 is a heartbeat, sent on an idle connection. A side
  * that receives nothing for too long closes, which detects a peer that lost power and never sent a FIN.
  */
+
 import type { X509Certificate } from 'node:crypto';
 import type { Server, Socket } from 'node:net';
 import { createSecureContext, createServer, type SecureContext, type TLSSocket, connect as tlsConnect } from 'node:tls';
 import { assert } from '../../base/assert.ts';
+import { type ScaledClock, scaledMs } from '../../base/async/timeout-scale.ts';
 import { asBuffer } from '../../base/bytes.ts';
 import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Channel, ConnectOptions, EndpointName, Network } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { isIssuedBy } from '../certificates/identity.ts';
+import { backgroundClock } from '../process/background-clock.ts';
 import { createHelloReader, serverNameIn } from './client-hello.ts';
 import { namesEndpoint, type Place } from './endpoints.ts';
 import { firstToConnect } from './first-to-connect.ts';
 import { FrameDecoder } from './frame-decoder.ts';
+import { limitHandshakes } from './handshake-limit.ts';
 import { RefusalLog } from './refusal-log.ts';
 import type { Arrival } from './socket-pipe.ts';
 import { type Holder, keyOf, TlsChannel } from './tls-channel.ts';
@@ -69,6 +73,8 @@ export interface TlsNetworkOptions {
    */
   readonly belongs?: (host: string, key?: string) => boolean;
   readonly logger: Logger;
+  /** Scales the timeouts. Absent: the machine's clock. */
+  readonly clock?: ScaledClock;
   /** Called when an endpoint cannot listen; the process cannot do its work then. */
   readonly onListenError: (endpoint: EndpointName, problem: Problem) => void;
 }
@@ -82,6 +88,7 @@ interface DialOptions {
 
 export class TlsNetwork implements Network {
   readonly #options: TlsNetworkOptions;
+  readonly #clock: ScaledClock;
   readonly #refusals: RefusalLog;
   readonly #channels = new Set<TlsChannel>();
   /** Outgoing channels that were not pinned to a network, with the networks available then, best first. */
@@ -95,19 +102,27 @@ export class TlsNetwork implements Network {
   /** Made once for each identity: reading the keys costs more than a handshake. */
   readonly #callerContexts = new WeakMap<TlsIdentity, SecureContext>();
   readonly #administrators = new WeakMap<TlsChannel, X509Certificate | undefined>();
+  readonly #handshakeLimitMs = (): number => scaledMs(this.#clock, HANDSHAKE_LIMIT_MS);
 
   constructor(options: TlsNetworkOptions) {
     this.#options = options;
+    this.#clock = options.clock ?? backgroundClock;
     this.#refusals = new RefusalLog(options.logger);
   }
 
   /** Tries the routes in order, overlapping, so that a network that drops packets does not use up the timeout. */
-  async connect(endpoint: EndpointName, timeoutMs: number, options: ConnectOptions = {}): Promise<Channel> {
+  async connect(
+    endpoint: EndpointName,
+    usualMs: number,
+    options: ConnectOptions & { readonly signal?: AbortSignal } = {},
+  ): Promise<Channel> {
+    const timeoutMs = scaledMs(this.#clock, usualMs);
     const all = this.#options.locate(endpoint);
     if (all.length === 0) throw unreachable(endpoint, 'it is not in the configuration');
     const places = options.network === undefined ? all : all.filter(({ network }) => network === options.network);
     if (places.length === 0) throw unreachable(endpoint, `it has no address on ${options.network}`);
     const attempts = new AbortController();
+    options.signal?.addEventListener('abort', () => attempts.abort(), { once: true });
     try {
       const isAnyKey = options.anyKey === true;
       const ways = places.map(
@@ -246,7 +261,7 @@ export class TlsNetwork implements Network {
   }
 
   #channel(socket: TLSSocket, holder: Holder, network: string): TlsChannel {
-    const channel = new TlsChannel(socket, holder, network);
+    const channel = new TlsChannel(socket, holder, network, { clock: this.#clock });
     this.#channels.add(channel);
     if (channel.isAdministrator) this.#administrators.set(channel, socket.getPeerX509Certificate());
     socket.once('close', () => this.#channels.delete(channel));
@@ -312,7 +327,7 @@ export class TlsNetwork implements Network {
       else socket.destroy();
     };
     const onFault = (address: string, reason: string): void => this.#refusals.note(endpoint, address, reason);
-    const bound = handOver ? createHelloReader({ limitMs: HANDSHAKE_LIMIT_MS, onHello, onFault }) : server;
+    const bound = handOver ? createHelloReader({ limitMs: this.#handshakeLimitMs, onHello, onFault }) : server;
     bound.maxConnections = MAX_CHANNELS_PER_ENDPOINT;
     bound.on('error', (error) => this.#options.onListenError(endpoint, listenProblem(endpoint, place, error)));
     bound.listen(place.port, place.address);
@@ -326,8 +341,8 @@ export class TlsNetwork implements Network {
       requestCert: true,
       rejectUnauthorized: acceptGuest === undefined,
       ...(acceptGuest === undefined ? {} : { ALPNProtocols: [GUEST_PROTOCOL] }),
-      handshakeTimeout: HANDSHAKE_LIMIT_MS,
     });
+    limitHandshakes(server, this.#handshakeLimitMs);
     server.prependListener('connection', () => {
       const latest = this.#identity;
       if (latest !== identity) server.setSecureContext(contextOptions(latest));
@@ -335,7 +350,9 @@ export class TlsNetwork implements Network {
     });
     server.on('secureConnection', (socket) => {
       if (acceptGuest !== undefined && socket.alpnProtocol === GUEST_PROTOCOL)
-        return acceptGuest(new TlsChannel(socket, undefined, place.network, new FrameDecoder(MAX_GUEST_FRAME_BYTES)));
+        return acceptGuest(
+          new TlsChannel(socket, undefined, place.network, { decoder: new FrameDecoder(MAX_GUEST_FRAME_BYTES) }),
+        );
       const holder = this.#provenHolder(socket);
       if (typeof holder === 'string') {
         this.#refusals.note(endpoint, socket.remoteAddress ?? '', holder);

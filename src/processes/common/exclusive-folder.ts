@@ -4,7 +4,9 @@
  * before it opens anything. A predecessor that hangs or was stopped never notices that its service has died, and is
  * killed after a while. That is safe: the new service holds the data folder's lock, so the old service is dead.
  */
+
 import { readFileSync } from 'node:fs';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -34,7 +36,7 @@ export async function takeFolder(options: TakeFolderOptions): Promise<FolderLock
       return lockFolder(folder);
     } catch (error) {
       const waitedMs = clock.monotonicMs() - startedMs;
-      if (!isProblem(error, 'DataFolderInUse') || waitedMs > LIMIT_MS) throw error;
+      if (!isProblem(error, 'DataFolderInUse') || waitedMs > scaledMs(clock, LIMIT_MS)) throw error;
       if (waitedMs > KILL_AFTER_MS && !isKilled && !isShared) isKilled = killLeftOver(folder, dataFolder, logger);
     }
     await sleep(clock, RETRY_MS);

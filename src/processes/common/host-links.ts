@@ -2,9 +2,11 @@
  * Requests from one host's service to another's. There is one connection per host, opened on demand and again after it
  * breaks. After a failed attempt requests fail at once for a moment, so that a dead host delays nothing.
  */
+
 import { PROGRESS_NOTICE } from '../../admin/admin-protocol.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import { withDeadline } from '../../base/async/timeout.ts';
+import { scaledMs, timeoutScaleOf } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { ConnectionPool } from '../../base/wire/connection-pool.ts';
@@ -13,8 +15,6 @@ import type { Channel, Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 
 const CONNECT_TIMEOUT_MS = 1_000;
-/** The other host ends a handshake after this time. */
-const MAX_CONNECT_MS = 5_000;
 const RECONNECT_PAUSE_MS = 100;
 const POLL_MS = 200;
 const STEP_NOTICE = 'step-progress';
@@ -47,15 +47,15 @@ class LongConnection {
 }
 
 export class HostLinks {
-  /** The factor for timeouts on which a lease depends (cluster/timing.ts). */
-  readonly timeoutScale: () => number;
+  readonly #isDown: (host: string) => boolean;
   readonly #network: Network;
   readonly #clock: Clock;
   readonly #links = new Map<string, Link>();
   readonly #pool: ConnectionPool<LongConnection>;
 
-  constructor(options: { network: Network; clock: Clock; timeoutScale?: () => number }) {
-    this.timeoutScale = options.timeoutScale ?? (() => 1);
+  /** `isDown`: whether the host's heartbeats are missing on all networks. */
+  constructor(options: { network: Network; clock: Clock; isDown?: (host: string) => boolean }) {
+    this.#isDown = options.isDown ?? (() => false);
     this.#network = options.network;
     this.#clock = options.clock;
     const open = (channel: Channel): LongConnection => new LongConnection(channel, options.clock);
@@ -95,7 +95,7 @@ export class HostLinks {
   }
 
   async #until<T>(limitMs: number, look: () => Promise<T | undefined>, otherwise: T): Promise<T> {
-    const deadlineMs = this.#clock.monotonicMs() + limitMs;
+    const deadlineMs = this.#clock.monotonicMs() + scaledMs(this.#clock, limitMs);
     for (;;) {
       const found = await look();
       if (found !== undefined) return found;
@@ -130,8 +130,8 @@ export class HostLinks {
       throw temporaryProblem('Unreachable', `Cannot reach ${host}: it did not answer a moment ago`);
     }
     link.connecting ??= this.#connect(host, link);
-    if (this.timeoutScale() === 1) return link.connecting;
-    // A slow handshake continues for the next caller. This caller may be a status command, which must not wait.
+    if (timeoutScaleOf(this.#clock) === 1 || !this.#isDown(host)) return link.connecting;
+    // A status command must not wait the scaled time for a dead host. The attempt continues for the next caller.
     const deadlineMs = this.#clock.monotonicMs() + CONNECT_TIMEOUT_MS;
     return withDeadline(this.#clock, deadlineMs, `reach ${host}`, link.connecting).catch((error: unknown) => {
       if (!isProblem(error, 'TimedOut')) throw error;
@@ -141,8 +141,7 @@ export class HostLinks {
 
   async #connect(host: string, link: Link): Promise<Rpc> {
     try {
-      const timeoutMs = Math.min(CONNECT_TIMEOUT_MS * this.timeoutScale(), MAX_CONNECT_MS);
-      const channel = await this.#network.connect(`${host}/cluster`, timeoutMs);
+      const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS);
       link.rpc = new Rpc(channel, { clock: this.#clock });
       return link.rpc;
     } catch (error) {

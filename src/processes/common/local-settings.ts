@@ -7,6 +7,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { present } from '../../base/assert.ts';
 import { Coalescer } from '../../base/async/coalescer.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -17,6 +18,7 @@ import { publishedPolicy } from '../../cluster/register/organisation.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { PostmasterSetting } from '../../directory/configured-postmaster.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
+import { takeoverNote } from '../../platform/config/takeover-note.ts';
 import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
 import type { Administrators } from '../../web/server/sessions.ts';
 
@@ -28,7 +30,7 @@ const MAX_POLL_MS = 2_500;
 export class LocalSettingsWriter {
   readonly #options: {
     readonly dataFolder: string;
-    readonly clock: Pick<Clock, 'monotonicMs'>;
+    readonly clock: Pick<Clock, 'monotonicMs' | 'timeoutScale'>;
     readonly logger: Logger;
   };
   #latest: { readonly document: RegisterDocument; readonly seenMs: number } | undefined;
@@ -38,7 +40,7 @@ export class LocalSettingsWriter {
     ),
   );
 
-  constructor(dataFolder: string, clock: Pick<Clock, 'monotonicMs'>, logger: Logger) {
+  constructor(dataFolder: string, clock: Pick<Clock, 'monotonicMs' | 'timeoutScale'>, logger: Logger) {
     this.#options = { dataFolder, clock, logger };
   }
 
@@ -50,7 +52,11 @@ export class LocalSettingsWriter {
   seen(document: RegisterDocument): void {
     const { clock } = this.#options;
     const [latest, seenMs] = [this.#latest, clock.monotonicMs()];
-    if (latest !== undefined && document.version < latest.document.version && seenMs - latest.seenMs < MAX_POLL_MS)
+    if (
+      latest !== undefined &&
+      document.version < latest.document.version &&
+      seenMs - latest.seenMs < scaledMs(clock, MAX_POLL_MS)
+    )
       return;
     this.#latest = { document, seenMs };
     void this.#writer.run();
@@ -70,6 +76,7 @@ export class LocalSettingsWriter {
     const notes = {
       ...settings,
       publishedPolicy: publishedPolicy(document),
+      takeoverTime: takeoverNote(document.takeoverMs),
       accountPolicy,
       alertSettings,
       domainAdministrators,

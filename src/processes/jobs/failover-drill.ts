@@ -7,6 +7,7 @@
 import { ImapFlow } from 'imapflow';
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import { machineClock } from '../../platform/process/machine.ts';
@@ -60,7 +61,7 @@ export class FailoverDrill {
    */
   async run(ended: Promise<unknown>, onServed: () => void): Promise<DrillResult> {
     const clients = [this.#sendAllTheTime(), this.#readAllTheTime()];
-    const deadlineMs = this.#clock.monotonicMs() + SERVED_LIMIT_MS;
+    const deadlineMs = this.#clock.monotonicMs() + scaledMs(this.#clock, SERVED_LIMIT_MS);
     while (this.#accepted.size < 2 || this.#longestReadMs === 0) {
       if (this.#clock.monotonicMs() > deadlineMs) throw notServed(this.#account);
       await sleep(this.#clock, PAUSE_MS);
@@ -101,7 +102,7 @@ export class FailoverDrill {
 
   /** False: it was not accepted, or nobody knows. */
   #send(server: { host: string; port: number }, address: string, text: string): Promise<boolean> {
-    const limits = { connectionTimeout: RESPONSE_TIMEOUT_MS, socketTimeout: RESPONSE_TIMEOUT_MS };
+    const limits = { connectionTimeout: responseTimeoutMs(), socketTimeout: responseTimeoutMs() };
     const connection = new SMTPConnection({ ...server, ...limits, name: 'drill.invalid', ignoreTLS: true });
     return new Promise((resolve) => {
       const end = (isAccepted: boolean): void => {
@@ -147,8 +148,8 @@ export class FailoverDrill {
       tls: { rejectUnauthorized: false },
       logger: false,
       disableAutoIdle: true,
-      greetingTimeout: RESPONSE_TIMEOUT_MS,
-      socketTimeout: RESPONSE_TIMEOUT_MS,
+      greetingTimeout: responseTimeoutMs(),
+      socketTimeout: responseTimeoutMs(),
     });
     client.on('error', () => undefined); // the pending command gets the error
     await withinLimit(client.connect());
@@ -158,7 +159,7 @@ export class FailoverDrill {
 
   /** The subjects that are there in the end; they are deleted. */
   async #untilArrived(): Promise<readonly string[]> {
-    const deadlineMs = this.#clock.monotonicMs() + ARRIVAL_LIMIT_MS;
+    const deadlineMs = this.#clock.monotonicMs() + scaledMs(this.#clock, ARRIVAL_LIMIT_MS);
     for (;;) {
       const subjects = await this.#subjects().catch((): readonly string[] => []);
       const isWhole = [...this.#accepted].every((subject) => subjects.includes(subject));
@@ -179,13 +180,17 @@ export class FailoverDrill {
   }
 }
 
+function responseTimeoutMs(): number {
+  return scaledMs(machineClock, RESPONSE_TIMEOUT_MS);
+}
+
 function notServed({ host, smtpPort, imapsPort }: DrillAccount): Problem {
   const frontEnds = `${host}:${smtpPort} and ${host}:${imapsPort}`;
   return new Problem('DrillFailed', `Cannot test a failover: clients get no answer at ${frontEnds}. Fix that first.`);
 }
 
 function withinLimit<T>(response: Promise<T>): Promise<T> {
-  return withTimeout(machineClock, RESPONSE_TIMEOUT_MS, response, () => {
+  return withTimeout(machineClock, responseTimeoutMs(), response, () => {
     throw new Error('no answer in time');
   });
 }

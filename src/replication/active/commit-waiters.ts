@@ -2,6 +2,7 @@
  * Holds back responses until their record is committed and the lease is held. The lease is checked last, at the moment
  * of responding (C1). An expired lease may still be renewed in the same epoch, which proves that no other copy served.
  */
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
 import { replicationLimits } from '../limits.ts';
@@ -64,7 +65,7 @@ export class CommitWaiters {
   giveUpOld(nowMs: number): void {
     const kept: CommitWaiter[] = [];
     for (const waiter of this.#forLease) {
-      if (nowMs - waiter.sinceMs < replicationLimits.leaseWaitMs) kept.push(waiter);
+      if (nowMs - waiter.sinceMs < scaledMs(this.#options.clock, replicationLimits.leaseWaitMs)) kept.push(waiter);
       else waiter.done.reject(notActive('the lease is not held'));
     }
     this.#forLease = kept;

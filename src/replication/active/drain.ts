@@ -3,7 +3,7 @@
  * wait meanwhile, so the move is aborted as soon as the target fails, by the limits that apply to a commit.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
-import { replicationLimits } from '../limits.ts';
+import { shrinkPolicy } from '../limits.ts';
 import { POLL_INTERVAL_MS } from '../maintenance/adaptive-poller.ts';
 
 export interface DrainState {
@@ -28,7 +28,7 @@ export async function drain(clock: Clock, timeoutMs: number, state: () => DrainS
     // A target that has caught up with this disk is waiting for it, and has not failed.
     if (targetLsn !== undefined && (targetLsn > (progress.lsn ?? 0) || targetLsn >= durableLsn))
       progress = { lsn: targetLsn, atMs: nowMs };
-    const { absentCopyMs, firstConnectionMs, slowCopyMs } = replicationLimits;
+    const { absentCopyMs, firstConnectionMs, slowCopyMs } = shrinkPolicy(clock);
     const isGone = nowMs - connectedMs >= (wasConnected ? absentCopyMs : firstConnectionMs);
     if (isGone || nowMs - progress.atMs >= slowCopyMs) return false;
     await sleep(clock, POLL_INTERVAL_MS / 5);

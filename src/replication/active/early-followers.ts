@@ -2,6 +2,7 @@
  * Parks followers that connect just before this copy becomes active. If they were refused, they would reconnect after a
  * pause. Commits need the in-sync copies, so clients would wait for that pause at every move.
  */
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { replicationLimits } from '../limits.ts';
@@ -25,7 +26,9 @@ export class EarlyFollowers {
   /** `isActivating`: the copy has seen an epoch that is not in its log yet, most likely that of its own activation. */
   accept(channel: Channel, hello: ReplicationHello, isActivating: boolean): void {
     if (!isActivating || this.#waiting.size >= replicationLimits.earlyFollowers) return channel.close(NOT_ACTIVE);
-    const cancel = this.#clock().after(replicationLimits.earlyFollowerMs, () => channel.close(NOT_ACTIVE));
+    const cancel = this.#clock().after(scaledMs(this.#clock(), replicationLimits.earlyFollowerMs), () =>
+      channel.close(NOT_ACTIVE),
+    );
     this.#waiting.set(channel, { hello, cancel });
     channel.onClose(() => {
       cancel();

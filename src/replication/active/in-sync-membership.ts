@@ -10,7 +10,7 @@ import { decideGrow, type GrowStep } from '../../cluster/decisions/grow.ts';
 import { type CopyDelay, decideShrink } from '../../cluster/decisions/shrink.ts';
 import { isOnOneMachine } from '../../cluster/register/witness-log.ts';
 import type { CopyOptions } from '../copy-options.ts';
-import { replicationLimits } from '../limits.ts';
+import { replicationLimits, shrinkPolicy } from '../limits.ts';
 import type { ReplicationHello } from '../protocol.ts';
 import type { CommitPoint, ReplicationMode } from './commit-point.ts';
 import type { Subscription } from './subscription.ts';
@@ -113,7 +113,7 @@ export class InSyncMembership {
     const hosts = new Set([...copies.others, ...this.#commit.required()]);
     const delays = [...hosts].map((host) => this.#delayOf(host, awaited));
     const facts = { mode, nowMs, waitingSinceMs: oldest?.sinceMs, copies: delays };
-    const decision = decideShrink(facts, replicationLimits);
+    const decision = decideShrink(facts, shrinkPolicy(this.#options.clock));
     if (decision === undefined) return;
     const { kind, host, why } = decision;
     if (kind === 'shrink') this.#shrinkWithout(host, why);

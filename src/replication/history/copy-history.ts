@@ -3,6 +3,7 @@
  * whether the active history has forked from it (C15 to C17). The first is not kept on the disk, since the disk may
  * be a snapshot: every start begins unverified.
  */
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { formatLsn } from '../../base/lsn.ts';
@@ -172,7 +173,11 @@ export class CopyHistory {
     const key = `${epoch} ${files.endLsn} ${source}`;
     if (this.#examined?.key === key) return this.#examined.facts;
     await files.log.durable(files.endLsn);
-    const peer = await PeerHistory.open(source, this.#options, replicationLimits.historyRequestMs);
+    const peer = await PeerHistory.open(
+      source,
+      this.#options,
+      scaledMs(this.#options.clock, replicationLimits.historyRequestMs),
+    );
     try {
       const { description: active } = peer;
       if (active.lossyEpoch === undefined)

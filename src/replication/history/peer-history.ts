@@ -1,5 +1,6 @@
 /** The requesting end of the history service: another copy's log, and where it parts from this copy's. */
 
+import { unscaledMs } from '../../base/async/timeout-scale.ts';
 import { decode } from '../../base/binary.ts';
 import { call, encodeBody } from '../../base/wire/method.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -22,18 +23,18 @@ export class PeerHistory {
     this.description = description;
   }
 
-  /** Problem('Unreachable' | 'TimedOut' | 'ChannelClosed') */
+  /** `timeoutMs` is scaled for slow machines already. Problem('Unreachable' | 'TimedOut' | 'ChannelClosed') */
   static async open(
     copy: string,
     { storageGroup, network, clock }: PeerOptions,
     timeoutMs: number,
   ): Promise<PeerHistory> {
     const deadlineMs = clock.monotonicMs() + timeoutMs;
-    const channel = await network.connect(`${copy}/copy/${storageGroup}`, timeoutMs);
+    const channel = await network.connect(`${copy}/copy/${storageGroup}`, unscaledMs(clock, timeoutMs));
     const rpc = new Rpc(channel, { clock });
     channel.send(encodeBody({ service: HISTORY_SERVICE }));
     try {
-      const leftMs = Math.max(1, deadlineMs - clock.monotonicMs());
+      const leftMs = unscaledMs(clock, Math.max(1, deadlineMs - clock.monotonicMs()));
       return new PeerHistory(copy, rpc, await call(rpc, historyMethods.describe, undefined, leftMs));
     } catch (error) {
       channel.close('no response');

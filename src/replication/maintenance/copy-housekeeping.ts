@@ -1,5 +1,6 @@
 /** The work on a copy besides replication: backups, archiving, the content index, disk checks and database tasks. */
 
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { sleep } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { ProbeResult } from '../../base/watchdog.ts';
@@ -120,7 +121,7 @@ export class CopyHousekeeping {
    */
   async #replayed(lsn: number): Promise<void> {
     const { active, files, clock } = this.#options;
-    const deadlineMs = clock.monotonicMs() + replicationLimits.backupWaitMs;
+    const deadlineMs = clock.monotonicMs() + scaledMs(clock, replicationLimits.backupWaitMs);
     while (active() === undefined && files.appliedLsn < lsn && clock.monotonicMs() < deadlineMs)
       await sleep(clock, replicationLimits.progressIntervalMs);
   }

@@ -7,6 +7,7 @@
  * is a database that can be rebuilt from a complete local log. Repairs per day are limited: a bad disk needs a human.
  */
 
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { encodeCheckedJson } from '../../base/checked-json.ts';
 import { sleep } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
@@ -138,7 +139,7 @@ export class CopyRepair {
       channel.onClose(() => response.resolve(false));
       channel.onFrame((frame) => response.resolve(decodeSourceFrame(frame).epoch >= hello().epoch));
       channel.send(Buffer.from(JSON.stringify(hello())));
-      void sleep(clock, replicationLimits.connectTimeoutMs).then(() => response.resolve(false));
+      void sleep(clock, scaledMs(clock, replicationLimits.connectTimeoutMs)).then(() => response.resolve(false));
       const isActive = await response.promise;
       channel.close('that was all');
       return isActive;

@@ -8,6 +8,7 @@
  * When it has all of them, they are in this copy's log too, and the tail is marked as settled.
  */
 
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { sleep } from '../../base/clock.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -278,7 +279,7 @@ export class Quarantine {
     } catch (error) {
       return this.#noteFailure(error);
     }
-    const untilMs = clock.monotonicMs() + replicationLimits.returnSeenMs;
+    const untilMs = clock.monotonicMs() + scaledMs(clock, replicationLimits.returnSeenMs);
     const isTaken = (message: TailMessage): boolean => !progress.refusals.has(keyOf(message));
     for (;;) {
       const left = await this.#missing(part, missing);

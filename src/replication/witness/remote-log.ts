@@ -1,4 +1,5 @@
 /** A copy's connection to one witness log. It seals and opens the entries. It is not reused after a failure. */
+import { unscaledMs } from '../../base/async/timeout-scale.ts';
 import * as b from '../../base/binary.ts';
 import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
@@ -11,6 +12,7 @@ import { missingLog } from './kept-log.ts';
 import { witnessLimits } from './limits.ts';
 
 export interface RemoteLogOptions extends Pick<CopyOptions, 'network' | 'clock' | 'random' | 'secretsKeys'> {
+  /** Scaled for slow machines already. */
   readonly timeoutMs: number;
 }
 
@@ -35,7 +37,8 @@ export class RemoteLog {
 
   /** Problem('Unreachable' | 'WitnessLogKey') */
   static async open({ id, keeper }: WitnessLog, options: RemoteLogOptions): Promise<RemoteLog> {
-    const { network, clock, random, timeoutMs } = options;
+    const { network, clock, random } = options;
+    const timeoutMs = unscaledMs(clock, options.timeoutMs);
     const sealer = new EntrySealer(id, options.secretsKeys?.() ?? [], random);
     const channel = await network.connect(keeperEndpoint(keeper), timeoutMs);
     const rpc = new Rpc(channel, { clock, peer: `the keeper on ${keeper}`, onClose: (why) => remote.onClose(why) });

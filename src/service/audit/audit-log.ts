@@ -10,6 +10,7 @@ import { AUDIT_RECORDS_AT_ONCE, type AuditRecord, auditMethods } from '../../adm
 import { AgeLedger } from '../../base/age-ledger.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
@@ -92,7 +93,7 @@ export class AuditLog {
       sent.catch(() => this.#missed(host));
       return this.#silent.has(host) ? [] : [sent];
     });
-    await withTimeout(clock, auditLimits.waitMs, Promise.allSettled([here, Promise.any(awaited)]));
+    await withTimeout(clock, scaledMs(clock, auditLimits.waitMs), Promise.allSettled([here, Promise.any(awaited)]));
     return isKept;
   }
 

@@ -150,7 +150,7 @@ const READ = { kind: 'unchanged', document: undefined } as const;
 
 function changeWith(...outcomes: ChangeOutcome[]): Promise<boolean> {
   const register: Register = { change: async () => outcomes.shift() ?? assert.fail(), peek: async () => undefined };
-  return changeRegister(register, () => undefined);
+  return changeRegister(register, {}, () => undefined);
 }
 
 test('orders: a vote that is slow once: the command goes on; twice: it is refused', async () => {

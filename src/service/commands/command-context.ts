@@ -2,6 +2,7 @@
  * Implements the port through which commands reach the cluster (admin/context.ts): reads and changes of the register,
  * reports of all hosts, and requests to a host or to the active copy of a storage group.
  */
+
 import { channel } from 'node:diagnostics_channel';
 import { gatherFacts } from '../../admin/cluster-facts.ts';
 import type { AdminContext } from '../../admin/context.ts';
@@ -10,6 +11,7 @@ import { adminLimits } from '../../admin/limits.ts';
 import { present } from '../../base/assert.ts';
 import { pollUntil } from '../../base/async/poll.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
@@ -17,17 +19,18 @@ import type { Network } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { askRegister, changeRegister } from '../../cluster/register/change-register.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { howToRegainQuorum } from '../../cluster/votes/acceptor-places.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
 import { networkHosts, networksOf } from '../../platform/config/config.ts';
 import { sealAlertSetting, sealSetting } from '../../platform/config/sealed-setting.ts';
 import { machineRandom } from '../../platform/process/machine.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import type { LocalSettingsWriter } from '../../processes/common/local-settings.ts';
 import { machineProbes } from '../internet/machine-probes.ts';
 import { clusterAuthority } from '../join/cluster-authority.ts';
+import { isHostGone } from '../register/gone-hosts.ts';
 import type { HostRegister } from '../register/host-register.ts';
-import { reportVotes } from '../register/vote-reports.ts';
+import { adviceWithoutMajority, reportVotes } from '../register/vote-reports.ts';
 import type { HostConditions } from '../supervision/host-conditions.ts';
 import { ActiveCopies } from './active-copies.ts';
 import type { CommandScope, OnProgress, RequestHandler } from './admin-service.ts';
@@ -69,6 +72,7 @@ export class CommandContexts {
   readonly #pages = new BoundedMap<string, RegisterView>(viewLimits.pages);
   /** Routes the requests of `askInBackground`. */
   readonly #routes: RegisterView;
+  readonly #isGone = (host: string): Promise<boolean> => isHostGone(this.#options, host);
 
   constructor(options: CommandContextOptions) {
     this.#options = options;
@@ -137,7 +141,7 @@ export class CommandContexts {
       probe: (probed, storageGroups) => this.reports.probe(probed, storageGroups),
       hostConditions: (hosts) => conditions.all(hosts),
       changeRegister: (change) => this.#changeThrough(view, change),
-      acceptorReports: () => reportVotes(register, clock),
+      acceptorReports: () => reportVotes(register, clock, this.#isGone),
       admitAcceptor: (name) => view.outdatedBy(register.admit(name)),
       changeAcceptors: (places) => view.outdatedBy(register.changePlaces(places)),
       restoreEtcd: (kept) => view.outdatedBy(register.restoreEtcd(kept)),
@@ -169,7 +173,7 @@ export class CommandContexts {
   readonly readRegister = async (): Promise<RegisterDocument> => {
     const { register, cluster, config } = this.#options;
     quorumReads.publish(config.host);
-    const outcome = await askRegister(register, () => undefined);
+    const outcome = await askRegister(register, this.#options.clock, () => undefined);
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
     if (cluster.status().isEvicted)
       throw new Problem(
@@ -179,22 +183,22 @@ export class CommandContexts {
     const reason = 'reason' in outcome && outcome.reason !== '' ? ` (${outcome.reason})` : '';
     throw temporaryProblem(
       'NoQuorum',
-      `Cannot read the cluster register: no majority of its acceptors answers. ${howToRegainQuorum(register.places)}.${reason}`,
+      `Cannot read the cluster register: no majority of its acceptors answers. ${await adviceWithoutMajority(register, this.#isGone)}.${reason}`,
     );
   };
 
   /** Reads the register without a ballot, and falls back to `readRegister`. */
   readonly peekRegister = async (): Promise<RegisterDocument> =>
-    (await this.#options.register.peek({ timeoutMs: REPORT_TIMEOUT_MS }))?.document ?? this.readRegister();
+    (await this.#options.register.peek(scaledTimeout(REPORT_TIMEOUT_MS)))?.document ?? this.readRegister();
 
   /** Also waits until this host has written the changed settings to its files, unless its disk hangs. */
   readonly changeRegister = async (change: Change, onDecided?: (document: RegisterDocument) => void) => {
     const { register, onChanged, settings, clock } = this.#options;
-    const isChanged = await changeRegister(register, change, (document) => {
+    const isChanged = await changeRegister(register, clock, change, (document) => {
       onDecided?.(document);
       onChanged(document);
     });
-    await withTimeout(clock, SETTINGS_WRITE_MS, settings.written);
+    await withTimeout(clock, scaledMs(clock, SETTINGS_WRITE_MS), settings.written);
     return isChanged;
   };
 
@@ -210,7 +214,7 @@ export class CommandContexts {
   #untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean> {
     const { register, clock } = this.#options;
     return pollUntil(clock, REGISTER_WAIT, async () => {
-      const peeked = await register.peek({ timeoutMs: REPORT_TIMEOUT_MS });
+      const peeked = await register.peek(scaledTimeout(REPORT_TIMEOUT_MS));
       return peeked !== undefined && isSo(peeked.document);
     });
   }

@@ -6,6 +6,7 @@
  * It also begins the history of a restored cluster, and detects a later history of its own family, which means that
  * this cluster was restored elsewhere and is the old site.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { type DescriptionReport, successorWarning } from '../../admin/archive/description-status.ts';
 import { type AgeFile, AgeLedger } from '../../base/age-ledger.ts';
@@ -20,6 +21,7 @@ import type { RegisterDocument } from '../../cluster/register/register-document.
 import { familyOf, resumeArchive } from '../../cluster/register/restored-record.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { keyId } from '../../platform/config/secrets-key.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import { historiesIn, newHistoryId, putHistory } from '../../replication/archive/histories.ts';
 import {
@@ -153,7 +155,7 @@ export class DescriptionArchiver {
     const { register, clock, logger } = this.#options;
     const sinceMs = Math.max(Math.floor(clock.wallMs()), before.sinceMs + 1);
     const begun = { history: newHistoryId(this.#top(before), sinceMs), sinceMs };
-    if (await changeRegister(register, (document) => resumeArchive(document, begun)))
+    if (await changeRegister(register, this.#options.clock, (document) => resumeArchive(document, begun)))
       logger.info({ history: begun.history, parent: before.history }, 'the restored cluster begins a history');
   }
 
@@ -237,7 +239,7 @@ export class DescriptionArchiver {
   }
 
   async #peek(): Promise<RegisterDocument> {
-    const peeked = await this.#options.register.peek({ timeoutMs: limits.registerMs });
+    const peeked = await this.#options.register.peek(scaledTimeout(limits.registerMs));
     if (peeked !== undefined) return peeked.document;
     const state = 'no majority of its acceptors answers';
     throw temporaryProblem('NoQuorum', `Cannot read the cluster register: ${state}. See Get-ClusterQuorum.`);

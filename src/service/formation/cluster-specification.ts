@@ -46,6 +46,8 @@ export interface ClusterSpecification {
   readonly addressCommand?: string;
   /** The address that takes mail for postmaster; its mailbox may be made later. */
   readonly postmaster?: string;
+  /** As Set-Cluster -TakeoverTime; absent: the default. */
+  readonly takeoverMs?: number;
   readonly allowPlaintextLogin: boolean;
   /** Whether it is on from the start (Set-PopSettings); absent: no. */
   readonly pop3?: boolean;

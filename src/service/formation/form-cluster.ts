@@ -5,6 +5,7 @@
  * The folder is marked first and again at the end (cluster-marker.ts), so an interrupted formation leaves a folder that
  * is known to hold nothing of value, and can be repeated.
  */
+
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
@@ -27,6 +28,7 @@ import {
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { setKey } from '../../cluster/register/host-keys.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { setTakeoverTime } from '../../cluster/register/takeover-times.ts';
 import {
   type CertificateAuthority,
   type CertificateRequest,
@@ -44,6 +46,7 @@ import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts'
 import { type ClusterMarker, readMarker, writeMarker } from '../../platform/config/cluster-marker.ts';
 import { type HostConfig, hostEntry, parseConfig } from '../../platform/config/config.ts';
 import { holdsSecretsKey, keyId, newKey, writeKeyRing } from '../../platform/config/secrets-key.ts';
+import { writeTakeoverNote } from '../../platform/config/takeover-note.ts';
 import { FOLDER_LOCK_NAME } from '../../platform/disk/folder-lock.ts';
 import { replaceFile } from '../../platform/disk/synced-files.ts';
 import { machineClock } from '../../platform/process/machine.ts';
@@ -194,6 +197,7 @@ async function fill(folder: string, founding: Founding): Promise<void> {
     writeFileSync(hostFiles.heartbeatKey(dataFolder), heartbeatKey, { mode: 0o600 });
     if (secretsKey !== undefined && holdsSecretsKey(hostEntry(config, config.host)))
       writeKeyRing(hostFiles.secretsKey(dataFolder), { current: secretsKey, others: [] });
+    writeTakeoverNote(dataFolder, document.takeoverMs);
     keys.set(config.host, keyIn(dataFolder));
   }
   for (const config of configurations) writeConfiguration(folder, withKeys(config, keys));
@@ -315,7 +319,7 @@ function keyIn(dataFolder: string): string {
 function firstDocument(specification: ClusterSpecification, clusterId: string): RegisterDocument {
   const formed = present(formCluster(clusterId)(undefined), 'There is no document yet');
   const { hosts, server, mode, storageGroups, postmaster, sharedStorage } = specification;
-  const { addresses = [], addressCommand: command } = specification;
+  const { addresses = [], addressCommand: command, takeoverMs } = specification;
   const copies = firstCopies(specification);
   const machines = hosts.filter((host) => host.roles.includes('mailbox') && host.standby === undefined);
   const redundantMachines = machines.map((host) => host.name);
@@ -333,6 +337,7 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
     ),
     ...hosts.map((host) => (current: RegisterDocument) => setLocation(current, host.name, host.location ?? {})),
     (current) => addServer(current, { name: server, storageGroups, redundantMachines }),
+    (current) => (takeoverMs === undefined ? undefined : setTakeoverTime(current, takeoverMs)),
     (current) => (postmaster === undefined ? undefined : setPostmaster(current, server, postmaster)),
     (current) => (addresses.length === 0 ? undefined : setAddresses(current, server, { addresses, command })),
   ]);

@@ -1,10 +1,12 @@
 /** Has a copy's process take a backup, notifies all copies, and writes the cluster's description beside the backup. */
+
 import { join } from 'node:path';
 import { storageMethods } from '../../admin/storage-methods.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import { writeBesideBackups } from '../description/backup-descriptions.ts';
 import { type ClusterDescription, lastingPart } from '../description/cluster-description.ts';
 import { HostDescriptions } from '../description/host-descriptions.ts';
@@ -19,7 +21,7 @@ export async function backUpCopy(
 ): Promise<ResponseOf<typeof storageMethods.backUp>> {
   const { register, copies, logger } = parts;
   const { storageGroup, copy, path, type } = request;
-  const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
+  const document = (await register.peek(scaledTimeout(REGISTER_TIMEOUT_MS)))?.document;
   const group = member(document?.storageGroups ?? {}, storageGroup);
   if (document === undefined || group === undefined) {
     throw temporaryProblem(
@@ -39,7 +41,7 @@ export async function backUpCopy(
 /** `before` is the register at the start of the backup. It is used if the register cannot be read now. */
 async function describe(parts: HandlerParts, before: RegisterDocument): Promise<ClusterDescription> {
   const { config, register, clock } = parts;
-  const { document = before } = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS })) ?? {};
+  const { document = before } = (await register.peek(scaledTimeout(REGISTER_TIMEOUT_MS))) ?? {};
   // After the register, so that the hosts' parts have every key that it uses.
   const hosts = new HostDescriptions(parts);
   await hosts.gather();

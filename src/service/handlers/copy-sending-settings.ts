@@ -2,9 +2,11 @@
  * Gives a new storage group the send connectors and DKIM keys of the others, without which its users could send no
  * outgoing mail. The settings contain secrets, so a node does this: its copies hold them anyway.
  */
+
 import type { AdminContext } from '../../admin/context.ts';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
 import { retry } from '../../base/async/retry.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
@@ -24,7 +26,7 @@ export async function copySendingSettings(
 ): Promise<void> {
   const settingsOf = async (group: string) =>
     (await context.askActiveCopy(group, settingsMethods.sendingSettings, undefined)).settings;
-  const deadlineMs = clock.monotonicMs() + RETRY_LIMIT_MS;
+  const deadlineMs = clock.monotonicMs() + scaledMs(clock, RETRY_LIMIT_MS);
   const settings = await settingsOf(from);
   if (settings.length === 0) return;
   const addMissing = async (): Promise<void> => {

@@ -1,4 +1,5 @@
 /** Planned moves, on the host that has the active copy: it hands off, wakes the target and waits until it is active. */
+
 import { hostMethods } from '../../admin/host-methods.ts';
 import { pollUntil } from '../../base/async/poll.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
@@ -6,6 +7,7 @@ import type { RequestOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { recordMove } from '../../cluster/register/configuration-changes.ts';
 import { member } from '../../cluster/register/register-document.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import type { HandlerParts } from './host-handlers.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
@@ -22,7 +24,7 @@ export async function handOffServer(parts: HandlerParts, request: RequestOf<type
   );
   for (const storageGroup of groups) await handOffStorageGroup(parts, { storageGroup, target });
   const move = { from: config.host, to: target, comment, atMs: Math.floor(clock.wallMs()) };
-  await register.change((current) => current && recordMove(current, name, move), { timeoutMs: REGISTER_TIMEOUT_MS });
+  await register.change((current) => current && recordMove(current, name, move), scaledTimeout(REGISTER_TIMEOUT_MS));
   logger.info(
     { ...move, elapsedMs: Math.round(clock.monotonicMs() - startedMs), event: 100 },
     'a clustered mailbox server was moved',

@@ -2,6 +2,7 @@
  * The table of requests that a host's service handles (admin/host-methods.ts). They come from commands, which may run
  * on any host, and from the front ends.
  */
+
 import {
   alertSenderMethod,
   alertSettingsMethod,
@@ -22,6 +23,7 @@ import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
 import { queryDirectory } from '../../integrations/ldap/directory-query.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { FileDirectoryCache } from '../../platform/disk/directory-cache.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import { rereadSettings } from '../../processes/common/local-settings.ts';
 import type { BackgroundTasks } from '../background-tasks.ts';
 import type { RequestHandler } from '../commands/admin-service.ts';
@@ -110,7 +112,7 @@ function clusterHandlers(parts: HandlerParts): readonly RequestHandler[] {
     handler(etcdMethods.check, (settings) => checkEtcd(settings)),
     handler(etcdMethods.warnings, (settings) => etcdWarnings(settings)),
     handler(etcdMethods.keptRegister, async () => {
-      const isInUse = (await register.peek({ timeoutMs: PEEK_TIMEOUT_MS })) !== undefined;
+      const isInUse = (await register.peek(scaledTimeout(PEEK_TIMEOUT_MS))) !== undefined;
       return { document: keptRegister.document ?? null, isInUse };
     }),
   ];

@@ -1,4 +1,5 @@
 /** The requests that concern a copy on this host. Most are passed on to the copy's process. */
+
 import { storageMethods } from '../../admin/storage-methods.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { handler, type RequestOf } from '../../base/wire/method.ts';
@@ -6,6 +7,7 @@ import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { keeperTimeoutMs } from '../../cluster/decisions/witness-log.ts';
 import { resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
 import { member } from '../../cluster/register/register-document.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import { StorageLocks } from '../../processes/copy/storage-lock.ts';
 import type { Call, OnProgress, RequestHandler } from '../commands/admin-service.ts';
 import { activateCopy } from './activate-copy.ts';
@@ -64,7 +66,7 @@ async function setSuspended(parts: HandlerParts, storageGroup: string, copy: str
       (comment === null
         ? resumeCopy(document, storageGroup, copy)
         : suspendCopy(document, storageGroup, copy, comment)),
-    { timeoutMs: REGISTER_TIMEOUT_MS },
+    scaledTimeout(REGISTER_TIMEOUT_MS),
   );
   if (outcome.kind === 'unavailable' || outcome.kind === 'unknown')
     throw temporaryProblem('NoQuorum', `Cannot change the copy on ${copy}: ${outcome.reason}. Try again.`);

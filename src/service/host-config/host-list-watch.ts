@@ -4,6 +4,7 @@
  * list briefly has one host too many. Domains, storage groups and network settings affect mail, so for them a peek only
  * triggers a read of the decided register.
  */
+
 import * as v from 'valibot';
 import type { DescriptionSync } from '../../admin/cluster-nodes.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
@@ -19,6 +20,7 @@ import { isEvicted, type RegisterDocument } from '../../cluster/register/registe
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { type HostConfig, rolesSchema } from '../../platform/config/config.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import { takesCommands } from '../security/host-callers.ts';
 import type { HostKeys } from '../security/host-keys.ts';
 import { addressesOf } from './config-edits.ts';
@@ -65,7 +67,7 @@ export async function look(options: HostListWatchOptions & SyncParts): Promise<v
 
 /** Also on a command's word, which says no more than that, and so is never stale. Problem('NoQuorum') */
 export async function learnDescription({ config, register, hostList }: SyncParts): Promise<DescriptionSync> {
-  const within = { timeoutMs: READ_TIMEOUT_MS };
+  const within = scaledTimeout(READ_TIMEOUT_MS);
   // A mere witness may only look. It has no mail, and its next look mends what was never decided.
   const read = await (takesCommands(config) ? register.change(() => undefined, within) : register.peek(within));
   if (read === undefined || !('document' in read) || read.document === undefined) throw noQuorum(config);
@@ -82,7 +84,7 @@ export type MailScope = ResponseOf<typeof descriptionMethods.mailScope>;
  */
 export async function learnMailScope(learner: SyncParts): Promise<MailScope> {
   const { config, register } = learner;
-  const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
+  const peeked = await register.peek(scaledTimeout(PEEK_TIMEOUT_MS));
   if (peeked === undefined) throw noQuorum(config);
   const { storageGroups, acceptedDomains = [] } = peeked.document;
   const scope = { storageGroups: Object.keys(storageGroups), acceptedDomains };
@@ -103,7 +105,7 @@ function noQuorum({ host }: HostConfig): Problem {
 /** Problem of HostList, which the next look may not have. */
 export async function learnHosts(options: HostListWatchOptions): Promise<void> {
   const { config, register, hostList, onSeen, keys: ownKeys } = options;
-  const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
+  const peeked = await register.peek(scaledTimeout(PEEK_TIMEOUT_MS));
   if (peeked === undefined) return;
   onSeen?.(peeked.document);
   // A node also gets this from its cluster service, several times a second.

@@ -3,6 +3,7 @@
  * it has had no job for a while. The service makes both decisions, so a job never reaches a process that is exiting.
  * If the process dies, its jobs fail, and the next job starts a new one.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { present } from '../../base/assert.ts';
 import type { TurnTimes } from '../../base/async/turns.ts';
@@ -17,6 +18,7 @@ import type { Register } from '../../cluster/register/register.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import { IpcChannel } from '../../platform/network/ipc-channel.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import { ignoreProblem } from '../../processes/common/host-links.ts';
 import type { JobNotices, JobRequests, Jobs, ServiceNotices, ServiceRequests } from '../../processes/jobs/job-calls.ts';
 import { RoleProcess } from '../supervision/role-process.ts';
@@ -178,15 +180,15 @@ export class JobSupervisor {
   }
 }
 
-function serviceRequests({ config, register }: JobSupervisorOptions): ServiceRequests {
+function serviceRequests({ config, register, clock }: JobSupervisorOptions): ServiceRequests {
   return {
     config: () => config,
     activeCopyOf: async (storageGroup) => {
-      const document = (await register.peek({ timeoutMs: jobLimits.registerTimeoutMs }))?.document;
+      const document = (await register.peek(scaledTimeout(jobLimits.registerTimeoutMs)))?.document;
       return member(document?.storageGroups ?? {}, storageGroup)?.active ?? undefined;
     },
     passEpoch: async (from, to) => {
-      await changeRegister(register, (document) =>
+      await changeRegister(register, clock, (document) =>
         passEpoch(document, to, member(document.storageGroups, from)?.epoch ?? 0),
       );
     },

@@ -1,4 +1,5 @@
 /** Admits Import-Mailbox to the job process, chooses the import's files on this host, and removes abandoned ones. */
+
 import { join } from 'node:path';
 import type { AdminContext } from '../../admin/context.ts';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
@@ -10,6 +11,7 @@ import type { ResponseOf } from '../../base/wire/method.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { freeBytesIn } from '../../platform/disk/folders.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import type { ImportJob, ImportPlaces } from '../../transfer/import/import-thread.ts';
 import { importLimits } from '../../transfer/import/limits.ts';
 import { DOWNLOADS_PREFIX, type DownloadsOwner, ImportLeftovers } from './import-leftovers.ts';
@@ -84,7 +86,7 @@ export class MailboxImports {
 
   /** The mailbox may have moved, so every storage group must deny having it. */
   async #isRemoved({ storageGroup, mailbox }: DownloadsOwner): Promise<boolean> {
-    const document = (await this.#parts.register.peek({ timeoutMs: jobLimits.registerTimeoutMs }))?.document;
+    const document = (await this.#parts.register.peek(scaledTimeout(jobLimits.registerTimeoutMs)))?.document;
     if (document === undefined) return false;
     const ownFirst = (one: string, other: string) => Number(other === storageGroup) - Number(one === storageGroup);
     const emptyQuery = { address: mailbox, afterFolderId: Number.MAX_SAFE_INTEGER, afterUid: 0 };

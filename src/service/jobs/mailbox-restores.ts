@@ -1,4 +1,5 @@
 /** Admits Restore-Mailbox to the job process: one at a time, since each may need the space of a whole copy. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
@@ -7,6 +8,7 @@ import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { renewedAccessOf } from '../../platform/archive/archive-access.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import { ignoreProblem } from '../../processes/common/host-links.ts';
 import type { RecoveryJob } from '../../transfer/restore/recovery-thread.ts';
 import type { JobSupervisor } from './job-supervisor.ts';
@@ -58,7 +60,7 @@ export class MailboxRestores {
   async #sourceOf({ path }: MailboxRestoreRequest): Promise<RecoveryJob['from']> {
     const { register, dataFolder } = this.#parts;
     if (path !== null) return path;
-    const document = (await register.peek({ timeoutMs: jobLimits.registerTimeoutMs }))?.document;
+    const document = (await register.peek(scaledTimeout(jobLimits.registerTimeoutMs)))?.document;
     if (document === undefined)
       throw temporaryProblem('NoQuorum', 'Cannot restore a mailbox: the cluster register cannot be read. Try again.');
     const record = requireArchive(document, 'restore a mailbox without -Path');

@@ -5,12 +5,14 @@
  *
  * Callers are unauthenticated, so their number and time are limited, and they are served one at a time.
  */
+
 import * as v from 'valibot';
 import { nodesOf } from '../../admin/cluster/quorum.ts';
 import { nextPlaces, nextWitness } from '../../admin/cluster-nodes.ts';
 import type { AcceptorReport, AdminContext } from '../../admin/context.ts';
 import { joinTokenId, openAuthority } from '../../admin/security/sealed-authority.ts';
 import { BoundedMutex } from '../../base/async/mutex.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -79,10 +81,10 @@ export class JoinListener {
     const { clock, logger } = this.#options;
     if (this.#guests >= joinLimits.guests) return channel.close('too many machines join at once');
     this.#guests += 1;
-    let end = clock.after(joinLimits.strangerMs, () => channel.close('no token was shown'));
+    let end = clock.after(scaledMs(clock, joinLimits.strangerMs), () => channel.close('no token was shown'));
     const onKnown = (): void => {
       end();
-      end = clock.after(joinLimits.guestMs, () => channel.close('it takes too long'));
+      end = clock.after(scaledMs(clock, joinLimits.guestMs), () => channel.close('it takes too long'));
     };
     const rpc: Rpc = new Rpc(channel, {
       clock,
@@ -161,7 +163,8 @@ export class JoinListener {
         'Cannot join as a witness: the register is in etcd, which needs none. Use a token without -Witness.',
       );
     const config = nodeConfiguration(this.#options.config, { ...place, ...rolesOf(guest) });
-    const owners = addressOwners(await context.register()).map(([, owner]) => owner);
+    const document = await context.register();
+    const owners = addressOwners(document).map(([, owner]) => owner);
     const movesAddress = kind !== 'witness' && owners.some((each) => each.addresses?.length && !each.addressCommand);
     return {
       ...place,
@@ -170,6 +173,7 @@ export class JoinListener {
       ports: portsOf(config),
       movesAddress,
       etcd,
+      takeoverMs: document.takeoverMs,
     };
   }
 

@@ -73,6 +73,8 @@ export const planSchema = v.object({
   movesAddress: v.optional(v.boolean()),
   /** The register is there, so the machine must reach it. */
   etcd: v.optional(etcdSchema),
+  /** Absent: the default. */
+  takeoverMs: v.optional(v.number()),
 });
 
 export type JoinPlan = v.InferOutput<typeof planSchema>;

@@ -2,10 +2,12 @@
  * Checks that a joining machine is reachable at its addresses: it listens briefly and sends a greeting that only it
  * knows. This happens before it receives anything, because an unreachable node would be a vote that is always missing.
  */
+
 import { connect, createServer, type Server } from 'node:net';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { networksBetween } from '../../cluster/networks/cluster-network.ts';
 import { type HostConfig, networkHosts } from '../../platform/config/config.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import type { NewNode } from '../formation/make-node.ts';
 import { joinLimits } from './join-protocol.ts';
 
@@ -41,7 +43,8 @@ function routesTo(node: NewNode, config: HostConfig): readonly { network?: strin
 /** Behind the address. */
 function greetingFault(address: string, port: number, greeting: string): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const socket = connect({ host: address, port, timeout: joinLimits.reachMs });
+    const { timeoutMs } = scaledTimeout(joinLimits.reachMs);
+    const socket = connect({ host: address, port, timeout: timeoutMs });
     let heard = '';
     const end = (fault: string | undefined): void => {
       socket.destroy();
@@ -51,7 +54,7 @@ function greetingFault(address: string, port: number, greeting: string): Promise
       heard += bytes.toString('latin1');
       if (heard.length >= greeting.length) end(heard === greeting ? undefined : '(another machine answers there)');
     });
-    socket.on('timeout', () => end(`(no answer within ${joinLimits.reachMs / 1000} s)`));
+    socket.on('timeout', () => end(`(no answer within ${Math.round(timeoutMs / 1000)} s)`));
     socket.on('error', (error) => end(`(${messageOf(error)})`));
     socket.on('end', () => end('(another machine answers there)'));
   });

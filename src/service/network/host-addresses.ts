@@ -140,7 +140,7 @@ export class HostAddresses implements AddressPort {
     const connected = config.clients === undefined || isConnected(config.clients.address);
     // With the tick's time, jitter cannot push a deadline to the next poll.
     const tickMs = lastTickMs(clock.monotonicMs(), { intervalMs: POLL_INTERVAL_MS });
-    this.#steady.observe({ answers, isConnected: connected, heard: this.#heard() }, tickMs);
+    this.#steady.observe({ answers, isConnected: connected, heard: this.#heard() }, tickMs, this.#options.clock);
   }
 
   /**

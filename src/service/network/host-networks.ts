@@ -25,6 +25,8 @@ export interface HostNetworks {
   /** Reads the heartbeat keys again. */
   keysChanged(): void;
   isDown(peer: string, network: string): boolean;
+  /** The time since the peer's last heartbeat on any network. Infinite without heartbeats. */
+  silentForMs(peer: string): number;
   /** What this host's heartbeats say; empty without heartbeats. */
   status(): readonly LinkStatus[];
 }
@@ -91,6 +93,7 @@ export function openHostNetworks(options: {
     },
     keysChanged,
     isDown: (peer, network) => cables.isOut(network) || heartbeats.isDown(peer, network),
+    silentForMs: (peer) => heartbeats.silentForMs(peer),
     status: () => heartbeats.status(),
   };
 }
@@ -123,5 +126,6 @@ const silent: HostNetworks = {
   hostsChanged: () => undefined,
   keysChanged: () => undefined,
   isDown: () => false,
+  silentForMs: () => Number.POSITIVE_INFINITY,
   status: () => [],
 };

@@ -1,4 +1,5 @@
 /** A host's part in a forced quorum: what it reports as a survivor, and how it finds out that it was left behind. */
+
 import { forcedQuorumMethods } from '../../admin/cluster/forced-quorum-methods.ts';
 import { present } from '../../base/assert.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
@@ -13,6 +14,7 @@ import type { AcceptorReply } from '../../cluster/votes/acceptor.ts';
 import { votesOfNodes } from '../../cluster/votes/acceptor-places.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { FileAcceptor } from '../../platform/disk/file-acceptor.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import type { HostNetworks } from '../network/host-networks.ts';
 import type { HostCopies } from '../supervision/host-copies.ts';
 import type { HostKeeper } from '../supervision/host-keeper.ts';
@@ -48,7 +50,7 @@ export function forcedQuorumHandlers(options: SurvivorOptions) {
 
 async function survey(options: SurvivorOptions): Promise<ResponseOf<typeof forcedQuorumMethods.survey>> {
   const { register, copies } = options;
-  const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
+  const peeked = await register.peek(scaledTimeout(PEEK_TIMEOUT_MS));
   const document = peeked?.document ?? (await newestKnown(options));
   return {
     hasMajority: peeked !== undefined,

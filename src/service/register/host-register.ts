@@ -61,7 +61,6 @@ export function openHostRegister(options: HostRegisterOptions): HostRegister {
       memory: keptRegister,
       nodeVotes: () => nodes().map(({ name }) => ({ kind: 'host', name })),
     },
-    timeoutScale: links.timeoutScale,
     onLearned: (set) => memory.learn(set),
     proposer: config.host,
     announcements: options.announcements,

@@ -49,7 +49,7 @@ export function openVote(
   }
   if (name === config.host && local !== undefined) return { name, ask: (request) => local.ask(request) };
   const ask: Vote['ask'] = async (request) =>
-    parseAcceptorReply(await links.ask(name, acceptorMethod, request, ASK_TIMEOUT_MS * links.timeoutScale()));
+    parseAcceptorReply(await links.ask(name, acceptorMethod, request, ASK_TIMEOUT_MS));
   return { name, ask };
 }
 

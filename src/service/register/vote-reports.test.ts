@@ -55,7 +55,7 @@ async function openVotes() {
     random: machineRandom,
     logger: silentLogger,
   });
-  cluster.acceptorReports = () => reportVotes(register, new ManualClock());
+  cluster.acceptorReports = () => reportVotes(register, new ManualClock(), async () => false);
   const failed = async (): Promise<readonly string[]> => {
     const request = { command: 'Test-ReplicationHealth', parameters: { Quiet: true } };
     const { rows } = await execute(cluster, request, 'View-Only Administrator');

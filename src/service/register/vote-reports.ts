@@ -1,25 +1,45 @@
 /**
  * Reports the votes' health. Each is tested with a write, because a read-only vote looks healthy until it is needed.
  */
+
 import type { AcceptorReport } from '../../admin/context.ts';
+import { isUnanswered } from '../../admin/unreachable-errors.ts';
 import { withDeadline } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { parseRegisterValue } from '../../cluster/register/register-value.ts';
 import { type Accepted, type Acceptor, highestAccepted, notAdmitted } from '../../cluster/votes/acceptor.ts';
 import { etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
+import { isOnHost, quorumAdvice, type VoteEvidence } from '../../cluster/votes/quorum-advice.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 
 const RESPONSE_TIMEOUT_MS = 1_500;
-/** Below the timeout of the host's report, whatever the takeover time makes of etcd's own timeouts. */
+/** Below the timeout of the host's report. Both are scaled alike. */
 const ETCD_FAULT_TIMEOUT_MS = 2_000;
 
+type IsHostGone = (host: string) => Promise<boolean>;
+
 /** The look at the register first: by it a host learns that the set of acceptors has changed. */
-export async function reportVotes(register: AcceptorSet, clock: Clock): Promise<readonly AcceptorReport[]> {
-  await register.peek({ timeoutMs: RESPONSE_TIMEOUT_MS });
-  const asked = await Promise.all(register.acceptors.map((acceptor) => askVote(register, acceptor, clock)));
+export async function reportVotes(
+  register: AcceptorSet,
+  clock: Clock,
+  isGone: IsHostGone,
+): Promise<readonly AcceptorReport[]> {
+  await register.peek(scaledTimeout(RESPONSE_TIMEOUT_MS));
+  const asked = await Promise.all(register.acceptors.map((acceptor) => askVote(register, acceptor, clock, isGone)));
   const awaitedVotes = absentVotesIn(highestAccepted(asked.map(({ accepted }) => accepted)));
   return asked.map(({ report }) => ({ ...report, ...(awaitedVotes.length > 0 && { awaitedVotes }) }));
+}
+
+/** The advice after a read has found no majority. It tests only the hosts' ports, so it adds little delay. */
+export async function adviceWithoutMajority({ places }: AcceptorSet, isGone: IsHostGone): Promise<string> {
+  const votes = places.map(async (place): Promise<VoteEvidence> => {
+    const state = isOnHost(place) && (await isGone(place.name)) ? 'gone' : 'late';
+    return { ...place, state };
+  });
+  return quorumAdvice(await Promise.all(votes));
 }
 
 function absentVotesIn(accepted: Accepted | undefined): readonly string[] {
@@ -36,7 +56,12 @@ function absentVotesIn(accepted: Accepted | undefined): readonly string[] {
 export async function etcdFault({ places, acceptors }: AcceptorSet, clock: Clock): Promise<string | undefined> {
   const [etcd] = acceptors;
   if (etcdAmong(places) === undefined || etcd === undefined) return undefined;
-  const response = withDeadline(clock, clock.monotonicMs() + ETCD_FAULT_TIMEOUT_MS, 'ask etcd', etcd.peek());
+  const response = withDeadline(
+    clock,
+    clock.monotonicMs() + scaledMs(clock, ETCD_FAULT_TIMEOUT_MS),
+    'ask etcd',
+    etcd.peek(),
+  );
   return await response.then(() => undefined, messageOf);
 }
 
@@ -44,6 +69,7 @@ async function askVote(
   register: AcceptorSet,
   acceptor: Acceptor,
   clock: Clock,
+  isGone: IsHostGone,
 ): Promise<{ readonly report: AcceptorReport; readonly accepted?: Accepted | undefined }> {
   const { name } = acceptor;
   const place = register.places.find((each) => each.name === name);
@@ -51,11 +77,17 @@ async function askVote(
   const report = { name, kind: place?.kind ?? 'host', path, ...(place?.kind === 'etcd' && { etcd: place.etcd }) };
   try {
     const response = acceptor.peek({ writes: true });
-    const { accepted } = await withDeadline(clock, clock.monotonicMs() + RESPONSE_TIMEOUT_MS, `ask ${name}`, response);
+    const { accepted } = await withDeadline(
+      clock,
+      clock.monotonicMs() + scaledMs(clock, RESPONSE_TIMEOUT_MS),
+      `ask ${name}`,
+      response,
+    );
     if (register.isExcluded(name)) throw notAdmitted(name, 'older-incarnation');
     return { report: { ...report, failure: null }, accepted };
   } catch (error) {
     const failure = place === undefined || !('path' in place) ? messageOf(error) : `${messageOf(error)} (${path})`;
-    return { report: { ...report, failure } };
+    const isLate = isOnHost(report) ? isUnanswered(error) && !(await isGone(name)) : isProblem(error, 'TimedOut');
+    return { report: { ...report, failure, ...(isLate && { isLate }) } };
   }
 }

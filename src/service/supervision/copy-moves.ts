@@ -6,6 +6,7 @@
  * The register does not show a move before its packs are copied, or when only the old files remain, so a state file in
  * the data folder records it. If that file is lost, the only harm is that files stay behind.
  */
+
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import * as v from 'valibot';
 import type { AdminContext } from '../../admin/context.ts';
@@ -17,6 +18,7 @@ import {
   USUAL_FOLDER,
 } from '../../admin/storage/copy-move-state.ts';
 import { Semaphore } from '../../base/async/semaphore.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { decodeCheckedJson, encodeCheckedJson } from '../../base/checked-json.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { isOn } from '../../cluster/copy-name.ts';
@@ -80,7 +82,7 @@ export class CopyMoves {
     const abandoned = [...this.#watched.values()].filter((watched) => {
       const isIdle = watched.steps === 0 && (watched.noted !== undefined || unfinished.includes(watched));
       watched.idleSinceMs = isIdle ? (watched.idleSinceMs ?? nowMs) : undefined;
-      return nowMs - (watched.idleSinceMs ?? nowMs) >= ABANDONED_AFTER_MS;
+      return nowMs - (watched.idleSinceMs ?? nowMs) >= scaledMs(this.#options.clock, ABANDONED_AFTER_MS);
     });
     await Promise.all(abandoned.map((watched) => this.#exclusively(watched, () => this.#tryToEnd(watched))));
   }

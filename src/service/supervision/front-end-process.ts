@@ -8,6 +8,7 @@ import type { FrontEndProbe, FrontEndReport } from '../../admin/context.ts';
 import type { LoginAccount } from '../../admin/recipients/login-methods.ts';
 import { PROCESS_TICK_MS } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -128,7 +129,8 @@ export class FrontEndProcess {
     return { ...this.lastRead(storageGroup), fault };
   }
 
-  async #diskFault(limitMs: number): Promise<string | null> {
+  async #diskFault(usualMs: number): Promise<string | null> {
+    const limitMs = scaledMs(this.#options.clock, usualMs);
     const probed = this.#running?.watchdog.probe().then(() => true);
     const hasEnded = await withTimeout(this.#options.clock, limitMs, probed);
     return this.fault ?? (hasEnded === true ? null : `the disk of its queue has not synced within ${limitMs} ms`);

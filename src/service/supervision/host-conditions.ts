@@ -17,6 +17,7 @@ import { freeBytesIn } from '../../platform/disk/folders.ts';
 import { type MailPort, probePort } from '../../platform/network/probe-port.ts';
 import { logWaitedMs } from '../../platform/process/pino-logger.ts';
 import { unitObstacle } from '../../platform/process/systemd-unit.ts';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
 import { type HostLinks, ignoreProblem } from '../../processes/common/host-links.ts';
 import { hostCertificateFault } from '../security/host-identity.ts';
@@ -120,7 +121,7 @@ async function checkFrontEnd(process: FrontEndProcess, clients: ClientPorts | un
   const frontEnds = clients === undefined ? [] : mailPorts(role, clients);
   const [report, ...faults] = await Promise.all([
     process.report(FRONT_END_TIMEOUT_MS),
-    ...frontEnds.map((frontEnd) => probePort(frontEnd, FRONT_END_TIMEOUT_MS)),
+    ...frontEnds.map((frontEnd) => probePort(frontEnd, scaledTimeout(FRONT_END_TIMEOUT_MS).timeoutMs)),
   ]);
   const { lost = null, ...rest } = report ?? {};
   const own = process.fault && `the role ${role}: ${process.fault}`;

@@ -9,6 +9,7 @@ import { present } from '../../base/assert.ts';
 import { pollUntil } from '../../base/async/poll.ts';
 import { towardsNextTick } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -329,9 +330,10 @@ export class HostCopies {
     return hasOpened(this.#entries.get(keyOf(own))?.remote) ? undefined : this.#failures.get(keyOf(own));
   }
 
-  /** Why the active copy here has not synced its disk within `limitMs`. Undefined if it has, or if none is active. */
-  async probe(storageGroup: string, limitMs: number): Promise<string | undefined> {
+  /** Why the active copy here has not synced its disk in time. Undefined if it has, or if none is active. */
+  async probe(storageGroup: string, usualMs: number): Promise<string | undefined> {
     const { clock } = this.#options;
+    const limitMs = scaledMs(clock, usualMs);
     const entries = [...this.#entries.values()].filter((entry) => entry.storageGroup === storageGroup);
     const remote = entries.find((entry) => entry.remote?.view().state === 'active')?.remote;
     if (remote === undefined) return undefined;
@@ -392,7 +394,7 @@ export class HostCopies {
     if (await pollUntil(this.#options.clock, wait, () => this.view(storageGroup, copy)?.state === 'active')) return;
     throw new Problem(
       'MoveUnfinished',
-      `Cannot confirm that ${copy} serves ${storageGroup} yet: it was activated, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
+      `Cannot confirm that ${copy} serves ${storageGroup} yet: it was activated, but is not active after ${scaledMs(this.#options.clock, ACTIVE_LIMIT_MS)} ms. See Get-StorageGroupCopyStatus.`,
     );
   }
 

@@ -5,10 +5,12 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs, timeoutScaleOf } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { Watchdog } from '../../base/watchdog.ts';
+import { scaledHangLimitMs } from '../../cluster/decisions/hang.ts';
 import { RestartPause } from '../../cluster/decisions/restart-pause.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { type Arrival, SocketSender } from '../../platform/network/socket-pipe.ts';
@@ -21,6 +23,7 @@ import {
   roleMemory,
 } from '../../platform/process/role-memory.ts';
 import { effortOf } from '../../platform/process/thread-effort.ts';
+import { scaleEnvironment, scaleNotice } from '../../platform/process/timeout-scale.ts';
 
 const STOP_LIMIT_MS = 5_000;
 /** A process that outlives SIGKILL is blocked on a disk or a share, so the service stops waiting for it. */
@@ -39,7 +42,7 @@ export interface RoleProcessOptions {
   readonly memory?: RoleMemory;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** A process that is silent for this long hangs. Defaults to the limit at the default failover time. */
+  /** A process that is silent for this long hangs. Defaults to the limit that the clock's scale gives. */
   readonly hangMs?: () => number;
   readonly onStarted: (child: ChildProcess, watchdog: Watchdog) => void;
   /** The process was sent SIGKILL. If it is blocked on a disk, `onEnded` follows only when the disk responds. */
@@ -70,16 +73,18 @@ export class RoleProcess {
     const { name, clock, logger, memory = roleMemory.usual } = this.#options;
     const startedMs = clock.monotonicMs();
     const main = new URL('../../main.ts', import.meta.url);
+    const scale = timeoutScaleOf(clock);
     const child = fork(main, this.#options.args(), {
       serialization: 'advanced',
       execArgv: nodeOptionsFor(memory),
-      env: { ...process.env, ...mallocEnvironmentFor(memory) },
+      env: { ...process.env, ...mallocEnvironmentFor(memory), ...scaleEnvironment(scale) },
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.#child = child;
     this.#sockets = new SocketSender(child);
     this.exitReason = undefined;
     neverWaitForReader();
+    this.#forwardScale(child, scale);
     child.on('error', (error) =>
       logger.error({ role: name, reason: error.message }, 'a role process cannot be started'),
     );
@@ -101,8 +106,19 @@ export class RoleProcess {
     this.#options.onStarted(child, watchdog);
   }
 
+  /** The process's pulses are the occasion, so that no timer is needed. */
+  #forwardScale(child: ChildProcess, firstScale: number): void {
+    let sent = firstScale;
+    child.on('message', () => {
+      const scale = timeoutScaleOf(this.#options.clock);
+      // A failure means that the process has ended, which is handled elsewhere.
+      if (scale !== sent && child.connected) child.send(scaleNotice(scale), () => undefined);
+      sent = scale;
+    });
+  }
+
   #watch(child: ChildProcess, onHung: () => void): Watchdog {
-    const { name, clock, logger, hangMs = () => defaultTiming.hangMs } = this.#options;
+    const { name, clock, logger, hangMs = () => scaledHangLimitMs(clock) } = this.#options;
     const watchdog = new Watchdog({
       clock,
       limitMs: hangMs,
@@ -154,8 +170,9 @@ export class RoleProcess {
     const { clock } = this.#options;
     const closed = new Promise((resolve) => child.once('close', resolve));
     child.kill('SIGTERM');
-    const cancelKill = clock.after(STOP_LIMIT_MS, () => child.kill('SIGKILL'));
-    await withTimeout(clock, STOP_LIMIT_MS + KILLED_LIMIT_MS, closed);
+    const limitMs = scaledMs(clock, STOP_LIMIT_MS);
+    const cancelKill = clock.after(limitMs, () => child.kill('SIGKILL'));
+    await withTimeout(clock, limitMs + KILLED_LIMIT_MS, closed);
     cancelKill();
   }
 }

@@ -71,7 +71,7 @@ export class SimulatedFrontEnd {
     const logger = story.logger(this.host);
     runPeriodically({ clock, logger, name: 'front ends', intervalMs: LOOK_INTERVAL_MS, phaseMs: 0 }, async () => {
       const facts = { answers: this.hub.isOpen, isConnected: !this.isCableOut, heard: this.#heard(keeper) };
-      steady.observe(facts, clock.monotonicMs());
+      steady.observe(facts, clock.monotonicMs(), clock);
     });
     const port: AddressPort = {
       frontEnd: () => steady.state,

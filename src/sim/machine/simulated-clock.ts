@@ -71,6 +71,7 @@ export class MachineClock {
     return {
       monotonicMs: () => this.monotonicMs(),
       wallMs: () => Math.floor(this.wallMs()),
+      timeoutScale: () => this.#time.timeoutScale,
       after: (delayMs, fire) => this.#after(process, delayMs, fire),
     };
   }

@@ -7,7 +7,9 @@
  * Between nodes there may be several networks, the preferred one first; everybody else is on the last one only. One of
  * them can be cut alone. A connection stays on the network that it was made over.
  */
+
 import { assert } from '../../base/assert.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { type Channel, type EndpointName, type Network, silenceReasons } from '../../base/wire/network.ts';
@@ -66,6 +68,8 @@ export class SimulatedNetwork {
   readonly #isUnsealed: boolean;
   /** Frames on which a connection was given up, because they were not what was sent. */
   refusedFrames = 0;
+  /** Connections that were given up because their peer or their network was silent. */
+  droppedChannels = 0;
   readonly #dark = new Set<string>();
   readonly #ways: NetworkWays;
   readonly #networkOf = new WeakMap<SimulatedChannel, string>();
@@ -107,7 +111,7 @@ export class SimulatedNetwork {
       connect: (endpoint, timeoutMs, options) => {
         const all = this.#namesBetween(host, machineOf(endpoint), isDown);
         const names = options?.network === undefined ? all : [options.network];
-        return this.#connectOver(names, { from: host, process, endpoint }, timeoutMs);
+        return this.#connectOver(names, { from: host, process, endpoint }, this.#scaled(timeoutMs));
       },
       listen: (endpoint, accept) => this.#listen(endpoint, { process, accept }),
     };
@@ -158,7 +162,7 @@ export class SimulatedNetwork {
     for (const channel of this.#channels) {
       const isMeant = channel.localHost === host && channel.remoteHost === peer;
       if (isMeant && this.#networkOf.get(channel) === network && !channel.isClosed)
-        channel.process.run(() => channel.giveUp(silenceReasons.networkLost(network)));
+        this.#drop(channel, silenceReasons.networkLost(network));
     }
   }
 
@@ -279,14 +283,25 @@ export class SimulatedNetwork {
   #watchSilence(concerns: (listening: SimulatedChannel) => boolean): void {
     for (const channel of this.#channels) {
       if (!concerns(channel)) continue;
-      const limitMs = SILENCE_LIMIT_MS + this.#random.below(SILENCE_SPREAD_MS);
+      const limitMs = this.#scaled(SILENCE_LIMIT_MS) + this.#random.below(SILENCE_SPREAD_MS);
+      const speaker = channel.peer?.process;
+      const pauses = speaker?.pauses;
       this.#time.after(limitMs, () => {
-        const speaker = channel.peer?.process;
-        const isSilent = this.#isCutFor(channel, 'in') || speaker?.isRunning !== true;
-        if (isSilent && !channel.isClosed)
-          channel.process.run(() => channel.giveUp(silenceReasons.timeout(SILENCE_LIMIT_MS)));
+        // A process that has run in between has sent a heartbeat.
+        const isStill = speaker?.isAlive !== true || (!speaker.isRunning && speaker.pauses === pauses);
+        const isSilent = this.#isCutFor(channel, 'in') || isStill;
+        if (isSilent && !channel.isClosed) this.#drop(channel, silenceReasons.timeout(SILENCE_LIMIT_MS));
       });
     }
+  }
+
+  #drop(channel: SimulatedChannel, reason: string): void {
+    this.droppedChannels += 1;
+    channel.process.run(() => channel.giveUp(reason));
+  }
+
+  #scaled(usualMs: number): number {
+    return scaledMs({ timeoutScale: () => this.#time.timeoutScale }, usualMs);
   }
 
   #delayMs(from: string, to: string): number {

@@ -9,6 +9,8 @@ export class SimulatedProcess {
   #state: 'running' | 'paused' | 'dead' = 'running';
   #held: (() => void)[] = [];
   #onUnstuck: (() => void)[] | undefined;
+  /** How often it was paused. */
+  pauses = 0;
   readonly #onDeath = new Set<() => void>();
 
   constructor(name: string) {
@@ -29,7 +31,9 @@ export class SimulatedProcess {
   }
 
   pause(): void {
-    if (this.#state === 'running') this.#state = 'paused';
+    if (this.#state !== 'running') return;
+    this.#state = 'paused';
+    this.pauses += 1;
   }
 
   /**

@@ -22,6 +22,8 @@ export class SimulatedTime {
   readonly #heap: Event[] = [];
   #nowMs = 0;
   #events = 0;
+  /** The factor of all timeouts. Real hosts learn it within seconds of a change of the takeover time; here at once. */
+  timeoutScale = 1;
 
   constructor(random: Random) {
     this.#random = random;

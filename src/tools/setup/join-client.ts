@@ -2,10 +2,12 @@
  * The client side of the join protocol. It sends the secret only to a server with a host certificate of the authority
  * that the token names. Any host in the token will do, so a dead one is skipped.
  */
+
 import { X509Certificate } from 'node:crypto';
 import { type TLSSocket, connect as tlsConnect } from 'node:tls';
 import * as v from 'valibot';
 import { authorityMark } from '../../admin/security/sealed-authority.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { JoinPlace, JoinToken } from '../../cluster/join/join-token.ts';
@@ -104,7 +106,14 @@ function connected({ address, port }: JoinPlace): Promise<TLSSocket> {
       socket.destroy();
       reject(temporaryProblem('NoConnection', state));
     };
-    const timer = setTimeout(() => fail(`no answer within ${joinLimits.connectMs / 1000} s`), joinLimits.connectMs);
+    const failAfter = (limitMs: number) =>
+      setTimeout(() => fail(`no answer within ${Math.round(limitMs / 1000)} s`), limitMs);
+    let timer = failAfter(joinLimits.connectMs);
+    // The kernel accepts at once, so a closed firewall is reported quickly. Only the handshake needs a slow service.
+    socket.once('connect', () => {
+      clearTimeout(timer);
+      timer = failAfter(scaledMs(machineClock, joinLimits.connectMs));
+    });
     const onError = (error: Error): void => fail(messageOf(error));
     socket.once('error', onError);
     socket.once('secureConnect', () => {

@@ -2,6 +2,7 @@
  * `holdfast join TOKEN` adds this machine to a running cluster. It generates keys, obtains certificates, writes its
  * folder, starts its service, and becomes a node. After an interruption, the same command resumes.
  */
+
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -11,12 +12,15 @@ import { retry } from '../../base/async/retry.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { type JoinToken, parseJoinToken } from '../../cluster/join/join-token.ts';
+import { timeoutScale } from '../../cluster/timing.ts';
 import { checkEtcd } from '../../integrations/etcd/check-etcd.ts';
 import { type HostConfig, hostEntry, loadConfig } from '../../platform/config/config.ts';
+import { readTakeoverNote, UNKNOWN_TAKEOVER_MS, writeTakeoverNote } from '../../platform/config/takeover-note.ts';
 import { lockFolder } from '../../platform/disk/folder-lock.ts';
 import { removeFolder } from '../../platform/disk/folders.ts';
 import { cardAddresses } from '../../platform/network/network-cards.ts';
 import { machineClock } from '../../platform/process/machine.ts';
+import { setTimeoutScale } from '../../platform/process/timeout-scale.ts';
 import {
   addedSchema,
   type CertifiedHost,
@@ -30,6 +34,7 @@ import { greetAt } from '../../service/join/reachability-check.ts';
 import { parseArguments, usageError, type Values } from './arguments.ts';
 import { askCluster, ownAddress } from './join-client.ts';
 import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, saveKeys } from './join-folder.ts';
+import { warnIfSlow } from './machine-speed.ts';
 import { OwnCluster, type Print, repeatIfUnanswered } from './own-cluster.ts';
 import { obstaclesTo, refuseObstacles } from './preflight-checks.ts';
 import { isOwnOnly } from './setup-answers.ts';
@@ -54,6 +59,7 @@ export async function runJoin(words: readonly string[], print: Print): Promise<v
   // A line that was wrapped when it was copied comes as several words.
   const token = parseJoinToken(positionals.join(''));
   const dataFolder = dataFolderFrom(values['data'], usage);
+  setTimeoutScale(() => timeoutScale(readTakeoverNote(dataFolder) ?? UNKNOWN_TAKEOVER_MS));
   const keys = await keysFor(dataFolder);
   const begun = joinedHost(dataFolder);
   const self = begun === undefined ? await describeSelf(values, token) : selfIn(begun);
@@ -134,6 +140,7 @@ async function checkMachine({ dataFolder, print }: Joining, plan: JoinPlan): Pro
   if (kind !== undefined) refuseObstacles(`Cannot join as ${name}`, obstacles);
   if (plan.etcd !== undefined) await mustReachEtcd(name, plan.etcd);
   for (const obstacle of obstacles) print(`Warning: ${obstacle}`);
+  if (obstacles.length === 0) await warnIfSlow(dataFolder, plan.takeoverMs, print);
 }
 
 /** Its files with credentials are the administrator's to bring. Problem('MachineUnfit') */
@@ -161,7 +168,9 @@ async function makeFolderOfHost(joining: Joining): Promise<boolean> {
   const isNew = !existsSync(dataFolder);
   const lock = lockFolder(dataFolder);
   try {
-    await fillJoinFolder(dataFolder, joining.keys, await certified(joining, plan));
+    const host = await certified(joining, plan);
+    writeTakeoverNote(dataFolder, plan.takeoverMs);
+    await fillJoinFolder(dataFolder, joining.keys, host);
   } catch (error) {
     if (isProblem(error) && !error.temporary) forgetKeys(dataFolder);
     if (isNew && !isBegun(dataFolder)) removeFolder(dataFolder);

@@ -39,12 +39,17 @@ export class OwnCluster {
   }
 
   /** Until the rows of `command` are so. Problem('NotReady') with `state` and the last reason */
-  async until(command: string, isSo: (rows: readonly Row[]) => boolean, state: string): Promise<void> {
+  async until(
+    command: string,
+    isSo: (rows: readonly Row[]) => boolean,
+    state: string,
+    parameters: Record<string, unknown> = {},
+  ): Promise<void> {
     let reason = '';
     const look = async (): Promise<boolean> => {
       this.#ending.signal.throwIfAborted();
       try {
-        return isSo(await this.run(command));
+        return isSo(await this.run(command, parameters));
       } catch (error) {
         if (!isProblem(error)) throw error;
         reason = ` (${error.code})`;

@@ -3,6 +3,7 @@
 import { hostname } from 'node:os';
 import * as v from 'valibot';
 import { z } from 'zod';
+import { parseTakeoverTime, TAKEOVER_RANGE } from '../../admin/cluster/takeover-time.ts';
 import { mailAddress } from '../../admin/schemas.ts';
 import { administratorIdentity } from '../../admin/security/administrator-parameters.ts';
 import { hostNameOf } from '../../admin/text-forms.ts';
@@ -18,7 +19,7 @@ import { HIGHEST_PORT_OFFSET } from '../../service/formation/cluster-specificati
 import { usageError, type Values } from './arguments.ts';
 
 export const setupUsage =
-  'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS] [--private-address ADDRESS] [--address ADDRESS] [--host HOST] [--data DIR] [--port BASE]';
+  'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS] [--private-address ADDRESS] [--address ADDRESS] [--host HOST] [--data DIR] [--port BASE] [--takeover-time TIME]';
 
 export const answersSchema = z.strictObject({
   domain: z.string(),
@@ -31,6 +32,8 @@ export const answersSchema = z.strictObject({
   floatingAddress: z.string(),
   privateAddress: z.string(),
   basePort: z.number(),
+  /** Absent: the default. */
+  takeoverMs: z.number().exactOptional(),
 });
 export type SetupAnswers = z.infer<typeof answersSchema>;
 
@@ -73,7 +76,15 @@ export async function gatherAnswers(values: Values, ask: Ask | undefined): Promi
   });
   const host = await answer(hostQuestion(name, domain));
   const basePort = Number(await answer({ flag: 'port', byDefault: '0', read: basePortIn, wanted: 'a port base' }));
-  return { domain, name, admin, host, basePort, ...(await gatherAddresses(answer)) };
+  return { domain, name, admin, host, basePort, ...takeoverIn(values), ...(await gatherAddresses(answer)) };
+}
+
+/** Problem('ArgumentInvalid') */
+export function takeoverIn({ 'takeover-time': text }: Values): Pick<SetupAnswers, 'takeoverMs'> {
+  if (text === undefined) return {};
+  const takeoverMs = parseTakeoverTime(String(text));
+  if (takeoverMs !== undefined) return { takeoverMs };
+  throw usageError(`--takeover-time must be a time of ${TAKEOVER_RANGE}, such as 30s`, setupUsage);
 }
 
 async function gatherAddresses(answer: (question: Question) => Promise<string>) {

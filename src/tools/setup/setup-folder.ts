@@ -57,6 +57,7 @@ export function specificationOf(answers: SetupAnswers): ClusterSpecification {
     allowPlaintextLogin: false,
     witness: 'none',
     hosts: [{ name: host, roles: ['mailbox', 'hub', 'access'], address }],
+    ...(answers.takeoverMs !== undefined && { takeoverMs: answers.takeoverMs }),
     ...(floatingAddress !== '' && { addresses: [floatingAddress] }),
     ...(privateAddress !== '' && {
       networks: [network('Private', 'private', 1, privateAddress), network('Public', 'mixed', 2, address)],

@@ -2,27 +2,44 @@
  * `holdfast setup` makes an empty machine the first node of a cluster, and prints the join commands for a witness and a
  * second node. Every step is idempotent: a repeated run resumes, or only prints new join commands if setup is complete.
  */
+
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
 import { administratorPassword } from '../../admin/security/administrator-parameters.ts';
 import { Problem } from '../../base/problem.ts';
+import { SECOND_MS } from '../../base/units.ts';
+import { timeoutScale } from '../../cluster/timing.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { loadConfig } from '../../platform/config/config.ts';
+import { readTakeoverNote, writeTakeoverNote } from '../../platform/config/takeover-note.ts';
 import { addressError } from '../../platform/network/address-checks.ts';
 import { portsOf } from '../../platform/network/endpoints.ts';
+import { setTimeoutScale } from '../../platform/process/timeout-scale.ts';
 import { configurationsOf } from '../../service/formation/cluster-specification.ts';
 import { networkFindings } from '../../service/formation/form-cluster.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { readSecrets } from '../shell/secret-input.ts';
 import { parseArguments, usageError, type Values } from './arguments.ts';
+import { warnIfSlow } from './machine-speed.ts';
 import { OwnCluster, type Print } from './own-cluster.ts';
 import { isClockUnsynchronised, obstaclesTo, refuseObstacles } from './preflight-checks.ts';
-import { type Ask, gatherAnswers, type SetupAnswers, setupUsage } from './setup-answers.ts';
+import { type Ask, gatherAnswers, type SetupAnswers, setupUsage, takeoverIn } from './setup-answers.ts';
 import { endSetup, foreignFilesIn, formInPlace, savedAnswers, specificationOf } from './setup-folder.ts';
 import { dataFolderFrom, keepRunning, startService } from './start-service.ts';
 
-const flags = ['domain', 'name', 'admin', 'floating-address', 'private-address', 'address', 'host', 'data', 'port'];
+const flags = [
+  'domain',
+  'name',
+  'admin',
+  'floating-address',
+  'private-address',
+  'address',
+  'host',
+  'data',
+  'port',
+  'takeover-time',
+];
 
 interface Passwords {
   readonly administrator: string;
@@ -36,15 +53,20 @@ export async function runSetup(words: readonly string[], print: Print): Promise<
   if (positionals.length > 0) throw usageError('setup takes only flags', setupUsage);
   const dataFolder = dataFolderFrom(values['data'], setupUsage);
   const isFormed = existsSync(hostFiles.config(dataFolder));
+  const wanted = takeoverIn(values);
   const answers = isFormed ? formedAnswers(dataFolder, values, print) : await newAnswers(dataFolder, values, print);
   const passwords = answers && (await readPasswords());
   if (!isFormed && answers !== undefined) {
     await formInPlace(dataFolder, answers).catch((error) => Promise.reject(explainSystemError('set up', error)));
     print(`This machine is ${answers.host}, at ${answers.address}. Its data is in ${dataFolder}`);
   }
+  // The service and the commands below need a new time before the register can have it.
+  if (isFormed && wanted.takeoverMs !== undefined) writeTakeoverNote(dataFolder, wanted.takeoverMs);
+  setTimeoutScale(() => timeoutScale(readTakeoverNote(dataFolder) ?? 0));
   const service = await startService(dataFolder, Boolean(answers?.floatingAddress));
   const cluster = new OwnCluster(dataFolder);
   const complete = async (): Promise<void> => {
+    if (isFormed && wanted.takeoverMs !== undefined) await setTakeoverTime(cluster, wanted.takeoverMs);
     const isOnline = (rows: readonly Record<string, unknown>[]) => rows.every((row) => row['State'] === 'Online');
     await cluster.until('Get-ClusteredMailboxServerStatus', isOnline, 'the mail server is not Online');
     if (answers !== undefined && passwords !== undefined) await configure(cluster, answers, passwords, print);
@@ -52,6 +74,12 @@ export async function runSetup(words: readonly string[], print: Print): Promise<
     for (const line of await nextSteps(cluster, dataFolder)) print(line);
   };
   await keepRunning(service, complete, print).finally(() => cluster.close());
+}
+
+/** For a setup that is run again with a longer time, because the machine was too slow to finish it. */
+async function setTakeoverTime(cluster: OwnCluster, takeoverMs: number): Promise<void> {
+  const parameters = { TakeoverTime: `${takeoverMs / SECOND_MS}s` };
+  await cluster.until('Set-Cluster', () => true, 'the takeover time cannot be set', parameters);
 }
 
 /** Undefined: the setup is complete. Problem('AlreadySetUp') for another domain than that of the folder. */
@@ -91,6 +119,7 @@ async function newAnswers(dataFolder: string, values: Values, print: Print): Pro
   ];
   refuseObstacles('Cannot set up this machine', [...new Set(obstacles.flatMap((each) => each || []))]);
   if (await isClockUnsynchronised()) print('Warning: the clock is not synchronised. Run: timedatectl set-ntp true');
+  await warnIfSlow(dataFolder, answers.takeoverMs, print);
   return answers;
 }
 

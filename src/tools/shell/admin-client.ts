@@ -8,13 +8,17 @@ import { dirname, join } from 'node:path';
 import * as v from 'valibot';
 import { outcomeUnknown, PROGRESS_NOTICE, USER_NOTICE } from '../../admin/admin-protocol.ts';
 import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
+import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { memberCalled } from '../../base/wire/callers.ts';
+import type { Channel } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
+import { timeoutScale } from '../../cluster/timing.ts';
 import { identityFolders, readIdentity } from '../../platform/certificates/identity.ts';
-import { clusterFiles } from '../../platform/config/cluster-files.ts';
+import { clusterFiles, hostFiles } from '../../platform/config/cluster-files.ts';
 import { readMarker } from '../../platform/config/cluster-marker.ts';
 import {
   type HostConfig,
@@ -25,6 +29,8 @@ import {
 } from '../../platform/config/config.ts';
 import { CONFIG_FILE_NAME } from '../../platform/config/config-file-name.ts';
 import { PROGRAM_NAME, START_COMMAND } from '../../platform/config/program-name.ts';
+import { readTakeoverNote, UNKNOWN_TAKEOVER_MS } from '../../platform/config/takeover-note.ts';
+import { firstToConnect } from '../../platform/network/first-to-connect.ts';
 import { type TlsIdentity, TlsNetwork } from '../../platform/network/tls-network.ts';
 import { machineClock } from '../../platform/process/machine.ts';
 import { refuseEvicted } from '../../service/host-config/host-list.ts';
@@ -52,6 +58,9 @@ export interface ClusterAccess {
   readonly identity: TlsIdentity;
   /** Refuses a host whose key differs from the one in `hosts`. */
   readonly checksHostKeys?: boolean;
+  /** Scales the timeouts. Absent: the default. */
+  readonly takeoverMs?: number;
+  readonly isDemo?: boolean;
 }
 
 export interface ShellHome {
@@ -73,7 +82,13 @@ interface Search {
  */
 export function findCluster(folder: string, search: Search = {}): ClusterAccess {
   const { config, identityFolder } = findShellHome(folder, search);
-  return { hosts: config.hosts, identity: readIdentity(identityFolder) };
+  const dataFolder = existsSync(hostFiles.config(folder)) ? folder : clusterFiles.host(folder, config.host);
+  return {
+    hosts: config.hosts,
+    identity: readIdentity(identityFolder),
+    takeoverMs: readTakeoverNote(dataFolder) ?? UNKNOWN_TAKEOVER_MS,
+    isDemo: existsSync(hostFiles.processGroup(dataFolder)),
+  };
 }
 
 /** Throws as `findCluster` does. */
@@ -123,13 +138,16 @@ const responseSchema = v.object({
 
 export class AdminClient {
   readonly #access: ClusterAccess;
+  readonly #clock: Clock;
   readonly #network: TlsNetwork;
   readonly #onProgress: (line: string) => void;
 
   constructor(access: ClusterAccess, onProgress: (line: string) => void = () => undefined) {
     this.#access = access;
     this.#onProgress = onProgress;
+    this.#clock = { ...machineClock, timeoutScale: () => timeoutScale(access.takeoverMs ?? 0) };
     this.#network = new TlsNetwork({
+      clock: this.#clock,
       identity: access.identity,
       locate: (endpoint) => {
         const host = access.hosts.find((each) => `${each.name}/cluster` === endpoint);
@@ -145,14 +163,14 @@ export class AdminClient {
   async run(request: AdminRequest): Promise<AdminResponse> {
     const connection = await this.#connect();
     try {
-      return await sendCommand(connection, request);
+      return await sendCommand(connection, this.#clock, request);
     } catch (error) {
       // Perhaps only that host is cut off from the votes or from etcd. A read-only command is safe to repeat.
       if (!isProblem(error, 'NoQuorum') || !/^get-/i.test(request.command)) throw error;
       const asked = connection.channel.remoteHost;
       const others = this.#access.hosts.filter((host) => host.name !== asked && !onlyVotes(host));
       const other = await this.#connect(others).catch(() => Promise.reject(error));
-      return await sendCommand(other, request);
+      return await sendCommand(other, this.#clock, request);
     }
   }
 
@@ -167,46 +185,55 @@ export class AdminClient {
     }
   }
 
+  /** A witness comes last: it can only report that it runs no commands. */
   async #connect(hosts = this.#access.hosts): Promise<Rpc> {
-    const faults: string[] = [];
-    for (const host of commandHostsFirst(hosts)) {
-      try {
-        const channel = await this.#network.connect(`${host.name}/cluster`, CONNECT_TIMEOUT_MS);
-        const notices = { [PROGRESS_NOTICE]: (body: Buffer) => this.#onProgress(body.toString('utf8')) };
-        return new Rpc(channel, { clock: machineClock, notices });
-      } catch (error) {
-        if (!isProblem(error)) throw error;
-        faults.push(`${host.name} (${host.address}:${host.clusterPort})`);
-      }
+    const groups = [hosts.filter((host) => !onlyVotes(host)), hosts.filter(onlyVotes)];
+    for (const group of groups.filter(({ length }) => length > 0)) {
+      const channel = await this.#connectToAny(group).catch(ignoreProblem);
+      const notices = { [PROGRESS_NOTICE]: (body: Buffer) => this.#onProgress(body.toString('utf8')) };
+      if (channel !== undefined) return new Rpc(channel, { clock: this.#clock, notices });
     }
+    const tried = groups.flat().map(({ name, address, clusterPort }) => `${name} (${address}:${clusterPort})`);
+    const next = this.#access.isDemo
+      ? `Start it with "${START_COMMAND}", or start a host with "${PROGRAM_NAME} demo start-host NAME"`
+      : 'Check on these hosts that the service is running and reachable: systemctl status holdfast';
     throw temporaryProblem(
       'ClusterUnreachable',
-      `Cannot reach the cluster: no host answers; tried ${faults.join(', ')}. Start it with "${START_COMMAND}", or start a host with "${PROGRAM_NAME} demo start-host NAME".`,
+      `Cannot reach the cluster: no host answers; tried ${tried.join(', ')}. ${next}.`,
     );
+  }
+
+  /** The next host is tried after the usual timeout, while a slow one keeps its scaled timeout. */
+  async #connectToAny(hosts: readonly HostEntry[]): Promise<Channel> {
+    const attempts = new AbortController();
+    const { signal } = attempts;
+    const ways = hosts.map(
+      (host) => () => this.#network.connect(`${host.name}/cluster`, CONNECT_TIMEOUT_MS, { signal }),
+    );
+    return await firstToConnect(ways, CONNECT_TIMEOUT_MS, signal).finally(() => attempts.abort());
   }
 }
 
-async function sendCommand(connection: Rpc, request: AdminRequest): Promise<AdminResponse> {
+function ignoreProblem(error: unknown): undefined {
+  if (!isProblem(error)) throw error;
+}
+
+async function sendCommand(connection: Rpc, clock: Clock, request: AdminRequest): Promise<AdminResponse> {
   const timeoutMs = responseTimeoutMs(request);
-  const lateMs = machineClock.monotonicMs() + timeoutMs - TIMERS_ARE_EARLY_MS;
+  const lateMs = clock.monotonicMs() + scaledMs(clock, timeoutMs) - TIMERS_ARE_EARLY_MS;
   try {
     connection.notify(USER_NOTICE, Buffer.from(loginName()));
     const response = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
     return parseResponse(response);
   } catch (error) {
     if (!isProblem(error) || !['ChannelClosed', 'TimedOut'].includes(error.code)) throw error;
-    if (connection.isClosed || machineClock.monotonicMs() >= lateMs)
+    if (connection.isClosed || clock.monotonicMs() >= lateMs)
       throw outcomeUnknown(request.command, connection.channel.remoteHost, error);
     // The connected host did respond: its error names another host that did not.
     throw new Problem('OutcomeUnknown', error.message, { temporary: true, cause: error });
   } finally {
     connection.channel.close('done');
   }
-}
-
-/** A witness comes last: it can only report that it runs no commands. */
-function commandHostsFirst(hosts: readonly HostEntry[]): readonly HostEntry[] {
-  return [...hosts.filter((host) => !onlyVotes(host)), ...hosts.filter(onlyVotes)];
 }
 
 function onlyVotes({ roles }: HostEntry): boolean {

@@ -95,17 +95,20 @@ class FastPathCall {
 
   async run(path: string): Promise<Ending> {
     const socket = connect(path);
+    let silenceMs: number = fastPathLimits.silenceMs;
     const split = splitLines((line) => {
       if (line === '') return;
       if (this.#command !== undefined) return this.#receive(line);
-      if ((JSON.parse(line) as Greeting).build !== this.#build) return this.#ended.resolve(undefined);
+      const greeting = JSON.parse(line) as Greeting;
+      if (greeting.build !== this.#build) return this.#ended.resolve(undefined);
+      silenceMs = greeting.silenceMs ?? silenceMs;
       this.#command = this.#request.words[0] ?? '';
       socket.write(`${JSON.stringify(this.#request)}\n`);
     });
     this.#waitFor(fastPathLimits.greetingMs);
     socket.on('data', (chunk: Buffer) => {
-      this.#waitFor(fastPathLimits.silenceMs);
       split(chunk);
+      this.#waitFor(silenceMs);
     });
     socket.on('error', () => socket.destroy());
     socket.on('close', () => (this.#hasBegun ? this.#giveUp() : this.#ended.resolve('nobody')));

@@ -5,13 +5,16 @@
  * Only the socket's owner can connect. The caller must also present the token of the HTTP interface, because a
  * compromised role process has the same owner and must not run commands.
  */
+
 import { createServer, type Server, type Socket } from 'node:net';
 import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
 import { isApiToken } from '../../admin/security/api-token.ts';
 import { unreachable } from '../../base/assert.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { removeFile } from '../../platform/disk/folders.ts';
+import { machineClock } from '../../platform/process/machine.ts';
 import { loadCommands } from '../../service/commands/load-commands.ts';
 import { responseTimeoutMs } from './admin-client.ts';
 import { type FastPathOutput, type FastPathRequest, fastPathLimits, splitLines } from './fast-path-protocol.ts';
@@ -56,7 +59,7 @@ export class FastPathListener {
   #accept(socket: Socket): void {
     this.#sockets.add(socket);
     const say = (line: string): void => void (socket.writable && socket.write(`${line}\n`));
-    const greetingTimer = setTimeout(() => socket.destroy(), fastPathLimits.greetingMs);
+    const greetingTimer = setTimeout(() => socket.destroy(), scaledMs(machineClock, fastPathLimits.greetingMs));
     const heartbeat = setInterval(() => say(''), fastPathLimits.heartbeatMs);
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
@@ -75,7 +78,7 @@ export class FastPathListener {
       if (socket.bytesRead > fastPathLimits.typedBytes) return socket.destroy();
       split(chunk);
     });
-    say(JSON.stringify({ build: this.#options.build }));
+    say(JSON.stringify({ build: this.#options.build, silenceMs: scaledMs(machineClock, fastPathLimits.silenceMs) }));
   }
 
   async #respond(line: string, sayLine: (line: string) => void): Promise<void> {
@@ -115,7 +118,7 @@ export class FastPathListener {
     if ((given.data ?? null) !== data || isText || wantsTerminal(command, given, isAtTerminal))
       return { type: 'declines' };
     const request: AdminRequest = { command: command.name, parameters: { ...given.parameters } };
-    say({ type: 'begins', command: command.name, withinMs: responseTimeoutMs(request) });
+    say({ type: 'begins', command: command.name, withinMs: scaledMs(machineClock, responseTimeoutMs(request)) });
     for (const warning of given.warnings) error(`Warning: ${warning}\n`);
     const body = Buffer.from(JSON.stringify(request));
     const response = Buffer.from(await this.#options.command(body, (line) => error(`${line}\n`), user)).toString(

@@ -17,6 +17,8 @@ export const ownBuild = process.env['HOLDFAST_BUILD'];
 
 export interface Greeting {
   readonly build: string;
+  /** `fastPathLimits.silenceMs`, scaled for slow machines. */
+  readonly silenceMs?: number;
 }
 
 export interface FastPathRequest {

@@ -4,6 +4,7 @@
  */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
+import { scaledMs, unscaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { type Parcel, parcelBytes } from '../../mail/transit/large-delivery.ts';
@@ -54,10 +55,10 @@ export class DeliveryClient {
         if (attempt.kind === 'refused') return asked ? { kind: 'unavailable', asked } : attempt;
         asked ||= attempt.asked;
       }
-      giveUpMs ??= clock.monotonicMs() + limits.waitForActiveMs;
+      giveUpMs ??= clock.monotonicMs() + scaledMs(clock, limits.waitForActiveMs);
       const leftMs = giveUpMs - clock.monotonicMs();
       if (leftMs <= 0) return { kind: 'unavailable', asked };
-      if (finder.active() === undefined) await finder.whenActive(leftMs);
+      if (finder.active() === undefined) await finder.whenActive(unscaledMs(clock, leftMs));
       else if (finder.active()?.rpc === copy?.rpc)
         await changeOrDelay(finder, clock, Math.min(leftMs, limits.retryDelayMs));
     }

@@ -2,6 +2,7 @@
  * Maintains the channel to one other hub, reconnecting with bounded backoff. It is usable once `greet` has finished,
  * and is dropped when a response times out.
  */
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Pieces } from '../../base/pieces.ts';
@@ -48,13 +49,16 @@ export class HubLink {
 
   /** Or was a moment ago: it may be back in another. */
   get wasThere(): boolean {
-    return this.isThere || this.#options.clock.monotonicMs() - this.#lostMs < shadowLimits.patienceMs;
+    return (
+      this.isThere ||
+      this.#options.clock.monotonicMs() - this.#lostMs < scaledMs(this.#options.clock, shadowLimits.patienceMs)
+    );
   }
 
   /** It has been looked for only for a moment: that is no reason yet to go on without it. */
   get isExpected(): boolean {
     const awayMs = this.#options.clock.monotonicMs() - Math.max(this.#madeMs, this.#lostMs);
-    return !this.isThere && awayMs < shadowLimits.maxDumpsterWaitMs;
+    return !this.isThere && awayMs < scaledMs(this.#options.clock, shadowLimits.maxDumpsterWaitMs);
   }
 
   /** Rejects with the other hub's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */

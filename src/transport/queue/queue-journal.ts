@@ -1,6 +1,7 @@
 /** Writes and reads the records of a queue's log, and notifies the owner when the log has failed. */
 
 import { Semaphore } from '../../base/async/semaphore.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { decode, encode } from '../../base/binary.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
@@ -158,7 +159,7 @@ export class QueueJournal {
   refuseWhileHung(): void {
     const { clock, limits } = this.#options;
     const { durableLsn, sinceMs } = this.#awaited;
-    if (durableLsn !== this.log.durableLsn || clock.monotonicMs() - sinceMs < limits.hangMs) return;
+    if (durableLsn !== this.log.durableLsn || clock.monotonicMs() - sinceMs < scaledMs(clock, limits.hangMs)) return;
     throw temporaryProblem('QueueHung', 'Cannot queue a message: the disk of the queue hangs. Check that disk.');
   }
 

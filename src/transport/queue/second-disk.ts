@@ -5,7 +5,9 @@
  *
  * In async mode the reply waits at most a second for another hub. After that, other-hubs.ts sends the message later.
  */
+
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -62,7 +64,7 @@ export class SecondDisk {
     try {
       await withTimeout(
         clock,
-        shadowLimits.maxDumpsterWaitMs,
+        scaledMs(this.#options.clock, shadowLimits.maxDumpsterWaitMs),
         this.#keepInTime(message, () => isLate),
       );
     } finally {
@@ -88,7 +90,7 @@ export class SecondDisk {
   async #whenSafe(message: QueuedMessage): Promise<void> {
     const { queue, keep, hasOthers, clock, logger } = this.#options;
     this.#untakenSinceMs ??= clock.monotonicMs();
-    const deadlineMs = this.#untakenSinceMs + shadowLimits.maxReplyWaitMs;
+    const deadlineMs = this.#untakenSinceMs + scaledMs(clock, shadowLimits.maxReplyWaitMs);
     let hasEnded = false;
     const ended = queue.shadows.whenEnded(message.deliveryId).then(() => {
       hasEnded = true;

@@ -1,5 +1,7 @@
 /** The receiving side of shadows. They are delivered from here once a copy is active and their hub stays silent. */
+
 import { towardsNextTick } from '../../base/async/ticks.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { ByteReader } from '../../base/bytes.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -131,7 +133,11 @@ export class ShadowHolder {
     kept.servedSinceMs = finder.active() === undefined ? undefined : (kept.servedSinceMs ?? nowMs);
     if (kept.servedSinceMs === undefined) return;
     for (const hub of queue.shadows.hosts) {
-      if (nowMs - Math.max(kept.servedSinceMs, heardMs.get(hub) ?? 0) < shadowLimits.patienceMs) continue;
+      if (
+        nowMs - Math.max(kept.servedSinceMs, heardMs.get(hub) ?? 0) <
+        scaledMs(this.#options.clock, shadowLimits.patienceMs)
+      )
+        continue;
       this.#options.logger.warn({ storageGroup, hub }, 'queue: another hub does not deliver, this one does it');
       queue.shadows.takeOver(hub);
     }

@@ -1,6 +1,8 @@
 /** The members of the groups that transport rules name. They are read when mail needs them, and outlive a failover. */
+
 import { SingleFlight } from '../../base/async/single-flight.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -41,7 +43,7 @@ export class GroupCache {
   /** A copy that hangs must not hold up all mail. The read goes on, and its result serves later messages. */
   #refresh(group: string): Promise<Members> {
     const reading = this.#reading.run(group, () => this.#read(group));
-    return withTimeout(this.#clock, ruleLimits.membersWaitMs, reading, () => {
+    return withTimeout(this.#clock, scaledMs(this.#clock, ruleLimits.membersWaitMs), reading, () => {
       const before = this.#known.get(group) ?? { has: () => false, isComplete: false };
       const kept = { ...before, untilMs: this.#clock.monotonicMs() + ruleLimits.membersRetryMs };
       this.#known.set(group, kept);

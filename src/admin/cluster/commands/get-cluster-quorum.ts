@@ -1,6 +1,7 @@
 /** Get-ClusterQuorum: who votes on the register, and whether each vote counts now. */
+
 import { majorityOf } from '../../../cluster/register/vote-set.ts';
-import { FORCE_QUORUM_ADVICE } from '../../../cluster/votes/acceptor-places.ts';
+import { adviceFromReports } from '../../../cluster/votes/quorum-advice.ts';
 import { declareCommand } from '../../command.ts';
 
 const kinds = {
@@ -43,7 +44,7 @@ export const getClusterQuorum = declareCommand({
   handler: async (context) => {
     const reports = await context.acceptorReports();
     const hasMajority = reports.filter(({ failure }) => failure === null).length >= majorityOf(reports.length);
-    if (!hasMajority) context.reportProgress(`Warning: no majority of the votes counts. ${FORCE_QUORUM_ADVICE}`);
+    if (!hasMajority) context.reportProgress(`Warning: no majority of the votes counts. ${adviceFromReports(reports)}`);
     return reports.map(({ name, kind, path, failure, awaitedVotes }) => ({
       Name: name,
       Kind: kinds[kind],

@@ -7,19 +7,16 @@ import { z } from 'zod';
 import { present } from '../../../base/assert.ts';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { SECOND_MS } from '../../../base/units.ts';
 import { CLUSTER } from '../../../cluster/addresses/address-owners.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { setTakeoverTime, slowToObey } from '../../../cluster/register/takeover-times.ts';
-import { MAX_GRACE_MS, MIN_GRACE_MS, TIME_STEP_MS } from '../../../cluster/timing.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { parseDuration, printSeconds } from '../../quantities.ts';
+import { printSeconds } from '../../quantities.ts';
 import { lineOfText } from '../../schemas.ts';
 import { addressParameters, changeMovingAddresses } from '../floating-addresses.ts';
+import { parseTakeoverTime, TAKEOVER_RANGE } from '../takeover-time.ts';
 import { switchWitnessLog } from '../witness-log-switch.ts';
-
-const RANGE = `${printSeconds(MIN_GRACE_MS)} to ${printSeconds(MAX_GRACE_MS)}`;
 
 export const setCluster = declareCommand({
   name: 'Set-Cluster',
@@ -29,9 +26,9 @@ export const setCluster = declareCommand({
   parameters: () =>
     z.strictObject({
       TakeoverTime: lineOfText(40)
-        .refine((text) => isInRange(parseDuration(text, SECOND_MS)), `a time of ${RANGE}, such as 5s`)
+        .refine((text) => parseTakeoverTime(text) !== undefined, `a time of ${TAKEOVER_RANGE}, such as 5s`)
         .optional()
-        .describe(`${RANGE}; 1.9 s by default. A plain number means seconds.`),
+        .describe(`${TAKEOVER_RANGE}; 1.9 s by default. A plain number means seconds.`),
       WitnessLog: z
         .boolean()
         .describe('Whether a witness host keeps the log while a node is off. It is on in new clusters.')
@@ -65,16 +62,11 @@ export const setCluster = declareCommand({
       );
     }
     mustWriteLevel(await context.register(), neededLevel.takeoverTime, 'Cannot change the takeover time');
-    const timeMs = present(parseDuration(text, SECOND_MS), 'The schema has read it');
-    const takeoverMs = Math.round(timeMs / TIME_STEP_MS) * TIME_STEP_MS;
+    const takeoverMs = present(parseTakeoverTime(text), 'The schema has read it');
     await context.changeRegister((current) => setTakeoverTime(current, takeoverMs));
     await watchHosts(context, takeoverMs);
   },
 });
-
-function isInRange(timeMs: number | undefined): boolean {
-  return timeMs !== undefined && timeMs >= MIN_GRACE_MS && timeMs <= MAX_GRACE_MS;
-}
 
 /** Hosts that are down are not waited for. */
 async function watchHosts(context: AdminContext, takeoverMs: number): Promise<void> {

@@ -10,6 +10,7 @@ import {
   keepFailoverTest,
 } from '../../../cluster/register/failover-tests.ts';
 import { isInMaintenance } from '../../../cluster/register/node-maintenance.ts';
+import { timeoutScale } from '../../../cluster/timing.ts';
 import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
@@ -199,13 +200,13 @@ function untilServed(context: AdminContext, storageGroup: string): Promise<strin
 
 /** Polls until `check` no longer throws. */
 async function untilAccepted<T>(context: AdminContext, check: (facts: ClusterFacts) => T): Promise<T> {
-  const deadlineMs = Date.now() + SERVED_LIMIT_MS;
+  const startMs = Date.now();
   for (;;) {
     const facts = await gatherFacts(context);
     try {
       return check(facts);
     } catch (error) {
-      if (Date.now() > deadlineMs) throw error;
+      if (Date.now() - startMs > SERVED_LIMIT_MS * timeoutScale(facts.document.takeoverMs ?? 0)) throw error;
     }
     await pause(POLL_MS);
   }
