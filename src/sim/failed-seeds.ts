@@ -36,3 +36,8 @@ export const everyFailedSeed: readonly number[] = [...failedWithoutKeeper, ...fa
 export function hasFailedWithoutKeeper(seed: number): boolean {
   return failedWithoutKeeper.includes(seed);
 }
+
+/** Such a seed keeps its world, whether or not it would draw slow hosts. */
+export function hasFailedWithoutSlowHosts(seed: number): boolean {
+  return everyFailedSeed.includes(seed);
+}

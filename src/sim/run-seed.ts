@@ -6,6 +6,7 @@
  * minutes, under slower timing. What ages (log files that are truncated, seeds, deaths within a period, expiring
  * memories) is found there and not in storms.
  */
+
 import { SeededRandom } from '../base/random.ts';
 import type { ReplicationMode } from '../cluster/register/register-document.ts';
 import { CLOCK_DRIFT, defaultTiming } from '../cluster/timing.ts';
@@ -43,6 +44,7 @@ import {
 } from './faults/plan-truncation.ts';
 import { planRecovery } from './faults/recovery-faults.ts';
 import { planRollback } from './faults/rollback-faults.ts';
+import { liveSlowly } from './faults/slow-hosts.ts';
 import { type CoreOutcome, drawCore, liveInCore } from './faults/smallest-core.ts';
 import { isOfVersions, planUpdate } from './faults/version-faults.ts';
 import { voteFaults } from './faults/vote-faults.ts';
@@ -100,6 +102,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const { bug } = options;
   const world = bug ?? drawWorld(seed);
   const register = bug?.register ?? options.register ?? (bug === undefined ? drawRegister(seed, world) : 'votes');
+  const isSlow = world?.hasSlowHosts === true;
   const life = planLife(seed, world, register);
   const update = world === undefined ? planUpdate(seed, life.pace.durationMs) : [];
   const isUpdate = update.length > 0 || world?.faults?.some(isOfVersions) === true;
@@ -110,7 +113,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   };
   const truncation = truncationOf(seed, { mode: planned.mode, isStorm: life.slowness === 1, world });
   const isTight = truncation?.isTight === true;
-  const hasArchive = bug === undefined ? drawsArchive(seed, planned.mode, isTight) : bug.hasArchive === true;
+  const hasArchive = bug === undefined ? !isSlow && drawsArchive(seed, planned.mode, isTight) : bug.hasArchive === true;
   const cluster = new SimulatedCluster({
     ...planned,
     ...truncation?.options,
@@ -138,7 +141,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const plan = options.only === undefined ? whole : { ...whole, faults: chosen(whole, options.only) };
   const held = new HeldDatabases(cluster);
   cluster.watch(...allCheckers(cluster), held);
-  const hasJmap = bug === undefined ? !isUpdate && drawsJmap(seed, planned.mode) : bug.hasJmap === true;
+  const hasJmap = bug === undefined ? !isUpdate && !isSlow && drawsJmap(seed, planned.mode) : bug.hasJmap === true;
   const jmap = hasJmap ? new JmapClients(cluster, life.slowness) : undefined;
   let core: CoreOutcome | undefined;
   const inCore = world === undefined ? planCore(seed) : world.livesInCore === true;
@@ -147,6 +150,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     if (bug === undefined && new SeededRandom(seed ^ 0x51e7).below(RULED) === 0) await cluster.client.setScript();
     if (jmap !== undefined) await jmap.begin();
     jmap?.start(plan.durationMs);
+    if (isSlow) await liveSlowly(cluster, new SeededRandom(seed ^ 0x5105));
     const load = await storm(cluster, random, { life, plan, log });
     if (inCore) core = await surviveInCore(cluster, new SeededRandom(seed ^ 0xc07f), life);
     await becomeWell(cluster, random, { life, load, held, jmap });

@@ -6,7 +6,7 @@
 import { SeededRandom } from '../base/random.ts';
 import type { ReplicationMode } from '../cluster/register/register-document.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import { hasFailedWithoutKeeper } from './failed-seeds.ts';
+import { hasFailedWithoutKeeper, hasFailedWithoutSlowHosts } from './failed-seeds.ts';
 import type { FaultKind } from './faults/nemesis.ts';
 import type { KeptLog } from './faults/plan-truncation.ts';
 
@@ -24,6 +24,8 @@ export interface SeedWorld {
   readonly hasLongFaults?: boolean;
   /** Only the smallest core is left for a while (smallest-core.ts). */
   readonly livesInCore?: boolean;
+  /** Before the faults, the hosts are slow for a while (slow-hosts.ts). */
+  readonly hasSlowHosts?: boolean;
   /** Copies are away for long while the log is truncated (plan-truncation.ts). */
   readonly keptLog?: KeptLog;
   /** Absent: a planted bug has no keeper, and any other seed may draw one. */
@@ -118,7 +120,11 @@ export const turns: SeedWorld = {
 };
 const TURNS = 16;
 
+const slowHosts: SeedWorld = { hasSlowHosts: true, faults: machineFaults };
+const SLOW_HOSTS = 24;
+
 export function drawWorld(seed: number): SeedWorld | undefined {
+  if (new SeededRandom(seed ^ 0x5104).below(SLOW_HOSTS) === 0 && !hasFailedWithoutSlowHosts(seed)) return slowHosts;
   const turning = new SeededRandom(seed ^ 0x6ee3);
   if (turning.below(TURNS) === 0 && !hasFailedWithoutKeeper(seed))
     return { ...turns, mode: turning.below(4) === 0 ? 'sync-strict' : 'sync' };

@@ -137,6 +137,16 @@ export const leaseBugs: readonly PlantedBug[] = [
     ports: { wrapClock: (clock: Clock) => altered(clock, { monotonicMs: () => clock.wallMs() }) },
   },
   {
+    name: 'fixed timeouts',
+    what: 'timeouts between hosts do not grow with the takeover time',
+    breaks: 'L8',
+    budgetSeeds: 5,
+    faults: ['move'],
+    hasSlowHosts: true,
+    mode: 'sync',
+    ports: { wrapClock: (clock: Clock) => altered(clock, { timeoutScale: () => 1 }) },
+  },
+  {
     name: 'reads without the lease',
     what: 'a read skips the lease check when nothing awaits commit',
     breaks: 'S5',
