@@ -30,7 +30,7 @@ import {
 } from '../register/register-document.ts';
 import { missedSwitchPoint } from '../register/switch-points.ts';
 import { type CountingLog, countingLog, holdersThroughLog, isSameLog, withoutClaim } from '../register/witness-log.ts';
-import type { ClusterTiming } from '../timing.ts';
+import { type ClusterTiming, timeoutScale } from '../timing.ts';
 import { estimateLoss, isWithinDial, type LossEstimate } from './estimate-loss.ts';
 import { copyUnfit, type MayNotMount, type MountFacts, mountObstacle } from './mount.ts';
 
@@ -97,7 +97,7 @@ export function decideFailover(facts: FailoverFacts, timing: ClusterTiming): Fai
   const [other] = openElsewhere(group, facts.copy);
   if (other === undefined) return decision;
   // An owner that steps down closes the files and reports that soon. And it is enough that one host fences it.
-  const detachMs = group.attachment === undefined ? 0 : DETACH_TIMEOUT_MS;
+  const detachMs = group.attachment === undefined ? 0 : DETACH_TIMEOUT_MS * timeoutScale(timing.graceMs);
   const patienceMs = timing.graceMs + detachMs + rankOf(facts, group) * FENCE_TURN_MS;
   if (facts.stoodStillMs < patienceMs)
     return { kind: 'wait', reason: `waiting until ${other} closes the files or is fenced` };
@@ -168,7 +168,7 @@ function decideAsOwner(
     // The in-sync set stays as a move or a change of mode left it, with the owner in it (C5).
     return { kind: 'take', how: 'owner-restart', inSync: group.inSync, lossy: null };
   }
-  const patienceMs = obstacle.obstacle === 'behind-hint' ? VIEW_AGE_MS : 0;
+  const patienceMs = obstacle.obstacle === 'behind-hint' ? VIEW_AGE_MS * timeoutScale(timing.graceMs) : 0;
   const isHopeless =
     (obstacle.isLasting && facts.ownedIdleMs >= patienceMs) ||
     (isUnready(obstacle) && facts.ownedIdleMs >= timing.ownerPatienceMs);

@@ -2,11 +2,13 @@
  * The connections to one member, kept open between requests. A request gets its socket only when that is connected and
  * its TLS handshake is done. So a request that fails without a socket has certainly not been sent.
  */
+
 import { once } from 'node:events';
 import http from 'node:http';
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
+import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import type { CredentialFiles } from './credential-files.ts';
 import { etcdLimits } from './limits.ts';
 import { failureToConnect, noResponse } from './member-failure.ts';
@@ -44,7 +46,8 @@ export class MemberConnections extends http.Agent {
     if (this.#isClosed) throw new Error('the client is closed');
     const name = net.isIP(host) === 0 ? { servername: host } : {};
     const socket = secureContext === undefined ? net.connect(place) : tls.connect({ ...place, ...name, secureContext });
-    const timer = setTimeout(() => socket.destroy(noResponse(false)), etcdLimits.connectTimeoutMs);
+    const { timeoutMs } = scaledTimeout(etcdLimits.connectTimeoutMs);
+    const timer = setTimeout(() => socket.destroy(noResponse(false)), timeoutMs);
     this.#opening.add(socket);
     try {
       await once(socket, isSecure ? 'secureConnect' : 'connect');

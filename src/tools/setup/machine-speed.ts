@@ -9,7 +9,7 @@ const ROUNDS = 5;
 const PAUSE_MS = 50;
 const DOCUMENTS_PER_ROUND = 2_000;
 
-/** The slowest machine on which the default takeover time still has room. A server of 2020 is five times as fast. */
+/** The slowest machine on which the default takeover time still has room. A 2 GHz Xeon computes five times as fast. */
 const bearable: MachineSpeed = { computeMs: 50, syncMs: 100, stallMs: 300 };
 const SUGGESTED_SECONDS = [5, 10, 20, 30, 60];
 
