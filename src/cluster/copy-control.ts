@@ -133,6 +133,8 @@ export interface ComparisonRequest {
 export interface Comparison {
   /** Peers that did not respond, or whose logs prove nothing. */
   readonly silent: readonly string[];
+  /** The silent peers that gave no response at all, and so may still be starting. */
+  readonly unreached?: readonly string[];
   /** Why the copy must not become active: an in-sync peer has committed records that could not be fetched. */
   readonly lack?: string;
 }

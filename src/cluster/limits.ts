@@ -29,8 +29,12 @@ export const MAX_FORKS = 4;
  * skips must fit into the hundred epochs that a restored cluster or a forced quorum allows for.
  */
 export const UNVERIFIED_EPOCH_SKIP = 16;
-/** How long a copy waits for its peers before it becomes active unverified, whatever the takeover time. */
+/** How long a comparison of logs waits for peers whose hosts send no heartbeats, whatever the takeover time. */
 export const MAX_COMPARISON_WAIT_MS = 3_000;
+/** How long a failover waits for the copy or keeper of a host that is up. It grows with the takeover time. */
+export const MAX_STARTING_PEER_WAIT_MS = 10_000;
+/** A starting host may be silent for this many grace periods: it may have started later, or be stalled by its start. */
+export const STARTING_SILENCE_GRACES = 2;
 export const MAX_FAILOVER_TESTS = 5;
 /** The register holds administrators with their password hashes. The limit of keys is per administrator. */
 export const MAX_ADMINISTRATORS = 50;

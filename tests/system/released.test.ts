@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArguments } from '../../src/admin/arguments.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
-import { Demo, NODES, type Row } from '../support/demo.ts';
+import { Demo, type Row } from '../support/demo.ts';
 import { sha256Of } from '../support/history.ts';
 import { ImapClient, type Untagged } from '../support/imap-client.ts';
 import { LineSocket } from '../support/line-socket.ts';
@@ -194,14 +194,6 @@ async function assertMetrics(demo: Demo, release: string): Promise<void> {
   });
 }
 
-/**
- * A copy whose peer starts too late serves without comparing their logs, and its UIDs skip ahead. Whether that happens
- * depends on the machine's speed.
- */
-function hasStartedUnverified(demo: Demo): boolean {
-  return NODES.some((node) => demo.hostLog(node).includes('logs were not compared'));
-}
-
 /** With `maySkip`, the next UID of a folder may be higher than it was. */
 async function assertMailboxes(demo: Demo, expected: Mailboxes, maySkip: boolean): Promise<void> {
   for (const [address, mailbox] of Object.entries(expected)) {
@@ -249,11 +241,10 @@ for (const release of readdirSync(RELEASED)) {
       t.after(() => demo.stop());
       const active = await demo.waitUntilHealthy();
       const assertClientsSeeTheSame = async (): Promise<void> => {
-        await assertMailboxes(demo, expected, hasStartedUnverified(demo));
-        if (web) await assertWeb(demo, web, hasStartedUnverified(demo));
+        await assertMailboxes(demo, expected, false);
+        if (web) await assertWeb(demo, web, false);
       };
       await assertClientsSeeTheSame();
-      if (hasStartedUnverified(demo)) t.diagnostic('It has started unverified, so its UIDs may have skipped ahead.');
       if (has('described.json')) {
         await demo.cmdlet('Remove-Mailbox', { Identity: 'user4@example.test' });
         await assertDescribed(demo, release);

@@ -10,6 +10,7 @@ import { promisedSentences } from './promises.ts';
 const root = new URL('../../', import.meta.url);
 const OWED = 'src/transport/queue/owed-story.test.ts';
 const REPORTS = 'src/transport/queue/owed-reports.test.ts';
+const UNEVEN_STARTS = 'tests/scenarios/uneven-starts.test.ts';
 const GUARANTEES = 'tests/scenarios/guarantees.test.ts';
 const ABSENCE = 'tests/scenarios/long-absence.test.ts';
 const MODES = 'tests/scenarios/modes.test.ts';
@@ -62,6 +63,8 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['A reverted vote loses no decision', REVERTED_VOTES, 'case 13: a reverted witness and a node that missed'],
   ['If a majority of the votes was reverted', REVERTED_VOTES, 'case 13: a majority is reverted'],
   ['A copy that cannot reach the others', ROLLBACK, 'case 23: a power cut, and one node stays off'],
+  ['An ordinary restart skips no UIDs', UNEVEN_STARTS, 'guarantee: An ordinary restart skips no UIDs:'],
+  ['A copy waits up to 10 s', UNEVEN_STARTS, 'a host is up, and its copy never starts'],
   ['Acknowledged changes that the active copy lacks', ROLLBACK, 'case 25: the passive node and the witness'],
   ['Their mail is merged back', 'tests/system/reverted-machine.test.ts', 'reverted machine: a node and the witness'],
   ['A folder whose UIDs may have been reused', ROLLBACK, 'case 26: both in-sync copies are reverted'],

@@ -23,6 +23,7 @@ export function decideComparison(
   { copy, storageGroup, document, view }: FailoverFacts,
   decision: FailoverDecision,
   timing: ClusterTiming,
+  isHostUp: (copy: string) => boolean = () => false,
 ): ComparisonRequest | undefined {
   const group = member(document.storageGroups, storageGroup);
   if (decision.kind !== 'take' || group === undefined || view === undefined) return undefined;
@@ -38,8 +39,9 @@ export function decideComparison(
   return {
     peers,
     areInSync: inSync.length > 0,
-    timeoutMs: Math.min(timing.graceMs, MAX_COMPARISON_WAIT_MS),
-    // After a power cut the peers are starting too. Any other successor has already waited for the grace.
+    // A slow host needs the whole takeover time to respond, and a dead one must not cost that much again.
+    timeoutMs: peers.some(isHostUp) ? timing.graceMs : Math.min(timing.graceMs, MAX_COMPARISON_WAIT_MS),
+    // After a power cut the peers are starting too. Hosts that are known to be up get longer (await-peers.ts).
     retries: inSync.length > 0 && decision.how === 'owner-restart',
   };
 }

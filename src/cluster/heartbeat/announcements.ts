@@ -32,6 +32,8 @@ export interface Announcer {
   announce(): void;
   /** Whether every other host of the cluster sends timely heartbeats with a summary. */
   hearsEveryPeer(): boolean;
+  /** The time since that host's last heartbeat on any network; undefined if none has come. */
+  silentMs(host: string): number | undefined;
 }
 
 export interface AnnouncementsOptions {
@@ -68,6 +70,10 @@ export class Announcements {
 
   get hearsEveryPeer(): boolean {
     return this.#announcer?.hearsEveryPeer() ?? false;
+  }
+
+  silentMs(host: string): number | undefined {
+    return this.#announcer?.silentMs(host);
   }
 
   /** A read that was sent until this time must be repeated. */

@@ -67,6 +67,11 @@ export class HeartbeatLink {
     return this.#announcingRun === this.#peerRun;
   }
 
+  /** Undefined until a heartbeat has counted. */
+  silentMs(nowMs: number): number | undefined {
+    return this.#peerRun === NOBODY_HEARD ? undefined : nowMs - this.#heardAtMs;
+  }
+
   obey(settings: HeartbeatSettings): void {
     this.#settings = settings;
   }

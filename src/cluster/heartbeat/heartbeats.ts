@@ -163,6 +163,12 @@ export class Heartbeats implements Announcer {
     return this.#peers.every((peer) => this.#announcingRoute(peer, nowMs) !== undefined);
   }
 
+  silentMs(host: string): number | undefined {
+    const nowMs = this.#options.clock.monotonicMs();
+    const times = this.#ways.flatMap(({ peer, link }) => (peer === host ? (link.silentMs(nowMs) ?? []) : []));
+    return times.length === 0 ? undefined : Math.min(...times);
+  }
+
   #announcingRoute(to: string, nowMs: number): HeartbeatRoute | undefined {
     return this.#ways.find(
       ({ peer, link }) => peer === to && link.state === 'up' && link.isAnnouncing && !link.isLate(nowMs),

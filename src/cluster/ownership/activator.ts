@@ -24,7 +24,6 @@ const CALLED_MS = 1_000;
 const OVERDUE_RENEWALS = 2;
 
 export interface ActivatorOptions extends FailoverDriverOptions, FencingOptions {
-  readonly host: string;
   readonly steppingDown: SteppingDown;
   readonly renewal: LeaseRenewal;
   readonly overload: OverloadWatch;
@@ -53,8 +52,10 @@ export class Activator {
     const facts = resource.facts(document, nowMs);
     const decision = decideFailover(facts, timing);
     this.#wakeKeeper(resource, facts);
-    resource.waitReason = decision.kind === 'wait' || decision.kind === 'give-up' ? decision.reason : undefined;
     const group = member(document.storageGroups, resource.storageGroup);
+    const waitsForPeer = decision.kind === 'take' && resource.peerWait?.epoch === group?.epoch;
+    resource.waitReason = decision.kind === 'wait' || decision.kind === 'give-up' ? decision.reason : undefined;
+    if (waitsForPeer) resource.waitReason = resource.peerWait?.reason;
     const isGivenUp = steppingDown.isGivenUp(resource.storageGroup, group?.epoch);
     const mayTake = !isGivenUp && !hasBusySibling(resource);
     if (decision.kind === 'take' && mayTake && !overload.delays(resource, document, nowMs))

@@ -36,6 +36,8 @@ export class CopyResource {
   isReporting = false;
   /** Why the last log comparison or the witness log forbade activation, and until when that holds. */
   lack: { readonly reason: string; readonly untilMs: number } | undefined;
+  /** Since when, and why, a failover from that epoch waits for a starting host. */
+  peerWait: { readonly epoch: number; readonly sinceMs: number; readonly reason: string } | undefined;
   #sentCopyList = '';
   /** Most polls return the same record, which need not be compared again. */
   #listedGroup: StorageGroupRecord | undefined;

@@ -5,11 +5,12 @@
  */
 
 import { withDeadline } from '../../base/async/timeout.ts';
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { AddressManager } from '../addresses/address-manager.ts';
 import type { WitnessTerms } from '../copy-control.ts';
+import { betterCopies } from '../decisions/await-peers.ts';
 import { decideComparison, isVerified, mustSkipAhead, unverifiedStart } from '../decisions/compare.ts';
 import type { decideFailover, FailoverDecision } from '../decisions/failover.ts';
 import type { ClockReading } from '../lease.ts';
@@ -26,6 +27,7 @@ import { countingLog, holdersThroughLog } from '../register/witness-log.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type LeaseDraws, type NodeSession } from './node-session.ts';
+import { PeerWait, type PeerWaitOptions } from './peer-wait.ts';
 import { type Preparation, prepareWitnessLog, type TermsOf } from './witness-preparation.ts';
 
 export interface Acquired {
@@ -39,11 +41,8 @@ export interface Acquired {
   readonly calledMs: number;
 }
 
-export interface FailoverDriverOptions {
+export interface FailoverDriverOptions extends PeerWaitOptions {
   readonly session: NodeSession;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly timing: ClusterTiming;
   /** Floating addresses move in the same change. */
   readonly addresses: Pick<AddressManager, 'withAddressesTaken'> | undefined;
   readonly termsOf: TermsOf;
@@ -66,6 +65,7 @@ export class FailoverDriver {
   readonly #logger: Logger;
   readonly #timing: ClusterTiming;
   readonly #options: FailoverDriverOptions;
+  readonly #peerWait: PeerWait;
   #underWay = 0;
 
   constructor(options: FailoverDriverOptions) {
@@ -75,6 +75,7 @@ export class FailoverDriver {
     this.#logger = options.logger;
     this.#timing = options.timing;
     this.#addresses = options.addresses;
+    this.#peerWait = new PeerWait(options);
   }
 
   /** Whether a failover is in progress. */
@@ -104,8 +105,9 @@ export class FailoverDriver {
     const group = member(seen.storageGroups, resource.storageGroup);
     const expected = resource.watcher.mark;
     if (group === undefined || expected?.epoch !== group.epoch) return undefined;
-    const unanswered = await this.#compare(resource, seen, decide);
-    if (unanswered === undefined) return undefined;
+    const unanswered = await this.#compare(resource, seen, group, decide);
+    // If another copy has become active during the comparison, a fence would only depose it.
+    if (unanswered === undefined || resource.watcher.mark?.epoch !== group.epoch) return undefined;
     // K4: a keeper cannot tell that it was rolled back, and no other copy confirms its log.
     const reliesOnKeeper = countingLog(group) !== undefined && !group.inSync.includes(resource.copy);
     const silent = reliesOnKeeper ? group.inSync : unanswered;
@@ -164,31 +166,54 @@ export class FailoverDriver {
     const planned = { inSync: inSyncAfter(decision, attempt), isLossy: decision.lossy !== null, isForced };
     const prepared = await prepareWitnessLog(resource, seen, planned, this.#options);
     const after = decideNow(prepared);
-    if (after.kind === 'take' || countingLog(attempt.group) === undefined) return prepared;
+    const waits = !isForced && this.#waitsForKeeper(resource, attempt, prepared);
+    if (!waits && (after.kind === 'take' || countingLog(attempt.group) === undefined)) return prepared;
     const reason = ['reason' in after ? after.reason : [], prepared.fault ?? []].flat().join('. ');
-    if (reason !== '') resource.lack = { reason, untilMs: this.#clock.monotonicMs() + this.#timing.graceMs };
+    if (!waits && reason !== '') resource.lack = { reason, untilMs: this.#clock.monotonicMs() + this.#timing.graceMs };
     if (resource.unsettledEpoch === undefined) await this.#unfence(resource, attempt.epoch);
     return undefined;
   }
 
-  /** Returns the peers that did not respond (C16), or undefined if the comparison failed or forbids activation. */
+  /** C19: an in-sync copy could go on without the witness log, but would then skip ahead. */
+  #waitsForKeeper(resource: CopyResource, attempt: Attempt, prepared: Preparation): boolean {
+    const { group, skips } = attempt;
+    const keeper = countingLog(group)?.keeper;
+    if (keeper === undefined || skips || prepared.isTemporary !== true) return false;
+    const wouldSkip = mustSkipAhead(group, unconfirmedBy(resource, attempt, prepared));
+    return wouldSkip && this.#peerWait.waitsFor([keeper], resource, group);
+  }
+
+  /**
+   * Returns the peers that did not respond (C16). Undefined if the comparison failed or forbids activation, or if the
+   * failover waits for a starting host (C19): the next poll then decides again.
+   */
   async #compare(
     resource: CopyResource,
     seen: RegisterDocument,
+    group: StorageGroupRecord,
     decide: typeof decideFailover,
   ): Promise<readonly string[] | undefined> {
     const facts = resource.facts(seen, this.#clock.monotonicMs());
     const decision = decide(facts, this.#timing);
-    const request = decideComparison(facts, decision, this.#timing);
+    if (this.#peerWait.waitsFor(betterCopies(facts, decision), resource, group)) return undefined;
+    const request = decideComparison(facts, decision, this.#timing, (copy) => this.#peerWait.isHostUp(copy));
     if (request === undefined) return [];
     const comparison = await resource.control.compareLogs(request).catch((error: unknown) => {
       resource.waitReason = messageOf(error);
       this.#logger.warn({ storageGroup: resource.storageGroup, reason: resource.waitReason }, 'log comparison failed');
     });
     if (comparison === undefined) return undefined;
-    const { silent, lack } = comparison;
+    const { silent, unreached = [], lack } = comparison;
+    const isForced = decision.kind === 'take' && decision.how === 'administrator';
+    const missing = unreached.filter((copy) => mustSkipAhead(group, [copy]));
+    if (lack === undefined && this.#peerWait.waitsFor(missing, resource, group)) {
+      if (!isForced) return undefined;
+      // No poll repeats an administrator's command.
+      await sleep(this.#clock, this.#timing.watchMs);
+      return await this.#compare(resource, seen, group, decide);
+    }
     if (silent.length > 0) this.#logger.warn({ storageGroup: resource.storageGroup, silent }, 'logs were not compared');
-    if (lack === undefined || (decision.kind === 'take' && decision.how === 'administrator')) return silent;
+    if (lack === undefined || isForced) return silent;
     resource.lack = { reason: lack, untilMs: this.#clock.monotonicMs() + this.#timing.abstainMs };
     return undefined;
   }

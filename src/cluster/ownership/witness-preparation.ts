@@ -25,6 +25,8 @@ export interface Preparation {
   readonly fetched: CountingLog | null;
   /** Why there is no log. */
   readonly fault?: string;
+  /** The fault may pass, as when the keeper is still starting. */
+  readonly isTemporary?: boolean;
 }
 
 interface PreparationParts {
@@ -54,7 +56,7 @@ export async function prepareWitnessLog(
   } catch (error) {
     const fault = messageOf(error);
     logger.warn({ storageGroup, reason: fault }, 'the witness log could not be prepared for a failover');
-    return { fetched: null, fault };
+    return { fetched: null, fault, isTemporary: isProblem(error) && error.temporary };
   } finally {
     resource.waitReason = undefined;
   }

@@ -12,7 +12,7 @@ import { WatchCache } from './watch-cache.ts';
 test('C18: heartbeats announce renewals that the register lacks: the grace period ends all the same', async () => {
   const clock = new ManualClock();
   const announcements = new Announcements({ host: 'B', clock, timing: defaultTiming });
-  announcements.sendThrough({ announce: () => undefined, hearsEveryPeer: () => true });
+  announcements.sendThrough({ announce: () => undefined, hearsEveryPeer: () => true, silentMs: () => 0 });
   const cache = new WatchCache({ announcements, acceptors: [], clock });
   let stored = { ...documentOf(), formatLevel: neededLevel.announcements };
   const watcher = new LeaseWatcher();

@@ -37,7 +37,9 @@ export async function completeLog(request: ComparisonRequest, options: Completio
       peer.close();
     }
   }
-  return { silent: request.peers.filter((copy) => !compared.has(copy)), ...(lack !== undefined && { lack }) };
+  const silent = request.peers.filter((copy) => !compared.has(copy));
+  const unreached = request.peers.filter((_copy, index) => reached[index] === undefined);
+  return { silent, unreached, ...(lack !== undefined && { lack }) };
 }
 
 async function reach(
