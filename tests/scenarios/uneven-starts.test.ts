@@ -7,6 +7,7 @@ import { setMounted, setTraits } from '../../src/cluster/register/configuration-
 import { setTakeoverTime, slowToObey } from '../../src/cluster/register/takeover-times.ts';
 import { countingLog } from '../../src/cluster/register/witness-log.ts';
 import { defaultTiming } from '../../src/cluster/timing.ts';
+import type { ClusterOptions } from '../../src/sim/cluster-options.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
@@ -58,8 +59,8 @@ const stops: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
 const worlds = {
   sync: {},
   async: { mode: 'async' },
-  'sync with a witness log': { keeper: 'fails' },
-  'sync on etcd': { etcd: 'has the register' },
+  witnessLog: { keeper: 'fails' },
+  etcd: { etcd: 'has the register' },
 } as const;
 
 const lateStarts: readonly Delays[] = [{ copyMs: 700 }, { copyMs: 8_000 }, { hostMs: 1_000, copyMs: 4_000 }];
@@ -72,20 +73,25 @@ async function assertNoGap(stage: Stage): Promise<void> {
   assert.equal(stage.cluster.group?.lossy, undefined);
 }
 
-for (const [world, options] of Object.entries(worlds))
-  for (const [how, stop] of Object.entries(stops))
-    test(`guarantee: An ordinary restart skips no UIDs: case 36: ${world}, ${how}, and either node is late`, async () => {
-      for (const delays of lateStarts)
-        for (const isActiveLate of [true, false])
-          await scenario(async (stage) => {
-            const [late, early] = isActiveLate ? [stage.active, stage.passive] : [stage.passive, stage.active];
-            await stage.deliver(3);
-            await stage.sleep(QUIET_MS);
-            await stop(stage);
-            await Promise.all([start(stage, early), start(stage, late, delays)]);
-            await assertNoGap(stage);
-          }, options);
-    });
+/** After each kind of stop, either node is late by each of `lateStarts`. */
+async function restartUnevenly(options: Partial<ClusterOptions>): Promise<void> {
+  for (const stop of Object.values(stops))
+    for (const delays of lateStarts)
+      for (const isActiveLate of [true, false])
+        await scenario(async (stage) => {
+          const [late, early] = isActiveLate ? [stage.active, stage.passive] : [stage.passive, stage.active];
+          await stage.deliver(3);
+          await stage.sleep(QUIET_MS);
+          await stop(stage);
+          await Promise.all([start(stage, early), start(stage, late, delays)]);
+          await assertNoGap(stage);
+        }, options);
+}
+
+test('guarantee: An ordinary restart skips no UIDs: either node is late', () => restartUnevenly(worlds.sync));
+test('case 36: either node is late in async mode: no UID is skipped', () => restartUnevenly(worlds.async));
+test('case 36: either node is late, with a witness log: no UID is skipped', () => restartUnevenly(worlds.witnessLog));
+test('case 36: either node is late, with etcd: no UID is skipped', () => restartUnevenly(worlds.etcd));
 
 test('uneven starts: three copies, each later than the one before: no UID is skipped', async () => {
   await scenario(
@@ -174,8 +180,8 @@ test('uneven starts: an administrator activates a copy while the other is not re
   });
 });
 
-for (const [world, options] of Object.entries(worlds))
-  test(`case 37: ${world}: a host is up, and its copy never starts: the other serves after the bound, and says why it waits`, async () => {
+test('case 37: a host is up, and its copy never starts: the other says why it waits, and serves after the bound', async () => {
+  for (const options of Object.values(worlds))
     for (const isActiveBroken of [true, false])
       await scenario(async (stage) => {
         const [broken, sound] = isActiveBroken ? [stage.active, stage.passive] : [stage.passive, stage.active];
@@ -189,7 +195,7 @@ for (const [world, options] of Object.entries(worlds))
         await stage.servesOn(sound, MAX_STARTING_PEER_WAIT_MS);
         broken.beginCopy();
       }, options);
-  });
+});
 
 test('case 38: the active host dies just after the other has started: the failover does not wait for it', async () => {
   await scenario(async (stage) => {

@@ -29,7 +29,7 @@ export class PeerWait {
     return isUp(this.#silentMs(hostOf(copy)), this.#options.timing);
   }
 
-  /** Whether the failover waits for one of `missing`, which are copies or keepers. All waits in one epoch share a bound. */
+  /** Whether the failover waits for one of the `missing` copies or keepers. All waits in one epoch share a bound. */
   waitsFor(missing: readonly string[], resource: CopyResource, { epoch, active }: StorageGroupRecord): boolean {
     if (missing.length === 0) return false;
     const { clock, logger, timing } = this.#options;
