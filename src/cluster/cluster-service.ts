@@ -165,6 +165,7 @@ export class ClusterService implements CopyRequests {
   /** Polls the register and renews the lease now, because the register has changed or a caller waits for it. */
   nudge(): void {
     this.#announcements?.requestRead();
+    this.#renewal.hurry();
     for (const loop of this.#loops) loop.trigger();
   }
 

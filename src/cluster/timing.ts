@@ -11,6 +11,7 @@ import { assert } from '../base/assert.ts';
 export interface ClusterTiming {
   /** How long the active may act after it sent a renewal that was confirmed. */
   readonly leaseMs: number;
+  /** With the default lease; see `renewalIntervalMs`. */
   readonly renewalMs: number;
   /** How long a watcher must have seen the lease stand still before it may take over. */
   readonly graceMs: number;
@@ -70,6 +71,14 @@ export const TIME_STEP_MS = 100;
  */
 export function timeoutScale(graceMs: number, usualGraceMs = usualTimes.graceMs): number {
   return Math.max(1, graceMs / usualGraceMs);
+}
+
+/**
+ * The time between two renewals of a lease. It grows with the lease, because every renewal outbids a proposer that is
+ * between its two rounds. A host whose round trip is longer than this time could never change the register.
+ */
+export function renewalIntervalMs(leaseMs: number, { renewalMs }: Pick<ClusterTiming, 'renewalMs'>): number {
+  return Math.max(renewalMs, (leaseMs * defaultTiming.renewalMs) / defaultTiming.leaseMs);
 }
 
 /** The longest lease that has ended when `graceMs` have passed, whatever the drift. */

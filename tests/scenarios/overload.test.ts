@@ -88,6 +88,25 @@ for (const register of ['votes', 'etcd'] as const) {
   });
 }
 
+test('N22: a round trip of the passive host takes seconds: it joins between two renewals of the owner', async () => {
+  await scenario(async (stage) => {
+    const { active, passive, cluster } = stage;
+    await cluster.administrator.order((document) => setTakeoverTime(document, 30_000));
+    await stage.becomes('every host obeys it', () => slowToObey(cluster.register.chosen()!).length === 0, 5_000);
+    for (const other of [active.name, cluster.share]) {
+      cluster.network.slow(passive.name, other, 3_000);
+      cluster.network.slow(other, passive.name, 3_000);
+    }
+    const incarnation = (): number => cluster.register.chosen()?.nodes[passive.name]?.incarnation ?? 0;
+    for (let restart = 0; restart < 3; restart++) {
+      const before = incarnation();
+      passive.kill();
+      passive.start();
+      await stage.becomes('it has joined', () => incarnation() > before, 60_000);
+    }
+  });
+});
+
 test('N22: failovers are damped and the active machine loses power: the other one serves within 7 seconds', async () => {
   await scenario(async (stage) => {
     for (let round = 0; round < 7; round++) {

@@ -2,12 +2,14 @@
  * Decides whether a watcher must read the register, or may rely on its last read and on the heartbeats since (C18).
  * In any doubt it reads, which is the polling of format level 7.
  */
+
 import { addressOwners } from '../addresses/address-owners.ts';
 import { hostOf } from '../copy-name.ts';
 import type { Announced } from '../heartbeat/announcements.ts';
 import { MAX_UNOBSERVED_VOTE_MS } from '../limits.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
-import type { ClusterTiming } from '../timing.ts';
+import { obeyedBy } from '../register/takeover-times.ts';
+import { type ClusterTiming, renewalIntervalMs } from '../timing.ts';
 
 export interface WatchFacts {
   /** From the last read or change of this host. */
@@ -38,7 +40,8 @@ export function reasonToRead(
   // The margin is below one poll, so a renewal whose announcement is lost is still seen about as early as by polling.
   const isRenewing = (host: string): boolean => {
     const last = announced.get(host);
-    return last !== undefined && !last.isLate && nowMs - last.renewedMs < renewalMs + watchMs / 4;
+    const intervalMs = renewalIntervalMs(obeyedBy(member(document.nodes, host)).leaseMs, { renewalMs });
+    return last !== undefined && !last.isLate && nowMs - last.renewedMs < intervalMs + watchMs / 4;
   };
   return leaseHolders(document).every(isRenewing) ? undefined : 'renewal-overdue';
 }

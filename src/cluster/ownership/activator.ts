@@ -5,11 +5,13 @@
  * The order must not be broken: fence the copy, change the register, grant the lease, activate (C4). If the outcome of
  * the change is unknown, the copy stays fenced until a later change ends as 'changed' or 'unchanged'.
  */
+
 import { messageOf } from '../../base/problem.ts';
 import { isOn } from '../copy-name.ts';
 import { decideFailover, decideForced, type FailoverFacts } from '../decisions/failover.ts';
 import { decidePreparation } from '../decisions/witness-log.ts';
 import { isWanted, knownCopies, member, type RegisterDocument } from '../register/register-document.ts';
+import { renewalIntervalMs } from '../timing.ts';
 import { type CopyResource, inBackground } from './copy-resource.ts';
 import { type Acquired, FailoverDriver, type FailoverDriverOptions } from './failover-driver.ts';
 import { Fencing, type FencingOptions } from './fencing.ts';
@@ -72,7 +74,7 @@ export class Activator {
   #wakeKeeper(resource: CopyResource, { document, storageGroup, stoodStillMs }: FailoverFacts): void {
     const { timing, termsOf, wakeKeeper } = this.#options;
     const wasOverdue = resource.isOwnerOverdue;
-    resource.isOwnerOverdue = stoodStillMs >= OVERDUE_RENEWALS * timing.renewalMs;
+    resource.isOwnerOverdue = stoodStillMs >= OVERDUE_RENEWALS * renewalIntervalMs(timing.leaseMs, timing);
     if (wasOverdue || !resource.isOwnerOverdue || !isWanted(document, storageGroup)) return;
     const group = member(document.storageGroups, storageGroup);
     const planned = { inSync: [resource.copy], isLossy: false };

@@ -1,7 +1,8 @@
 /**
- * Hosts that are slow by a factor, as on an overbooked hypervisor: they run for a moment, and then stand still for a
- * multiple of it. The takeover time allows for that, so the service must be steady (L8): no failover, no copy that
- * leaves the in-sync set, no dropped connection, and an answer to every delivery. A planned move works too.
+ * Hosts that are slow by a factor. As on an overbooked hypervisor, they run for a moment and then stand still for a
+ * multiple of it; or, as on a weak processor, all their messages take long. The takeover time allows for that, so the
+ * service must be steady (L8): no failover, no copy that leaves the in-sync set, no dropped connection, and an answer to
+ * every delivery. A planned move works too, and a restarted host joins while the other renews its lease.
  */
 import { present } from '../../base/assert.ts';
 import type { SeededRandom } from '../../base/random.ts';
@@ -28,10 +29,13 @@ export async function liveSlowly(cluster: SimulatedCluster, random: SeededRandom
   const spared = cluster.hosts[random.below(2 * cluster.hosts.length)];
   const slow = cluster.hosts.filter((host) => host !== spared);
   cluster.story.tell('nemesis', `slow by a factor of ${factor}: ${slow.map(({ name }) => name).join(', ')}`);
-  const ends = slow.map((host) => slowDown(cluster, host, factor, random));
+  const isStalling = random.below(2) === 0;
+  const ends = isStalling ? slow.map((host) => slowDown(cluster, host, factor, random)) : [];
+  if (!isStalling) for (const host of slow) delayMessages(cluster, host, stallMs / 2);
   for (const { name } of cluster.hosts) cluster.network.slow(cluster.share, name, stallMs / 2);
   await beSteady(cluster, limitMs);
   await move(cluster, limitMs);
+  await restartPassive(cluster, 2 * limitMs);
   await beSteady(cluster, limitMs);
   for (const end of ends) end();
   cluster.network.healAll();
@@ -61,6 +65,30 @@ function slowDown({ time }: SimulatedCluster, host: SimulatedHost, factor: numbe
     isOver = true;
     host.resume();
   };
+}
+
+function delayMessages({ network, hosts, share }: SimulatedCluster, { name }: SimulatedHost, delayMs: number): void {
+  for (const other of [share, ...hosts.map((host) => host.name)].filter((each) => each !== name)) {
+    network.slow(name, other, delayMs);
+    network.slow(other, name, delayMs);
+  }
+}
+
+async function restartPassive(cluster: SimulatedCluster, limitMs: number): Promise<void> {
+  const passive = present(
+    cluster.hosts.find((host) => host !== cluster.serving),
+    'A cluster has two nodes',
+  );
+  const incarnationOf = () => cluster.register.chosen()?.nodes[passive.name]?.incarnation;
+  const before = incarnationOf();
+  passive.kill();
+  void cluster.client.deliver();
+  // Its return would race with the change that takes it out of the in-sync set.
+  const isOut = (): boolean => cluster.group?.inSync.includes(passive.name) === false;
+  if (cluster.mode === 'sync') await mustBecome(cluster, `${passive.name} is still in sync`, isOut, limitMs);
+  passive.start();
+  const isBack = (): boolean => incarnationOf() !== before && cluster.isWell();
+  await mustBecome(cluster, `${passive.name} has not joined again`, isBack, limitMs);
 }
 
 async function beSteady(cluster: SimulatedCluster, forMs: number): Promise<void> {
