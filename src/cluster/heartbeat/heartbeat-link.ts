@@ -139,11 +139,6 @@ export class HeartbeatLink {
     return isMissed || this.#isSilent(nowMs);
   }
 
-  /** The time since any datagram of the peer arrived, or since this link was created. */
-  silentForMs(nowMs: number): number {
-    return nowMs - Math.max(this.#heardAtMs, this.#greetedAtMs);
-  }
-
   #isSilent(nowMs: number): boolean {
     return nowMs - this.#heardAtMs > this.#toleranceMs / 2;
   }

@@ -103,7 +103,7 @@ test('heartbeats: a longer takeover time: the tolerance grows with it', async ()
   b.stop();
   await world.clock.advance(19_000);
   assert.deepEqual(world.losses, []);
-  assert.ok(a.silentForMs('b') >= 19_000);
+  assert.deepEqual(states(a), { Private: 'up', Mixed: 'up' });
   await world.clock.advance(2_000);
   assert.deepEqual(world.losses, ['b on Private', 'b on Mixed']);
 });

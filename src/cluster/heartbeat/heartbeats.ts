@@ -142,12 +142,6 @@ export class Heartbeats implements Announcer {
     return way !== undefined && (way.link.state === 'down' || way.link.state === 'one-way');
   }
 
-  /** The time since the peer's last datagram on any network. Infinite without heartbeats. */
-  silentForMs(to: string): number {
-    const nowMs = this.#options.clock.monotonicMs();
-    return Math.min(...this.#ways.filter(({ peer }) => peer === to).map(({ link }) => link.silentForMs(nowMs)));
-  }
-
   /** One network per peer is enough: the periodic heartbeats repeat the summary on all of them. */
   announce(): void {
     if (this.#isStopped) return;

@@ -25,7 +25,7 @@ export interface HostNetworks {
   /** Reads the heartbeat keys again. */
   keysChanged(): void;
   isDown(peer: string, network: string): boolean;
-  /** The time since the peer's last heartbeat on any network. Infinite without heartbeats. */
+  /** The time since the peer's last heartbeat on any network, or since the start. Infinite without heartbeats. */
   silentForMs(peer: string): number;
   /** What this host's heartbeats say; empty without heartbeats. */
   status(): readonly LinkStatus[];
@@ -48,6 +48,7 @@ export function openHostNetworks(options: {
   const networks = (): ReturnType<typeof networksOf> => networksOf(config);
   const portOf = (host: string): number => hostEntry(config, host).clusterPort;
   const datagrams = openUdpDatagrams({ host: config.host, networks, portOf, logger });
+  const openedMs = machineClock.monotonicMs();
   const backs = new BackForAWhile(options.onBack);
   const secret = { clusterId: config.cluster.id, key, otherKeys: [] };
   const keysChanged = (): void => void Object.assign(secret, heartbeatKeysIn(dataFolder, logger));
@@ -93,7 +94,7 @@ export function openHostNetworks(options: {
     },
     keysChanged,
     isDown: (peer, network) => cables.isOut(network) || heartbeats.isDown(peer, network),
-    silentForMs: (peer) => heartbeats.silentForMs(peer),
+    silentForMs: (peer) => heartbeats.silentMs(peer) ?? machineClock.monotonicMs() - openedMs,
     status: () => heartbeats.status(),
   };
 }
