@@ -90,7 +90,7 @@ async function untilSettled(
 
 function failIfPending(states: readonly string[], wish: string): void {
   if (states.length === 0) return;
-  const state = `after ${adminLimits.obeyedWithinMs / 1_000} s ${states.join(', and ')}`;
+  const state = `after at least ${adminLimits.obeyedWithinMs / 1_000} s ${states.join(', and ')}`;
   throw temporaryProblem(
     'NotObeyed',
     `Cannot confirm that it is ${wish} yet: ${state}. The request stays in effect; ${NEXT}.`,

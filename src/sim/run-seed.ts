@@ -130,14 +130,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   if (truncation !== undefined) limitDisks(cluster);
   const random = new SeededRandom(cluster.random.below(0x1_0000_0000));
   const log = new FaultLog();
-  const drawn = planNemesis(random, life.pace, world?.faults);
-  const further =
-    world === undefined ? [...update, ...planFurther(seed, cluster, drawn.durationMs, life.slowness === 1)] : update;
-  const combined = withFaults(drawn, further);
-  const absent = truncation === undefined ? combined : withLongAbsences(combined, seed, truncation);
-  const ofCluster = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
-  const whole =
-    bug === undefined ? withFaultsOfStores(withFaultsOfKeeper(ofCluster, cluster), cluster, isTight) : ofCluster;
+  const whole = planFaults(cluster, random, { world, life, update, truncation, bug });
   const plan = options.only === undefined ? whole : { ...whole, faults: chosen(whole, options.only) };
   const held = new HeldDatabases(cluster);
   cluster.watch(...allCheckers(cluster), held);
@@ -168,6 +161,27 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     ...figuresOf(cluster),
     story: violation === undefined ? [] : cluster.story.lines,
   };
+}
+
+interface FaultSources {
+  readonly world: SeedWorld | undefined;
+  readonly life: LifePlan;
+  readonly update: ReturnType<typeof planUpdate>;
+  readonly truncation: TruncationPlan | undefined;
+  readonly bug: PlantedBug | undefined;
+}
+
+function planFaults(cluster: SimulatedCluster, random: SeededRandom, sources: FaultSources): NemesisPlan {
+  const { world, life, update, truncation, bug } = sources;
+  const { seed } = cluster;
+  const drawn = planNemesis(random, life.pace, world?.faults);
+  const further =
+    world === undefined ? [...update, ...planFurther(seed, cluster, drawn.durationMs, life.slowness === 1)] : update;
+  const combined = withFaults(drawn, further);
+  const absent = truncation === undefined ? combined : withLongAbsences(combined, seed, truncation);
+  const ofCluster = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
+  if (bug !== undefined) return ofCluster;
+  return withFaultsOfStores(withFaultsOfKeeper(ofCluster, cluster), cluster, truncation?.isTight === true);
 }
 
 function planKeeper(

@@ -7,7 +7,7 @@
  */
 import type { Clock } from '../clock.ts';
 
-/** Only this much of a timeout is multiplied. A longer one mostly allows for the amount of work, and has room to spare. */
+/** Only this much of a timeout is multiplied. A longer one allows for much work, and has room to spare. */
 const MAX_SCALED_MS = 10_000;
 
 export type ScaledClock = Pick<Clock, 'timeoutScale'>;

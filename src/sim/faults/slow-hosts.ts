@@ -1,8 +1,8 @@
 /**
  * Hosts that are slow by a factor. As on an overbooked hypervisor, they run for a moment and then stand still for a
  * multiple of it; or, as on a weak processor, all their messages take long. The takeover time allows for that, so the
- * service must be steady (L8): no failover, no copy that leaves the in-sync set, no dropped connection, and an answer to
- * every delivery. A planned move works too, and a restarted host joins while the other renews its lease.
+ * service must be steady (L8): no failover, no copy that leaves the in-sync set, no dropped connection, and an answer
+ * to every delivery. A planned move works too, and a restarted host joins while the other renews its lease.
  */
 import { present } from '../../base/assert.ts';
 import type { SeededRandom } from '../../base/random.ts';
