@@ -31,13 +31,16 @@ const failedWithoutKeeper = [...failedSeeds, ...failedOnEtcd, ...failedAsDrawn, 
 /** Seeds that failed with a keeper. Those above run without one, whatever they would draw. */
 const failedWithKeeper: readonly number[] = [30_002_190, 30_002_339];
 
-export const everyFailedSeed: readonly number[] = [...failedWithoutKeeper, ...failedWithKeeper];
+const failedWithoutSlowHosts = [...failedWithoutKeeper, ...failedWithKeeper];
+/** Seeds that failed with slow hosts. Those above run without any, whatever they would draw. */
+const failedWithSlowHosts: readonly number[] = [30_003_678];
+
+export const everyFailedSeed: readonly number[] = [...failedWithoutSlowHosts, ...failedWithSlowHosts];
 
 export function hasFailedWithoutKeeper(seed: number): boolean {
   return failedWithoutKeeper.includes(seed);
 }
 
-/** Such a seed keeps its world, whether or not it would draw slow hosts. */
 export function hasFailedWithoutSlowHosts(seed: number): boolean {
-  return everyFailedSeed.includes(seed);
+  return failedWithoutSlowHosts.includes(seed);
 }

@@ -14,16 +14,20 @@ import type { SimulatedHost } from '../simulated-host.ts';
 const MIN_FACTOR = 3;
 const MAX_FACTOR = 10;
 const LONGEST_RUN_MS = 500;
-/** The advice in the manual: a takeover time of this many times the longest stall. */
-const STALLS_PER_TAKEOVER = 6;
-/** Each phase lasts this many takeover times. */
-const PHASE_TAKEOVERS = 4;
+/**
+ * The advice in the manual: a takeover time of this many times the longest stall. After every stall a host checks etcd
+ * again (E7), which doubles the round trips of a change.
+ */
+const STALLS_PER_TAKEOVER = { votes: 6, etcd: 12 };
+/** Each phase lasts as long as this many of the longest stalls. */
+const PHASE_STALLS = 24;
 
 export async function liveSlowly(cluster: SimulatedCluster, random: SeededRandom): Promise<void> {
   const factor = MIN_FACTOR + random.below(MAX_FACTOR - MIN_FACTOR + 1);
   const stallMs = (factor - 1) * LONGEST_RUN_MS;
-  const takeoverMs = Math.ceil((STALLS_PER_TAKEOVER * stallMs) / TIME_STEP_MS) * TIME_STEP_MS;
-  const limitMs = PHASE_TAKEOVERS * takeoverMs;
+  const stalls = STALLS_PER_TAKEOVER[cluster.etcd === undefined ? 'votes' : 'etcd'];
+  const takeoverMs = Math.ceil((stalls * stallMs) / TIME_STEP_MS) * TIME_STEP_MS;
+  const limitMs = PHASE_STALLS * stallMs;
   await setTime(cluster, takeoverMs);
   await mustBecome(cluster, 'the cluster is not well', () => cluster.isWell(), limitMs);
   const spared = cluster.hosts[random.below(2 * cluster.hosts.length)];
