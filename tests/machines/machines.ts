@@ -13,6 +13,7 @@ import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
+import { writeTakeoverNote } from '../../src/platform/config/takeover-note.ts';
 import { signalHost } from '../../src/tools/demo/processes.ts';
 import { endDemo } from '../support/end-demo.ts';
 import { lastWordsIn } from '../support/last-words.ts';
@@ -25,7 +26,7 @@ import { FENCE_PORT, FILES_PORT } from './shared-files.ts';
 
 const CLIENT = fileURLToPath(new URL('./client-program.ts', import.meta.url));
 const REAPER = fileURLToPath(new URL('../support/reaper.ts', import.meta.url));
-const NODES = ['mbx01-node1', 'mbx01-node2'] as const;
+export const NODES = ['mbx01-node1', 'mbx01-node2'] as const;
 const FILE_SERVER = fileURLToPath(new URL('./file-server.ts', import.meta.url));
 const LOOK_MS = 500;
 const LOOK_FOR_MS = 4_000;
@@ -56,6 +57,8 @@ export interface Shape {
   readonly environment?: (folder: string) => NodeJS.ProcessEnv;
   /** The client reads there, too, and is not always served. */
   readonly alsoReadAt?: readonly string[];
+  /** Of each wait for the cluster, if a machine is too slow for the usual limit. */
+  readonly waitLimitMs?: number;
 }
 
 function planOf({ moving, nodeRoles, third, sharesStorage = false }: Shape, root: string): object {
@@ -122,8 +125,8 @@ export class Machines {
     this.lab.addMachine('client', [{ card: 'eth0', bridge: 'public', addresses: publicOf(99) }]);
   }
 
-  /** All are up, Anna has a mailbox, and the client is at work. */
-  static async start(t: TestContext, shape: Shape): Promise<Machines> {
+  /** All are up, and Anna has a mailbox. */
+  static async startIdle(t: TestContext, shape: Shape): Promise<Machines> {
     const machines = new Machines(t, shape);
     const hosts = [...NODES, shape.third.name];
     if (shape.sharesStorage === true) machines.#serveFiles();
@@ -131,6 +134,12 @@ export class Machines {
     for (const host of hosts) machines.start(host);
     await (shape.sharesStorage === true ? machines.untilServed() : machines.untilHealthy());
     await machines.cmdlet('New-Mailbox', ANNA.address, '-DisplayName', 'Anna', '-Password', ANNA.password);
+    return machines;
+  }
+
+  /** The same, and the client is at work. */
+  static async start(t: TestContext, shape: Shape): Promise<Machines> {
+    const machines = await Machines.startIdle(t, shape);
     const client = machines.#client('load', ...shape.reachedAt, ...(shape.alsoReadAt ?? []).map((each) => `+${each}`));
     machines.#load = client;
     t.after(() => client.kill('SIGKILL'));
@@ -153,17 +162,17 @@ export class Machines {
     return join(this.root, 'corp', host);
   }
 
-  #logOf(host: string): string {
+  logOf(host: string): string {
     const hasDisk = this.#shape.furtherDisks?.includes('log') === true;
     return hasDisk ? join(this.folder(host), 'log', 'host.log') : join(this.root, `${host}.out`);
   }
 
   /** In vain: the error tells what the hosts did meanwhile. */
-  async #waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+  async waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
     try {
-      return await waitFor(what, look);
+      return await waitFor(what, look, this.#shape.waitLimitMs);
     } catch (error) {
-      const words = lastWordsIn([...this.#services.keys()], (host) => this.#logOf(host));
+      const words = lastWordsIn([...this.#services.keys()], (host) => this.logOf(host));
       throw new Error(`${String(error)}\n${words}`, { cause: error });
     }
   }
@@ -193,7 +202,7 @@ export class Machines {
 
   /** As the machine's system does it: first what is to be mounted, seen by this machine alone. */
   start(host: string): void {
-    const output = openSync(this.#logOf(host), 'a');
+    const output = openSync(this.logOf(host), 'a');
     const service = [HOLDFAST, 'host', '--data', this.folder(host)];
     const hasFiles = this.#shape.sharesStorage === true && host !== this.#shape.third.name;
     const words = [
@@ -278,6 +287,13 @@ export class Machines {
     return JSON.parse(stdout.toString('utf8') || '[]') as Row[];
   }
 
+  /** The administrator's folder has no service that would update its note of the time. */
+  async setTakeoverTime(takeoverMs: number): Promise<void> {
+    await this.cmdlet('Set-Cluster', '-TakeoverTime', `${takeoverMs / 1000}s`);
+    writeTakeoverNote(this.#administrator, takeoverMs);
+    await this.untilHealthy();
+  }
+
   async status(): Promise<{ state: unknown; active: string; holder: string; failed: string }> {
     const [row] = await this.cmdlet('Get-ClusteredMailboxServerStatus');
     const active = /([^\s,]+) <Active/.exec(String(row?.['OperationalMachines']))?.[1] ?? '';
@@ -287,7 +303,7 @@ export class Machines {
 
   /** Who serves; `isIt`: whom to wait for. */
   async untilServed(isIt: (active: string) => boolean = () => true): Promise<string> {
-    return this.#waitFor('mail is served', async () => {
+    return this.waitFor('mail is served', async () => {
       const status = await this.status();
       if (status.state === 'Online' && status.active !== '' && isIt(status.active)) return status.active;
       throw new Error(JSON.stringify(status));
@@ -296,9 +312,9 @@ export class Machines {
 
   /** The node that serves. Asked rarely: every command is a program that the machines have to wait for. */
   async untilHealthy(): Promise<string> {
-    return this.#waitFor('all is well', async () => {
+    return this.waitFor('all is well', async () => {
       await pause(LOOK_MS);
-      const faults = await this.#failedChecks();
+      const faults = await this.failedChecks();
       if (faults.length > 0) throw new Error(faults.map((row) => String(row['Error'])).join('; '));
       const { state, active, holder } = await this.status();
       if (state === 'Online' && (this.#shape.moving === undefined || holder === active)) return active;
@@ -306,15 +322,15 @@ export class Machines {
     });
   }
 
-  async #failedChecks(): Promise<readonly Row[]> {
+  async failedChecks(): Promise<readonly Row[]> {
     const rows = await this.cmdlet('Test-ReplicationHealth');
     return rows.filter((row) => row['Error'] !== null && row['Check'] !== 'PostmasterMailbox');
   }
 
   /** What the first of these checks says of a fault, when it does, and nothing but these fails any more. */
   async untilShown(checks: readonly string[]): Promise<string> {
-    return this.#waitFor(`${checks[0]} tells of the fault`, async () => {
-      const failed = await this.#failedChecks();
+    return this.waitFor(`${checks[0]} tells of the fault`, async () => {
+      const failed = await this.failedChecks();
       const others = failed.filter((row) => !checks.includes(String(row['Check'])));
       if (others.length > 0)
         throw new Error(others.map((row) => `${String(row['Check'])}: ${String(row['Error'])}`).join('; '));
@@ -331,7 +347,7 @@ export class Machines {
 
   /** Until everybody is served again; what a fault does to people shows before `LOOK_FOR_MS`. */
   async untilCalm(fromMs: number): Promise<void> {
-    await this.#waitFor('people are served without a break', () => {
+    await this.waitFor('people are served without a break', () => {
       const nowMs = Date.now();
       const isCalm = WHAT.every((what) => this.gap(what, nowMs - CALM_MS, nowMs) < CALM_MS / 2);
       return Promise.resolve((nowMs - fromMs > LOOK_FOR_MS && isCalm) || undefined);
@@ -362,7 +378,7 @@ export class Machines {
 
   /** The client ends. Every acknowledged message is there once; one that was refused is not. */
   async assertNothingLost(): Promise<void> {
-    await this.#waitFor('enough mail is acknowledged', async () =>
+    await this.waitFor('enough mail is acknowledged', async () =>
       this.attempts.filter(({ what, outcome }) => what === 'send' && outcome === 'acknowledged').at(MIN_MESSAGES),
     );
     this.#load?.kill('SIGKILL');

@@ -6,6 +6,8 @@ import { connect, type Socket } from 'node:net';
 
 const MAX_LINE_BYTES = 1024 * 1024;
 const LF = 0x0a;
+/** A machine that loses power closes no connection. Without probes, its client would wait for the whole timeout. */
+const KEEP_ALIVE_MS = 10_000;
 
 /** The answer did not come, for whatever reason. */
 export class ConnectionLost extends Error {
@@ -24,6 +26,7 @@ export class LineSocket {
     this.#socket = socket;
     this.#responseTimeoutMs = responseTimeoutMs;
     socket.setNoDelay(true);
+    socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.on('data', (bytes: Buffer) => {
       this.#received.push(bytes);
       this.#receivedBytes += bytes.length;

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../src/base/random.ts';
 import { usualTimes } from '../../src/cluster/timing.ts';
-import type { Demo } from './demo.ts';
 import { fullCheck } from './full-check.ts';
 import { Gate } from './gate.ts';
 import { History, sha256Of } from './history.ts';
@@ -25,6 +24,18 @@ const WRITER_PACE_MS = 25;
 const RECOVERY_PACE_MS = 1_500;
 const PROBE_MESSAGE_BYTES = 100;
 
+/** What the load needs to know of a cluster. A `Demo` is one. */
+export interface LoadTarget {
+  readonly description: {
+    readonly address: string;
+    readonly ports: Readonly<Record<'smtp' | 'lmtp' | 'imap', number>>;
+    readonly users: readonly Account[];
+  };
+  readonly isRecovering?: boolean;
+  /** Behind the one address. */
+  readonly hasSeveralHubs?: boolean;
+}
+
 let loads = 0;
 
 export class Load {
@@ -36,7 +47,7 @@ export class Load {
   readonly session: Probe;
   readonly users: readonly Account[];
   readonly imap: ImapServer;
-  readonly #demo: Demo;
+  readonly #target: LoadTarget;
   readonly #gate = new Gate();
   readonly #clients: { step(): Promise<void> }[] = [];
   readonly #closers: { close(): void }[] = [];
@@ -46,9 +57,9 @@ export class Load {
   readonly #number = loads++;
   #probed = 0;
 
-  constructor(demo: Demo, seed: number) {
-    const { ports, address, users } = demo.description;
-    this.#demo = demo;
+  constructor(target: LoadTarget, seed: number) {
+    const { ports, address, users } = target.description;
+    this.#target = target;
     this.users = users;
     this.imap = { address, port: ports.imap };
     this.#random = new SeededRandom(seed);
@@ -65,13 +76,15 @@ export class Load {
 
   /**
    * The clients use all the CPU that they get, which makes every restart take several times as long. So they slow down
-   * while the cluster recovers, unless the pace is `constant`.
+   * while the cluster recovers, unless the pace is `constant`. A function gives each client's current pause in ms.
    */
-  start(pace: 'adaptive' | 'constant' = 'adaptive'): void {
+  start(pace: 'adaptive' | 'constant' | (() => number) = 'adaptive'): void {
+    const usualPauseMs = () => (pace === 'adaptive' && this.#target.isRecovering === true ? RECOVERY_PACE_MS : 0);
+    const pauseMs = typeof pace === 'function' ? pace : usualPauseMs;
     const step = async (client: { step(): Promise<void> }): Promise<void> => {
       await client.step();
-      const untilMs = performance.now() + (pace === 'constant' ? 0 : RECOVERY_PACE_MS);
-      while (this.#demo.isRecovering && performance.now() < untilMs) await pause(WRITER_PACE_MS);
+      const endMs = performance.now();
+      while (performance.now() < endMs + pauseMs()) await pause(WRITER_PACE_MS);
     };
     for (const client of this.#clients) this.#running.push(this.#gate.repeat(() => step(client)));
     // A writer's own mistake is told when the load ends; until then the others go on.
@@ -132,7 +145,7 @@ export class Load {
       const name = `${target.protocol}${index}-${this.#number}`;
       const random = new SeededRandom(seed + 100 * (this.#clients.length + 1));
       const options = { name, target, recipients, history: this.history, random, paceMs: SENDER_PACE_MS };
-      this.#add(new MailSender(options));
+      this.#add(new MailSender({ ...options, hasSeveralHubs: this.#target.hasSeveralHubs === true }));
     }
   }
 

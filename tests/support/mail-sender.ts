@@ -24,6 +24,8 @@ export interface MailSenderOptions {
   readonly history: History;
   readonly random: Random;
   readonly paceMs: number;
+  /** A message without a reply is not sent again, because another hub could not recognise the retry (RFC 1047). */
+  readonly hasSeveralHubs?: boolean;
 }
 
 export class MailSender {
@@ -67,6 +69,7 @@ export class MailSender {
     for (;;) {
       const [outcome = 'unknown'] = await this.#client.send({ sender: SENDER, recipients }, message);
       if (outcome === 'acknowledged') return outcome;
+      if (outcome === 'unknown' && this.#options.hasSeveralHubs === true) return outcome;
       if (outcome === 'unknown') sofar = 'unknown';
       const givesUp = outcome === 'refused' && this.#options.random.below(GIVE_UP_ONE_IN) === 0;
       if (givesUp || performance.now() > deadline) return sofar;

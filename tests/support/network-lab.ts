@@ -26,7 +26,7 @@ export function skipWithoutLab(): string | false {
 
 export class NetworkLab {
   readonly #prefix = `hf${process.pid}`;
-  readonly #switch = `${this.#prefix}-switch`;
+  readonly #switch = this.space('switch');
   readonly #machines: string[] = [];
   readonly #ends = new Map<string, string>();
 
@@ -51,6 +51,12 @@ export class NetworkLab {
       for (const address of addresses) this.giveAddress(name, card, address);
       ip('-n', space, 'link', 'set', card, 'up');
     }
+  }
+
+  /** A port of the switch for a virtual machine, whose emulator must run in `space('switch')`. */
+  addTap(name: string, bridge: string): void {
+    ip('-n', this.#switch, 'tuntap', 'add', name, 'mode', 'tap');
+    ip('-n', this.#switch, 'link', 'set', name, 'master', bridge, 'up');
   }
 
   /** As when somebody types it on that machine. */

@@ -7,8 +7,12 @@ const MIN_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 600;
 
 /** The first value that is not undefined. Throws with `what` and the last reason when it does not come in time. */
-export async function waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
-  const deadline = performance.now() + HANG_LIMIT_MS;
+export async function waitFor<T>(
+  what: string,
+  look: () => Promise<T | undefined>,
+  limitMs = HANG_LIMIT_MS,
+): Promise<T> {
+  const deadline = performance.now() + limitMs;
   let last = '';
   for (;;) {
     const startMs = performance.now();
@@ -18,7 +22,7 @@ export async function waitFor<T>(what: string, look: () => Promise<T | undefined
     } catch (error) {
       last = `: ${error instanceof Error ? error.message : String(error)}`;
     }
-    if (performance.now() > deadline) throw new Error(`${what}: not within ${HANG_LIMIT_MS / 1000} s${last}`);
+    if (performance.now() > deadline) throw new Error(`${what}: not within ${limitMs / 1000} s${last}`);
     // An expensive poll would take the CPU from the work that it waits for.
     await pause(Math.min(MAX_PAUSE_MS, MIN_PAUSE_MS + 3 * (performance.now() - startMs)));
   }
