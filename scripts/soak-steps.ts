@@ -21,6 +21,7 @@ const sim = (...options: string[]): Step['line'] => [node, 'scripts/sim.ts', ...
 const steps: readonly Step[] = [
   { name: 'tests with other seeds', minutes: 20, line: tests('fast', 'scenarios', 'readme', 'system', 'peers') },
   { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
+  { name: 'a real kernel', minutes: 60, line: tests('kernel') },
   { name: 'large', minutes: 18, line: tests('large') },
   { name: 'ten rounds of kills', minutes: 10, line: tests('rounds') },
   { name: 'topologies', minutes: 20, line: tests('topologies') },

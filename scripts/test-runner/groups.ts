@@ -72,6 +72,7 @@ export const testGroups: readonly TestGroup[] = [
     environment: { HOLDFAST_FAULTS: SAMPLED_FAULTS.join(), HOLDFAST_ROUNDS: '1', HOLDFAST_TIMED: 'no' },
   },
   { ...inFolder('machines'), ...cluster, testTimeoutMinutes: 30, exclusiveFiles: '**' },
+  { ...inFolder('kernel'), ...packaged, needsPeers: false, testTimeoutMinutes: 90, exclusiveFiles: '**' },
   {
     name: 'rounds',
     files: [
@@ -90,8 +91,8 @@ export const testGroups: readonly TestGroup[] = [
 /** `npm test` runs the cheap files of these, sampled. */
 export const QUICK_GROUPS = ['fast', 'scenarios', 'readme'];
 
-/** These run files of other groups with more rounds or faults. They belong to the soak, and not to `all`. */
-export const SOAK_GROUPS = ['machines', 'rounds', 'crash-every'];
+/** These take too long for `all`, and belong to the soak. Most run files of other groups with more rounds or faults. */
+export const SOAK_GROUPS = ['machines', 'kernel', 'rounds', 'crash-every'];
 
 /** Glob patterns. CI runs these files after `npm test`, however long they take. */
 export const CORE_FILES = [

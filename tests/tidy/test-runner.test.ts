@@ -32,8 +32,8 @@ function temporaryFolder(t: TestContext): string {
   return folder;
 }
 
-test('test plan: every test file: is in `all`, once', () => {
-  const planned = filesOf(planJobs(select('all'), durations));
+test('test plan: every test file: is in `all` or in `kernel`, once', () => {
+  const planned = filesOf(planJobs([...select('all'), ...select('kernel')], durations));
   assert.deepEqual(planned.sort(), globSync('{src,tests,scripts,bench}/**/*.test.{ts,tsx}').sort());
 });
 
