@@ -13,6 +13,7 @@ const PROGRESS_MESSAGES = 3;
 
 const description = JSON.parse(process.argv[2] ?? '') as LoadTarget['description'];
 const load = new Load({ description, hasSeveralHubs: true }, SEED);
+load.history.allowsLateChanges = true;
 let pauseMs = PAUSE_MS.calm;
 let busySinceMs = 0;
 let outageSeconds = 0;

@@ -31,6 +31,7 @@ export function checkHistory(history: History, present: readonly PresentMessage[
       there.get(keyOf(message)) ?? [],
       expunged.get(keyOf(message))?.outcome,
       flags.get(keyOf(message)) ?? [],
+      history.allowsLateChanges,
     ),
   );
   const of = (kind: Finding['kind']) => findings.filter((each) => each.kind === kind).map((each) => each.text);
@@ -62,6 +63,7 @@ function judge(
   there: readonly PresentMessage[],
   expunged: Outcome | undefined,
   flags: readonly FlagsEntry[],
+  allowsLateChanges: boolean,
 ): readonly Finding[] {
   const found: Finding[] = [];
   const note = (kind: Finding['kind'], what: string): void => {
@@ -76,7 +78,8 @@ function judge(
     if (each.sha256 !== message.sha256) note('altered', `other bytes at ${placeOf(each)}`);
     if (each.folder !== message.folder) note('altered', `in ${each.folder} instead of ${message.folder}`);
     const allowed = allowedFlags(flags);
-    if (!allowed.some((set) => sameFlags(set, each.flags))) {
+    const late = flags.flatMap((change) => (allowsLateChanges && change.outcome === 'unknown' ? [change.flags] : []));
+    if (!allowed.some((set) => explains([set, ...late], each.flags))) {
       note(
         'flagsLost',
         `(${each.flags.join(' ')}) instead of ${allowed.map((set) => `(${set.join(' ')})`).join(' or ')}`,
@@ -96,13 +99,11 @@ function allowedFlags(changes: readonly FlagsEntry[]): readonly (readonly string
   return [changes[last]?.flags ?? [], ...after.map((change) => change.flags)];
 }
 
-function sameFlags(left: readonly string[], right: readonly string[]): boolean {
-  const canonical = (flags: readonly string[]): string =>
-    flags
-      .map((flag) => flag.toLowerCase())
-      .toSorted()
-      .join(' ');
-  return canonical(left) === canonical(right);
+/** Each flag is set or unset as in one of the sets, since a late change may have added or removed only some. */
+function explains(sets: readonly (readonly string[])[], found: readonly string[]): boolean {
+  const has = (flags: readonly string[], flag: string): boolean =>
+    flags.some((each) => each.toLowerCase() === flag.toLowerCase());
+  return [...found, ...sets.flat()].every((flag) => sets.some((set) => has(set, flag) === has(found, flag)));
 }
 
 function keyOf({ mailbox, id }: { readonly mailbox: string; readonly id: string }): string {

@@ -54,6 +54,8 @@ export class History {
   /** In the order of their ends; one message has one writer, who waits for each answer. */
   readonly flags: FlagsEntry[] = [];
   readonly expunges: ExpungeEntry[] = [];
+  /** A front end's machine is paused, so a flag change without a reply may take effect after later ones. */
+  allowsLateChanges = false;
 }
 
 const ID_HEADER = 'X-Holdfast-History';

@@ -31,6 +31,8 @@ interface Owned {
   readonly uid: number;
   /** Undefined after an unknown outcome. */
   flags: readonly string[] | undefined;
+  /** A change without a reply may still take effect, so every further change sets all flags. */
+  isInDoubt?: boolean;
 }
 
 export class MailboxWriter {
@@ -87,11 +89,12 @@ export class MailboxWriter {
 
   async #changeFlags(client: ImapClient, owned: Owned): Promise<void> {
     const { random, history, account } = this.#options;
-    const { item, given, result } = chooseChange(random, owned.flags);
+    const { item, given, result } = chooseChange(random, owned.isInDoubt === true ? undefined : owned.flags);
     const command = `UID STORE ${owned.uid} ${item} (${given.join(' ')})`;
     const { outcome, text, untagged } = await this.#run(client, command);
     history.flags.push({ id: owned.id, mailbox: account.address, flags: result, outcome });
     if (outcome === 'unknown') owned.flags = undefined;
+    if (outcome === 'unknown') owned.isInDoubt = history.allowsLateChanges;
     if (outcome !== 'acknowledged') return;
     owned.flags = result;
     const told = untagged.map((line) => /UID (\d+).*FLAGS \(([^)]*)\)|FLAGS \(([^)]*)\).*UID (\d+)/.exec(line));

@@ -129,3 +129,19 @@ test('history: a message tells its id, whatever follows', () => {
   assert.equal(idOf(message), 'run-1.x');
   assert.equal(idOf(Buffer.from('Subject: none\r\n\r\n')), '');
 });
+
+test('history check: late changes are allowed: only a change without a reply excuses a flag', () => {
+  const message = { id: 'a', mailbox: 'jo', folder: 'INBOX', sha256: '00' };
+  const isLost = (allowsLateChanges: boolean, flags: readonly string[]): boolean => {
+    const history = Object.assign(new History(), { allowsLateChanges });
+    history.messages.push({ ...message, via: 'append', outcome: 'acknowledged' });
+    history.flags.push({ ...message, flags: ['late', 'kept'], outcome: 'unknown' });
+    history.flags.push({ ...message, flags: ['old', 'kept'], outcome: 'acknowledged' });
+    history.flags.push({ ...message, flags: ['new', 'kept'], outcome: 'acknowledged' });
+    return checkHistory(history, [{ ...message, uid: 1, flags }]).flagsLost.length > 0;
+  };
+  assert.equal(isLost(false, ['new', 'kept', 'late']), true);
+  assert.equal(isLost(true, ['new', 'kept', 'late']), false);
+  assert.equal(isLost(true, ['old', 'kept']), true);
+  assert.equal(isLost(true, ['new']), true);
+});
