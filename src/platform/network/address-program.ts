@@ -5,16 +5,20 @@
  * Announcing needs no further program: an ARP request tells all neighbours the sender's hardware address (RFC 826), and
  * an IPv6 address can be added so that the kernel announces it.
  */
+
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { open, readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
+import { usualTimes } from '../../cluster/timing.ts';
+import { machineClock } from '../process/machine.ts';
 import { cardAddresses, hardwareAddresses } from './network-cards.ts';
 
-const LIFETIME_S = 4;
+const MIN_LIFETIME_S = 4;
 const PROGRAM_TIMEOUT_MS = 5_000;
 const ADMINISTRATOR_TIMEOUT_MS = 30_000;
 /** Nobody answers there ("discard"), and nobody need. */
@@ -37,7 +41,7 @@ const run = promisify(execFile);
 /** Problem('AddressNotSet') */
 async function ip(...words: readonly string[]): Promise<string> {
   try {
-    return (await run('ip', words, { timeout: PROGRAM_TIMEOUT_MS })).stdout;
+    return (await run('ip', words, { timeout: scaledMs(machineClock, PROGRAM_TIMEOUT_MS) })).stdout;
   } catch (error) {
     const said = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
     throw new Problem('AddressNotSet', `Cannot run ip ${words.join(' ')}: ${said === '' ? messageOf(error) : said}`, {
@@ -51,8 +55,10 @@ const alone = (address: string): string => `${address}/${isV6(address) ? 128 : 3
 
 /** For a few seconds. The machine's own address stays the one that it calls others from. */
 export async function lendAddress(address: string, card: string): Promise<void> {
-  const preferredS = isV6(address) ? 0 : LIFETIME_S;
-  const lifetimes = ['valid_lft', `${LIFETIME_S}`, 'preferred_lft', `${preferredS}`];
+  // It must outlast a stall of this service, and end about when another host takes over from a dead one.
+  const validS = Math.max(MIN_LIFETIME_S, Math.ceil(scaledMs(machineClock, usualTimes.graceMs) / 1_000));
+  const preferredS = isV6(address) ? 0 : validS;
+  const lifetimes = ['valid_lft', `${validS}`, 'preferred_lft', `${preferredS}`];
   await ip('addr', 'replace', alone(address), 'dev', card, ...lifetimes);
 }
 
@@ -157,7 +163,7 @@ export function answeredBy(shown: string, own: readonly string[]): string | unde
 export async function otherV6Holder(address: string, card: string): Promise<string | undefined> {
   const words = ['--multiple', '--numeric', '--quiet', '--retry', '1', '--wait', `${ANSWER_MS}`, address, card];
   try {
-    const { stdout } = await run('ndisc6', words, { timeout: PROGRAM_TIMEOUT_MS });
+    const { stdout } = await run('ndisc6', words, { timeout: scaledMs(machineClock, PROGRAM_TIMEOUT_MS) });
     const own = hardwareAddresses();
     return stdout
       .toLowerCase()
