@@ -29,10 +29,12 @@ async function whileSlow(hosts: readonly string[], work: () => Promise<void>): P
       await sleep(RUN_MS);
     }
   })();
-  await work().finally(() => {
+  try {
+    await work();
+  } finally {
     state.isOver = true;
-    return stalls;
-  });
+    await stalls;
+  }
 }
 
 test('slow machines: the takeover time is too short, and the other hosts stand still: nothing advises force', async () => {
