@@ -27,7 +27,7 @@ export async function completeLog(request: ComparisonRequest, options: Completio
   for (const peer of peers.toSorted((one, other) => other.endLsn - one.endLsn)) {
     try {
       await catchUpWith(peer, request, options);
-      if (peer.description.isComplete || !request.areInSync) compared.add(peer.copy);
+      if (request.areInSync ? peer.description.isComplete : !isLonger(peer, options.files)) compared.add(peer.copy);
     } catch (error) {
       if (!isProblem(error)) throw error;
       options.logger.warn({ peer: peer.copy, reason: error.message }, 'the log of another copy could not be fetched');
@@ -62,6 +62,14 @@ async function reach(
   return undefined;
 }
 
+/**
+ * A peer that has restarted no longer knows how much of its log was committed. If the register was rolled back to
+ * before it joined the in-sync set, its further records may have been acknowledged, so its log confirms nothing.
+ */
+function isLonger(peer: PeerHistory, files: CopyFiles): boolean {
+  return peer.description.signature === files.signature && peer.endLsn > files.endLsn;
+}
+
 function provesLack({ description }: PeerHistory, files: CopyFiles): boolean {
   return description.signature === files.signature && description.committedLsn > files.endLsn;
 }
@@ -69,11 +77,8 @@ function provesLack({ description }: PeerHistory, files: CopyFiles): boolean {
 /** Problem if the peer is ahead and its records cannot be fetched. */
 async function catchUpWith(peer: PeerHistory, request: ComparisonRequest, options: CompletionOptions): Promise<void> {
   const { files, logger } = options;
-  const isAhead = (): boolean =>
-    request.areInSync
-      ? peer.description.signature === files.signature && peer.endLsn > files.endLsn
-      : provesLack(peer, files);
-  if (!isAhead()) return;
+  const isAhead = request.areInSync ? isLonger : provesLack;
+  if (!isAhead(peer, files)) return;
   await options.stopFollowing();
   if (!files.isOpen) throw new Problem('NotPassive', 'Cannot fetch its log: the log of this copy cannot be opened.');
   if (files.generation > 0) await files.log.durable(files.endLsn);
