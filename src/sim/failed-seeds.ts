@@ -29,11 +29,11 @@ export const failedWithJmap: readonly number[] = [27_000_164, 27_000_303, 27_000
 const failedWithoutKeeper = [...failedSeeds, ...failedOnEtcd, ...failedAsDrawn, ...failedWithJmap];
 
 /** Seeds that failed with a keeper. Those above run without one, whatever they would draw. */
-const failedWithKeeper: readonly number[] = [30_002_190, 30_002_339];
+const failedWithKeeper: readonly number[] = [30_002_190, 30_002_339, 30_004_030, 30_004_341];
 
 const failedWithoutSlowHosts = [...failedWithoutKeeper, ...failedWithKeeper];
 /** Seeds that failed with slow hosts. Those above run without any, whatever they would draw. */
-const failedWithSlowHosts: readonly number[] = [30_003_678];
+const failedWithSlowHosts: readonly number[] = [30_003_678, 30_004_097, 30_004_293];
 
 export const everyFailedSeed: readonly number[] = [...failedWithoutSlowHosts, ...failedWithSlowHosts];
 

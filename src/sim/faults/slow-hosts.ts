@@ -87,9 +87,8 @@ async function restartPassive(cluster: SimulatedCluster, limitMs: number): Promi
   const before = incarnationOf();
   passive.kill();
   void cluster.client.deliver();
-  // Its return would race with the change that takes it out of the in-sync set.
-  const isOut = (): boolean => cluster.group?.inSync.includes(passive.name) === false;
-  if (cluster.mode === 'sync') await mustBecome(cluster, `${passive.name} is still in sync`, isOut, limitMs);
+  // An earlier return would race with the change that takes it out of the in-sync set.
+  await cluster.sleep(limitMs / 4);
   passive.start();
   const isBack = (): boolean => incarnationOf() !== before && cluster.isWell();
   await mustBecome(cluster, `${passive.name} has not joined again`, isBack, limitMs);

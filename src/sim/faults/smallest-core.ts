@@ -30,6 +30,8 @@ export function drawCore(cluster: SimulatedCluster, random: Random): SmallestCor
   const outside = cluster.votes[random.below(cluster.votes.length)];
   const isReadable = (vote: string): boolean => vote === outside || cluster.isReadable(vote);
   if (outside === undefined || cluster.hasMovingVotes || !cluster.votes.every(isReadable)) return undefined;
+  // A keeper that is cut off is not healthy.
+  if (cluster.mustKeepTwoMachines && outside === cluster.share) return undefined;
   return { outside, hosts: cluster.hosts.filter(({ name }) => name !== outside) };
 }
 
