@@ -194,6 +194,25 @@ test('case 25: the passive node and the witness are reverted and start first: th
     await stage.becomes('it is settled', () => groupOf(stage).unverified === undefined, TAKEOVER_MS);
   }));
 
+test('case 25: the snapshot is from the absence of a copy, which returns with a longer log: the start is unverified', () =>
+  scenario(async (stage) => {
+    const { active, passive, cluster } = stage;
+    passive.kill();
+    await stage.deliver(3);
+    await stage.sleep(QUIET_MS);
+    const revert = snapshotMajority(cluster, [active]);
+    passive.start();
+    await stage.well();
+    await stage.deliver(2);
+    revert();
+    active.start();
+    // The reverted majority decides first, so the register goes back. The copy still waits for its peer (C19).
+    await stage.sleep(2_800);
+    passive.start();
+    await stage.servesOn(active, TAKEOVER_MS);
+    assert.ok(groupOf(stage).epoch > UNVERIFIED_EPOCH_SKIP, 'it skips ahead');
+  }));
+
 test('case 25: the abandoned history had skipped ahead too: its UIDs are reused until the fork changes the UIDVALIDITY', () =>
   scenario(async (stage) => {
     const { active, passive } = stage;
