@@ -2,7 +2,9 @@
  * S11: the register knows how far the log has come, soon after it was promised;
  * without it nobody sees a log that is short.
  */
+
 import { formatLsn } from '../../base/lsn.ts';
+import { longestLeaseMs, renewalIntervalMs } from '../../cluster/timing.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 
@@ -25,7 +27,9 @@ export class HintFollows implements Checker {
   async ended(): Promise<void> {
     const hintLsn = (): number => this.#cluster.group?.hint.lsn ?? 0;
     const lsn = this.#promisedLsn;
-    const limitMs = HINT_LIMIT_RENEWALS * this.#cluster.timing.renewalMs;
+    const { timing, register } = this.#cluster;
+    const leaseMs = longestLeaseMs(register.chosen()?.takeoverMs ?? timing.graceMs);
+    const limitMs = Math.ceil(HINT_LIMIT_RENEWALS * renewalIntervalMs(leaseMs, timing));
     if (await this.#cluster.until(() => hintLsn() >= lsn, limitMs)) return;
     throw new Violation(
       'S11',
