@@ -13,7 +13,7 @@ export interface VoteEvidence extends Pick<AcceptorPlace, 'kind'> {
 const SLOW_ADVICE =
   'Enough hosts seem to be running, so they may be slow: try again, and raise Set-Cluster -TakeoverTime. Test-ReplicationHealth shows each vote';
 
-export function isOnHost({ kind }: Pick<AcceptorPlace, 'kind'>): boolean {
+function isOnHost({ kind }: Pick<AcceptorPlace, 'kind'>): boolean {
   return kind === 'host' || kind === 'process';
 }
 

@@ -171,9 +171,9 @@ export class CommandContexts {
 
   /** Reads the decided register, with a ballot. Problem('NoQuorum' | 'HostEvicted') */
   readonly readRegister = async (): Promise<RegisterDocument> => {
-    const { register, cluster, config } = this.#options;
+    const { register, cluster, config, clock } = this.#options;
     quorumReads.publish(config.host);
-    const outcome = await askRegister(register, this.#options.clock, () => undefined);
+    const outcome = await askRegister(register, clock, () => undefined);
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
     if (cluster.status().isEvicted)
       throw new Problem(
@@ -183,7 +183,7 @@ export class CommandContexts {
     const reason = 'reason' in outcome && outcome.reason !== '' ? ` (${outcome.reason})` : '';
     throw temporaryProblem(
       'NoQuorum',
-      `Cannot read the cluster register: no majority of its acceptors answers. ${await adviceWithoutMajority(register, this.#isGone)}.${reason}`,
+      `Cannot read the cluster register: no majority of its acceptors answers. ${await adviceWithoutMajority(register, clock, this.#isGone)}.${reason}`,
     );
   };
 

@@ -1,7 +1,9 @@
-/** Tells a host that is gone from one that is only slow, for the advice about a missing majority. */
+/** Tells a host or an etcd that is gone from one that is only slow, for the advice about a missing majority. */
 import { connect } from 'node:net';
+import { urlToHttpOptions } from 'node:url';
 import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { usualTimes } from '../../cluster/timing.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { HostNetworks } from '../network/host-networks.ts';
@@ -25,6 +27,15 @@ export async function isHostGone({ config, networks, clock }: GoneHostParts, nam
   const result = await tryPort(host.address, host.clusterPort);
   if (result !== 'silent') return result === 'refused';
   return networks.silentForMs(name) >= Math.max(MIN_SILENCE_MS, 2 * scaledMs(clock, usualTimes.graceMs));
+}
+
+/** True if the port of every member is refused or has no route. */
+export async function isEtcdGone({ endpoints }: Pick<EtcdSettings, 'endpoints'>): Promise<boolean> {
+  const results = endpoints.map((endpoint) => {
+    const { hostname, port, protocol } = urlToHttpOptions(new URL(endpoint));
+    return tryPort(hostname ?? '', Number(port ?? (protocol === 'https:' ? 443 : 80)));
+  });
+  return (await Promise.all(results)).every((result) => result === 'refused');
 }
 
 function tryPort(host: string, port: number): Promise<'accepted' | 'refused' | 'silent'> {

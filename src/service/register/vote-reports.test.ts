@@ -1,6 +1,9 @@
 /** What Test-ReplicationHealth says of votes that lie in real files, through the reports of a host. */
+
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, rmdir } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -8,15 +11,17 @@ import { execute } from '../../admin/registry.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { formCluster } from '../../cluster/register/changes.ts';
 import { encodeRegisterValue } from '../../cluster/register/register-value.ts';
 import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
+import { adviceFromReports } from '../../cluster/votes/quorum-advice.ts';
 import { FileAcceptor } from '../../platform/disk/file-acceptor.ts';
 import { ShareAcceptor } from '../../platform/disk/share-acceptor.ts';
 import { machineRandom } from '../../platform/process/machine.ts';
-import { reportVotes } from './vote-reports.ts';
+import { adviceWithoutMajority, reportVotes } from './vote-reports.ts';
 
 const identity = { clusterId: 'cluster-1', incarnation: 1 };
 const root = await mkdtemp(join(tmpdir(), 'holdfast-vote-reports-'));
@@ -104,4 +109,23 @@ test('quorum: the register names an absent vote: no vote is shown as verified un
   assert.deepEqual(await verified(), [false, false, false]);
   await decide(2, []);
   assert.deepEqual(await verified(), [true, true, true]);
+});
+
+test('quorum advice: etcd does not respond: forcing is mentioned only once its port is closed', async () => {
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const etcd = { endpoints: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`], prefix: 'holdfast/' };
+  const peek = () => Promise.reject(temporaryProblem('EtcdFailed', 'It does not answer in time.'));
+  const register = {
+    places: [{ kind: 'etcd', name: 'etcd', etcd, since: 1 }],
+    acceptors: [{ name: 'etcd', peek }],
+    peek: async () => undefined,
+  } as unknown as AcceptorSet;
+  const mentionsForce = async (): Promise<readonly boolean[]> => {
+    const parts = [register, new ManualClock(), async () => false] as const;
+    const advice = [await adviceWithoutMajority(...parts), adviceFromReports(await reportVotes(...parts))];
+    return advice.map((text) => text.includes('-ForceQuorum'));
+  };
+  assert.deepEqual(await mentionsForce().finally(() => server.close()), [false, false]);
+  assert.deepEqual(await mentionsForce(), [true, true]);
 });

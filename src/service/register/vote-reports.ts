@@ -11,13 +11,15 @@ import { isProblem, messageOf } from '../../base/problem.ts';
 import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { parseRegisterValue } from '../../cluster/register/register-value.ts';
 import { type Accepted, type Acceptor, highestAccepted, notAdmitted } from '../../cluster/votes/acceptor.ts';
-import { etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
-import { isOnHost, quorumAdvice, type VoteEvidence } from '../../cluster/votes/quorum-advice.ts';
+import { type AcceptorPlace, etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
+import { quorumAdvice, type VoteEvidence } from '../../cluster/votes/quorum-advice.ts';
 import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
+import { isEtcdGone } from './gone-hosts.ts';
 
 const RESPONSE_TIMEOUT_MS = 1_500;
 /** Below the timeout of the host's report. Both are scaled alike. */
 const ETCD_FAULT_TIMEOUT_MS = 2_000;
+const ETCD_SILENCES = ['TimedOut', 'EtcdNotAsked', 'EtcdFailed'];
 
 type IsHostGone = (host: string) => Promise<boolean>;
 
@@ -33,13 +35,31 @@ export async function reportVotes(
   return asked.map(({ report }) => ({ ...report, ...(awaitedVotes.length > 0 && { awaitedVotes }) }));
 }
 
-/** The advice after a read has found no majority. It tests only the hosts' ports, so it adds little delay. */
-export async function adviceWithoutMajority({ places }: AcceptorSet, isGone: IsHostGone): Promise<string> {
+/** The advice after a read has found no majority. It waits only for refusals, so it adds little delay. */
+export async function adviceWithoutMajority(
+  { places, acceptors }: AcceptorSet,
+  clock: Clock,
+  isGone: IsHostGone,
+): Promise<string> {
   const votes = places.map(async (place): Promise<VoteEvidence> => {
-    const state = isOnHost(place) && (await isGone(place.name)) ? 'gone' : 'late';
-    return { ...place, state };
+    const acceptor = acceptors.find(({ name }) => name === place.name);
+    const hasEvidence = 'path' in place ? acceptor && failsAtOnce(acceptor, clock) : isServerGone(place, isGone);
+    return { ...place, state: (await hasEvidence) ? 'gone' : 'late' };
   });
   return quorumAdvice(await Promise.all(votes));
+}
+
+function isServerGone(place: AcceptorPlace, isGone: IsHostGone): Promise<boolean> {
+  return place.kind === 'etcd' ? isEtcdGone(place.etcd) : isGone(place.name);
+}
+
+/** For a share or a disk, which have no port that could be tested. */
+function failsAtOnce(acceptor: Acceptor, clock: Clock): Promise<boolean> {
+  const deadlineMs = clock.monotonicMs() + RESPONSE_TIMEOUT_MS;
+  return withDeadline(clock, deadlineMs, `ask ${acceptor.name}`, acceptor.peek()).then(
+    () => false,
+    (error: unknown) => !isProblem(error, 'TimedOut'),
+  );
 }
 
 function absentVotesIn(accepted: Accepted | undefined): readonly string[] {
@@ -87,7 +107,13 @@ async function askVote(
     return { report: { ...report, failure: null }, accepted };
   } catch (error) {
     const failure = place === undefined || !('path' in place) ? messageOf(error) : `${messageOf(error)} (${path})`;
-    const isLate = isOnHost(report) ? isUnanswered(error) && !(await isGone(name)) : isProblem(error, 'TimedOut');
+    const isLate = await isOnlyLate(place ?? { kind: 'host', name }, error, isGone);
     return { report: { ...report, failure, ...(isLate && { isLate }) } };
   }
+}
+
+async function isOnlyLate(place: AcceptorPlace, error: unknown, isGone: IsHostGone): Promise<boolean> {
+  if ('path' in place) return isProblem(error, 'TimedOut');
+  const isSilent = place.kind === 'etcd' ? ETCD_SILENCES.some((code) => isProblem(error, code)) : isUnanswered(error);
+  return isSilent && !(await isServerGone(place, isGone));
 }
