@@ -119,6 +119,7 @@ export class HubCore {
   readonly #directory: RecipientDirectory;
   /** By storage group. */
   readonly #pipelines = new Map<string, GroupPipeline>();
+  readonly ids: DeliveryIds;
   readonly #acceptance: Acceptance;
   readonly #shadows: HubShadows | undefined;
   readonly #common: SharedParts;
@@ -172,6 +173,7 @@ export class HubCore {
     const refusalOf: AcceptanceOptions['refusalOf'] = (message, delivery) =>
       refusalOfSubmission(message, delivery, rules);
     const quarantine = new QuarantineRouter({ directory, routes });
+    this.ids = new DeliveryIds(clock, random);
     this.#acceptance = new Acceptance({
       routes,
       quarantine,
@@ -184,7 +186,7 @@ export class HubCore {
           this.#pipelines.get(storageGroup)?.queue.owesMuchTo(address) === true,
         isRelayed: (address) => relay.shares(address),
       }),
-      ids: new DeliveryIds(clock, random),
+      ids: this.ids,
       refusalOf,
       clock,
       logger,

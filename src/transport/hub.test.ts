@@ -14,6 +14,7 @@ import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { type HubOptions, startHub } from './hub.ts';
 import { RawSmtpClient } from './testing/raw-smtp-client.ts';
+import { beginMessage } from './testing/reception-dialogue.ts';
 import { testCertificate } from './testing/reception-story.ts';
 
 async function world() {
@@ -87,6 +88,36 @@ test('hub: from LMTP to the mailbox, through a failover and its queue: every mes
   await client.until(() => hub.status().queues[0]?.queuedMessages === 0);
   assert.deepEqual(store.messagesOf('anna@example.com'), ['one\r\n', 'two\r\n']);
   assert.deepEqual(store.messagesOf('bernd@example.com'), ['one\r\n', 'two\r\n']);
+  client.close();
+  await hub.close();
+  await close();
+});
+
+test('hub: its machine is reverted with its memory: a message under way arrives once, and others are not dropped', async () => {
+  const { copies, store, finder, options, close } = await world();
+  // A revert repeats the random bytes and the time of the snapshot.
+  const random = { below: () => 0, bytes: (length: number) => Buffer.alloc(length, 7) };
+  const snapshotMs = stallProofClock.wallMs();
+  let nowMs = snapshotMs;
+  const hub = await startHub({ ...options, random, clock: { ...stallProofClock, wallMs: () => nowMs } });
+  copies.activate('node1', store);
+  await finder.whenActive(HANG_LIMIT_MS);
+  const client = await RawSmtpClient.connect(hub.ports[0] ?? 0);
+  await client.reply();
+  await client.ask('LHLO relay');
+  for (const [text, recipient, delayMs] of [
+    ['under way', 'anna@example.com', 0],
+    ['under way', 'anna@example.com', 5_000],
+    ['another', 'anna@example.com', 0],
+    ['under way', 'bernd@example.com', 0],
+  ] as const) {
+    nowMs = snapshotMs;
+    await beginMessage(client, [recipient]);
+    nowMs += delayMs;
+    assert.match(await client.ask(`${text}\r\n.`), /^250 /);
+  }
+  assert.deepEqual(store.messagesOf('anna@example.com'), ['under way\r\n', 'another\r\n']);
+  assert.deepEqual(store.messagesOf('bernd@example.com'), ['under way\r\n']);
   client.close();
   await hub.close();
   await close();

@@ -124,6 +124,7 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
     mayRedirect: () => core.knowsOrigins,
     clientAt,
     policy: () => core.policy(),
+    drawIdBasis: () => core.ids.drawBasis(),
     accept,
   });
   core.takeSubmissions((offer, source, finders) =>

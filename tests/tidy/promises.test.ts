@@ -60,6 +60,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['These hold from format level 8 on, for snapshots', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
   ['In the sync modes, reverting one machine', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
   ['No UID is reused, and no action', ROLLBACK, 'guarantee: In the sync modes, reverting one machine'],
+  ['A message that a hub was receiving', 'src/transport/hub.test.ts', 'hub: its machine is reverted with its memory'],
   ['A reverted vote loses no decision', REVERTED_VOTES, 'case 13: a reverted witness and a node that missed'],
   ['If a majority of the votes was reverted', REVERTED_VOTES, 'case 13: a majority is reverted'],
   ['A copy that cannot reach the others', ROLLBACK, 'case 23: a power cut, and one node stays off'],

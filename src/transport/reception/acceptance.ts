@@ -39,6 +39,8 @@ export interface IncomingMessage extends HeldMessage {
   readonly policy?: MailPolicy;
   /** Absent: now. */
   readonly acceptedMs?: number;
+  /** From the start of the transaction. Absent: it is drawn now. */
+  readonly idBasis?: Buffer | undefined;
   /** The length of the fields that the hub prepended. Retry detection ignores them. */
   readonly addedBytes?: number | undefined;
   /** True if one reply covers several recipients: in SMTP, or for a group in LMTP. */
@@ -95,7 +97,7 @@ export class Acceptance {
     const recipients = addressesOf(message.recipients);
     // A retry gets the same id whether or not the hub knew the GUIDs at the first attempt.
     const sending = { sender, recipients: recipients.map(addressIn), bytes: content };
-    const { deliveryId, isRetry } = submission ? { ...submission, isRetry: false } : ids.idOf(sending);
+    const { deliveryId, isRetry } = submission ? { ...submission, isRetry: false } : ids.idOf(sending, message.idBasis);
     const { acceptedMs = clock.wallMs() } = message;
     const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
     const policy = this.#firstPolicies.get(deliveryId) ?? message.policy ?? noPolicy;

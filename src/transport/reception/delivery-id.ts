@@ -9,7 +9,7 @@
  */
 import { BoundedMap } from '../../base/bounded-map.ts';
 import { ByteWriter } from '../../base/bytes.ts';
-import { sha256 } from '../../base/checksum.ts';
+import { crc32, sha256 } from '../../base/checksum.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import { canonicalAddress } from '../../mail/address.ts';
@@ -38,15 +38,28 @@ export class DeliveryIds {
     this.#random = random;
   }
 
+  /**
+   * Draws the basis of an id when a transaction begins. A machine that is reverted to a snapshot with its memory
+   * receives the message in its buffers again. That message must get the same id, so that the store takes it once.
+   *
+   * The basis begins with the time, so that it lands beside the last ids in a store's table. Otherwise each message
+   * would read and write a page of its own there. The other 12 bytes are enough to tell all from each other.
+   */
+  drawBasis(): Buffer {
+    const basis = this.#random.bytes(deliveryLimits.idBytes);
+    basis.writeUInt32BE(Math.floor(this.#clock.wallMs() / ID_STEP_MS) >>> 0);
+    return basis;
+  }
+
   /** An unanswered sending gives its id to one other for each recipient: `isRetry`. */
-  idOf(sending: Sending): { readonly deliveryId: Buffer; readonly isRetry: boolean } {
+  idOf(sending: Sending, basis?: Buffer): { readonly deliveryId: Buffer; readonly isRetry: boolean } {
     this.#forget();
     // The fingerprint reads the whole message, so it is skipped in the usual case of an empty map.
     const keys = this.#unanswered.size === 0 ? [] : keysOf(sending);
     const earlier = keys.map((key) => this.#unanswered.get(key)?.deliveryId);
     const [first] = earlier;
     if (first === undefined || !earlier.every((id) => id?.equals(first) === true))
-      return { deliveryId: this.#newId(), isRetry: false };
+      return { deliveryId: newId(sending, basis ?? this.drawBasis()), isRetry: false };
     for (const key of keys) this.#unanswered.delete(key);
     return { deliveryId: first, isRetry: true };
   }
@@ -57,16 +70,6 @@ export class DeliveryIds {
     this.#forget();
   }
 
-  /**
-   * It begins with the time, so that it lands beside the last ones in a store's table of ids. Otherwise each message
-   * would read and write a page of its own there. The other 12 bytes are enough to tell all from each other.
-   */
-  #newId(): Buffer {
-    const id = this.#random.bytes(deliveryLimits.idBytes);
-    id.writeUInt32BE(Math.floor(this.#clock.wallMs() / ID_STEP_MS) >>> 0);
-    return id;
-  }
-
   #forget(): void {
     const oldestMs = this.#clock.monotonicMs() - unansweredLimits.maxAgeMs;
     for (const [key, { sinceMs }] of this.#unanswered) {
@@ -74,6 +77,17 @@ export class DeliveryIds {
       this.#unanswered.delete(key);
     }
   }
+}
+
+/**
+ * A reverted machine also repeats its clock and its random bytes, for other messages. The checksum keeps their ids
+ * apart, because a store would drop a message with a known id.
+ */
+function newId({ sender, recipients, bytes }: Sending, basis: Buffer): Buffer {
+  const id = Buffer.from(basis);
+  const checksum = crc32(bytes, crc32(`${sender}\n${recipients.join('\n')}`));
+  id.writeInt32BE(id.readInt32BE(id.length - 4) ^ checksum, id.length - 4);
+  return id;
 }
 
 /** One for each recipient, whose spelling makes no difference; every byte of the content does. */

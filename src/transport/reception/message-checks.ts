@@ -137,7 +137,7 @@ export async function checkAndAccept(
   state: SessionState,
   message: WholeMessage,
 ): Promise<Outcome> {
-  const { rcpts, hasLostAccount, outcome, policy, submission } = state;
+  const { rcpts, hasLostAccount, outcome, policy, idBasis, submission } = state;
   const [login, sender] = [loginOf(session), senderOf(session)];
   // The sender is checked again, because a client can wait for minutes between MAIL and the end of its message.
   const refusal = hasLostAccount ? replies.accountChanged : await refusalOfSender(options, login, outcome, sender);
@@ -178,6 +178,7 @@ export async function checkAndAccept(
     trace,
     acceptedMs,
     policy,
+    idBasis,
     submission,
     ...content,
   };

@@ -32,6 +32,7 @@ export interface ReceptionPorts {
   /** Resolves with undefined if the mail policy cannot be obtained now. Absent: there is none. */
   readonly policy?: () => Promise<MailPolicy | undefined>;
   clientAt(address: string): KnownClient;
+  drawIdBasis(): Buffer;
   accept(message: IncomingMessage): Promise<Verdict>;
   /** Absent: senders are not authenticated. */
   readonly checks?: SenderChecks | undefined;

@@ -30,6 +30,8 @@ export interface SessionState {
   failedLogins: number;
   /** As of MAIL FROM, so that one version applies to the whole transaction. */
   policy: MailPolicy;
+  /** As of MAIL FROM too (delivery-id.ts says why). */
+  idBasis?: Buffer;
   /** The refusal of the last RCPT. The library passes on only its code and text, and tracking needs its reason. */
   refusal?: Reply;
   outcome?: LoginOutcome;

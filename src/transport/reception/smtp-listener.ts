@@ -205,6 +205,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const state = this.#stateOf(session);
     state.recipients = [];
     state.rcpts = [];
+    state.idBasis = this.#ports.drawIdBasis();
     this.#checkSender(sender, session, state).then(
       (refusal) => callback(refusal === undefined ? null : errorOf(refusal)),
       (error: unknown) => this.#fail(error, callback),

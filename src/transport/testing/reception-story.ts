@@ -71,6 +71,7 @@ export class ReceptionStory {
       mayRedirect: () => this.mayRedirect,
       acceptedDomains: ['example.com', 'mail.customer.test', 'bücher.test'],
       clientAt: () => this.known,
+      drawIdBasis: () => Buffer.alloc(16),
       accept: (message) => this.#accept(message),
       spamFilter: { judge: async () => this.spam },
       checks: {
