@@ -45,3 +45,8 @@ export function abbreviatedList(names: readonly string[], most: number): string 
   const more = names.length > most ? ` and ${names.length - most} more` : '';
   return `${names.slice(0, most).join(', ')}${more}`;
 }
+
+/** For `catch`, where an expected failure simply gives no result. Internal errors are rethrown. */
+export function ignoreProblem(error: unknown): undefined {
+  if (!isProblem(error)) throw error;
+}

@@ -10,7 +10,7 @@ import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { AcceptorIdentity } from '../votes/acceptor.ts';
 import { CachedKeys } from './cached-keys.ts';
 import type { Etcd, Read, StoredKey, Transaction, TransactionResult } from './etcd.ts';
-import { AFTER_OUTAGE_MS, LONG_TIMEOUT_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS, scaledMs } from './limits.ts';
+import { AFTER_OUTAGE_MS, LONG_TIMEOUT_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS, scaledByDocumentMs } from './limits.ts';
 import { HEAD, LEASES, OWNER, ownerText, parseHead, REGISTER } from './register-keys.ts';
 import type { RegisterMemory } from './register-memory.ts';
 
@@ -51,7 +51,7 @@ export class EtcdReader {
   }
 
   #scaled(usualMs: number): number {
-    return scaledMs(usualMs, this.cache.document ?? this.#options.memory.document);
+    return scaledByDocumentMs(usualMs, this.cache.document ?? this.#options.memory.document);
   }
 
   distrust(): void {

@@ -31,7 +31,7 @@ import { type AcceptorState, stepAcceptor } from '../votes/acceptor-state.ts';
 import { CachedKeys } from './cached-keys.ts';
 import type { Etcd, KeyValue, Read, TransactionResult } from './etcd.ts';
 import { valueIn } from './etcd-reader.ts';
-import { LONG_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS, scaledMs } from './limits.ts';
+import { LONG_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS, scaledByDocumentMs } from './limits.ts';
 import { changedKeys, HEAD, OWNER, ownerText, parseHead, parseKey, REGISTER } from './register-keys.ts';
 import type { RegisterMemory } from './register-memory.ts';
 
@@ -79,7 +79,7 @@ export class EtcdVote {
   }
 
   get #longTimeoutMs(): number {
-    return scaledMs(LONG_TIMEOUT_MS, this.#memory.document);
+    return scaledByDocumentMs(LONG_TIMEOUT_MS, this.#memory.document);
   }
 
   /** A peek shows no value. Problem('EtcdWentBack' | 'EtcdTaken' | 'EtcdDamaged' | 'AcceptorRace'), or of the port. */
@@ -152,7 +152,7 @@ export class EtcdVote {
   async #loadQuickly(): Promise<Loaded> {
     try {
       const loaded = await this.#load(
-        this.#failedChecks < 2 ? scaledMs(REQUEST_TIMEOUT_MS, this.#memory.document) : this.#longTimeoutMs,
+        this.#failedChecks < 2 ? scaledByDocumentMs(REQUEST_TIMEOUT_MS, this.#memory.document) : this.#longTimeoutMs,
       );
       this.#failedChecks = 0;
       return loaded;

@@ -4,7 +4,7 @@ import type { RegisterDocument } from '../register/register-document.ts';
 import { timeoutScale } from '../timing.ts';
 
 /** The timeouts of requests, and the length of an outage and of the wait after it, grow with the takeover time. */
-export function scaledMs(usualMs: number, document: RegisterDocument | undefined): number {
+export function scaledByDocumentMs(usualMs: number, document: RegisterDocument | undefined): number {
   return Math.round(usualMs * timeoutScale(document?.takeoverMs ?? 0));
 }
 

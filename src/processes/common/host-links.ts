@@ -8,7 +8,7 @@ import { hostMethods } from '../../admin/host-methods.ts';
 import { withDeadline } from '../../base/async/timeout.ts';
 import { scaledMs, timeoutScaleOf } from '../../base/async/timeout-scale.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import { ignoreProblem, isProblem, temporaryProblem } from '../../base/problem.ts';
 import { ConnectionPool } from '../../base/wire/connection-pool.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { Channel, Network } from '../../base/wire/network.ts';
@@ -22,11 +22,6 @@ const STEP_NOTICE = 'step-progress';
 /** The notice by which a host reports progress. Its body is one line of UTF-8. */
 export function progressNoticeOf(method: Method): string {
   return method === hostMethods.command ? PROGRESS_NOTICE : STEP_NOTICE;
-}
-
-/** For `catch`, where a host that fails to respond is simply left out. Internal errors are rethrown. */
-export function ignoreProblem(error: unknown): undefined {
-  if (!isProblem(error)) throw error;
 }
 
 interface Link {

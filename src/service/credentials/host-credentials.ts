@@ -9,7 +9,7 @@ import { credentialMethods } from '../../admin/security/credential-methods.ts';
 import { BoundedMutex } from '../../base/async/mutex.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import { ignoreProblem, isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { handler, type Method, type ResponseOf } from '../../base/wire/method.ts';
 import { hasReached, REPLACEMENT_COMMAND } from '../../cluster/credentials/replacement.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
@@ -19,7 +19,6 @@ import { readHostTrust } from '../../platform/certificates/host-trust.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { hostEntry } from '../../platform/config/config.ts';
 import { holdsSecretsKey, type KeyRing, keyId, keyWithId, saveKeyRing } from '../../platform/config/secrets-key.ts';
-import { ignoreProblem } from '../../processes/common/host-links.ts';
 import type { LocalSettingsWriter } from '../../processes/common/local-settings.ts';
 import type { Call, RequestHandler } from '../commands/admin-service.ts';
 import {

@@ -3,13 +3,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
-import { temporaryProblem } from '../../base/problem.ts';
+import { ignoreProblem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import { requireArchive } from '../../cluster/register/archive-record.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { renewedAccessOf } from '../../platform/archive/archive-access.ts';
 import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
-import { ignoreProblem } from '../../processes/common/host-links.ts';
 import type { RecoveryJob } from '../../transfer/restore/recovery-thread.ts';
 import type { JobSupervisor } from './job-supervisor.ts';
 import { jobLimits } from './limits.ts';

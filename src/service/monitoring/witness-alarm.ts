@@ -25,11 +25,11 @@ import {
 } from '../../admin/monitoring/witness-alarm.ts';
 import { isUnanswered } from '../../admin/unreachable-errors.ts';
 import { type PeriodicTask, runPeriodically } from '../../base/async/periodic-task.ts';
-import { isProblem } from '../../base/problem.ts';
+import { ignoreProblem, isProblem } from '../../base/problem.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
 import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
-import { type HostLinks, ignoreProblem } from '../../processes/common/host-links.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
 import { rereadSettings, saveLocalSettings } from '../../processes/common/local-settings.ts';
 import type { HostNetworks } from '../network/host-networks.ts';
 import type { AlertNotifier } from './alert-notifier.ts';

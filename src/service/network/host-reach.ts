@@ -1,15 +1,17 @@
 /** Runs cluster/ownership/reachability-watch.ts, which checks that clients can reach this host's active copies. */
+
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { PeriodicTask } from '../../base/async/periodic-task.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { ignoreProblem } from '../../base/problem.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { type WatchedCopy, watchReach } from '../../cluster/ownership/reachability-watch.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
-import { type HostLinks, ignoreProblem } from '../../processes/common/host-links.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
 import type { HostCopies } from '../supervision/host-copies.ts';
 
 const RESPONSE_TIMEOUT_MS = 1_000;

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import type { CertificateReport, FrontEndReport, HostCondition, InternetReport } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
+import { ignoreProblem } from '../../base/problem.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { reportCertificate } from '../../platform/certificates/certificate-report.ts';
 import { whyClientsReject, whyUnusable } from '../../platform/certificates/client-certificate.ts';
@@ -19,7 +20,7 @@ import { logWaitedMs } from '../../platform/process/pino-logger.ts';
 import { unitObstacle } from '../../platform/process/systemd-unit.ts';
 import { scaledTimeout } from '../../platform/process/timeout-scale.ts';
 import { TurnWatch } from '../../platform/process/turn-watch.ts';
-import { type HostLinks, ignoreProblem } from '../../processes/common/host-links.ts';
+import type { HostLinks } from '../../processes/common/host-links.ts';
 import { hostCertificateFault } from '../security/host-identity.ts';
 import type { FrontEndProcess } from './front-end-process.ts';
 

@@ -2,12 +2,14 @@
  * Runs the keeper's process on a witness host (main/keeper-process.ts). The first connection starts it, and it is
  * stopped when it has had no log and no connection for a while. So a healthy cluster does not pay for it.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import type { KeeperCondition } from '../../admin/context.ts';
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { ignoreProblem } from '../../base/problem.ts';
 import { callsOver, handlersFor, noticesFor } from '../../base/wire/calls.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -18,7 +20,6 @@ import { type HostConfig, hostEntry } from '../../platform/config/config.ts';
 import { serverNameOf } from '../../platform/network/endpoints.ts';
 import { IpcChannel } from '../../platform/network/ipc-channel.ts';
 import { type Arrival, MAX_WAITING_SOCKETS } from '../../platform/network/socket-pipe.ts';
-import { ignoreProblem } from '../../processes/common/host-links.ts';
 import type {
   KeeperNotices,
   KeeperRequests,

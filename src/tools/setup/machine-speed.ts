@@ -1,9 +1,11 @@
 /** Measures whether this machine is too slow for a takeover time, and suggests a longer one. */
-import { closeSync, existsSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+
+import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECOND_MS } from '../../base/units.ts';
 import { timeoutScale, usualTimes } from '../../cluster/timing.ts';
+import { nearestExisting } from './preflight-checks.ts';
 
 const ROUNDS = 5;
 const PAUSE_MS = 50;
@@ -30,9 +32,7 @@ export async function warnIfSlow(dataFolder: string, takeoverMs: number | undefi
 
 /** Syncs a temporary file on the disk that will hold `dataFolder`. */
 async function measureSpeed(dataFolder: string): Promise<MachineSpeed> {
-  let parent = dataFolder;
-  while (!existsSync(parent)) parent = dirname(parent);
-  const folder = mkdtempSync(join(parent, '.holdfast-speed-'));
+  const folder = mkdtempSync(join(nearestExisting(dataFolder), '.holdfast-speed-'));
   const file = openSync(join(folder, 'probe'), 'w');
   try {
     const rounds: MachineSpeed[] = [];

@@ -38,10 +38,14 @@ export function refuseObstacles(cannot: string, obstacles: readonly string[]): v
   throw new Problem('MachineUnfit', `${cannot}: ${list.join('. ')}. Nothing was changed.`);
 }
 
+/** The folder itself, or its nearest parent that exists. */
+export function nearestExisting(folder: string): string {
+  return existsSync(folder) ? folder : nearestExisting(dirname(folder));
+}
+
 function folderObstacle(dataFolder: string): string | undefined {
   if (isSystemService(dataFolder) && process.getuid?.() !== 0) return 'starting the service needs root. Use sudo';
-  let folder = dataFolder;
-  while (!existsSync(folder)) folder = dirname(folder);
+  const folder = nearestExisting(dataFolder);
   try {
     accessSync(folder, constants.W_OK | constants.X_OK);
     return undefined;

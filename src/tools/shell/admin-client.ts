@@ -11,7 +11,7 @@ import type { AdminRequest, AdminResponse } from '../../admin/registry.ts';
 import { scaledMs } from '../../base/async/timeout-scale.ts';
 import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
-import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import { ignoreProblem, isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { memberCalled } from '../../base/wire/callers.ts';
 import type { Channel } from '../../base/wire/network.ts';
@@ -212,10 +212,6 @@ export class AdminClient {
     );
     return await firstToConnect(ways, CONNECT_TIMEOUT_MS, signal).finally(() => attempts.abort());
   }
-}
-
-function ignoreProblem(error: unknown): undefined {
-  if (!isProblem(error)) throw error;
 }
 
 async function sendCommand(connection: Rpc, clock: Clock, request: AdminRequest): Promise<AdminResponse> {
