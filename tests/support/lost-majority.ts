@@ -38,6 +38,8 @@ export async function begin(cluster: PlannedCluster, ...hosts: readonly string[]
   await waitFor('the takeover time is set', () =>
     cluster.cmdlet('Set-Cluster', { TakeoverTime: `${TAKEOVER_SECONDS}s` }),
   );
+  // The command does not wait for a host that is still starting. Until then a stall could end the session below.
+  await untilRow(cluster, 'Get-Cluster', (row) => String(row['NotYetObeyedBy']) === '');
   await untilOnline(cluster);
   await cluster.cmdlet('New-Mailbox', { Identity: ANNA.address, Password: ANNA.password, StorageGroup: GROUP });
   await append(cluster, 1, 2);
