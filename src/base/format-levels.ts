@@ -258,6 +258,9 @@ export const neededLevel = {
   // The archive's part in a [forced activation](docs/operations/data-loss.md#what-the-archive-adds), in the register.
   // Below: only the command's output and the host's log show it, and `Get-LossReport` does not.
   archiveFetches: 9,
+  // The [customer](docs/guide/hosting-customers.md#customers) of each domain. Below: `Set-AcceptedDomain -Customer` is
+  // refused. Domains belong together while they have the same administrators, so check a removal of one first.
+  customers: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

@@ -42,6 +42,7 @@ export const MAX_SECURITY_KEYS = 5;
 /** Domain administrators are counted separately. The limit of bound domains is per administrator. */
 export const MAX_DOMAIN_ADMINISTRATORS = 200;
 export const MAX_BOUND_DOMAINS = 20;
+export const MAX_CUSTOMER_LENGTH = 64;
 export const MAX_LIMITED_DOMAINS = 500;
 /** The list of accepted domains as JSON: 500 names of 60 letters. It is written again with every renewal. */
 export const MAX_ACCEPTED_DOMAINS_BYTES = 32 * KIB;

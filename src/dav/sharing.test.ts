@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { DEFAULT_CALENDAR } from '../mail/collection-names.ts';
 import { eventText, readAll, startDavWorld, targetOf } from './testing/dav-world.ts';
 
-const site = { acceptedDomains: ['a.test', 'b.test'], domainAdministrators: () => ({ a: { domains: ['a.test'] } }) };
+const site = { acceptedDomains: ['a.test', 'b.test'], customers: () => ({ 'a.test': 'A' }) };
 
 async function start(t: Parameters<typeof startDavWorld>[0]) {
   const world = await startDavWorld(t, { ports: { site } });

@@ -393,11 +393,11 @@ test('recipients: postmaster: the mailbox of that name, else whom the administra
 
 test('recipients: postmaster mail of one customer: never goes to another, whoever is configured or has the main domain', async () => {
   let named = 'gone@example.com';
-  const administrators: Record<string, { domains: string[] }> = { carla: { domains: ['one.test', 'uno.test'] } };
+  const customers: Record<string, string> = { 'one.test': 'One', 'uno.test': 'One' };
   const { clock, copies, store, directory } = await world(new MemoryCache(), {
     acceptedDomains: ['example.com', 'one.test', 'uno.test', 'two.test', 'three.test'],
     postmaster: () => ({ address: named }),
-    domainAdministrators: () => administrators,
+    customers: () => customers,
   });
   for (const address of ['postmaster@one.test', 'max@one.test']) store.add(address, null);
   copies.activate('node1', store);
@@ -407,9 +407,9 @@ test('recipients: postmaster mail of one customer: never goes to another, whoeve
   assert.equal(await readerOf('two.test'), 'postmaster@example.com');
   named = 'max@one.test';
   assert.deepEqual([await readerOf('uno.test'), await readerOf('two.test')], [named, 'postmaster@example.com']);
-  administrators['dora'] = { domains: ['example.com'] };
+  customers['example.com'] = 'Example';
   assert.equal(await readerOf('two.test'), 'postmaster@two.test');
-  administrators['emil'] = { domains: ['three.test'] };
+  customers['three.test'] = 'Three';
   assert.equal(await readerOf('three.test'), 'postmaster@three.test', 'two.test has no administrator');
 });
 

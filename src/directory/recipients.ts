@@ -14,7 +14,7 @@ import { isProblem, messageOf } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { type Address, canonicalDomain, parseAddress } from '../mail/address.ts';
-import type { DomainAdministrators } from '../mail/customers.ts';
+import type { Customers } from '../mail/customers.ts';
 import { maxRecipientsAt } from '../mail/transit/delivery.ts';
 import {
   automaticPostmaster,
@@ -68,7 +68,7 @@ export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' |
   readonly tagSeparator?: string | undefined;
   /** The postmaster that an administrator has configured, if any. */
   readonly postmaster?: (() => PostmasterSetting | undefined) | undefined;
-  readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
+  readonly customers?: (() => Customers) | undefined;
   /** Resolves the addresses that no mailbox has. */
   readonly people?: UserDirectory | undefined;
   /** The cluster's current format level. Default: 1. */
@@ -338,11 +338,11 @@ export class RecipientDirectory {
   }
 
   get #rules(): NamingRules {
-    const { tagSeparator = DEFAULT_TAG_SEPARATOR, domainAdministrators, acceptedDomains: domains } = this.#options;
+    const { tagSeparator = DEFAULT_TAG_SEPARATOR, customers, acceptedDomains: domains } = this.#options;
     return {
       tagSeparator,
       postmaster: () => this.#postmaster.address(),
-      administrators: domainAdministrators,
+      customers,
       domains,
     };
   }

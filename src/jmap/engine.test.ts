@@ -25,7 +25,7 @@ import { JmapWorld, type Json, type TestUser } from './testing/jmap-world.ts';
 /** Jo and Bo share a storage group, and Info is in the other one. */
 async function start(t: TestContext) {
   const world = await JmapWorld.start(t, {
-    ports: { domainAdministrators: () => ({ admin: { domains: ['customer.test'] } }) },
+    ports: { customers: () => ({ 'customer.test': 'Customer' }) },
   });
   const [jo, bo, info] = [
     await world.addUser('jo@example.org'),

@@ -1,29 +1,20 @@
 /**
- * Decides which domains belong to different customers. An administrator who is bound to domains can log in as any of
- * their users by resetting a password, and can therefore read whatever those users can read in other domains.
+ * Decides which addresses belong to different customers. The domains without a customer are the operator's, and count
+ * as one more. cluster/register/customers.ts stores the assignment.
  */
 import { domainOf } from './transit/outgoing.ts';
 
-/** By name: the administrators who are bound to domains, which are canonical. */
-export type DomainAdministrators = Readonly<Record<string, { readonly domains: readonly string[] }>>;
+/** The customer of each domain that has one, by canonical name. */
+export type Customers = Readonly<Record<string, string>>;
 
-/** Some administrator has the domain of one address, and not that of the other. */
-export function areSeparated(administrators: DomainAdministrators, address: string, otherAddress: string): boolean {
-  const [one, other] = [domainOf(address), domainOf(otherAddress)];
-  if (one === other) return false;
-  return Object.values(administrators).some(({ domains }) => domains.includes(one) !== domains.includes(other));
+export function customerOfDomain(customers: Customers, domain: string): string | undefined {
+  return Object.hasOwn(customers, domain) ? customers[domain] : undefined;
 }
 
-/** Whether an administrator is bound to the domain of this address. */
-export function isCustomers(administrators: DomainAdministrators, address: string): boolean {
-  const domain = domainOf(address);
-  return Object.values(administrators).some(({ domains }) => domains.includes(domain));
+export function areSeparated(customers: Customers, address: string, otherAddress: string): boolean {
+  return customerOfDomain(customers, domainOf(address)) !== customerOfDomain(customers, domainOf(otherAddress));
 }
 
-/** For many domains at once: two domains get different keys exactly if their addresses are separated. */
-export function customersByDomain(administrators: DomainAdministrators): (domain: string) => string {
-  const keys = new Map<string, string>();
-  for (const [index, { domains }] of Object.values(administrators).entries())
-    for (const domain of new Set(domains)) keys.set(domain, `${keys.get(domain) ?? ''}${index},`);
-  return (domain) => keys.get(domain) ?? '';
+export function belongsToCustomer(customers: Customers, address: string): boolean {
+  return customerOfDomain(customers, domainOf(address)) !== undefined;
 }

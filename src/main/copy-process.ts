@@ -36,7 +36,7 @@ import { pinoLogger } from '../platform/process/pino-logger.ts';
 import { sendExitReason } from '../platform/process/pulse.ts';
 import { takeFolder } from '../processes/common/exclusive-folder.ts';
 import { endOnInternalError } from '../processes/common/lifeline.ts';
-import { localSettings, rereadSettings } from '../processes/common/local-settings.ts';
+import { localCustomers, localSettings, rereadSettings } from '../processes/common/local-settings.ts';
 import { ThreadContentIndex } from '../processes/copy/content-index.ts';
 import { notedArchive } from '../processes/copy/copy-archive.ts';
 import type { CopyArguments } from '../processes/copy/copy-arguments.ts';
@@ -171,8 +171,8 @@ function openSessions(
   const searchReader = new ThreadSearchReader(machineClock, logger).search;
   const teacher = new SpamTrainer({ controller: spamControllerOf(dataFolder, settings), post: httpPost, logger });
   link.lessons = () => teacher.counts();
-  const domainAdministrators = localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock);
-  const parts = { clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, domainAdministrators };
+  const customers = localCustomers(dataFolder, machineClock);
+  const parts = { clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, customers };
   const sessions = allSessions(parts);
   const ports = { ...parts, turns: sessions.turns, random: machineRandom, site: siteOf(args) };
   return { sessions, jmap: new JmapService(ports), dav: new DavService(ports), searchReader };
@@ -226,6 +226,6 @@ function siteOf({ config, dataFolder }: CopyArguments) {
     // adoptHosts changes this array in place.
     acceptedDomains: config.acceptedDomains,
     tagSeparator: config.tagSeparator,
-    domainAdministrators: localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock),
+    customers: localCustomers(dataFolder, machineClock),
   };
 }

@@ -31,7 +31,7 @@ import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { takeFolder } from '../processes/common/exclusive-folder.ts';
 import { endWithService, type RoleHandlers } from '../processes/common/lifeline.ts';
-import { localSettings, readPostmaster } from '../processes/common/local-settings.ts';
+import { localCustomers, localSettings, readPostmaster } from '../processes/common/local-settings.ts';
 import { HubQueues, type QueueLog } from '../processes/hub/hub-queues.ts';
 import { IdleLogDevice } from '../processes/hub/idle-log-device.ts';
 import { QueueScrub } from '../processes/hub/queue-scrub.ts';
@@ -75,7 +75,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     place: parts.groups.place,
     acceptedDomains: config.acceptedDomains,
     domainLimits: localSettings(hostFiles.domainLimits(dataFolder), {}, machineClock),
-    domainAdministrators: localSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock),
+    customers: localCustomers(dataFolder, machineClock),
     tagSeparator: config.tagSeparator,
     people: parts.people,
     postmaster: () => readPostmaster(hostFiles.postmaster(dataFolder)),

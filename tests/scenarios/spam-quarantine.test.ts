@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { customersOf } from '../../src/admin/hosting/domain-owners.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { temporaryProblem } from '../../src/base/problem.ts';
 import { DAY_MS } from '../../src/base/units.ts';
+import { customersOf } from '../../src/cluster/register/customers.ts';
 import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
 import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
 import { DeliveryIds } from '../../src/transport/reception/delivery-id.ts';
@@ -128,7 +128,7 @@ test('spam quarantine: one message for two customers: each sees and settles only
 
 test("spam quarantine: a customer's domain: it cannot have the mailbox, nor an earlier one", async (t) => {
   const { world, run } = await start(t);
-  Object.assign(world.site, { domainAdministrators: () => customersOf(world.cluster.document()) });
+  Object.assign(world.site, { customers: () => customersOf(world.cluster.document()) });
   await run('Set-ContentFilterConfig', { QuarantineMailbox: 'none' });
   const bind = (domain: string) =>
     run('Add-ExchangeAdministrator', {

@@ -38,8 +38,7 @@ const helloSchema = v.looseObject({
 /** The channel is paused when more input than this waits for a busy session. */
 const MAX_WAITING_BYTES = 256 * KIB;
 
-export interface CopySessionsOptions
-  extends Pick<AccountOptions, 'clock' | 'searchReader' | 'teacher' | 'domainAdministrators'> {
+export interface CopySessionsOptions extends Pick<AccountOptions, 'clock' | 'searchReader' | 'teacher' | 'customers'> {
   readonly logger: Logger;
   readonly yieldTurn: () => Promise<void>;
 }

@@ -6,6 +6,7 @@
  *
  * A command therefore never sees a mailbox of another domain, and reports it like one that does not exist.
  */
+import { customersOf } from '../../cluster/register/customers.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { Command } from '../command.ts';
@@ -80,8 +81,8 @@ function confinedRegister(document: RegisterDocument, domains: readonly string[]
     const { postmaster: _address, postmasterGuid: _guid, ...server } = record;
     return [name, server] as const;
   });
-  const limits = Object.entries(document.domainLimits ?? {}).filter(([domain]) => domains.includes(domain));
-  const ids = Object.entries(document.domainIds ?? {}).filter(([domain]) => domains.includes(domain));
+  const own = <T>(byDomain: Readonly<Record<string, T>> = {}): Record<string, T> =>
+    Object.fromEntries(Object.entries(byDomain).filter(([domain]) => domains.includes(domain)));
   return {
     clusterId,
     version,
@@ -94,7 +95,8 @@ function confinedRegister(document: RegisterDocument, domains: readonly string[]
     internet: { dnsServers: internet?.dnsServers ?? [] },
     clusteredMailboxServers: Object.fromEntries(servers),
     transport: { relayDomains: (document.transport?.relayDomains ?? []).filter((each) => domains.includes(each)) },
-    domainLimits: Object.fromEntries(limits),
-    domainIds: Object.fromEntries(ids),
+    domainLimits: own(document.domainLimits),
+    domainIds: own(document.domainIds),
+    domainCustomers: own(customersOf(document)),
   };
 }

@@ -2,14 +2,17 @@
  * The domains whose recipients are local. They are stored in the register, and every host's holdfast.yaml follows it.
  * Below format level 5 only the files have them, so a change goes to all hosts or to none.
  */
+
 import { randomBytes } from 'node:crypto';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../cluster/limits.ts';
+import { customersOf } from '../../cluster/register/customers.ts';
 import { describesCluster, domainsFit, setDomains } from '../../cluster/register/description.ts';
 import { withNewOwner } from '../../cluster/register/domain-ids.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
+import { customerOfDomain } from '../../mail/customers.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { notifyHosts, spreadDescription, syncDescription } from '../cluster-nodes.ts';
 import type { Column, Row } from '../command.ts';
@@ -118,13 +121,16 @@ export const domainColumns: readonly Column[] = [
     type: 'boolean',
     description: 'Whether it is the default for logins and addresses without a domain.',
   },
+  { name: 'Customer', type: 'text', description: "The customer that it belongs to; empty: it is the operator's." },
 ];
 
 export async function domainRows(context: AdminContext): Promise<readonly Row[]> {
   const relayed = await relayDomains(context);
+  const customers = customersOf(await context.register());
   return context.acceptedDomains.map((domain, index) => ({
     DomainName: domain,
     DomainType: relayed.includes(canonicalDomain(domain)) ? 'InternalRelay' : 'Authoritative',
     Default: index === 0 && context.caller.domains === undefined,
+    Customer: customerOfDomain(customers, canonicalDomain(domain)) ?? null,
   }));
 }

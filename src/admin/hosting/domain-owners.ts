@@ -1,8 +1,10 @@
 /** How commands keep the data of a domain's previous owner from its next one (cluster/register/domain-ids.ts). */
+
 import { Problem } from '../../base/problem.ts';
+import { customersOf } from '../../cluster/register/customers.ts';
 import { identityOfDomain } from '../../cluster/register/domain-ids.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { areSeparated, type DomainAdministrators } from '../../mail/customers.ts';
+import { areSeparated } from '../../mail/customers.ts';
 import type { AddedTimes } from '../../mail/domains.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
@@ -48,16 +50,8 @@ export function addedTimes(document: RegisterDocument, domains: readonly string[
 
 /** After a rename. What the former customer has set up for the mailbox is hidden from the new one. */
 export async function warnOfNewCustomer(context: AdminContext, before: string, after: string): Promise<void> {
-  if (domainOf(before) === domainOf(after) || !areSeparated(customersOf(await context.register()), before, after))
-    return;
+  if (!areSeparated(customersOf(await context.register()), before, after)) return;
   context.reportProgress(
     `Warning: ${after} now belongs to another customer, but keeps its aliases, passwords, permissions, forwarding and groups. Its new administrator cannot see those in other domains: check them with Get-MailboxAccess and Get-DistributionGroup -Member`,
-  );
-}
-
-/** The administrators who define the customers (mail/customers.ts). */
-export function customersOf({ domainAdministrators = {} }: RegisterDocument): DomainAdministrators {
-  return Object.fromEntries(
-    Object.entries(domainAdministrators).map(([name, { domains = [] }]) => [name, { domains }]),
   );
 }

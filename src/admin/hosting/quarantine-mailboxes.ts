@@ -1,13 +1,14 @@
 /** Finds the mailboxes of the spam quarantine. They hold all customers' mail, so no customer may administer one. */
+
 import { Problem } from '../../base/problem.ts';
+import { customersOf } from '../../cluster/register/customers.ts';
 import { organisationOf } from '../../cluster/register/organisation.ts';
 import { quarantineMethods } from '../../copy-api/quarantine-methods.ts';
-import { isCustomers } from '../../mail/customers.ts';
+import { belongsToCustomer } from '../../mail/customers.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { customersOf } from './domain-owners.ts';
 
 /** The storage groups that may have such a mailbox. Once one was chosen, the mail policy is never empty again. */
 export async function quarantineGroups(context: AdminContext): Promise<readonly StorageGroup[]> {
@@ -30,15 +31,15 @@ export async function quarantineMailboxes(context: AdminContext, cannot: string)
   );
 }
 
-/** `domains` are about to get an administrator. Problem('QuarantineInUse' | 'NotActive') */
+/** `domains` are about to get an administrator or a customer. Problem('QuarantineInUse' | 'NotActive') */
 export async function refuseQuarantineDomain(context: AdminContext, domains: readonly string[]): Promise<void> {
   const customers = customersOf(await context.register());
-  if (domains.every((domain) => isCustomers(customers, `@${domain}`))) return;
-  const all = await quarantineMailboxes(context, 'Cannot bind an administrator to domains');
+  if (domains.every((domain) => belongsToCustomer(customers, `@${domain}`))) return;
+  const all = await quarantineMailboxes(context, 'Cannot give domains to a customer');
   const exposed = all.find(({ address }) => isInDomains(domains, address));
   if (exposed === undefined) return;
   throw new Problem(
     'QuarantineInUse',
-    `Cannot bind an administrator to the domain of ${exposed.address}: that mailbox has held the spam quarantine of all domains. Give it an address in another domain with Set-Mailbox -PrimarySmtpAddress.`,
+    `Cannot give the domain of ${exposed.address} to a customer: that mailbox has held the spam quarantine of all domains. Give it an address in another domain with Set-Mailbox -PrimarySmtpAddress.`,
   );
 }

@@ -2,9 +2,11 @@
  * The configured postmaster, and the check that postmaster mail can be read. That mail is always accepted
  * (mail/transit/recipient-names.ts), so problem reports in a mailbox without a password would go unnoticed.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { configuredPostmaster, setPostmaster } from '../../cluster/register/configuration-changes.ts';
+import { customersOf } from '../../cluster/register/customers.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import { MAX_POSTMASTER_DOMAINS } from '../../mail/limits.ts';
@@ -12,7 +14,6 @@ import { POSTMASTER, recipientNames } from '../../mail/transit/recipient-names.t
 import { type ClusterFacts, isServing } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
-import { customersOf } from '../hosting/domain-owners.ts';
 import type { CheckResult } from '../monitoring/replication-checks.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { askDirectoryFrom, directorySettings } from './directory-requests.ts';

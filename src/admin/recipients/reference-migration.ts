@@ -4,6 +4,7 @@
  * groups and stores the GUIDs. It can be repeated, and can run on several hosts at once.
  */
 
+import { customersOf } from '../../cluster/register/customers.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { areSeparated } from '../../mail/customers.ts';
@@ -73,8 +74,7 @@ async function resolverOf(context: AdminContext): Promise<Resolve> {
   // If several removed mailboxes had one address, the last one got the mail.
   const byRemoval = answers.flatMap((each) => each.removed).sort((a, b) => a.mailbox.removedMs - b.mailbox.removedMs);
   const removed = new Map(byRemoval.map(({ mailbox }) => [canonicalAddress(mailbox.address), mailbox.guid]));
-  const bound = Object.entries(document.domainAdministrators ?? {});
-  const customers = Object.fromEntries(bound.map(([name, { domains = [] }]) => [name, { domains }]));
+  const customers = customersOf(document);
   const relayed = await relayDomains(context);
   return (owner, reference) => {
     const address = addressIn(reference);

@@ -1,4 +1,5 @@
 /** Looks up for Test-TransportRule what a hub knows about a sender and the recipients. */
+import { customersOf } from '../../cluster/register/customers.ts';
 import { type AskCopy, expandGroup } from '../../copy-api/groups/group-expansion.ts';
 import { areSeparated } from '../../mail/customers.ts';
 import type { MessageStructure } from '../../mail/message/mime.ts';
@@ -13,7 +14,6 @@ import {
 } from '../../mail/transport-rules/evaluation.ts';
 import type { UserScope } from '../../mail/transport-rules/rule.ts';
 import type { AdminContext } from '../context.ts';
-import { customersOf } from '../hosting/domain-owners.ts';
 import { storageGroupsOf } from '../objects.ts';
 import { isOutside, recipientsAt } from '../recipients/members-and-forwarding.ts';
 

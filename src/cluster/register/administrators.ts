@@ -6,7 +6,9 @@
  * Domain administrators are stored in a separate field. An earlier version would ignore their binding and give them the
  * whole cluster; this way it does not see them at all.
  */
+
 import { MAX_ADMINISTRATORS, MAX_DOMAIN_ADMINISTRATORS, MAX_SECURITY_KEYS } from '../limits.ts';
+import { customersWith } from './customers.ts';
 import { member, type RegisterDocument } from './register-document.ts';
 
 /** `all`: whatever there is a command for. `people`: mailboxes and groups. */
@@ -106,5 +108,6 @@ function withAdministrators(before: RegisterDocument, all: ByName): Changed {
     version: document.version + 1,
     administrators: Object.fromEntries(free),
     ...(bound.length > 0 && { domainAdministrators: Object.fromEntries(bound) }),
+    ...customersWith(before, Object.fromEntries(bound)),
   };
 }

@@ -246,11 +246,12 @@ const domainLimits = v.pipe(
   v.check((all) => Object.keys(all).length <= MAX_LIMITED_DOMAINS, 'has too many members'),
   v.record(v.string(), fields(each(['mailboxes', 'spaceBytes', 'defaultQuotaBytes'], optional(count)))),
 );
-const domainIds = v.pipe(
-  anObject,
-  v.check((all) => Object.keys(all).length <= MAX_ACCEPTED_DOMAINS_BYTES, 'has too many members'),
-  v.record(v.string(), fields({ id: comment, addedMs: count })),
-);
+const byDomain = <Schema extends v.GenericSchema>(value: Schema) =>
+  v.pipe(
+    anObject,
+    v.check((all) => Object.keys(all).length <= MAX_ACCEPTED_DOMAINS_BYTES, 'has too many members'),
+    v.record(v.string(), value),
+  );
 
 const takeOver = fields({
   storageGroup: name,
@@ -330,7 +331,8 @@ const documentSchema = v.pipe(
     administrators: optional(named(administrator, MAX_ADMINISTRATORS)),
     domainAdministrators: optional(named(domainAdministrator, MAX_DOMAIN_ADMINISTRATORS)),
     domainLimits: optional(domainLimits),
-    domainIds: optional(domainIds),
+    domainIds: optional(byDomain(fields({ id: comment, addedMs: count }))),
+    domainCustomers: optional(byDomain(comment)),
     takeOvers: optional(shortList(takeOver, MAX_PAST_FAILOVERS)),
     failoverTests: optional(shortList(failoverTest, MAX_FAILOVER_TESTS)),
     takeoverMs: optional(grace),

@@ -17,16 +17,18 @@ export function identityOfDomain({ domainIds = {} }: RegisterDocument, domain: s
 }
 
 /**
- * Part of the change that adds `domain` (with its new identity) or removes it (with none). Its limits end in the same
- * change, so that an interrupted command leaves none to the next owner.
+ * Part of the change that adds `domain` (with its new identity) or removes it (with none). Its limits and its customer end
+ * in the same change, so that an interrupted command leaves none to the next owner.
  */
 export function withNewOwner(document: RegisterDocument, domain: string, identity?: DomainIdentity): RegisterDocument {
   const { [domain]: limits, ...domainLimits } = document.domainLimits ?? {};
   const { [domain]: _before, ...others } = document.domainIds ?? {};
+  const { [domain]: customer, ...domainCustomers } = document.domainCustomers ?? {};
   const domainIds = identity === undefined ? others : { ...others, [domain]: identity };
   return {
     ...document,
     ...(limits !== undefined && { domainLimits }),
+    ...(customer !== undefined && { domainCustomers }),
     ...(formatLevelOf(document) >= neededLevel.domainIds && { domainIds }),
   };
 }

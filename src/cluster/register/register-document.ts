@@ -341,6 +341,8 @@ export interface RegisterDocument {
   readonly domainLimits?: LimitsByDomain;
   /** By canonical name (domain-ids.ts). From format level 8 on. */
   readonly domainIds?: Readonly<Record<string, DomainIdentity>>;
+  /** By canonical name. Read it with `customersOf` (customers.ts). From format level 9 on. */
+  readonly domainCustomers?: Readonly<Record<string, string>>;
   /** The last failovers, oldest first. */
   readonly takeOvers?: readonly PastFailover[];
   /** The last runs of Test-Failover, oldest first. */

@@ -13,9 +13,8 @@ import { addressListLimits as limits } from './limits.ts';
 async function start(t: TestContext) {
   const world = await startDavWorld(t);
   const [clock, finders] = [new ManualClock(), [...world.finders]];
-  const administrators = { a: { domains: ['a.test', 'a2.test'] }, b: { domains: ['b.test'] } };
-  const frontEnd = (own = finders) =>
-    new AddressList({ finders: own, clock, domainAdministrators: () => administrators });
+  const customers = { 'a.test': 'A', 'a2.test': 'A', 'b.test': 'B' };
+  const frontEnd = (own = finders) => new AddressList({ finders: own, clock, customers: () => customers });
   const list = frontEnd();
   const [anna, ben] = [await world.addUser('anna@a.test'), await world.addUser('ben@a2.test', 1)];
   const addresses = async (user = anna.user) => {
@@ -25,13 +24,13 @@ async function start(t: TestContext) {
   const stopSecond = (): void => {
     for (const service of world.groups[1].copies.services.values()) service.deactivate(0);
   };
-  return { world, clock, administrators, frontEnd, list, anna, ben, addresses, stopSecond };
+  return { world, clock, customers, frontEnd, list, anna, ben, addresses, stopSecond };
 }
 
 const rename = ({ store, mailbox }: TestUser, change: object) => store.recipients.rename(mailbox.id, change);
 
 test('address list: several customers in two storage groups: each sees its own visible entries', async (t) => {
-  const { world, administrators, list, anna, ben, addresses } = await start(t);
+  const { world, customers, list, anna, ben, addresses } = await start(t);
   const [room, hidden] = [await world.addUser('room@a.test', 1), await world.addUser('hidden@a.test')];
   const [removed, rival] = [await world.addUser('removed@a.test'), await world.addUser('rival@b.test')];
   await world.addUser('operator@host.test');
@@ -45,7 +44,7 @@ test('address list: several customers in two storage groups: each sees its own v
   const types = (await list.search(anna.user, '', 10)).map(({ type }) => type);
   assert.deepEqual(types.sort(), ['group', 'room', 'user', 'user']);
   assert.deepEqual(await list.search(anna.user, 'rival', 10), []);
-  administrators.a.domains.pop();
+  customers['a2.test'] = 'Another';
   assert.equal((await list.list(anna.user)).entries.has(ben.user.guid), false);
 });
 

@@ -10,7 +10,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
-import { customersByDomain, type DomainAdministrators } from '../../mail/customers.ts';
+import { type Customers, customerOfDomain } from '../../mail/customers.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { davLimits } from '../limits.ts';
 import { type DavUser, davMethods } from '../protocol.ts';
@@ -21,7 +21,7 @@ export interface AddressListOptions {
   /** Its owner adds and removes storage groups in place. */
   readonly finders: readonly CopyFinder[];
   readonly clock: Clock;
-  readonly domainAdministrators: () => DomainAdministrators;
+  readonly customers: () => Customers;
 }
 
 /** One customer's list. `cardOf` (entries.ts) gives an entry's vCard. */
@@ -86,9 +86,9 @@ export class AddressList {
   }
 
   #listOf({ address }: User): CustomerList {
-    const customerOf = customersByDomain(this.#options.domainAdministrators());
-    const customer = customerOf(domainOf(address));
-    const domains = [...this.#byDomain.keys()].filter((domain) => customerOf(domain) === customer);
+    const customers = this.#options.customers();
+    const customer = customerOfDomain(customers, domainOf(address));
+    const domains = [...this.#byDomain.keys()].filter((domain) => customerOfDomain(customers, domain) === customer);
     const cached = this.#lists.get(domains.join());
     if (cached !== undefined) return cached;
     const shown = domains.flatMap((domain) => this.#byDomain.get(domain) ?? []).filter(({ isHidden }) => !isHidden);

@@ -67,7 +67,7 @@ export function isDefault(name: CollectionName): boolean {
 }
 
 export function isSameCustomer({ site }: DavPorts, address: string, otherAddress: string): boolean {
-  return !areSeparated(site?.domainAdministrators?.() ?? {}, address, otherAddress);
+  return !areSeparated(site?.customers?.() ?? {}, address, otherAddress);
 }
 
 export function principalOf(

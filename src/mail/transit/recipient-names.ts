@@ -7,7 +7,7 @@
  * customer.
  */
 import { type Address, canonicalAddress, canonicalDomain, formatAddress } from '../address.ts';
-import { areSeparated, type DomainAdministrators, isCustomers } from '../customers.ts';
+import { areSeparated, belongsToCustomer, type Customers } from '../customers.ts';
 import { MAX_POSTMASTER_DOMAINS } from '../limits.ts';
 
 export const POSTMASTER = 'postmaster';
@@ -20,8 +20,8 @@ export interface NamingRules {
   readonly tagSeparator: string;
   /** Whom the administrator has named; asked only for mail to postmaster. */
   readonly postmaster: (() => string | undefined) | undefined;
-  /** They define the customers. Read only for mail to postmaster. */
-  readonly administrators?: (() => DomainAdministrators) | undefined;
+  /** Read only for mail to postmaster. */
+  readonly customers?: (() => Customers) | undefined;
   /** Ours; the first is the main one. */
   readonly domains: readonly string[];
 }
@@ -48,13 +48,13 @@ function withAndWithoutTag(address: Address, { tagSeparator }: NamingRules): rea
 
 /** The addresses that may get the postmaster mail of `domain`: the same customer's, or the operator's. */
 function substitutes(domain: string, rules: NamingRules): readonly string[] {
-  const [administrators, named] = [rules.administrators?.() ?? {}, rules.postmaster?.()];
+  const [customers, named] = [rules.customers?.() ?? {}, rules.postmaster?.()];
   const others = rules.domains.slice(0, MAX_POSTMASTER_DOMAINS).map(postmasterOf);
-  // Any other domain without an administrator may be that of a customer who has none.
+  // Any other domain without a customer may be that of a firm that was never entered as one.
   const isOperators = (name: string): boolean =>
-    (name === named || name === others[0]) && !isCustomers(administrators, name);
+    (name === named || name === others[0]) && !belongsToCustomer(customers, name);
   return [...(named === undefined ? [] : [named]), ...others].filter(
-    (name) => isOperators(name) || !areSeparated(administrators, name, postmasterOf(domain)),
+    (name) => isOperators(name) || !areSeparated(customers, name, postmasterOf(domain)),
   );
 }
 

@@ -1,6 +1,6 @@
 /** What a storage group knows of the addresses outside itself. */
 import { canonicalDomain } from '../address.ts';
-import type { DomainAdministrators } from '../customers.ts';
+import type { Customers } from '../customers.ts';
 import { domainOf } from './outgoing.ts';
 
 export interface MailSite {
@@ -8,7 +8,7 @@ export interface MailSite {
   readonly acceptedDomains: readonly string[];
   readonly tagSeparator?: string | undefined;
   /** Returns the current ones. Absent: there are none. */
-  readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
+  readonly customers?: (() => Customers) | undefined;
 }
 
 /** Whether mail from the mailbox `own` to `address` stays with us. */

@@ -34,7 +34,7 @@ async function office({ commitsAtOnce = true } = {}) {
   const packs = new Packs(new MemoryPacks());
   const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(1) });
   const turns = new SessionScheduler({ clock, sliceMs: 2, yieldTurn: settle });
-  const administrators: Record<string, { domains: string[] }> = {};
+  const customers: Record<string, string> = {};
   const accountOf = async (address: string) => {
     const { id: mailboxId } = await store.createMailbox({ address, displayName: '', credential: null });
     return new Account({
@@ -43,14 +43,14 @@ async function office({ commitsAtOnce = true } = {}) {
       clock,
       turns,
       searchReader: searchHere,
-      domainAdministrators: () => administrators,
+      customers: () => customers,
     });
   };
   const [jo, guest] = [await accountOf('jo@example.org'), await accountOf('guest@example.org')];
   const inbox = present(jo.findFolder('INBOX', 'r'), 'Every mailbox has one');
   await jo.append(inbox, [message('first')]);
   const give = (rights: string) => jo.setRights(inbox, { granteeId: guest.mailboxId, rights });
-  return { jo, guest, inbox, give, journal, accountOf, administrators };
+  return { jo, guest, inbox, give, journal, accountOf, customers };
 }
 
 test('account: a guest who may only read: every change is refused, whatever protocol asks', async () => {
@@ -110,7 +110,7 @@ test('account: a view stands still until its news are taken, is searched as it s
 });
 
 test('account: a folder for anyone: other domains have it, until an administrator is bound to one and not the other', async () => {
-  const { jo, guest, inbox, accountOf, administrators } = await office();
+  const { jo, guest, inbox, accountOf, customers } = await office();
   const [branch, stranger] = [await accountOf('bo@branch.example'), await accountOf('eve@other.example')];
   await jo.setRights(inbox, { granteeId: ANYONE, rights: 'lr' });
   const seen = () =>
@@ -124,18 +124,18 @@ test('account: a folder for anyone: other domains have it, until an administrato
     ['', false, false],
   ];
   assert.deepEqual(seen(), [OPEN, OPEN, OPEN]);
-  administrators['carla'] = { domains: ['example.org', 'branch.example'] };
+  Object.assign(customers, { 'example.org': 'Firm', 'branch.example': 'Firm' });
   assert.deepEqual(seen(), [OPEN, OPEN, CLOSED]);
-  administrators['dora'] = { domains: ['branch.example'] };
+  customers['branch.example'] = 'Branch';
   assert.deepEqual(seen(), [OPEN, CLOSED, CLOSED]);
 });
 
 test("account: another customer's user: cannot be named for rights, but keeps those that he has until they are taken", async () => {
-  const { jo, inbox, accountOf, administrators } = await office();
+  const { jo, inbox, accountOf, customers } = await office();
   const partner = await accountOf('pat@other.example');
   await jo.setRights(inbox, { granteeId: partner.mailboxId, rights: 'l' });
   await jo.setRights(inbox, { granteeId: ANYONE, rights: 'lr' });
-  administrators['carla'] = { domains: ['other.example'] };
+  customers['other.example'] = 'Other';
   assert.equal(partner.rightsIn(inbox), 'l');
   assert.ok(partner.folders().some(({ id }) => id === inbox.id));
   assert.equal(jo.granteeId(inbox, 'pat@other.example'), partner.mailboxId);

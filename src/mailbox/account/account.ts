@@ -12,7 +12,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
-import { areSeparated, type DomainAdministrators } from '../../mail/customers.ts';
+import { areSeparated, type Customers } from '../../mail/customers.ts';
 import { INBOX, isOthers, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
 import type { UidSet } from '../../mail/uid-set.ts';
 import type {
@@ -89,8 +89,8 @@ export interface AccountOptions {
   readonly turns: SessionScheduler;
   readonly searchReader: SearchReader;
   readonly teacher?: FilingListener | undefined;
-  /** Returns the current domain administrators. Absent if there are none. */
-  readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
+  /** Returns the current customers. Absent if there are none. */
+  readonly customers?: (() => Customers) | undefined;
 }
 
 /** Private values belong to the logged-in user, and shared ones to the folder (RFC 5464 3.2). */
@@ -115,7 +115,7 @@ export class Account {
   readonly #store: MailStore;
   readonly #teacher: FilingListener | undefined;
   readonly #isDelegate: boolean;
-  readonly #domainAdministrators: AccountOptions['domainAdministrators'];
+  readonly #customers: AccountOptions['customers'];
   /** Whether responses may depend on folders of other mailboxes. */
   #hasSeenOthers = false;
 
@@ -129,7 +129,7 @@ export class Account {
     this.#store = store;
     this.#teacher = teacher;
     this.#isDelegate = isDelegate;
-    this.#domainAdministrators = options.domainAdministrators;
+    this.#customers = options.customers;
   }
 
   /** Await this before sending anything that depends on a read or change. After Problem('NotActive'), send nothing. */
@@ -148,10 +148,9 @@ export class Account {
 
   /** Whether that mailbox belongs to another customer. */
   #isSeparatedFrom(mailboxId: number): boolean {
-    const administrators = this.#domainAdministrators?.() ?? {};
-    if (Object.keys(administrators).length === 0) return false;
+    const customers = this.#customers?.() ?? {};
     const addressOf = (id: number): string => this.#store.mailboxById(id)?.address ?? '';
-    return areSeparated(administrators, addressOf(this.mailboxId), addressOf(mailboxId));
+    return areSeparated(customers, addressOf(this.mailboxId), addressOf(mailboxId));
   }
 
   demand(folder: FolderRef, needed: string): void {

@@ -2,7 +2,7 @@
 import { Problem } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { type QuarantinedMessage, quarantineMethods } from '../../copy-api/quarantine-methods.ts';
-import { isCustomers } from '../../mail/customers.ts';
+import { belongsToCustomer } from '../../mail/customers.ts';
 import { type ContentFilterConfig, contentFilterPart } from '../../mail/policy/content-filter.ts';
 import { policySettingName } from '../../mail/policy/policy-part.ts';
 import { inertField, inertLine, inertPreview } from '../../mail/quarantine/inert-text.ts';
@@ -94,7 +94,7 @@ export function refuseQuarantineAddress(
   address: string,
   site?: MailSite,
 ): void {
-  if (!isCustomers(site?.domainAdministrators?.() ?? {}, address)) return;
+  if (!belongsToCustomer(site?.customers?.() ?? {}, address)) return;
   if (store.settings.of(mailbox.id).quarantineAgeLimitMs === undefined) return;
   throw new Problem(
     'QuarantineInUse',

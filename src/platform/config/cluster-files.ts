@@ -110,6 +110,8 @@ export const hostFiles = {
   administrators: (dataFolder: string) => join(dataFolder, 'administrators.json'),
   /** Those of them who are bound to domains. Earlier versions must not find them among the others. */
   domainAdministrators: (dataFolder: string) => join(dataFolder, 'domain-administrators.json'),
+  /** The register's `domainCustomers`, if it has them. */
+  customers: (dataFolder: string) => join(dataFolder, 'customers.json'),
   /** For mailboxes that the directory makes. */
   domainLimits: (dataFolder: string) => join(dataFolder, 'domain-limits.json'),
   /** How each storage group commits, as last told. */

@@ -13,10 +13,12 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { administratorsOf } from '../../cluster/register/administrators.ts';
 import { configuredPostmaster } from '../../cluster/register/configuration-changes.ts';
+import { customersOf } from '../../cluster/register/customers.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { publishedPolicy } from '../../cluster/register/organisation.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { PostmasterSetting } from '../../directory/configured-postmaster.ts';
+import type { Customers } from '../../mail/customers.ts';
 import { hostFiles } from '../../platform/config/cluster-files.ts';
 import { takeoverNote } from '../../platform/config/takeover-note.ts';
 import { replaceFileOnPool } from '../../platform/disk/synced-files.ts';
@@ -79,6 +81,7 @@ export class LocalSettingsWriter {
       takeoverTime: takeoverNote(document.takeoverMs),
       accountPolicy,
       alertSettings,
+      customers: { domainCustomers: document.domainCustomers },
       domainAdministrators,
       administrators,
     };
@@ -131,6 +134,21 @@ export function localSettings<T extends object>(
     return settings;
   };
   return read;
+}
+
+/** Like `localSettings`. The administrators' file counts until the register stores customers, also after an update. */
+export function localCustomers(dataFolder: string, clock: Pick<Clock, 'monotonicMs'>): () => Customers {
+  const stored = localSettings<Pick<RegisterDocument, 'domainCustomers'>>(hostFiles.customers(dataFolder), {}, clock);
+  const administrators = localSettings(hostFiles.domainAdministrators(dataFolder), {}, clock);
+  const inferred = new WeakMap<object, Customers>();
+  return () => {
+    const { domainCustomers } = stored();
+    if (domainCustomers !== undefined) return domainCustomers;
+    const domainAdministrators = administrators();
+    const customers = inferred.get(domainAdministrators) ?? customersOf({ domainAdministrators });
+    inferred.set(domainAdministrators, customers);
+    return customers;
+  };
 }
 
 /** Drops the cache, for a command that returns only when its change is in effect. */

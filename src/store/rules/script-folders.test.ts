@@ -54,7 +54,7 @@ test("fileinto a shared folder: the right is gone, or the owner is full: the mes
 test("fileinto a shared folder: a right for anyone: does not reach another customer's scripts", async () => {
   const world = await rulesWorld({ [ANNA]: `fileinto "${SHARED}";`, [INFO]: '' });
   await share(world, ANYONE, 'lri');
-  const site = { acceptedDomains: [], domainAdministrators: () => ({ other: { domains: ['other.test'] } }) };
+  const site = { acceptedDomains: [], customers: () => ({ 'other.test': 'Other' }) };
   await world.store.deliver(letter(1), { site });
   assert.deepEqual([mailOf(world, INFO), mailOf(world, ANNA)], [[], ['INBOX: letter 1', NOTICE]]);
 });

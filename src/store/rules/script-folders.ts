@@ -50,8 +50,8 @@ export class ScriptFolders {
   rightsIn(folder: Folder): string {
     if (folder.mailboxId === this.#mailboxId) return ALL_RIGHTS;
     const addressOf = (id: number): string => this.#present.queries.mailboxById(id)?.address ?? '';
-    const administrators = this.#site.domainAdministrators?.() ?? {};
-    const isAnyone = !areSeparated(administrators, addressOf(this.#mailboxId), addressOf(folder.mailboxId));
+    const customers = this.#site.customers?.() ?? {};
+    const isAnyone = !areSeparated(customers, addressOf(this.#mailboxId), addressOf(folder.mailboxId));
     return rightsOf(this.#present, folder.id, this.#mailboxId, isAnyone);
   }
 

@@ -16,7 +16,7 @@ function match(domain: string, conditions: Conditions, clock = new ManualClock()
   const matcher = new RuleMatcher({
     directory: { guidFor: () => undefined, namesFor: () => [], locateAll: async () => [] },
     finders: () => [hanging],
-    domainAdministrators: () => ({ customer: { domains: ['a.test', 'alias.test'] } }),
+    customers: () => ({ 'a.test': 'A', 'alias.test': 'A' }),
     clock,
   });
   const rule = { domain, isEnabled: true, conditions, exceptions: {}, actions: { PrependSubject: '[A]' } };

@@ -3,7 +3,7 @@ import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { RecipientDirectory, RecipientMailbox } from '../../directory/recipients.ts';
-import { areSeparated, type DomainAdministrators } from '../../mail/customers.ts';
+import { areSeparated, type Customers } from '../../mail/customers.ts';
 import type { MessageStructure } from '../../mail/message/mime.ts';
 import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
@@ -26,7 +26,7 @@ import { GroupCache } from './group-cache.ts';
 export interface MatcherOptions {
   readonly directory: Pick<RecipientDirectory, 'guidFor' | 'namesFor' | 'locateAll'>;
   readonly finders: () => readonly CopyFinder[];
-  readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
+  readonly customers?: (() => Customers) | undefined;
   readonly clock: Clock;
 }
 
@@ -51,7 +51,7 @@ export class RuleMatcher {
   readonly #options: MatcherOptions;
   readonly #groups: GroupCache;
   readonly #isSameCustomer: RuledMessage['isSameCustomer'] = (one, other) =>
-    !areSeparated(this.#options.domainAdministrators?.() ?? {}, one, other);
+    !areSeparated(this.#options.customers?.() ?? {}, one, other);
 
   constructor(options: MatcherOptions) {
     this.#options = options;

@@ -24,7 +24,7 @@ const connections = ['MaxConnections', 'MaxConnectionFromSingleIP', 'TrustedAddr
 
 /** A test holds this against the registry. */
 export const settingsSources: Readonly<Record<string, SettingsSource>> = {
-  'Set-AcceptedDomain': { command: 'Get-AcceptedDomain', chosenBy, columns: ['DomainType'] },
+  'Set-AcceptedDomain': { command: 'Get-AcceptedDomain', chosenBy, columns: ['DomainType', 'Customer'] },
   'Set-AlertSettings': {
     command: 'Get-AlertSettings',
     columns: ['Mail', 'From', 'Relay', 'RelayImplicitTls', 'RelayUser', 'Webhook', 'Command'],

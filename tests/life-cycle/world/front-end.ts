@@ -20,7 +20,7 @@ import { HubCore, type HubStorageGroup } from '../../../src/transport/hub-core.t
 import { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
 import type { OutgoingJob } from '../../../src/transport/sending/outgoing-sender.ts';
 import type { Cluster } from './cluster.ts';
-import { ADMINISTRATORS, CUSTOMERS, PARTNER, SPAMMER, STORAGE_GROUPS } from './names.ts';
+import { CUSTOMER_OF_DOMAIN, CUSTOMERS, PARTNER, SPAMMER, STORAGE_GROUPS } from './names.ts';
 import { replace, type Undo } from './replace.ts';
 import { SmtpClient } from './smtp-client.ts';
 
@@ -74,7 +74,7 @@ export class FrontEnd {
         file: { load: async () => undefined, save: async () => undefined },
       },
       outgoing: { send: async (job) => this.#answer(job), close: () => undefined },
-      domainAdministrators: () => ADMINISTRATORS,
+      customers: () => CUSTOMER_OF_DOMAIN,
       track: (event) => this.tracked.push(event),
       returnKey: () => Buffer.alloc(32, 1),
       openFile: openMemoryFile,

@@ -18,7 +18,7 @@ import { StorageGroup } from '../../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../../src/store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../src/store/testing/memory-packs.ts';
 import { makeWorld, SIGNATURE } from '../../../src/store/testing/store-world.ts';
-import { ADMINISTRATORS } from './names.ts';
+import { CUSTOMER_OF_DOMAIN } from './names.ts';
 
 interface Files {
   readonly database: Database;
@@ -68,8 +68,8 @@ export class HostedGroup {
     this.name = name;
     const { clock, site } = parts;
     const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
-    const domainAdministrators = () => ADMINISTRATORS;
-    this.#dav = new DavService({ clock, logger: silentLogger, turns, site: { ...site, domainAdministrators } });
+    const customers = () => CUSTOMER_OF_DOMAIN;
+    this.#dav = new DavService({ clock, logger: silentLogger, turns, site: { ...site, customers } });
     this.copies = new Copies(clock, new MemoryNetwork(), name, { site, dav: this.#dav });
     this.#clock = parts.clock;
     this.#random = new SeededRandom(parts.seed);

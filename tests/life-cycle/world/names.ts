@@ -22,3 +22,4 @@ export const PARTNER = 'partner@far.test';
 export const STRANGER = 'stranger@outside.test';
 /** The spam filter quarantines this sender's mail. */
 export const SPAMMER = 'spammer@outside.test';
+export const CUSTOMER_OF_DOMAIN = Object.fromEntries(CUSTOMERS.map((domain) => [domain, domain]));

@@ -15,7 +15,7 @@ import type { HubOptions } from '../../../src/transport/hub.ts';
 import { Cluster } from './cluster.ts';
 import { FrontEnd } from './front-end.ts';
 import { HostedGroup } from './hosted-group.ts';
-import { ADMINISTRATORS, CUSTOMERS, STORAGE_GROUPS } from './names.ts';
+import { ADMINISTRATORS, CUSTOMER_OF_DOMAIN, CUSTOMERS, STORAGE_GROUPS } from './names.ts';
 
 const TICK_MS = 100;
 const MAX_TICKS = 1_200;
@@ -85,7 +85,7 @@ export class World {
     const { store } = this.cluster.hosted(login.storageGroup);
     const session = { store, mailboxId: login.mailboxId, isDelegate: login.delegate !== undefined };
     const parts = { clock: this.clock, turns: this.#turns, searchReader: searchHere };
-    return new Account({ ...session, ...parts, domainAdministrators: () => ADMINISTRATORS });
+    return new Account({ ...session, ...parts, customers: () => CUSTOMER_OF_DOMAIN });
   }
 
   /** Advances the clock for as long as `work` waits for it. */

@@ -11,11 +11,11 @@ import {
   setMountPolicy,
   setPostmaster,
 } from '../../../cluster/register/configuration-changes.ts';
+import { customersOf } from '../../../cluster/register/customers.ts';
 import type { FailbackPolicy } from '../../../cluster/register/register-document.ts';
-import { isCustomers } from '../../../mail/customers.ts';
+import { belongsToCustomer } from '../../../mail/customers.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { customersOf } from '../../hosting/domain-owners.ts';
 import { findServer, refuseServerName } from '../../objects.ts';
 import { parseDuration } from '../../quantities.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';
@@ -102,7 +102,7 @@ export const setMailboxServer = declareCommand({
 async function addressOf(context: AdminContext, identity: string): Promise<{ address?: string; guid?: string }> {
   if (identity.toLowerCase() === 'none') return {};
   const { address, guid } = (await findMailbox(context, identity)).mailbox;
-  if (isCustomers(customersOf(await context.register()), address))
+  if (belongsToCustomer(customersOf(await context.register()), address))
     context.reportProgress(`Warning: ${address} belongs to a customer, and gets only that customer's postmaster mail`);
   return { address, guid };
 }

@@ -15,7 +15,16 @@ export const getAcceptedDomain = declareCommand({
   permission: 'View-Only Administrator',
   confinedTo: 'domains',
   columns: [...domainColumns, ...limitColumns],
-  table: ['DomainName', 'DomainType', 'Default', 'MailboxCount', 'MaxMailboxes', 'AssignedSpace', 'MaxSpace'],
+  table: [
+    'DomainName',
+    'DomainType',
+    'Default',
+    'Customer',
+    'MailboxCount',
+    'MaxMailboxes',
+    'AssignedSpace',
+    'MaxSpace',
+  ],
   examples: [{ line: 'Get-AcceptedDomain', what: 'Lists them, the default one first.' }],
   handler: async (context, { Identity: wanted }) => {
     const known = wanted === undefined ? undefined : knownDomain(context, wanted);

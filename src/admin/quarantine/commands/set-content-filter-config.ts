@@ -1,13 +1,14 @@
 /** Set-ContentFilterConfig: the mailbox of the spam quarantine, what it holds, and for how long. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { DAY_MS } from '../../../base/units.ts';
+import { customersOf } from '../../../cluster/register/customers.ts';
 import { quarantineMethods } from '../../../copy-api/quarantine-methods.ts';
-import { isCustomers } from '../../../mail/customers.ts';
+import { belongsToCustomer } from '../../../mail/customers.ts';
 import { contentFilterPart } from '../../../mail/policy/content-filter.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { customersOf } from '../../hosting/domain-owners.ts';
 import { quarantineMailboxes } from '../../hosting/quarantine-mailboxes.ts';
 import { changePolicy } from '../../policy-storage/stored-policy.ts';
 import { findMailbox } from '../../recipients/mailboxes.ts';
@@ -71,10 +72,10 @@ export const setContentFilterConfig = declareCommand({
 async function suitableMailbox(context: AdminContext, identity: string) {
   if (identity.toLowerCase() === 'none') return null;
   const { group, mailbox } = await findMailbox(context, identity);
-  if (!isCustomers(customersOf(await context.register()), mailbox.address))
+  if (!belongsToCustomer(customersOf(await context.register()), mailbox.address))
     return { ...mailbox, storageGroup: group.name };
   throw new Problem(
     'ParameterInvalid',
-    `Cannot use ${mailbox.address} for the spam quarantine: its domain administrator could read the mail of all domains. Choose a mailbox in a domain without one; Add-AcceptedDomain adds a domain.`,
+    `Cannot use ${mailbox.address} for the spam quarantine: its domain belongs to a customer, whose administrator could read the mail of all domains. Choose a mailbox in a domain without a customer; Add-AcceptedDomain adds a domain.`,
   );
 }

@@ -1,8 +1,10 @@
 /** Add-ExchangeAdministrator: creates an account for the console and the HTTP API. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { addAdministrator, administratorCalled } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
+import { reportSeveralCustomers } from '../../domains/domain-customers.ts';
 import { quoted } from '../../objects.ts';
 import { refuseShortPassword } from '../../recipients/passwords/minimum-length.ts';
 import {
@@ -74,6 +76,7 @@ export const addExchangeAdministrator = declareCommand({
     const isMade = await context.changeRegister((document) => addAdministrator(document, identity, record));
     const document = await context.register();
     if (isMade) {
+      reportSeveralCustomers(context, document, domains ?? []);
       const made = findAdministrator(document, identity);
       return [administratorRow(made.identity, made.record)];
     }

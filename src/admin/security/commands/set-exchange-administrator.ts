@@ -1,8 +1,10 @@
 /** Set-ExchangeAdministrator: changes an account's role, domains or password, or removes its lost security keys. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { type AdministratorRecord, changeAdministrator } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
+import { reportSeveralCustomers } from '../../domains/domain-customers.ts';
 import { refuseShortPassword } from '../../recipients/passwords/minimum-length.ts';
 import { flag, force } from '../../schemas.ts';
 import {
@@ -75,5 +77,6 @@ export const setExchangeAdministrator = declareCommand({
       if (changed !== undefined) return changed;
       throw new Problem('AdministratorExists', `Cannot change the administrator ${identity}: ${tooMany(change)}`);
     });
+    if (change.domains !== undefined) reportSeveralCustomers(context, await context.register(), change.domains);
   },
 });

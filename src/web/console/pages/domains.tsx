@@ -41,6 +41,7 @@ export function DomainsPage() {
         columns={[
           linked('DomainName', 'domains', 'DomainName'),
           { name: 'DomainType', cell: (domain) => types[textOf(domain['DomainType'])] },
+          { name: 'Customer' },
           {
             name: 'MailboxCount',
             label: 'Mailboxes',

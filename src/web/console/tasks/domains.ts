@@ -26,7 +26,10 @@ export const editDomain = (domain: Row): Task => ({
   subject: textOf(domain['DomainName']),
   command: 'Set-AcceptedDomain',
   fixed: { Identity: domain['DomainName'] },
-  fields: [domainType],
+  fields: [
+    domainType,
+    { name: 'Customer', help: 'Domains of one customer share an address list, rooms and folders.', cleared: 'none' },
+  ],
   current: domain,
   done: 'Domain saved.',
 });

@@ -7,7 +7,7 @@ import type { TestUser } from '../../../../jmap/testing/jmap-world.ts';
 import type { Action } from '../../declare-action.ts';
 import type { Visit } from '../../self-service/action.ts';
 
-const site = { acceptedDomains: ['a.test', 'b.test'], domainAdministrators: () => ({ a: { domains: ['a.test'] } }) };
+const site = { acceptedDomains: ['a.test', 'b.test'], customers: () => ({ 'a.test': 'A' }) };
 
 /** Anna and Ben are colleagues in two storage groups. Eve belongs to another customer. */
 export async function startActionWorld(t: TestContext) {

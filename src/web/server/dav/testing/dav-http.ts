@@ -13,7 +13,7 @@ import { parseXml } from '../xml-parser.ts';
 type Headers = Readonly<Record<string, string>>;
 
 /** a.test and b.test are different customers. */
-const site = { acceptedDomains: ['a.test', 'b.test'], domainAdministrators: () => ({ a: { domains: ['a.test'] } }) };
+const site = { acceptedDomains: ['a.test', 'b.test'], customers: () => ({ 'a.test': 'A' }) };
 
 /** Anna and Ben are colleagues in different storage groups. */
 export async function serveDav(t: TestContext) {

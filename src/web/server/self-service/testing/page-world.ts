@@ -43,7 +43,7 @@ export async function pageWorld(formatLevel = 7, webRequest: SelfServiceOptions[
     keys: new SecurityKeys({ acceptedDomains, clock, random }),
     credentialOf: (password) => loginCredential(password, false, random),
     accountPolicy: () => accountPolicy,
-    domainAdministrators: () => ({}),
+    customers: () => ({}),
     onLogin: () => undefined,
     watch: (login, end) => authenticator.watch(login, end),
     recentLogins: async () => hostLogins,
