@@ -58,6 +58,8 @@ const workSchema = v.strictObject({
       countsFor: v.optional(v.strictObject({ guid: mailboxGuid, messageKey: v.string() })),
     }),
   ),
+  /** By recipient, as in OutgoingRecipient. From format level 9 on. */
+  passedBy: v.optional(v.record(v.string(), v.string())),
   /** How it arrives in mailboxes here; absent when it is for other domains only. */
   arrival: v.optional(
     v.strictObject({
@@ -128,6 +130,7 @@ export const outgoingMethods = {
           outcome: v.picklist(['delivered', 'deferred', 'refused']),
           reply: text(outgoingLimits.maxReplyCharacters),
           isGone: v.optional(v.literal(true)),
+          isStopped: v.optional(v.literal(true)),
         }),
         deliveryLimits.maxRecipients,
       ),

@@ -27,7 +27,9 @@ export const accessTypes = [
   'Script',
   'IdentityAddress',
   'HeldMessage',
+  'SenderList',
   'OrganizationRedirect',
+  'RuleCopy',
   'CanOpen',
   'CanOpenFolder',
   'CanSendAs',
@@ -62,6 +64,8 @@ const entrySchema = v.object({
   suspendedBy: v.optional(v.picklist(['lock', 'policy', 'absence'])),
   /** A script of the user that runs because the organisation's script includes it. Deactivation does not stop it. */
   includedScript: v.optional(v.string()),
+  /** The identity of the rule that makes a copy. Only commands set it. */
+  transportRule: v.optional(v.string()),
 });
 export type AccessEntry = Checked<typeof entrySchema>;
 

@@ -96,6 +96,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     hubs: { host: config.host, others: otherHubs(config), network: parts.network, gate: gateBy(config) },
     ...(!existsSync(hostFiles.drill(dataFolder)) && { outgoing }),
     returnKey: watchDerivedKey(dataFolder, 'return addresses', logger),
+    probeKey: watchDerivedKey(dataFolder, 'probes', logger),
     ...judges,
     clock: machineClock,
     random: machineRandom,

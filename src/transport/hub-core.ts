@@ -27,6 +27,7 @@ import type { Track } from '../mail/transit/tracking.ts';
 import type { TransportSettings } from '../settings/transport-settings.ts';
 import { noSendingLimits } from '../settings/transport-settings.ts';
 import { DeliveryClient } from './delivery/delivery-client.ts';
+import { Dispatcher } from './delivery/dispatcher.ts';
 import { deliveryClientLimits, queueLimits } from './limits.ts';
 import { type MailPolicy, noPolicy } from './policy/mail-policy.ts';
 import { PolicyCache, type PolicySource } from './policy/policy-cache.ts';
@@ -48,6 +49,7 @@ import { InternalRelay } from './reception/internal-relay.ts';
 import type { LoginAccount } from './reception/reception-ports.ts';
 import { refusalOfSubmission } from './reception/sending-limit.ts';
 import { Route } from './route.ts';
+import { OnwardCheck } from './rules/onward-check.ts';
 import { RulePlanner } from './rules/rule-planner.ts';
 import { Clearance } from './sending/clearance.ts';
 import { Departures } from './sending/departures.ts';
@@ -148,13 +150,24 @@ export class HubCore {
     const { routes } = reports;
     const isServed = async (storageGroup: string): Promise<boolean> =>
       (await this.#pipelines.get(storageGroup)?.finder.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
-    const sendingOn = new InternalForwarder({ directory, routes, isServed, clock });
+    const finders = () => [...this.#pipelines.values()].map(({ finder }) => finder);
+    const quarantine = new QuarantineRouter({ directory, routes });
+    const planner = new RulePlanner({
+      ...options,
+      directory,
+      finders,
+      bounceFor: (delivery, refusals) => reports.bounceFor(delivery, refusals),
+      owesMuchTo: ({ storageGroup, address }) => this.#pipelines.get(storageGroup)?.queue.owesMuchTo(address) === true,
+      isRelayed: (address) => relay.shares(address),
+    });
+    const dispatcher = new Dispatcher({ routes, quarantine });
+    const onward = new OnwardCheck({ ...options, policy: () => this.policy(), rules: planner, dispatcher });
+    const sendingOn = new InternalForwarder({ directory, routes, isServed, onward, clock });
     const returnKey = (): Uint8Array | undefined => (this.knowsOrigins ? options.returnKey?.() : undefined);
     const departures = new Departures({ acceptedDomains, returnKey, clock });
     this.#options = options;
     this.#directory = directory;
     this.#shadows = hubs && new HubShadows({ ...hubs, clock, logger });
-    const finders = () => [...this.#pipelines.values()].map(({ finder }) => finder);
     this.#policy = options.policySource && new PolicyCache({ ...options.policySource, finders, logger });
     const limits = () => options.settings?.().sendingLimits ?? noSendingLimits;
     const clearance = new Clearance({ finders, limits });
@@ -165,6 +178,7 @@ export class HubCore {
       sendingOn,
       departures,
       clearance,
+      onward,
       relay,
       finders,
     };
@@ -172,20 +186,11 @@ export class HubCore {
     const rules = { finders, limits, knowsGuids, isOurs: (address: string) => sendingOn.isOurs(address) };
     const refusalOf: AcceptanceOptions['refusalOf'] = (message, delivery) =>
       refusalOfSubmission(message, delivery, rules);
-    const quarantine = new QuarantineRouter({ directory, routes });
     this.ids = new DeliveryIds(clock, random);
     this.#acceptance = new Acceptance({
       routes,
       quarantine,
-      rules: new RulePlanner({
-        ...options,
-        directory,
-        finders,
-        bounceFor: (delivery, refusals) => reports.bounceFor(delivery, refusals),
-        owesMuchTo: ({ storageGroup, address }) =>
-          this.#pipelines.get(storageGroup)?.queue.owesMuchTo(address) === true,
-        isRelayed: (address) => relay.shares(address),
-      }),
+      rules: planner,
       ids: this.ids,
       refusalOf,
       clock,
@@ -363,6 +368,7 @@ interface SharedParts {
   readonly sendingOn: InternalForwarder;
   readonly departures: Departures;
   readonly clearance: Clearance;
+  readonly onward: OnwardCheck;
   readonly relay: InternalRelay;
   readonly finders: () => readonly CopyFinder[];
 }

@@ -33,6 +33,7 @@ export interface HubOptions extends HubCoreOptions {
   readonly login: ReceptionPorts['login'];
   readonly checks?: ReceptionPorts['checks'];
   readonly spamFilter?: ReceptionPorts['spamFilter'];
+  readonly probeKey?: NonNullable<ReceptionPorts['probeKey']>;
   /** Reports each verdict, with the time since the message's last byte. */
   readonly onAnswered?: (verdict: Verdict, elapsedMs: number) => void;
   /** Asked at each connection; absent: as by default. */

@@ -5,12 +5,14 @@
  *   sync-strict  the active copy commits it, or it is not acknowledged
  *   async        the hub's log first (dumpster), the active copy at the same time; then the log of a second hub
  */
+
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { wholeOf } from '../base/pieces.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../mail/transit/delivery.ts';
+import { decodeTrace, withQueueId } from '../mail/transit/delivery-trace.ts';
 import { encodedInPieces, parcelOf } from '../mail/transit/large-delivery.ts';
 import { noTracking, type Track, trackOutcomes } from '../mail/transit/tracking.ts';
 import type { DeliveryClient, DeliveryOutcome } from './delivery/delivery-client.ts';
@@ -92,7 +94,9 @@ export class Route {
   async #takeOver(delivery: Delivery, ownId: Buffer): Promise<RouteResult> {
     const { mode, queue, client } = this.#options;
     const isAsync = mode() === 'async';
-    const named = isAsync ? { ...delivery, deliveryId: ownId } : delivery;
+    // The policy makes local members take this way too, and one who is also named directly must still get it once.
+    const isShared = isAsync && decodeTrace(delivery.trace).checks !== undefined;
+    const named = isShared ? withQueueId(delivery, ownId) : isAsync ? { ...delivery, deliveryId: ownId } : delivery;
     // An earlier attempt's entry with this id may be for other recipients, so then only a copy's response counts.
     if (isAsync && !queue.has(ownId)) return this.#takeThroughLog(named);
     const outcome = await client.deliver(parcelOf(named));

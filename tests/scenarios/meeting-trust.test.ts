@@ -146,3 +146,18 @@ test('meetings: more attendees than a hub takes at once: each gets one invitatio
     Array(101).fill(1),
   );
 });
+
+test("meetings: an editor invites a group that accepts only the calendar's owner: it needs Send As", async (t) => {
+  const { run, call, put, userAt, targetOf, textOf } = await startMeetings(t);
+  const all = 'all@a.test';
+  await run('New-DistributionGroup', { Identity: all, Members: [BO] });
+  await run('Set-DistributionGroup', { Identity: all, AcceptMessagesOnlyFrom: [ANNA] });
+  await call('share', { ...targetOf(ANNA), grantee: { ...userAt(CY), level: 'write' } });
+  const reaches = async (uid: string, user: string) => {
+    await put(ANNA, meetingText(uid, ANNA, [all]), user);
+    return (await textOf(BO, uid)) !== '';
+  };
+  assert.deepEqual([await reaches('own', ANNA), await reaches('edited', CY)], [true, false]);
+  await run('Add-ADPermission', { Identity: ANNA, User: CY, ExtendedRights: 'Send As' });
+  assert.equal(await reaches('allowed', CY), true);
+});

@@ -50,7 +50,9 @@ test("erasure: a journal mailbox: mail is still delivered, and the address's nex
   await run('New-TransportRule', { Name: 'journal', BlindCopyTo: [JOURNAL] });
   await send(STRANGER, 'mail-1');
   assert.deepEqual(subjectsOf(JOURNAL), ['mail-1']);
+  await run('Disable-TransportRule', { Identity: 'journal' });
   await run('Remove-Mailbox', { Identity: JOURNAL, Permanent: true });
+  await run('Enable-TransportRule', { Identity: 'journal' });
   await run('New-Mailbox', { Identity: JOURNAL });
   await send(STRANGER, 'mail-2');
   assert.deepEqual([subjectsOf(ANNA), subjectsOf(JOURNAL)], [['mail-1', 'mail-2'], []]);

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { registry } from '../../src/admin/registry.ts';
 import { temporaryProblem } from '../../src/base/problem.ts';
 import { DAY_MS } from '../../src/base/units.ts';
-import { customersOf } from '../../src/cluster/register/customers.ts';
+import { customersOf } from '../../src/cluster/register/domains/customers.ts';
 import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
 import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
 import { DeliveryIds } from '../../src/transport/reception/delivery-id.ts';
@@ -141,7 +141,7 @@ test("spam quarantine: a customer's domain: it cannot have the mailbox, nor an e
   const offline = t.mock.method(world.cluster, 'askActiveCopy', () =>
     Promise.reject(temporaryProblem('NotActive', 'Offline.')),
   );
-  await assert.rejects(bind('b.test'), /Cannot bind an administrator to domains/);
+  await assert.rejects(bind('b.test'), /Cannot give domains to a customer/);
   offline.mock.restore();
   await bind('a.test');
   await assert.rejects(run('Set-ContentFilterConfig', { QuarantineMailbox: ANNA }), { code: 'ParameterInvalid' });

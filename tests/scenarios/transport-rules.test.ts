@@ -1,71 +1,19 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { eventsWithin } from '../../src/admin/hosting/confined-tracking.ts';
 import { execute, registry } from '../../src/admin/registry.ts';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
-import { piecesOf } from '../../src/base/pieces.ts';
-import { MAX_UID } from '../../src/mail/limits.ts';
 import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
 import { Acceptance } from '../../src/transport/reception/acceptance.ts';
-import { combine } from '../../src/transport/reception/smtp-session.ts';
 import { Route } from '../../src/transport/route.ts';
-import { withoutCryptography } from '../life-cycle/world/front-end.ts';
-import { FRIEND, OPERATOR, SECOND, STORAGE_GROUPS, STRANGER } from '../life-cycle/world/names.ts';
+import { ANNA, BO, EVA, FIRST, HELLO, LOG, REJECT, startRules, TEAM } from '../life-cycle/start-rules.ts';
+import { FRIEND, SECOND, STORAGE_GROUPS, STRANGER } from '../life-cycle/world/names.ts';
 import { replace } from '../life-cycle/world/replace.ts';
-import { World } from '../life-cycle/world/world.ts';
-
-const [ANNA, BO, LOG, TEAM, EVA] = ['anna@a.test', 'bo@a.test', 'log@a.test', 'team@a.test', 'eva@b.test'];
-const [FIRST = ''] = STORAGE_GROUPS;
-const PASSWORD = 'a-long-password';
-const REJECT = { RejectMessageReasonText: 'Not here' };
-const HELLO = 'Subject: Hello\n\nText\n';
-
-async function start(t: TestContext) {
-  for (const undo of withoutCryptography()) t.after(undo);
-  const world = new World(HIGHEST_LEVEL);
-  t.after(() => world.close());
-  await world.start();
-  const run = (command: string, parameters = {}) => world.execute(OPERATOR, command, parameters);
-  for (const Identity of [ANNA, BO, EVA, LOG])
-    await run('New-Mailbox', { Identity, Password: PASSWORD, StorageGroup: Identity === LOG ? SECOND : FIRST });
-  await run('New-DistributionGroup', { Identity: TEAM, Members: [ANNA, BO], StorageGroup: FIRST });
-  const rule = (Name: string, parameters: object, caller = OPERATOR) =>
-    world.execute(caller, 'New-TransportRule', { Name, ...parameters });
-  /** Returns the reply code. */
-  const send = async (sender: string, recipients: string[], text = HELLO, logsIn = sender !== STRANGER) => {
-    const client = world.frontEnd.connect(logsIn ? 'submission' : 'smtp');
-    if (logsIn) await world.finish(client.logIn(sender, PASSWORD));
-    const all = Buffer.from(`From: ${sender}\n${text}`.replace(/\r?\n/g, '\r\n'));
-    const content =
-      all.length < 4e6 ? { bytes: all } : { bytes: all.subarray(0, 2_000), rest: piecesOf(all.subarray(2_000)) };
-    const verdict = await world.finish(client.transmit(sender, recipients, content));
-    return verdict.kind === 'answer' ? combine(verdict.replies).code : verdict.kind;
-  };
-  const mailOf = (address: string, folder = 'INBOX'): string[] => {
-    const stored = world.groups.flatMap(({ store }) => {
-      const found = store.folderByName(store.mailboxByAddress(address)?.id ?? -1, folder);
-      return found === undefined
-        ? []
-        : store.messages(found.id, 1, MAX_UID, 100).map(({ bodyId }) => store.body(bodyId));
-    });
-    return [...stored, ...(world.frontEnd.left.get(address) ?? [])].map(String);
-  };
-  const subjects = async (...addresses: string[]) => {
-    await world.deliverWaitingMail();
-    return addresses.map((address) =>
-      mailOf(address)
-        .map((text) => /^Subject: (.*)/m.exec(text)?.[1])
-        .join(' | '),
-    );
-  };
-  return { world, run, rule, send, mailOf, subjects };
-}
 
 const attached = (fields: string): string =>
   `Content-Type: multipart/mixed; boundary=b\n\n--b\n\nText\n--b\n${fields}\n\nAAAA\n--b--\n`;
 
 test('transport rules: each condition and its exception: the hub and Test-TransportRule agree', async (t) => {
-  const { run, rule, send } = await start(t);
+  const { run, rule, send } = await startRules(t);
   await run('New-DistributionGroup', { Identity: 'all@a.test', Members: [TEAM], StorageGroup: SECOND });
   await run('Set-Mailbox', { Identity: BO, AddEmailAddress: ['robert@a.test'], ForwardingAddress: LOG });
   type Sample = { from?: string; to?: string; text?: string };
@@ -121,7 +69,7 @@ test('transport rules: each condition and its exception: the hub and Test-Transp
 });
 
 test("transport rules: two customers under one reply: neither's rules touch or show the other's copy", async (t) => {
-  const { world, rule, send, mailOf, subjects } = await start(t);
+  const { world, rule, send, mailOf, subjects } = await startRules(t);
   await rule('No', { SentTo: [BO], ...REJECT }, 'a.test');
   await rule('Tag', { PrependSubject: '[A]', BlindCopyTo: [LOG], StopRuleProcessing: true }, 'a.test');
   await rule('Skipped', { PrependSubject: '[never]' }, 'a.test');
@@ -132,7 +80,7 @@ test("transport rules: two customers under one reply: neither's rules touch or s
   assert.match(mailOf(LOG).join(), /^X-Envelope-To: <anna@a.test>\r$/m);
   await send(ANNA, [EVA], 'Subject: Forged\n\n', false);
   await send(ANNA, [EVA], 'Subject: Own\n\n');
-  assert.deepEqual(await subjects(EVA, LOG), ['[B] Hello | [B] Forged | [A] [B] Own', 'Hello | Own']);
+  assert.deepEqual(await subjects(EVA, LOG), ['[B] Hello | [B] Forged | [B] [A] Own', 'Hello | Own']);
   const seen = eventsWithin(['b.test'], world.frontEnd.tracked).filter(({ kind }) => kind === 'RULE');
   assert.deepEqual([...new Set(seen.map(({ detail }) => detail))], ['transport rule "b.test\\Tag": subject tag']);
   assert.deepEqual(
@@ -146,19 +94,19 @@ test("transport rules: two customers under one reply: neither's rules touch or s
   await assert.rejects(rule('X', { FromMemberOf: [TEAM], ...REJECT }, 'b.test'), { code: 'GroupNotFound' });
 });
 
-test('transport rules: several versions, queued in a failover: each mailbox gets exactly one', async (t) => {
-  const { world, rule, send, subjects } = await start(t);
+test('transport rules: several versions, queued in a failover: each mailbox gets one, beside its copy', async (t) => {
+  const { world, rule, send, subjects } = await startRules(t);
   await rule('Anna', { SentTo: [ANNA], PrependSubject: '[1]' });
   await rule('Eva', { SentTo: [EVA], PrependSubject: '[2]', BlindCopyTo: [BO, LOG] });
   assert.equal(await world.finish(world.frontEnd.connect('smtp').from(STRANGER)), true);
   for (const group of world.groups) group.stop();
   assert.equal(await send(STRANGER, [ANNA, TEAM, EVA]), 250);
   for (const name of STORAGE_GROUPS) await world.failOver(name);
-  assert.deepEqual(await subjects(ANNA, BO, EVA, LOG), ['[1] Hello', 'Hello', '[2] Hello', 'Hello']);
+  assert.deepEqual(await subjects(ANNA, BO, EVA, LOG), ['[1] Hello', 'Hello | Hello', '[2] Hello', 'Hello']);
 });
 
 test('transport rules: the response to any one delivery is lost: the retry duplicates nothing', async (t) => {
-  const { run, rule, send, mailOf, subjects } = await start(t);
+  const { run, rule, send, mailOf, subjects } = await startRules(t);
   const [other, archive] = ['other@near.test', 'archive@near.test'];
   await rule('No', { SentTo: [EVA], ...REJECT });
   await rule('Footer', { SentTo: [FRIEND], ApplyHtmlDisclaimerText: 'Example Ltd', BlindCopyTo: [LOG, archive] });
@@ -194,7 +142,7 @@ test('transport rules: the response to any one delivery is lost: the retry dupli
 });
 
 test('transport rules: a spooled message: the text after its attachment gets the disclaimer', async (t) => {
-  const { rule, send, mailOf } = await start(t);
+  const { rule, send, mailOf } = await startRules(t);
   await rule('R', { PrependSubject: '[A]', ApplyHtmlDisclaimerText: 'Example Ltd', BlindCopyTo: [LOG] });
   const file = Array.from({ length: 5_000 }, (_, line) => `${String(line).padEnd(900, 'A')}\r\n`).join('');
   const text = `Hello\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: a/b\r\n\r\n${file}--b\r\n\r\nText\r\n`;
@@ -204,7 +152,7 @@ test('transport rules: a spooled message: the text after its attachment gets the
 });
 
 test('transport rules: the journal is renamed, moved, full, removed and restored: copies follow it', async (t) => {
-  const { world, run, rule, send, subjects } = await start(t);
+  const { world, run, rule, send, subjects } = await startRules(t);
   const Identity = 'journal@a.test';
   const mail = async (subject: string) => assert.equal(await send(STRANGER, [ANNA], `Subject: ${subject}\n\n`), 250);
   const shown = async () => (await run('Get-TransportRule'))[0]?.['BlindCopyTo'];
@@ -221,7 +169,10 @@ test('transport rules: the journal is renamed, moved, full, removed and restored
   await run('Set-Mailbox', { Identity, MessageLimit: '100' });
   await world.failOver(FIRST);
   await world.deliverWaitingMail();
+  await assert.rejects(run('Remove-Mailbox', { Identity }), /rule Journal copies mail to it/);
+  await run('Disable-TransportRule', { Identity: 'Journal' });
   await run('Remove-Mailbox', { Identity });
+  await run('Enable-TransportRule', { Identity: 'Journal' });
   await mail('removed');
   assert.deepEqual(await shown(), [`${LOG} (removed)`]);
   assert.ok(world.frontEnd.tracked.some(({ detail }) => detail?.endsWith('journal mailbox no longer exists')));
@@ -232,7 +183,7 @@ test('transport rules: the journal is renamed, moved, full, removed and restored
 });
 
 test('transport rules: the journal forwards to a server that sends it back: it is not copied again', async (t) => {
-  const { run, rule, send, mailOf, subjects } = await start(t);
+  const { run, rule, send, mailOf, subjects } = await startRules(t);
   await run('Set-Mailbox', { Identity: LOG, ForwardingAddress: FRIEND });
   await rule('Journal', { BlindCopyTo: [LOG] });
   await send(STRANGER, [ANNA], `Message-ID: <1@x>\n${HELLO}`);
@@ -244,7 +195,7 @@ test('transport rules: the journal forwards to a server that sends it back: it i
 });
 
 test("transport rules: a group's storage group is down: only mail that depends on unknown members waits", async (t) => {
-  const { world, run, rule, send } = await start(t);
+  const { world, run, rule, send } = await startRules(t);
   await rule('R', { SentToMemberOf: [TEAM], SubjectContainsWords: ['hello'], ...REJECT });
   const codes = async () => [await send(STRANGER, [LOG]), await send(STRANGER, [LOG], 'Subject: Other\n\n')];
   world.cluster.hosted(FIRST).stop();
@@ -259,7 +210,7 @@ test("transport rules: a group's storage group is down: only mail that depends o
 });
 
 test('transport rules: quarantine for one recipient: its edited version is held, and the others get theirs', async (t) => {
-  const { run, rule, send, mailOf, subjects } = await start(t);
+  const { run, rule, send, mailOf, subjects } = await startRules(t);
   await run('Set-ContentFilterConfig', { QuarantineMailbox: LOG });
   await rule('Hold', { SentToScope: 'NotInOrganization', Quarantine: true, PrependSubject: '[Held]' }, 'a.test');
   assert.deepEqual([await send(ANNA, [BO, FRIEND]), await send(ANNA, [EVA])], [250, 550]);
@@ -271,7 +222,7 @@ test('transport rules: quarantine for one recipient: its edited version is held,
 });
 
 test('transport rules: malware: its journal copy is quarantined too, and can be released', async (t) => {
-  const { run, rule, send, subjects } = await start(t);
+  const { run, rule, send, subjects } = await startRules(t);
   await run('Set-ContentFilterConfig', { QuarantineMailbox: LOG });
   await rule('Journal', { BlindCopyTo: [BO] });
   const accept = Reflect.get(Acceptance.prototype, 'accept');
@@ -286,7 +237,7 @@ test('transport rules: malware: its journal copy is quarantined too, and can be 
 });
 
 test('transport rules: too much work for a hub: the rule or the message is refused for good', async (t) => {
-  const { rule, send } = await start(t);
+  const { rule, send } = await startRules(t);
   const many = async (name: string, count: number, parametersOf: (index: number) => object) => {
     for (let index = 0; index < count; index++) await rule(`${name}${index}`, parametersOf(index));
   };
@@ -300,7 +251,7 @@ test('transport rules: too much work for a hub: the rule or the message is refus
 });
 
 test('transport rules: commands: order, state and removed values take effect, and bad rules are refused', async (t) => {
-  const { world, run, rule } = await start(t);
+  const { world, run, rule } = await startRules(t);
   const subject = async (more = {}) =>
     (await run('Test-TransportRule', { Sender: STRANGER, Recipients: [ANNA], Subject: 'Ä', ...more }))[0]?.['Subject'];
   await rule('One', { PrependSubject: '[1]' });

@@ -323,6 +323,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['A restore from a snapshot', REAL_ETCD, 'it is restored to a time when a copy that has fallen behind'],
   ['Any other rollback', ETCD, 'etcd: it forgets a takeover'],
   ['Either stops all hosts', ETCD, 'etcd: it forgets a takeover'],
+  ['From format level 9 on, transport rules', 'tests/scenarios/forwarded-policy.test.ts', 'forwarded mail: by a'],
   ['A hub that lacks the current sender lists', POLICY, 'mail policy: out of reach:'],
   [
     'After a lossy failover, restore, revert',

@@ -6,12 +6,14 @@
  *
  * A command therefore never sees a mailbox of another domain, and reports it like one that does not exist.
  */
-import { customersOf } from '../../cluster/register/customers.ts';
+
+import { customersOf } from '../../cluster/register/domains/customers.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { Command } from '../command.ts';
 import type { AdminContext, CommandCaller, CopyReport } from '../context.ts';
 import { notForDomains } from '../hosting/domain-view.ts';
+import { wholeContexts } from '../policy-storage/unconfined.ts';
 import { askCopyWithin, askHostWithin } from './confined-requests.ts';
 
 /** The commands, and their parameters, that the caller may use. */
@@ -59,12 +61,14 @@ function confinedContext(whole: AdminContext, domains: readonly string[]): Admin
     noteRecipient: (guid) => whole.noteRecipient?.(guid),
     loginCredential: (password) => whole.loginCredential(password),
   };
-  return new Proxy(open, {
+  const confined = new Proxy(open, {
     get: (_, name) => {
       if (Object.hasOwn(open, name)) return Reflect.get(open, name);
       throw notForDomains('Cannot continue the command');
     },
   }) as AdminContext;
+  wholeContexts.set(confined, whole);
+  return confined;
 }
 
 /** Keeps only the copy's state and free space, which the placement of mailboxes needs. */

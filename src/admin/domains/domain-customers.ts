@@ -1,7 +1,8 @@
-/** The customer of a domain (cluster/register/customers.ts), as administrators set it and learn of it. */
+/** The customer of a domain (cluster/register/domains/customers.ts), as administrators set it and learn of it. */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { abbreviatedList } from '../../base/problem.ts';
-import { customersOf, setCustomer } from '../../cluster/register/customers.ts';
+import { customersOf, setCustomer } from '../../cluster/register/domains/customers.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
@@ -9,14 +10,17 @@ import { customerOfDomain } from '../../mail/customers.ts';
 import type { AdminContext } from '../context.ts';
 import { refuseQuarantineDomain } from '../hosting/quarantine-mailboxes.ts';
 import { boundAdministrator, domainRefused, knownDomain } from './accepted-domains.ts';
+import { checkCustomers } from './journal-domains.ts';
 
 const NAMED_DOMAINS = 5;
 
-/** `given`: a name, or `none`. Problem('FormatLevelTooLow' | 'DomainRefused' | 'QuarantineInUse' | 'NotActive') */
+/** `given`: a name, or `none`. Problem('DomainRefused' | 'QuarantineInUse' | 'JournalInUse' | …) */
 export async function changeCustomer(context: AdminContext, written: string, given: string): Promise<void> {
   const [domain, name] = [canonicalDomain(written), given.toLowerCase() === 'none' ? undefined : given];
-  mustWriteLevel(await context.register(), neededLevel.customers, `Cannot set the customer of ${written}`);
+  const before = await context.register();
+  mustWriteLevel(before, neededLevel.customers, `Cannot set the customer of ${written}`);
   if (name !== undefined) await refuseQuarantineDomain(context, [domain]);
+  await checkCustomers(context, customersOf(setCustomer(before, domain, name) ?? before));
   let fault: string | undefined;
   await context.changeRegister((document) => {
     const { acceptedDomains = context.acceptedDomains } = document;

@@ -1,8 +1,8 @@
-/** How commands keep the data of a domain's previous owner from its next one (cluster/register/domain-ids.ts). */
+/** How commands keep the data of a domain's previous owner from its next one (cluster/register/domains/domain-ids.ts). */
 
 import { Problem } from '../../base/problem.ts';
-import { customersOf } from '../../cluster/register/customers.ts';
-import { identityOfDomain } from '../../cluster/register/domain-ids.ts';
+import { customersOf } from '../../cluster/register/domains/customers.ts';
+import { identityOfDomain } from '../../cluster/register/domains/domain-ids.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { areSeparated } from '../../mail/customers.ts';
 import type { AddedTimes } from '../../mail/domains.ts';

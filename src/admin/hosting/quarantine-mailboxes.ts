@@ -1,7 +1,7 @@
 /** Finds the mailboxes of the spam quarantine. They hold all customers' mail, so no customer may administer one. */
 
 import { Problem } from '../../base/problem.ts';
-import { customersOf } from '../../cluster/register/customers.ts';
+import { customersOf } from '../../cluster/register/domains/customers.ts';
 import { organisationOf } from '../../cluster/register/organisation.ts';
 import { quarantineMethods } from '../../copy-api/quarantine-methods.ts';
 import { belongsToCustomer } from '../../mail/customers.ts';

@@ -230,6 +230,11 @@ const advice: Readonly<Record<string, Advice>> = {
     'mail-policy-unavailable',
     'Mount the offline storage groups. Until then, hubs may defer all mail.',
   ),
+  JournalCopies: {
+    title: 'Journal copies are being lost',
+    next: 'Restore the journal or make room in it, or name another with Set-TransportRule -BlindCopyTo.',
+    page: 'docs/guide/transport-rules.md',
+  },
   ArchiveLag: failures(
     'The archive is behind',
     'archive-behind',

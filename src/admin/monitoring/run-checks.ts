@@ -9,6 +9,7 @@ import { sendingLimitChecks } from '../mailflow/sending-limits.ts';
 import { organisationChecks } from '../organisation.ts';
 import { postmasterChecks } from '../recipients/postmaster.ts';
 import { storageLockChecks } from '../storage/storage-locks.ts';
+import { journalChecks } from '../transport-rules/journal-checks.ts';
 import { backupChecks } from './backup-checks.ts';
 import { credentialChecks } from './credential-checks.ts';
 import { hostChecks } from './host-checks.ts';
@@ -46,6 +47,7 @@ export async function runChecks(context: AdminContext, looked?: CheckReports): P
       ...(await postmasterChecks(context, facts)),
       ...(await sendingLimitChecks(context, facts)),
       ...(await organisationChecks(context, facts)),
+      ...(await journalChecks(context, facts)),
       ...(await storageLockChecks(context, facts)),
       ...backupChecks(facts, conditions, nowMs),
     ];

@@ -1,7 +1,9 @@
 /** Sends a command's changes to one mailbox or group as a single request (copy-api/mailbox-change.ts). */
+
 import { isProblem } from '../../base/problem.ts';
 import { type ChangeParts, changeMailbox, requestsOf } from '../../copy-api/mailbox-change.ts';
 import type { AdminContext } from '../context.ts';
+import { checkRename } from '../policy-storage/named-recipients.ts';
 import { withAddresses } from './claimed-addresses.ts';
 import { unbindMailbox } from './ldap-directory.ts';
 import { gainedAddresses } from './mailbox-requests.ts';
@@ -15,6 +17,8 @@ export async function applyChange(
 ): Promise<FoundMailbox> {
   const { group, mailbox } = found;
   const { guid, address } = mailbox;
+  const next = parts.names?.change.address ?? address;
+  await checkRename(context, mailbox, next);
   await withAddresses(context, gainedAddresses(found, parts.names?.change), async () => {
     try {
       await context.askActiveCopy(group.name, changeMailbox, { guid, address, parts });
@@ -27,5 +31,5 @@ export async function applyChange(
           : context.askActiveCopy(group.name, method, question));
     }
   });
-  return { group, mailbox: { ...mailbox, address: parts.names?.change.address ?? address } };
+  return { group, mailbox: { ...mailbox, address: next } };
 }

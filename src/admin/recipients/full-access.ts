@@ -1,4 +1,5 @@
 /** Exchange's mailbox permission FullAccess, which lets users open another mailbox with their own passwords. */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
@@ -6,6 +7,7 @@ import { accessMethods } from '../../copy-api/access-methods.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
+import { warnOfJournal } from '../policy-storage/named-recipients.ts';
 import { lineOfText, name } from '../schemas.ts';
 import { findGrantee, granteesWith } from './groups.ts';
 import { type FoundMailbox, findMailbox } from './mailboxes.ts';
@@ -66,6 +68,7 @@ export async function grantAccess(context: AdminContext, change: Change): Promis
   if (isShared === true)
     throw new Problem('ParameterInvalid', `${cannot}: no user can log in as ${address}, which is shared. Name a user.`);
   await setDelegate(context, opened, guid, true);
+  await warnOfJournal(context, opened.mailbox);
   const senders = await sendersOf(context, opened);
   if (change.SendAs && !senders.includes(guid)) await setSenders(context, opened, [...senders, guid]);
   return rowOf(opened, user, change.SendAs || senders.includes(guid));

@@ -24,6 +24,7 @@ import { askEach, orUndefinedOnProblem } from '../each-storage-group.ts';
 import { listConnectors } from '../mailflow/connector-list.ts';
 import { relayDomains } from '../mailflow/relay-domains.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { warnOfJournal } from '../policy-storage/named-recipients.ts';
 import { mailAddressIn } from '../text-forms.ts';
 import { type FoundGroup, groupsIn } from './groups.ts';
 import { type Forwarding, forwardMail } from './mailbox-requests.ts';
@@ -115,6 +116,7 @@ export async function changeMembers(
   const { addresses: added, ...places } = await recipientsNamed(context, { group, address }, change.added);
   const removed = await membersNamed(context, found, change.removed);
   await context.askActiveCopy(group.name, recipientMethods.changeMembers, { address, added, removed, ...places });
+  await warnOfJournal(context, mailbox);
   const references = new Map(places.elsewhere?.map((reference) => [addressIn(reference), reference]));
   const undone = added.map((each) => references.get(each) ?? each);
   await undoIfCircle(context, found, added, () =>

@@ -6,7 +6,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { configuredPostmaster, setPostmaster } from '../../cluster/register/configuration-changes.ts';
-import { customersOf } from '../../cluster/register/customers.ts';
+import { customersOf } from '../../cluster/register/domains/customers.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import { MAX_POSTMASTER_DOMAINS } from '../../mail/limits.ts';

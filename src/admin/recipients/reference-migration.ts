@@ -4,7 +4,7 @@
  * groups and stores the GUIDs. It can be repeated, and can run on several hosts at once.
  */
 
-import { customersOf } from '../../cluster/register/customers.ts';
+import { customersOf } from '../../cluster/register/domains/customers.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { areSeparated } from '../../mail/customers.ts';

@@ -1,4 +1,5 @@
 /** Shows and finds administrators, and maps Exchange's role names to those of the register. */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { MAX_ADMINISTRATORS, MAX_DOMAIN_ADMINISTRATORS } from '../../cluster/limits.ts';
@@ -9,12 +10,14 @@ import {
   administratorsOf,
   isLastWithAll,
 } from '../../cluster/register/administrators.ts';
+import { customersOf } from '../../cluster/register/domains/customers.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { domainRefused, knownDomain } from '../domains/accepted-domains.ts';
+import { checkCustomers } from '../domains/journal-domains.ts';
 import { refuseQuarantineDomain } from '../hosting/quarantine-mailboxes.ts';
 import { isoTime, quoted } from '../objects.ts';
 import type { Permission } from '../permissions.ts';
@@ -47,6 +50,9 @@ export async function boundDomains(
   const { acceptedDomains = context.acceptedDomains } = document;
   const unknown = given.find((domain) => knownDomain({ acceptedDomains }, domain) === undefined);
   await refuseQuarantineDomain(context, given.map(canonicalDomain));
+  // At worst the domains without a customer become one new customer, whose name no other can have.
+  const unassigned = Object.fromEntries(given.map((domain) => [canonicalDomain(domain), '']));
+  await checkCustomers(context, { ...unassigned, ...customersOf(document) });
   if (unknown === undefined) return [...new Set(given.map(canonicalDomain))];
   throw domainRefused(unknown, 'bind an administrator to', 'it is not accepted. Add-AcceptedDomain adds it');
 }

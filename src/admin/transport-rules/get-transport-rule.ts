@@ -1,8 +1,10 @@
 /** Get-TransportRule: lists transport rules. */
+
 import { z } from 'zod';
 import { declareCommand } from '../command.ts';
+import { visibleRules } from '../policy-storage/read-rules.ts';
 import { ruleColumns, ruleRows, ruleTable } from './rule-values.ts';
-import { ruleParameter, selectRule, visibleRules } from './stored-rules.ts';
+import { ruleParameter, selectRule } from './stored-rules.ts';
 
 export const getTransportRule = declareCommand({
   name: 'Get-TransportRule',

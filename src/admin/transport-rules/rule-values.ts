@@ -1,4 +1,5 @@
 /** Converts between a stored transport rule and the parameters and rows of commands. */
+
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
@@ -8,6 +9,7 @@ import { actionNamesOf } from '../../mail/transport-rules/outcome.ts';
 import { ruleIdentity, type TransportRule } from '../../mail/transport-rules/rule.ts';
 import type { Column, Row, Value } from '../command.ts';
 import type { AdminContext } from '../context.ts';
+import { warnOfCustomersJournal } from '../policy-storage/named-recipients.ts';
 import { readPolicy } from '../policy-storage/stored-policy.ts';
 import { parseSize, printSize } from '../quantities.ts';
 import { limitsSenders, noGroup } from '../recipients/groups.ts';
@@ -50,6 +52,7 @@ export async function withParameters(
   }
   const flaw = flawOf(next);
   if (flaw !== undefined) throw new Problem('ParameterInvalid', `Cannot save rule ${ruleIdentity(rule)}: ${flaw}.`);
+  if ('BlindCopyTo' in given) await warnOfCustomersJournal(context, next);
   // A domain administrator cannot read the organisation's settings.
   const mayLack = next.actions.Quarantine === true && context.caller.domains === undefined;
   if (mayLack && (await readPolicy(context, contentFilterPart)).mailbox === null)

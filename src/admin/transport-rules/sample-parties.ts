@@ -1,5 +1,5 @@
 /** Looks up for Test-TransportRule what a hub knows about a sender and the recipients. */
-import { customersOf } from '../../cluster/register/customers.ts';
+import { customersOf } from '../../cluster/register/domains/customers.ts';
 import { type AskCopy, expandGroup } from '../../copy-api/groups/group-expansion.ts';
 import { areSeparated } from '../../mail/customers.ts';
 import type { MessageStructure } from '../../mail/message/mime.ts';

@@ -1,38 +1,18 @@
 /** Finds and changes the transport rules that the caller may see: those of some domains, or all. */
+
 import { Problem } from '../../base/problem.ts';
-import { organisationOf } from '../../cluster/register/organisation.ts';
-import { settingsMethods } from '../../copy-api/settings-methods.ts';
-import { canonicalDomain } from '../../mail/address.ts';
-import { policySettingName } from '../../mail/policy/policy-part.ts';
 import { groupsIn } from '../../mail/transport-rules/evaluation.ts';
 import { ruleLimits } from '../../mail/transport-rules/limits.ts';
 import { ruleIdentity, type TransportRule, transportRules } from '../../mail/transport-rules/rule.ts';
 import type { AdminContext } from '../context.ts';
-import { askOrganisation } from '../organisation.ts';
 import type { Permission } from '../permissions.ts';
-import { changePolicy, readPolicy } from '../policy-storage/stored-policy.ts';
+import { visibleRules } from '../policy-storage/read-rules.ts';
+import { changePolicy } from '../policy-storage/stored-policy.ts';
 import { name } from '../schemas.ts';
 
 type Rules = readonly TransportRule[];
 
 export const ruleParameter = name('The rule: its name, or domain\\name.');
-
-/** The organisation's come first. */
-export async function visibleRules(context: AdminContext): Promise<Rules> {
-  const domains = context.acceptedDomains.map(canonicalDomain);
-  if (context.caller.domains !== undefined) {
-    const rules: TransportRule[] = [];
-    for (const domain of domains) rules.push(...(await readPolicy(context, transportRules, domain)));
-    return rules;
-  }
-  // One request for the whole policy, because there may be thousands of domains.
-  const document = await context.register();
-  const hasPolicy = organisationOf(document).policy !== undefined;
-  const [response] = hasPolicy ? await askOrganisation(context, settingsMethods.policy, {}) : [];
-  const parts = new Map(response?.settings.map((part) => [part.name, part.value]));
-  const names = [undefined, ...domains].map((each) => policySettingName(transportRules.name, each, document.domainIds));
-  return names.flatMap((each) => JSON.parse(parts.get(each) ?? '[]') as Rules);
-}
 
 function isSameName(one: string, other: string): boolean {
   return one.normalize().toLowerCase() === other.normalize().toLowerCase();

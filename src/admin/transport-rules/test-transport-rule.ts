@@ -1,4 +1,5 @@
 /** Test-TransportRule: shows what the transport rules would do to a sample message, with the hub's own code. */
+
 import { setImmediate as yieldTurn } from 'node:timers/promises';
 import { z } from 'zod';
 import { present } from '../../base/assert.ts';
@@ -9,16 +10,18 @@ import { decodedWords, encodeWords } from '../../mail/message/encoded-word.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { repairedContent } from '../../mail/message/repaired-content.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
+import { calendarFilesIn } from '../../mail/transport-rules/calendar-files.ts';
 import { editMessage } from '../../mail/transport-rules/edits.ts';
 import { compileRules, matchRules, ownersOf, type RuledMessage } from '../../mail/transport-rules/evaluation.ts';
 import { ruleLimits } from '../../mail/transport-rules/limits.ts';
 import { outcomeOf, type RuleOutcome } from '../../mail/transport-rules/outcome.ts';
 import { ruleIdentity, userScopes } from '../../mail/transport-rules/rule.ts';
 import { declareCommand, type Row } from '../command.ts';
+import { visibleRules } from '../policy-storage/read-rules.ts';
 import { comment, fileText, mailAddress, name } from '../schemas.ts';
 import { currentAddresses } from './rule-values.ts';
 import { membershipIn, partiesOf } from './sample-parties.ts';
-import { selectRule, visibleRules } from './stored-rules.ts';
+import { selectRule } from './stored-rules.ts';
 
 export const testTransportRule = declareCommand({
   name: 'Test-TransportRule',
@@ -71,7 +74,9 @@ export const testTransportRule = declareCommand({
       context,
       sets.flatMap(({ groups }) => groups),
     );
-    const message = { bytes, sizeBytes: bytes.length, root: parsed.root, sender, recipients, isMember, isSameCustomer };
+    const embedded = await calendarFilesIn(piecesOf(bytes), parsed.root, yieldTurn);
+    const content = { bytes, sizeBytes: bytes.length, root: parsed.root, embedded };
+    const message = { ...content, sender, recipients, isMember, isSameCustomer };
     const matched = present(await runInTurns(matchRules(sets, message), yieldTurn), 'All groups were read');
     const addressOf = await currentAddresses(context, matched.flat());
     const rows: Row[] = [];

@@ -8,7 +8,7 @@
  */
 
 import { MAX_ADMINISTRATORS, MAX_DOMAIN_ADMINISTRATORS, MAX_SECURITY_KEYS } from '../limits.ts';
-import { customersWith } from './customers.ts';
+import { customersWith } from './domains/customers.ts';
 import { member, type RegisterDocument } from './register-document.ts';
 
 /** `all`: whatever there is a command for. `people`: mailboxes and groups. */

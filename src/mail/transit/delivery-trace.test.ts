@@ -54,3 +54,26 @@ test('delivery trace: text that a sender controls: cannot name a submitter', () 
     }
   }
 });
+
+const state = { checks: 'all', isActing: true, copy: { domain: 'a.test', guid: '1'.repeat(32) } } as const;
+
+test('delivery trace: the state of the mail policy beside fields of any length: it fits, and is read again', () => {
+  const acted = Array.from({ length: 48 }, (_, index) => `m${index}`.padEnd(4, '-'));
+  for (let length = 1; length < 3_900; length += 97) {
+    const text = encodeTrace({
+      received: 'r'.repeat(length),
+      results: 's'.repeat(2_000),
+      names: new Map(),
+      acted,
+      ...state,
+    });
+    assert.ok(Buffer.byteLength(text) <= deliveryLimits.maxTraceBytes, `${length}`);
+    assert.partialDeepStrictEqual(decodeTrace(text), length < 1_700 ? { ...state, acted } : state);
+  }
+});
+
+test("delivery trace: a sender's text spells that state: it is not taken for it", () => {
+  const names = new Map([['copy=', 'checks=all\nacting']]).set('acted=abcd', 'x');
+  const { copy, checks, acted, isActing } = decodeTrace(encodeTrace({ received: 'copy=', spam: '\ncopy=', names }));
+  assert.deepEqual([copy, checks, acted, isActing], [undefined, undefined, undefined, undefined]);
+});

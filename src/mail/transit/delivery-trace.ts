@@ -40,9 +40,22 @@ export interface DeliveryTrace {
   readonly submitter?: string | undefined;
   /** For submitted mail, from format level 8 on: the mailbox or group that had the envelope sender's address then. */
   readonly senderGuid?: string | undefined;
+  /** The submitter may use that address only because she may write its owner's calendar. */
+  readonly isActing?: true | undefined;
   /** For one of several versions of a message, from format level 8 on: `ID:ID`, its delivery id and the message's. */
   readonly version?: string | undefined;
+  /**
+   * The members and forwarding targets that the store must leave to a hub, because the mail policy may treat them
+   * differently: all, or those in another domain. This and the following are from format level 9 on.
+   */
+  readonly checks?: OnwardChecks | undefined;
+  /** The marks of the transport rules that have acted (transport-rules/onward-rules.ts). */
+  readonly acted?: readonly string[] | undefined;
+  /** For a rule's copy. `domain`: the rule's, or '' for the organisation. `guid`: the mailbox whose mail is copied. */
+  readonly copy?: { readonly domain: string; readonly guid?: string | undefined } | undefined;
 }
+
+export type OnwardChecks = 'all' | 'domains';
 
 /** No mailbox is called so: an earlier version takes them for names of some that it never asks for. */
 const RESULTS = '';
@@ -55,6 +68,12 @@ const REDIRECTS = /^redirects=(\d+)$/;
 const SUBMITTER = /^submitter=([0-9a-f]{32})$/;
 const SENDER = /^sender=([0-9a-f]{32})$/;
 const VERSION = /^version=([0-9a-f]{32}:[0-9a-f]{32})$/;
+const CHECKS = /^checks=(all|domains)$/;
+const ACTING = 'acting';
+const ACTED = 'acted=';
+const COPY = /^copy=(\S*)(?: ([0-9a-f]{32}))?$/;
+/** A rule beyond these may act again. */
+const MAX_ACTED_MARKS = 48;
 const LISTS = 'lists=';
 const domains = v.optional(v.array(v.string()));
 const findingsSchema = v.fallback(
@@ -73,15 +92,36 @@ export function encodeTrace(trace: DeliveryTrace): string {
   if (submitter !== undefined) text += `\nsubmitter=${submitter}`;
   if (senderGuid !== undefined) text += `\nsender=${senderGuid}`;
   if (trace.version !== undefined) text += `\nversion=${trace.version}`;
+  text += printPolicyLines(trace);
   if (trace.lists !== undefined) text += `\n${LISTS}${printFindings(trace.lists)}`;
   if (results !== undefined && !CONTROLS.test(results)) text += `\n${RESULTS}\t${results}`;
   if (spam !== undefined && !CONTROLS.test(spam)) text += `\n${SPAM}\t${spam}`;
+  // The longest form of every line does not fit at once.
+  const optional = trace.acted === undefined ? results && 'results' : 'acted';
+  if (optional && Buffer.byteLength(text) > deliveryLimits.maxTraceBytes)
+    return encodeTrace({ ...trace, [optional]: undefined });
   for (const [mailbox, name] of names) {
     const line = `\n${mailbox}\t${name}`;
     const isLine = name !== mailbox && !CONTROLS.test(mailbox + name);
     if (isLine && Buffer.byteLength(text + line) <= deliveryLimits.maxTraceBytes) text += line;
   }
   return text;
+}
+
+function printPolicyLines({ isActing, checks, acted, copy }: DeliveryTrace): string {
+  let text = isActing ? `\n${ACTING}` : '';
+  if (checks !== undefined) text += `\nchecks=${checks}`;
+  if (acted?.length) text += `\n${ACTED}${acted.slice(0, MAX_ACTED_MARKS).join()}`;
+  return copy === undefined ? text : `${text}\ncopy=${copy.domain}${copy.guid === undefined ? '' : ` ${copy.guid}`}`;
+}
+
+function parsePolicyLine(line: string): Partial<DeliveryTrace> | undefined {
+  if (line === ACTING) return { isActing: true };
+  if (line.startsWith(ACTED)) return { acted: line.slice(ACTED.length).split(',') };
+  const [, domain, guid] = COPY.exec(line) ?? [];
+  if (domain !== undefined) return { copy: { domain, guid } };
+  const checks = CHECKS.exec(line)?.[1] as OnwardChecks | undefined;
+  return checks && { checks };
 }
 
 /** What does not fit is left out, the blocks last. Those recipients get the spam filter's verdict. */
@@ -116,6 +156,12 @@ export function withSharedId(delivery: Delivery): Delivery {
     : delivery;
 }
 
+/** Gives the hub's queue another id for this delivery, while the store keeps using the present one. */
+export function withQueueId(delivery: Delivery, deliveryId: Buffer): Delivery {
+  const version = `${deliveryId.toString('hex')}:${delivery.deliveryId.toString('hex')}`;
+  return { ...delivery, deliveryId, trace: encodeTrace({ ...decodeTrace(delivery.trace), version }) };
+}
+
 /** False where a name may have been left out. */
 export function hasAllNames(text: string): boolean {
   return Buffer.byteLength(text) + deliveryLimits.maxAddressBytes <= deliveryLimits.maxTraceBytes;
@@ -136,6 +182,7 @@ export function decodeTrace(text: string): DeliveryTrace {
       const submitter = index <= 3 ? SUBMITTER.exec(line)?.[1] : undefined;
       const senderGuid = SENDER.exec(line)?.[1];
       const version = VERSION.exec(line)?.[1];
+      Object.assign(trace, parsePolicyLine(line));
       if (version !== undefined) trace.version = version;
       if (line.startsWith(LISTS)) trace.lists ??= v.parse(findingsSchema, line.slice(LISTS.length));
       if (redirects !== undefined) trace.redirects = Number(redirects);

@@ -48,7 +48,7 @@ export function withFallbacks(
   return { ...message, recipients: [...recipients, ...keepers.values().map(newRecipient)], fallbacks: pending };
 }
 
-/** A mailbox that kept no copy gets the message after all when a sending limit has stopped one of its `targets`. */
+/** A mailbox that kept no copy gets the message after all when a limit or a rule has stopped one of its `targets`. */
 export function withKeepers(
   message: OutgoingMessage,
   targets: ReadonlySet<string>,

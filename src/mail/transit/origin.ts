@@ -13,7 +13,7 @@ export const origins = ['login', 'redirect', 'neighbour', 'outside', 'ourselves'
 export type Origin = (typeof origins)[number];
 
 /** As transport/reception/trace.ts writes it. A client cannot forge it, because its HELO name has no space. */
-const LOGIN = /^(from \S* \(\[[^\]]*\]), logged in as [^()]*(?=\))/;
+const LOGIN = /^(from \S* \(\[[^\]]*\]), logged in as ([^()\n]*)(?=\))/;
 
 /** Up to format level 6 only the Received field tells. */
 export function originOf({
@@ -26,6 +26,11 @@ export function originOf({
   if (origin !== undefined) return origin;
   if (received === '') return 'ourselves';
   return LOGIN.test(received) ? 'login' : 'outside';
+}
+
+/** The address that logged in, with '?' for its brackets. `received` may be a whole trace. */
+export function loginIn(received: string): string | undefined {
+  return LOGIN.exec(received)?.[2];
 }
 
 /** The value of a Received field, for people of other domains. */

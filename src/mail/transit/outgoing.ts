@@ -53,6 +53,11 @@ export interface OutgoingRecipient {
   readonly ruleOwner?: string;
   /** A redirect that no user's script has sent to another domain. Sending limits do not stop it. */
   readonly isUncounted?: true;
+  /**
+   * The address of the mailbox or group that added this recipient, or `@DOMAIN` for a copy by that domain's rule. A hub
+   * checks such a recipient against the mail policy. From format level 9 on.
+   */
+  readonly passedBy?: string;
 }
 
 export interface OutgoingMessage {
@@ -83,6 +88,8 @@ export interface AttemptResult {
   readonly reply: string;
   /** Refused because no mailbox or group of ours answers to it. */
   readonly isGone?: true | undefined;
+  /** Refused by the mail policy. A mailbox that kept no copy then gets the message. */
+  readonly isStopped?: true | undefined;
 }
 
 /** A bounce or delay notification that is due. */
@@ -124,7 +131,8 @@ export function afterAttempt(
     return result === undefined ? recipient : afterResult(recipient, result, message, nowMs);
   });
   const gone = new Set(results.flatMap(({ address, isGone }) => (isGone ? address : [])));
-  const limited = new Set(results.flatMap(({ address, reply }) => (reply === OVER_SENDING_LIMIT ? address : [])));
+  const stopped = results.filter(({ reply, isStopped }) => isStopped || reply === OVER_SENDING_LIMIT);
+  const limited = new Set(stopped.map(({ address }) => address));
   return withFallbacks(withKeepers({ ...message, recipients }, limited, newRecipient), gone, newRecipient);
 }
 

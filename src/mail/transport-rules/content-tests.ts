@@ -1,4 +1,5 @@
 /** The conditions on a message's header, attachments and size. Sieve's matcher and its budget do the comparing. */
+
 import type { Steps } from '../../base/async/turns.ts';
 import { isProblem } from '../../base/problem.ts';
 import { MAX_HEADER_TEXT_BYTES, MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
@@ -11,6 +12,7 @@ import { findMatch } from '../sieve/match.ts';
 import { type Pattern, parseRegex } from '../sieve/pattern.ts';
 import type { Call, Value } from '../sieve/script.ts';
 import { ScriptError } from '../sieve/script-error.ts';
+import type { EmbeddedFiles } from './calendar-files.ts';
 import { ruleLimits } from './limits.ts';
 import type { Conditions } from './rule.ts';
 
@@ -19,6 +21,8 @@ export interface RuledContent {
   readonly bytes: Buffer;
   readonly sizeBytes: number;
   readonly root: Part;
+  /** From `calendarFilesIn`, if a rule tests attachments. */
+  readonly embedded?: EmbeddedFiles | undefined;
 }
 
 export interface ContentTest {
@@ -157,7 +161,10 @@ export class ContentTester {
 
   /** Includes the parts of attached messages. Mail programs differ in which of a part's two names they use. */
   *#partValues(source: ContentTest['source']): Generator<string> {
-    const parts = [{ part: this.#content.root, depth: 1 }];
+    const { root, embedded } = this.#content;
+    if (embedded === undefined) throw new ScriptError('too much calendar data');
+    yield* source === 'extensions' ? embedded.names.map(asFileName) : embedded.types;
+    const parts = [{ part: root, depth: 1 }];
     for (const { part, depth } of parts) {
       // The parser stops at these limits, so an attachment could hide beyond them.
       if (depth >= MAX_PART_DEPTH || parts.length >= MAX_PARTS - 2) throw new ScriptError('too many parts');

@@ -2,12 +2,14 @@
  * Decides which transport rules apply to each recipient of a message. Every rule sees the message as it arrived, so no
  * rule can trigger another. The hub and Test-TransportRule both use this.
  */
+
 import type { Steps } from '../../base/async/turns.ts';
 import { canonicalAddress, formatAddress } from '../address.ts';
 import { MAX_AUTHORS } from '../limits.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findFieldsInSteps } from '../message/header.ts';
 import type { MessageStructure } from '../message/mime.ts';
+import type { OnwardChecks } from '../transit/delivery-trace.ts';
 import { domainOf } from '../transit/outgoing.ts';
 import { addressIn, guidIn } from '../transit/recipient-reference.ts';
 import { type ContentTest, ContentTester, contentTestsOf, type RuledContent } from './content-tests.ts';
@@ -37,6 +39,8 @@ export interface Party {
   readonly identities: readonly Identity[];
   /** The accepted domains to which the party belongs. For a sender, only those that a login or its network proves. */
   readonly domains: readonly string[];
+  /** For a recipient that was added later: the domains that the message leaves. Absent: those of the sender. */
+  readonly left?: readonly string[] | undefined;
 }
 
 export interface RuledMessage extends RuledContent {
@@ -77,8 +81,11 @@ export interface RuleSet {
   readonly domain: string | undefined;
   readonly rules: readonly CompiledRule[];
   readonly fields: FieldNames;
+  readonly testsAttachments: boolean;
   /** The groups whose members the rules ask for. */
   readonly groups: readonly string[];
+  /** The local members of a group for whom the rules may decide otherwise than for the group. */
+  readonly checks: OnwardChecks | undefined;
 }
 
 export function compileRules(all: readonly TransportRule[]): RuleSet {
@@ -90,7 +97,15 @@ export function compileRules(all: readonly TransportRule[]): RuleSet {
     excepted: testsOf(rule.exceptions, domain),
   }));
   const content = rules.flatMap(({ required, excepted }) => [...required.content, ...excepted.content]);
-  return { domain, rules, fields: new FieldNames(content.map(({ field }) => field)), groups: groupsIn(enabled) };
+  const fields = new FieldNames(content.map(({ field }) => field));
+  const testsAttachments = content.some(({ field }) => field === '');
+  return { domain, rules, fields, testsAttachments, groups: groupsIn(enabled), checks: checksOf(enabled) };
+}
+
+function checksOf(rules: readonly TransportRule[]): OnwardChecks | undefined {
+  const all = rules.flatMap(({ conditions, exceptions }) => [conditions, exceptions]);
+  if (all.some(({ SentTo, SentToMemberOf }) => SentTo ?? SentToMemberOf)) return 'all';
+  return all.some(({ RecipientDomainIs }) => RecipientDomainIs) ? 'domains' : undefined;
 }
 
 export function groupsIn(rules: readonly TransportRule[]): readonly string[] {
@@ -168,21 +183,25 @@ function inGroup(groups: readonly string[] | undefined): PartyTest[] {
 /** The owners whose rules concern a message, in the order in which they run. Undefined is the organisation. */
 export function ownersOf(
   sender: Pick<Party, 'domains'>,
-  recipients: readonly Pick<Party, 'domains'>[],
+  recipients: readonly Pick<Party, 'domains' | 'left'>[],
 ): readonly (string | undefined)[] {
-  return [undefined, ...new Set([sender, ...recipients].flatMap(({ domains }) => domains))];
+  const left = recipients.flatMap((each) => each.left ?? sender.domains);
+  return [undefined, ...new Set([...left, ...recipients.flatMap(({ domains }) => domains)])];
 }
 
 /**
- * The rules that apply to each recipient, in order. A domain's rules apply to all recipients of its own users' mail,
- * and otherwise only to its own recipients. Undefined if the result depends on a group that cannot be read.
+ * The rules that apply to each recipient, in order. A domain's rules apply to all recipients of mail that its users
+ * send or pass on, and otherwise only to its own recipients. Undefined if the result depends on a group that cannot be
+ * read.
  */
 export function* matchRules(sets: readonly RuleSet[], message: RuledMessage): Steps<TransportRule[][] | undefined> {
   const all = message.recipients.map((party) => ({ party, matched: [] as TransportRule[] }));
   let tests = 0;
   for (const { domain, rules, fields } of sets) {
-    const isForAll = domain === undefined || message.sender.domains.includes(domain);
-    const concerned = isForAll ? all : all.filter(({ party }) => party.domains.includes(domain));
+    const concerned = all.filter(
+      ({ party: { left = message.sender.domains, domains } }) =>
+        domain === undefined || left.includes(domain) || domains.includes(domain),
+    );
     const tester = new ContentTester(message, yield* findFieldsInSteps(message.bytes, fields));
     for (const compiled of rules) {
       if (++tests % ruleLimits.testsPerTurn === 0) yield;

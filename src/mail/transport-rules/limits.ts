@@ -17,6 +17,10 @@ export const ruleLimits = {
   /** Characters that the shortcut for header conditions may scan per message, outside the Sieve budget. */
   shortcutCharacters: MIB,
   shortcutHeaderBytes: 32 * KIB,
+  /** Beyond these, a message's calendar parts are too complex for attachment conditions. */
+  calendarBytes: 16 * MIB,
+  calendarFiles: 1_000,
+  calendarParameterBytes: 4 * KIB,
   copyTargets: 10,
   sampleRecipients: 20,
   disclaimerCharacters: 5_000,

@@ -28,13 +28,16 @@ export function outcomeOf(
   { domains }: Party,
   { isSameCustomer }: RuledMessage,
 ): RuleOutcome {
+  const isForeign = ({ domain }: TransportRule): boolean =>
+    domain !== undefined && domains.some((each) => !isSameCustomer(domain, each));
   // The recipient's administrator could read and release what the sender's administrator wants to hold.
-  const holdsForOthers = ({ actions, domain }: TransportRule): boolean =>
-    actions.Quarantine === true && domain !== undefined && domains.some((each) => !isSameCustomer(domain, each));
+  const holdsForOthers = (rule: TransportRule): boolean => rule.actions.Quarantine === true && isForeign(rule);
   const rejecting = rules.find((rule) => rule.actions.RejectMessageReasonText !== undefined || holdsForOthers(rule));
   if (rejecting !== undefined)
     return { rules: [rejecting], rejection: rejecting.actions.RejectMessageReasonText ?? NOT_ALLOWED, edits: [] };
-  return { rules, quarantinedBy: rules.find(({ actions }) => actions.Quarantine), edits: rules.filter(changesMessage) };
+  // The first edit wins and is shown first, and the receiver must have the last word over another customer.
+  const edits = rules.filter(changesMessage).sort((one, other) => Number(isForeign(one)) - Number(isForeign(other)));
+  return { rules, quarantinedBy: rules.find(({ actions }) => actions.Quarantine), edits };
 }
 
 /** For message tracking, which must not reveal a journal address to the recipient's administrator. */

@@ -3,6 +3,7 @@
  * have to be parsed and the same thread serves mail.
  */
 
+import { neededLevel } from '../../base/format-levels.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { type AccessEntry, reviewMethods } from '../../copy-api/review-methods.ts';
@@ -83,7 +84,16 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
     ...ruleEntries(store, mailbox, scope),
     ...scriptEntries(store, mailbox),
     ...sendingEntries(store, mailbox, scope),
+    ...senderListEntries(store, mailbox),
   ];
+}
+
+/** The details have every entry, so that the user can add her own again after a revocation. */
+function senderListEntries(store: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
+  const lists = store.formatLevel < neededLevel.revokedLists ? undefined : store.settings.of(id).senderLists;
+  return Object.entries(lists ?? {}).flatMap(([name, entries]) =>
+    entries.length === 0 ? [] : { type: 'SenderList', mailbox: address, name, details: entries.join(', ') },
+  );
 }
 
 function folderRightEntries(store: CopyStore, mailbox: Mailbox, { domains }: Scope): readonly AccessEntry[] {

@@ -12,16 +12,13 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import type { HoldReason } from '../../copy-api/sender-methods.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
-import { originOf } from '../../mail/transit/origin.ts';
+import { loginIn, originOf } from '../../mail/transit/origin.ts';
 import type { OutgoingMessage } from '../../mail/transit/outgoing.ts';
 import { guidIn } from '../../mail/transit/recipient-reference.ts';
 import { trackingIdOf } from '../../mail/transit/tracking.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 
 type Store = Pick<MailStore, 'outbox' | 'recipients'>;
-
-/** As transport/reception/trace.ts writes it, in the first line. */
-const LOGIN = /^from \S* \(\[[^\]]*\], logged in as ([^()\n]*)\)/;
 
 export class HeldMail {
   readonly #store: Store;
@@ -132,7 +129,7 @@ function distinct(guids: readonly (string | undefined)[]): readonly string[] {
 
 /** The GUID of the mailbox that had the login's address when the message was accepted. */
 function formerOwner(store: Store, trace: string, { sender, acceptedMs }: OutgoingMessage): string | undefined {
-  const login = store.outbox.formatLevel < neededLevel.accounts ? undefined : LOGIN.exec(trace)?.[1];
+  const login = store.outbox.formatLevel < neededLevel.accounts ? undefined : loginIn(trace);
   if (login === undefined) return undefined;
   // A trace has '?' for brackets in an address.
   return store.recipients.sending.ownerAt(login.includes('?') ? sender : login, acceptedMs);
@@ -150,7 +147,7 @@ export function originatorsOf(store: Store, id: number): readonly string[] {
   const guids = [...message.recipients.map(({ ruleOwner }) => ruleOwner), ...keepers];
   const addresses =
     message.originalId === undefined
-      ? [LOGIN.exec(traceOf(store, id))?.[1]]
+      ? [loginIn(traceOf(store, id))]
       : guids.map((guid) => guid && store.recipients.sending.find(guid)?.address);
   return addresses.includes(undefined) ? [] : distinct(addresses);
 }

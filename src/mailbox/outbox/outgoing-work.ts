@@ -129,7 +129,8 @@ export class OutgoingWork {
       this.#leases.grant(hub, id);
       this.#pace.give(domain, waiting);
       const { id: messageId, sender } = message;
-      work.push({ id, messageId, sender, sizeBytes: step.sizeBytes, ...released, ...this.#arrivalOf(id, message) });
+      const onward = { ...this.#arrivalOf(id, message), ...passersOf(message, recipients) };
+      work.push({ id, messageId, sender, sizeBytes: step.sizeBytes, ...released, ...onward });
       places.take([...new Set(recipients.map(domainOf))]);
       leftBytes -= step.sizeBytes;
     }
@@ -301,6 +302,13 @@ export class OutgoingWork {
     const { site, host } = this.#options;
     return namedDomain(trace, recipients[0]?.address ?? '') ?? site?.acceptedDomains[0] ?? host;
   }
+}
+
+function passersOf({ recipients }: OutgoingMessage, due: readonly string[]): Pick<OutgoingWorkItem, 'passedBy'> {
+  const wanted = new Set(due);
+  const passed = recipients.filter(({ address, passedBy }) => passedBy !== undefined && wanted.has(address));
+  if (passed.length === 0) return {};
+  return { passedBy: Object.fromEntries(passed.map(({ address, passedBy = '' }) => [address, passedBy])) };
 }
 
 function unlessDamaged<T>(read: () => T): T | undefined {

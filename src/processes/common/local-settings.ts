@@ -13,7 +13,7 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { administratorsOf } from '../../cluster/register/administrators.ts';
 import { configuredPostmaster } from '../../cluster/register/configuration-changes.ts';
-import { customersOf } from '../../cluster/register/customers.ts';
+import { customersOf } from '../../cluster/register/domains/customers.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { publishedPolicy } from '../../cluster/register/organisation.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';

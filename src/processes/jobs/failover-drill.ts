@@ -16,6 +16,8 @@ export interface DrillAccount {
   /** Mail to it is accepted without a login. */
   readonly address: string;
   readonly password: string;
+  /** From `probeSender`. */
+  readonly sender: string;
   readonly host: string;
   readonly smtpPort: number;
   /** TLS from the first byte. */
@@ -113,7 +115,7 @@ export class FailoverDrill {
       connection.once('end', () => resolve(false));
       connection.connect((error) => {
         if (error) return end(false);
-        connection.send({ from: address, to: [address] }, text, (refusal) => end(!refusal));
+        connection.send({ from: this.#account.sender, to: [address] }, text, (refusal) => end(!refusal));
       });
     });
   }

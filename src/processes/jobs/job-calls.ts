@@ -2,6 +2,7 @@
  * The calls between a host's service and its job process. They carry requests and results as JSON, and never mail. If
  * the program was replaced without a restart, the job process is newer than its service, so keep changes compatible.
  */
+
 import type { hostMethods } from '../../admin/host-methods.ts';
 import type { exportSearchMethod } from '../../admin/search/search-order.ts';
 import type { transferMethods } from '../../admin/transfer-methods.ts';
@@ -10,6 +11,7 @@ import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
 import type { HostConfig } from '../../platform/config/config.ts';
 import type { ImportJob, ImportPlaces } from '../../transfer/import/import-thread.ts';
 import type { RecoveryJob } from '../../transfer/restore/recovery-thread.ts';
+import type { DrillRequest } from './run-drill.ts';
 
 /** `id` identifies the job in its progress notices. */
 type Job<Request, Result> = (request: Request, id: number) => Promise<Result>;
@@ -24,7 +26,7 @@ export interface Jobs {
   readonly moveMailbox: JobFor<Transfers['moveMailbox']>;
   readonly exportMessage: JobFor<Transfers['exportMessage']>;
   readonly exportSearch: JobFor<typeof exportSearchMethod>;
-  readonly runDrill: JobFor<typeof hostMethods.runDrill>;
+  readonly runDrill: JobFor<typeof hostMethods.runDrill, DrillRequest>;
   /** Deleting many files would fill the service's thread pool, on which its vote is synced. */
   readonly removeFolder: Job<string, void>;
 }

@@ -6,7 +6,7 @@ import { resultOf } from '../../transfer/merge/thread-result.ts';
 import type { DrillJob } from './drill-thread.ts';
 import type { DrillResult } from './failover-drill.ts';
 
-export type DrillRequest = Pick<DrillJob, 'address' | 'password' | 'lastsMs'>;
+export type DrillRequest = Pick<DrillJob, 'address' | 'sender' | 'password' | 'lastsMs'>;
 
 /** Problem('NoDoors' | 'DrillFailed') */
 export function runDrill(

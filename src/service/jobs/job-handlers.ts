@@ -1,12 +1,15 @@
 /** The requests that a host's service passes to its job process. */
+
 import { resolve } from 'node:path';
 import { hostMethods } from '../../admin/host-methods.ts';
 import { exportSearchMethod } from '../../admin/search/search-order.ts';
 import { transferMethods } from '../../admin/transfer-methods.ts';
 import { isProblem } from '../../base/problem.ts';
 import { handler } from '../../base/wire/method.ts';
+import { probeSender } from '../../mail/transit/probe-sender.ts';
 import type { MoveFinisher } from '../../transfer/move-finisher.ts';
 import type { Call, RequestHandler } from '../commands/admin-service.ts';
+import { watchDerivedKey } from '../security/heartbeat-key.ts';
 import { type ImportParts, MailboxImports } from './mailbox-imports.ts';
 import type { MailboxMoves } from './mailbox-moves.ts';
 import { MailboxRestores } from './mailbox-restores.ts';
@@ -49,7 +52,17 @@ export function jobHandlers(parts: Parts): readonly RequestHandler[] {
       }),
     ),
     handler(hostMethods.runDrill, (request, { onProgress }: Call) =>
-      jobs.run('runDrill', request, { action: 'finish the test', advice: 'Run the command again', onProgress }),
+      jobs.run(
+        'runDrill',
+        { ...request, sender: drillSender(parts, request.address) },
+        { action: 'finish the test', advice: 'Run the command again', onProgress },
+      ),
     ),
   ];
+}
+
+/** A cluster without the shared key has no sealed senders, so the mail policy applies to the test's messages there. */
+function drillSender({ dataFolder, clock, logger }: Parts, address: string): string {
+  const key = watchDerivedKey(dataFolder, 'probes', logger)();
+  return key === undefined ? address : probeSender(address, key, clock.wallMs());
 }

@@ -39,7 +39,7 @@ export function heartbeatKeysIn(dataFolder: string, logger: Logger): Omit<Heartb
  */
 export function watchDerivedKey(
   dataFolder: string,
-  purpose: 'logins' | 'return addresses',
+  purpose: 'logins' | 'return addresses' | 'probes',
   logger: Logger,
 ): () => Buffer | undefined {
   let derived: Buffer | undefined;

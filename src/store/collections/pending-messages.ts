@@ -2,11 +2,13 @@
  * The queue of delivered invitations, replies and cancellations. A delivery files such a message into a hidden folder
  * too, in the same record, so it is applied to the calendar whichever copy or storage group has the mailbox by then.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { findCalendarPart } from '../../mail/message/calendar-part.ts';
 import { decodeStructure } from '../../mail/message/structure-codec.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
+import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
 import type { MessageRow, MessageSource } from '../mail-store.ts';
@@ -21,11 +23,12 @@ export class PendingFiler {
   /** The mailboxes whose folder must be created before the delivery is planned again. */
   readonly #lacking = new Set<number>();
 
-  constructor({ structure }: Delivery, formatLevel: number) {
+  constructor({ structure, trace }: Delivery, formatLevel: number) {
     // Decoding every structure would slow down all mail. The name of the parameter is stored as text.
     this.#isScheduling =
       formatLevel >= neededLevel.calendars &&
       structure.includes('method') &&
+      decodeTrace(trace).copy === undefined &&
       findCalendarPart(decodeStructure(structure)) !== undefined;
   }
 

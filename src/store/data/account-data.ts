@@ -113,6 +113,11 @@ export const settings: DataKind = {
     }),
   },
   ...ONLY_MOVED,
+  revoke: (state, { id }) => {
+    const own = state.queries.settings.of(id);
+    if (own.senderLists === undefined || state.formatLevel < neededLevel.revokedLists) return [];
+    return [{ kind: 'SenderLists', name: '', facts: planMailboxSettings(state, id, { ...own, senderLists: null }) }];
+  },
 };
 
 export const access: DataKind = {

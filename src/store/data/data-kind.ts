@@ -61,6 +61,7 @@ export interface Revocation {
     | 'Sessions'
     | 'Script'
     | 'FolderRight'
+    | 'SenderLists'
     | 'Sending';
   /** The name of the app password, passkey, script or folder. */
   readonly name: string;

@@ -13,7 +13,7 @@ import type { Mailbox } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft } from '../messages/quota.ts';
-import { type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
+import { forEachRecipient, type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { Fate } from '../rules/plan-actions.ts';
 import type { DeliveryTarget } from './delivery-facts.ts';
 import type { Destination } from './plan-delivery.ts';
@@ -34,6 +34,7 @@ interface Onward {
   /** Maps each reference to the envelope recipient that led to it. */
   readonly names: Map<string, string>;
   readonly fallbacks: Fallback<string>[];
+  readonly passers: Map<string, string>;
   readonly ruleOwners?: Map<string, string>;
 }
 
@@ -42,8 +43,8 @@ export class Audience {
   /** By mailbox. */
   readonly #shares = new Map<number, Share>();
   /** Recipients elsewhere that groups and forwardings reach, and those that scripts redirect to. */
-  readonly #elsewhere: Onward = { names: new Map(), fallbacks: [] };
-  readonly #redirected: Onward = { names: new Map(), fallbacks: [], ruleOwners: new Map() };
+  readonly #elsewhere: Onward = { names: new Map(), fallbacks: [], passers: new Map() };
+  readonly #redirected: Onward = { names: new Map(), fallbacks: [], passers: new Map(), ruleOwners: new Map() };
   /** By mailbox. */
   readonly #replies = new Map<number, Leaving>();
   /** By delivery id. */
@@ -68,20 +69,33 @@ export class Audience {
     return { replies, redirects: deliveryLimits.maxRecipients - this.#redirected.names.size };
   }
 
-  add(shares: readonly Share[], away: readonly string[], name: string, fallbacks: readonly Fallback<string>[]): void {
+  add(shares: readonly Share[], name: string): void {
     for (const share of shares) {
-      const { filed, redirects, ownRedirects = [], reply, notifications = [], forwarding } = share.fate;
-      const { id, guid } = share.mailbox;
+      const {
+        filed,
+        redirects,
+        ownRedirects = [],
+        exemptRedirects,
+        reply,
+        notifications = [],
+        forwarding,
+      } = share.fate;
+      const { id, guid, address: own } = share.mailbox;
       this.#shares.set(id, share);
       this.destinations.push(...destinationsOf(share));
-      for (const address of redirects) this.#sendOn(this.#redirected, address, name);
+      for (const address of redirects)
+        this.#sendOn(this.#redirected, address, name, exemptRedirects?.includes(address) ? undefined : own);
       for (const address of ownRedirects) this.#redirected.ruleOwners?.set(address, guid);
       for (const address of filed.length === 0 && forwarding !== 'only' ? redirects : [])
         this.#redirected.fallbacks.push({ recipients: [address], keeper: keeperReference(share.mailbox) });
-      if (reply !== undefined) this.#replies.set(id, leavingReply(reply, guid));
+      if (reply !== undefined) this.#replies.set(id, leavingReply(reply, share.mailbox));
       for (const each of notifications) this.#notifications.set(each.delivery.deliveryId.toString('hex'), each);
     }
-    for (const address of away) this.#sendOn(this.#elsewhere, address, name);
+  }
+
+  /** `passedBy`: the address of the mailbox or group that the envelope's `name` led to. */
+  addAway(away: readonly string[], name: string, passedBy: string, fallbacks: readonly Fallback<string>[]): void {
+    for (const address of away) this.#sendOn(this.#elsewhere, address, name, passedBy);
     for (const fallback of fallbacks) this.#elsewhere.fallbacks.push(fallback);
   }
 
@@ -116,8 +130,9 @@ export class Audience {
     return [...planLeaving(state, [...onward, ...this.#replies.values(), ...this.#notifications.values()])];
   }
 
-  #sendOn({ names }: Onward, reference: string, via: string): void {
+  #sendOn({ names, passers }: Onward, reference: string, via: string, passedBy: string | undefined): void {
     if (names.has(reference)) return;
+    if (passedBy !== undefined) passers.set(reference, passedBy);
     names.set(reference, via);
     this.destinations.push({ address: addressIn(reference), via, kind: 'onward' });
   }
@@ -150,9 +165,9 @@ export class Audience {
   }
 }
 
-function leavingReply(reply: Delivery, guid: string): Leaving {
-  const ruleOwners = new Map(reply.recipients.map((recipient) => [recipient, guid]));
-  return { delivery: reply, originalId: reply.deliveryId, ruleOwners };
+function leavingReply(delivery: Delivery, { guid, address }: Mailbox): Leaving {
+  const [ruleOwners, passers] = [guid, address].map((value) => forEachRecipient(delivery, value));
+  return { delivery, originalId: delivery.deliveryId, ruleOwners, passers };
 }
 
 function destinationsOf({ mailbox: { address }, fate, name: via }: Share): readonly Destination[] {
@@ -171,7 +186,7 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
  * message that has been redirected since gets another id. `moreHops` is 1 for a redirect.
  */
 function onwardOf(state: PlanContext, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
-  const { names, ruleOwners } = onward;
+  const { names, ruleOwners, passers } = onward;
   if (names.size === 0) return [];
   const recipients = [...names.keys()].sort();
   const before = decodeTrace(delivery.trace);
@@ -188,6 +203,7 @@ function onwardOf(state: PlanContext, delivery: Delivery, onward: Onward, moreHo
       originalId: delivery.deliveryId,
       fallbacks,
       ruleOwners,
+      passers,
     },
   ];
 }

@@ -6,6 +6,7 @@ import {
   guidIn,
   keeperReference,
   referenceOrAddress,
+  referenceTo,
   UNRESOLVED_GUID,
 } from '../../mail/transit/recipient-reference.ts';
 import { MAX_DELIVERY_INBOXES } from '../limits.ts';
@@ -33,8 +34,14 @@ export interface FoundRecipients {
   readonly fallbacks: readonly Fallback<string>[];
 }
 
-/** Asked once for each mailbox with a forwarding. `isKept`: it gets the message itself too. */
-export type ForwardingGate = (mailbox: Mailbox, isKept: boolean) => boolean;
+export interface Gates {
+  /** Asked once for each mailbox with a forwarding. If false, it gets the mail. `isKept`: it keeps a copy anyway. */
+  readonly mayForward?: (mailbox: Mailbox, isKept: boolean) => boolean;
+  /** A group for which this is false counts as empty. */
+  readonly accepts?: (group: Mailbox) => boolean;
+  /** A member or target for which this is true counts as one in another storage group. */
+  readonly needsHub?: ((target: Mailbox) => boolean) | undefined;
+}
 
 /** The live mailbox or group of this storage group that a reference means. */
 export function mailboxFor(queries: Queries, reference: string): Mailbox | undefined {
@@ -47,16 +54,15 @@ export function mailboxFor(queries: Queries, reference: string): Mailbox | undef
 /**
  * The mailboxes whose inbox gets what is sent to these mailboxes and groups, each once, however groups and forwardings
  * are nested. A mailbox whose forwarding reaches nobody keeps the mail. Undefined: they are too many for one message.
- * `isSpam`: no mailbox forwards it. A mailbox for which `mayForward` is false gets the mail itself.
- * A group for which `accepts` is false counts as empty.
+ * `isSpam`: no mailbox forwards it.
  */
 export function recipientsOf(
   queries: Queries,
   ids: readonly number[],
   isSpam = false,
-  mayForward?: ForwardingGate,
-  accepts: (group: Mailbox) => boolean = () => true,
+  gates: Gates = {},
 ): FoundRecipients | undefined {
+  const { mayForward, accepts, needsHub } = gates;
   const mailboxes: Mailbox[] = [];
   const elsewhere = new Set<string>();
   const fallbacks: Fallback<string>[] = [];
@@ -66,10 +72,10 @@ export function recipientsOf(
     const mailbox = queries.mailboxById(id);
     if (mailbox === undefined) continue;
     const isGroup = queries.recipients.isGroup(id);
-    if (isGroup && !accepts(mailbox)) continue;
+    if (isGroup && accepts?.(mailbox) === false) continue;
     const recipients = (isSpam && !isGroup ? undefined : queries.recipients.recipientsOf(id)) ?? NO_RECIPIENTS;
-    const targets = targetsOf(queries, recipients);
-    const relied = isGroup ? undefined : recipients.keepsCopy ? [] : onlyElsewhere(queries, targets, accepts);
+    const targets = targetsOf(queries, recipients, needsHub);
+    const relied = isGroup ? undefined : recipients.keepsCopy ? [] : onlyElsewhere(queries, targets, gates);
     const isKept = relied?.length === 0;
     if (!isGroup && recipients !== NO_RECIPIENTS && mayForward?.(mailbox, isKept) === false) {
       mailboxes.push(mailbox);
@@ -90,14 +96,23 @@ interface Targets {
   readonly away: readonly string[];
 }
 
-function targetsOf(queries: Queries, { recipientIds, elsewhere }: FurtherRecipients): Targets {
+function targetsOf(
+  queries: Queries,
+  { recipientIds, elsewhere }: FurtherRecipients,
+  needsHub?: Gates['needsHub'],
+): Targets {
   const [ids, away] = [[...recipientIds], [] as string[]];
   for (const reference of elsewhere) {
     const [id, guid] = [idFor(queries, reference), guidIn(reference)];
     if (id !== undefined) ids.push(id);
     else if (guid !== UNRESOLVED_GUID) away.push(referenceOrAddress(addressIn(reference), guid));
   }
-  return { ids, away };
+  if (needsHub === undefined) return { ids, away };
+  const local: number[] = [];
+  for (const target of ids.flatMap((id) => queries.mailboxById(id) ?? []))
+    if (needsHub(target)) away.push(referenceTo(target));
+    else local.push(target.id);
+  return { ids: local, away };
 }
 
 /** Also of a mailbox that was removed here; not of one that has left or is arriving. */
@@ -113,7 +128,7 @@ export function idFor(queries: Queries, reference: string): number | undefined {
 function onlyElsewhere(
   queries: Queries,
   targets: Targets,
-  accepts: (group: Mailbox) => boolean,
+  { accepts, needsHub }: Gates,
 ): readonly string[] | undefined {
   const away = new Set(targets.away);
   const seen = new Set(targets.ids);
@@ -121,8 +136,8 @@ function onlyElsewhere(
     const target = queries.mailboxById(id);
     if (target === undefined) continue;
     if (!queries.recipients.isGroup(id)) return undefined;
-    if (!accepts(target)) continue;
-    const members = targetsOf(queries, queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS);
+    if (accepts?.(target) === false) continue;
+    const members = targetsOf(queries, queries.recipients.recipientsOf(id) ?? NO_RECIPIENTS, needsHub);
     for (const member of members.ids) seen.add(member);
     for (const reference of members.away) away.add(reference);
   }

@@ -49,7 +49,7 @@ export class GroupSenders {
     const hasList = acceptedSenders.length + acceptedGroups.length > 0;
     if (!requiresLogin && !hasList) return 'allowed';
     const trace = decodeTrace(this.#delivery.trace);
-    const guids = [trace.submitter, trace.senderGuid].filter((guid) => guid !== undefined);
+    const guids = [trace.submitter, trace.isActing ? undefined : trace.senderGuid].filter((guid) => guid !== undefined);
     // A user who may send as the group must get the bounces of that mail.
     if (originOf(trace) === 'ourselves') return this.#among(queries, guids, queries.recipients.sendersOf(groupId));
     const hasLogin = trace.submitter !== undefined;

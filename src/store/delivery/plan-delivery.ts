@@ -4,7 +4,8 @@
  * attempt was lost, the message has been deleted, or another copy is active now.
  *
  * Group members and forwarding targets in other storage groups get it through the outbox, in the same step, and a hub
- * carries it there (transport/sending/internal-forwarder.ts). So do the redirects and replies of scripts.
+ * carries it there (transport/sending/internal-forwarder.ts). So do the redirects and replies of scripts, and the local
+ * members and targets whom the mail policy may treat differently, because only a hub applies it.
  *
  * The log may end between two records, and the hub then retries. The order of the records makes that safe: first the
  * outbox, whose ids the next attempt finds, then the scripts' marks, and the delivery last.
@@ -24,8 +25,9 @@ import {
   SENDER_NOT_ACCEPTED,
   sizeOf,
 } from '../../mail/transit/delivery.ts';
-import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { decodeTrace, type OnwardChecks } from '../../mail/transit/delivery-trace.ts';
 import { type Fallback, MAX_FALLBACK_RECIPIENTS } from '../../mail/transit/fallbacks.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
 import { isTaggedForm } from '../../mail/transit/recipient-names.ts';
 import { addressIn, guidIn, isKeeper, referenceTo } from '../../mail/transit/recipient-reference.ts';
 import { saysSpam } from '../../mail/transit/spam-status.ts';
@@ -42,7 +44,7 @@ import type { Arrival } from '../rules/delivery-scripts.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { Audience, type Share } from './audience.ts';
 import { deliveredWithHeads } from './delivery-facts.ts';
-import { type ForwardingGate, mailboxFor, recipientsOf } from './further-recipients.ts';
+import { type Gates, mailboxFor, recipientsOf } from './further-recipients.ts';
 import type { GroupSenders, SenderVerdict } from './group-senders.ts';
 import { ListedSenders } from './listed-senders.ts';
 
@@ -113,7 +115,7 @@ export function planDelivery(
     const sizeBytes = messageBytes + (fields?.length ?? 0);
     return planRecipient(
       state,
-      { recipient, name, fields, sizeBytes, isJunk, listed, hops, fateOf, senders },
+      { recipient, name, fields, sizeBytes, isJunk, listed, hops, checks: found.checks, fateOf, senders },
       served,
       audience,
     );
@@ -151,6 +153,7 @@ interface Incoming {
   readonly isJunk: boolean;
   readonly listed: ListedSenders;
   readonly hops: number;
+  readonly checks: OnwardChecks | undefined;
   readonly fateOf: FateOf;
   readonly senders: GroupSenders;
 }
@@ -183,7 +186,7 @@ function planRecipient(
   const missing = recipients.filter(({ mailbox }) => !served.has(mailbox.id));
   const forwarding = planner.onlyForwarding.filter(({ mailbox: { id } }) => !served.has(id) && !audience.has(id, true));
   if (missing.length + away.length === 0) {
-    if (audience.hasRoom(state, forwarding.length, [])) audience.add(forwarding, [], name, []);
+    if (audience.hasRoom(state, forwarding.length, [])) audience.add(forwarding, name);
     return { recipient, outcome: 'duplicate' };
   }
   const added = missing.filter(({ mailbox }) => !audience.has(mailbox.id));
@@ -197,12 +200,13 @@ function planRecipient(
   const shares = added.map((each) => planner.shareOf(each));
   const reason = isForAll ? refusalBy(shares) : undefined;
   if (reason !== undefined) return { recipient, outcome: 'refused', code: REJECTED, message: reason };
-  audience.add([...forwarding, ...shares], away, name, fallbacksOf(found));
+  audience.add([...forwarding, ...shares], name);
+  audience.addAway(away, name, named?.address ?? name, fallbacksOf(found));
   return { recipient, outcome: 'delivered' };
 }
 
 /** Runs the scripts of each mailbox that one envelope recipient reaches, once. */
-class SharePlanner {
+class SharePlanner implements Gates {
   /** The mailboxes that forward the message without keeping a copy, if their scripts had an effect. */
   readonly onlyForwarding: Share[] = [];
   readonly #shares = new Map<number, Share>();
@@ -221,7 +225,7 @@ class SharePlanner {
   }
 
   /** The organisation's script runs before an administrator's forwarding, and can stop it. */
-  readonly mayForward: ForwardingGate = (mailbox, isKept) => {
+  readonly mayForward = (mailbox: Mailbox, isKept: boolean): boolean => {
     const [recipient] = withInboxes(this.#present, [mailbox]).recipients;
     const share = recipient && this.shareOf(recipient, isKept ? 'copy' : 'only');
     if (share?.fate.forwarding === 'only' && hasEffect(share.fate)) this.onlyForwarding.push(share);
@@ -233,6 +237,11 @@ class SharePlanner {
     if (verdict !== 'allowed') this.#closed = (this.#closed ?? new Map()).set(group.address, verdict);
     return verdict === 'allowed';
   };
+
+  get needsHub(): Gates['needsHub'] {
+    const { checks } = this.#incoming;
+    return checks && (({ address }) => checks === 'all' || domainOf(address) !== domainOf(this.#named?.address ?? ''));
+  }
 
   /** If others get the message, a group that does not accept its sender is only noted for tracking. */
   refusalByGroups(reachesNobody: boolean, audience: Audience): DeliveryResult | undefined {
@@ -367,7 +376,7 @@ function recipientsWithInbox(
 ): Found | undefined {
   if (named === undefined) return withInboxes(state, []);
   if (state.queries.recipients.recipientsOf(named.id) === undefined) return withInboxes(state, [named]);
-  const found = recipientsOf(state.queries, [named.id], isJunk, planner?.mayForward, planner?.accepts);
+  const found = recipientsOf(state.queries, [named.id], isJunk, planner);
   return found && { ...withInboxes(state, found.mailboxes), away: found.elsewhere, fallbacks: found.fallbacks };
 }
 

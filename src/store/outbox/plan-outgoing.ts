@@ -3,6 +3,7 @@
 import { assert } from '../../base/assert.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
+import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import type { Fallback } from '../../mail/transit/fallbacks.ts';
 import { encodeOutgoing, newOutgoing, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import type { Plan } from '../bodies/large-messages.ts';
@@ -26,6 +27,8 @@ export interface Leaving {
   readonly fallbacks?: readonly Fallback<string>[] | undefined;
   /** By recipient: the GUID of the mailbox whose script has queued it. */
   readonly ruleOwners?: ReadonlyMap<string, string> | undefined;
+  /** By recipient: its `passedBy` (mail/transit/outgoing.ts). */
+  readonly passers?: ReadonlyMap<string, string> | undefined;
 }
 
 export function planOutgoing(
@@ -53,7 +56,20 @@ export function planLeaving(state: PlanContext, messages: readonly Leaving[]): r
   assert(folderId !== undefined, 'A folder that is made has an id');
   const [uid, bodyId] = [folder?.uidNext ?? 1, state.tally.nextBodyId];
   const places = (index: number) => ({ folderId, uid: uid + index, bodyId: bodyId + index });
-  return [...created, ...fresh.map((message, index) => acceptance(state, message, places(index)))];
+  return [...created, ...fresh.map((message, index) => acceptance(state, asCopy(message) ?? message, places(index)))];
+}
+
+/** The same value for each recipient of a delivery. */
+export function forEachRecipient({ recipients }: Delivery, value: string): ReadonlyMap<string, string> {
+  return new Map(recipients.map((recipient) => [recipient, value]));
+}
+
+/** A copy by a domain's rule is a forwarding: it is checked, counts for the submitter, and is held by a lock. */
+function asCopy({ delivery, originalId }: Leaving): Leaving | undefined {
+  const { domain, guid } = (originalId === undefined && decodeTrace(delivery.trace).copy) || {};
+  if (!domain) return undefined;
+  const ruleOwners = guid === undefined ? undefined : forEachRecipient(delivery, guid);
+  return { delivery, originalId: delivery.deliveryId, ruleOwners, passers: forEachRecipient(delivery, `@${domain}`) };
 }
 
 function wasTaken({ queries }: PlanContext, { deliveryId, acceptedMs }: Delivery): boolean {
@@ -77,7 +93,7 @@ export function outboxOf({ queries }: PlanContext): Folder | undefined {
 
 function acceptance(
   present: PlanContext,
-  { delivery, originalId, ruleOwners, fallbacks }: Leaving,
+  { delivery, originalId, ruleOwners, passers, fallbacks }: Leaving,
   place: Pick<FactOf<'OutgoingAccepted'>, 'folderId' | 'uid' | 'bodyId'>,
 ): FactOf<'OutgoingAccepted'> {
   assert(delivery.deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
@@ -90,7 +106,9 @@ function acceptance(
     originalId,
     fallbacks,
   );
-  const recipients = state.recipients.map((each) => {
+  const recipients = state.recipients.map((recipient) => {
+    const passedBy = present.formatLevel < neededLevel.onwardPolicy ? undefined : passers?.get(recipient.address);
+    const each = passedBy === undefined ? recipient : { ...recipient, passedBy };
     if (ruleOwners === undefined || present.formatLevel < neededLevel.senderAccounts) return each;
     const ruleOwner = ruleOwners.get(each.address);
     return ruleOwner === undefined ? { ...each, isUncounted: true as const } : { ...each, ruleOwner };

@@ -64,6 +64,8 @@ export interface Fate {
   readonly redirects: readonly string[];
   /** The external ones among `redirects` that the user's script has asked for. A later lock holds them. */
   readonly ownRedirects?: readonly string[];
+  /** The organisation's among `redirects`. A customer's transport rule must not stop them. */
+  readonly exemptRedirects?: readonly string[];
   /**
    * Of a mailbox whose mail an administrator forwards. `stopped`: by the organisation's script. `only`: the mailbox
    * keeps no copy, and this is what the scripts do besides.
@@ -213,6 +215,7 @@ class ActionPlan {
       filed,
       redirects: redirects ?? [],
       ownRedirects,
+      exemptRedirects: redirects?.filter((address) => !this.#isOwners(address)) ?? [],
       marks: this.#marks,
       reply,
       notifications: this.#notifications(actions, this.#landing.room.replies - (reply === undefined ? 0 : 1)),
@@ -380,6 +383,7 @@ class ActionPlan {
       delivery: { ...written, recipients, trace },
       originalId: written.deliveryId,
       ruleOwners: new Map(held.map((address) => [address, this.#landing.mailbox.guid])),
+      passers: new Map(isOwners ? recipients.map((address) => [address, this.#landing.mailbox.address]) : []),
     };
   }
 

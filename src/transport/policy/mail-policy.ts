@@ -3,6 +3,7 @@ import {
   type DomainIds,
   type PolicyPart,
   type PolicySetting,
+  parsePolicySettingName,
   policySettingName,
 } from '../../mail/policy/policy-part.ts';
 
@@ -14,6 +15,8 @@ interface HeldPart {
 
 export class MailPolicy {
   readonly #parts = new Map<string, HeldPart>();
+  /** The names of the parts that some domain has. */
+  readonly #domainParts = new Set<string>();
   readonly #domainIds: () => DomainIds | undefined;
 
   /** Parts that are the same in `previous` are not compiled again. */
@@ -24,6 +27,8 @@ export class MailPolicy {
   ) {
     this.#domainIds = domainIds;
     for (const { name, value } of settings) {
+      const { part, domain } = parsePolicySettingName(name);
+      if (domain !== undefined) this.#domainParts.add(part);
       const known = previous === undefined ? undefined : previous.#parts.get(name);
       this.#parts.set(name, known?.json === value ? known : { json: value, compiled: new WeakMap() });
     }
@@ -31,6 +36,15 @@ export class MailPolicy {
 
   get isEmpty(): boolean {
     return this.#parts.size === 0;
+  }
+
+  /** Whether the organisation or any domain has set this part. */
+  has(part: PolicyPart<unknown>): boolean {
+    return this.#parts.has(policySettingName(part.name)) || this.hasForDomains(part);
+  }
+
+  hasForDomains({ name }: PolicyPart<unknown>): boolean {
+    return this.#domainParts.has(name);
   }
 
   /**

@@ -5,23 +5,22 @@
 
 import { createHash } from 'node:crypto';
 import type { YieldTurn } from '../../base/async/turns.ts';
-import { crc32, sha256 } from '../../base/checksum.ts';
+import { crc32 } from '../../base/checksum.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { eachPiece, type Pieces, piecesOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
 import { type MessageStructure, parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
-import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
+import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
-import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
+import { addressesOf, Dispatcher, type DispatcherOptions, queueForRefused } from '../delivery/dispatcher.ts';
+import { isSuccess, type RecipientReplies } from '../delivery/recipient-replies.ts';
 import { type MailPolicy, noPolicy } from '../policy/mail-policy.ts';
-import type { MarkedRecipient, PartRoute, QuarantineRouter } from '../quarantine/quarantine-router.ts';
+import type { MarkedRecipient } from '../quarantine/quarantine-router.ts';
 import { type Reply, replies } from '../replies.ts';
-import type { Route } from '../route.ts';
 import type { Arrival } from '../rules/rule-matcher.ts';
-import type { FollowUp, RulePlanner, Version } from '../rules/rule-planner.ts';
-import { withOwnId } from '../rules/versions.ts';
+import type { RulePlanner } from '../rules/rule-planner.ts';
 import type { DeliveryIds } from './delivery-id.ts';
 import type { HeldMessage } from './received-bytes.ts';
 
@@ -57,11 +56,8 @@ export type Verdict =
   /** The outcome is unknown, so the connection is closed without a reply. */
   | { readonly kind: 'no-answer' };
 
-export interface AcceptanceOptions {
-  /** The current routes, by storage group. */
-  readonly routes: ReadonlyMap<string, Route>;
+export interface AcceptanceOptions extends DispatcherOptions {
   readonly ids: DeliveryIds;
-  readonly quarantine?: Pick<QuarantineRouter, 'divert'>;
   readonly rules?: Pick<RulePlanner, 'plan' | 'rejections'>;
   /** Returns a reply if the submitting account may not send. It gets the delivery id, so that a retry counts once. */
   readonly refusalOf?: (message: IncomingMessage, delivery: Delivery) => Promise<Reply | undefined>;
@@ -77,6 +73,7 @@ interface Findings extends Pick<Delivery, 'coming'> {
 
 export class Acceptance {
   readonly #options: AcceptanceOptions;
+  readonly #dispatcher: Dispatcher;
   /**
    * By the id of an unanswered message, for as long as `ids` holds it. Changed rules would divide the recipients of the
    * retry differently, and the outbox would take the new parts as new mail.
@@ -85,6 +82,7 @@ export class Acceptance {
 
   constructor(options: AcceptanceOptions) {
     this.#options = options;
+    this.#dispatcher = new Dispatcher(options);
   }
 
   async accept(message: IncomingMessage): Promise<Verdict> {
@@ -145,8 +143,8 @@ export class Acceptance {
     if (plan?.versions.length === 0) return plan.rejections;
     const refusal = login && (await this.#options.refusalOf?.(message, whole));
     if (refusal !== undefined) return toAll(whole, refusal);
-    const parts = (plan?.versions ?? [arrival]).flatMap((version) => this.#partsOfVersion(version, policy));
-    const delivered = await this.#deliver(parts);
+    const parts = (plan?.versions ?? [arrival]).flatMap((version) => this.#dispatcher.partsOf(version, policy));
+    const delivered = await this.#dispatcher.deliver(parts);
     if (delivered === undefined) return undefined;
     const responses = plan?.rejections.size ? new Map([...delivered, ...plan.rejections]) : delivered;
     const successes = [...responses.values()].filter(isSuccess).length;
@@ -154,7 +152,11 @@ export class Acceptance {
     const final =
       isMixed && message.hasOneReply ? await queueForRefused(parts, responses, whole.deliveryId) : responses;
     if (final === undefined || !plan?.followUps.length) return final;
-    const sent = await Promise.all(plan.followUps.map((each) => this.#sendFollowUp(each, final, policy)));
+    const due = plan.followUps.filter(({ about }) =>
+      about.some((each) => isSuccess(final.get(each) ?? replies.internal)),
+    );
+    // If one is neither delivered nor queued, the client gets no reply, and retries with this id.
+    const sent = await Promise.all(due.map((each) => this.#dispatcher.sendFollowUp(each, policy)));
     return sent.every(Boolean) ? final : undefined;
   }
 
@@ -163,53 +165,6 @@ export class Acceptance {
     const rejections = policy.isEmpty ? undefined : await this.#options.rules?.rejections(arrival);
     const refusal = await this.#options.refusalOf?.(message, delivery);
     return new Map([...toAll(delivery, refusal ?? replies.accepted(delivery.deliveryId)), ...(rejections ?? [])]);
-  }
-
-  #deliver(parts: readonly Part<PartRoute>[]): Promise<RecipientReplies | undefined> {
-    const all = parts.map((part) => deliverPart(part, parts, this.#options.routes));
-    return all.length === 1 && all[0] !== undefined ? all[0] : Promise.all(all).then(joined);
-  }
-
-  /** False if it is due, but neither delivered nor queued. The client then gets no reply, and retries with this id. */
-  async #sendFollowUp(
-    { delivery, recipients, about }: FollowUp,
-    final: RecipientReplies,
-    policy: MailPolicy,
-  ): Promise<boolean> {
-    if (!about.some((address) => isSuccess(final.get(address) ?? replies.internal))) return true;
-    const addressed = { ...delivery, recipients: addressesOf(recipients) };
-    const parts = this.#partsOfVersion({ recipients, delivery: addressed }, policy);
-    const responses = await this.#deliver(parts);
-    return responses !== undefined && (await queueForRefused(parts, responses, delivery.deliveryId)) !== undefined;
-  }
-
-  /** The version's `delivery` still names all recipients of the message. */
-  #partsOfVersion({ recipients, delivery }: Version, policy: MailPolicy): readonly Part<PartRoute>[] {
-    const { parts: held = [], others = recipients } =
-      this.#options.quarantine?.divert(recipients, delivery, policy) ?? {};
-    const isForAll = recipients.length >= delivery.recipients.length;
-    if (isForAll && held.length === 0) return this.#partsOf(recipients, delivery);
-    const parts = this.#partsOf(others, { ...delivery, recipients: addressesOf(others) });
-    const apart = (part: Part<Route>) => ({
-      ...part,
-      delivery: withOwnId(part.delivery, 'version', !part.delivery.isOutgoing),
-    });
-    return [...held, ...(isForAll ? parts : parts.map(apart))];
-  }
-
-  /** One part for each storage group's mailboxes, and then one for each outbox. */
-  #partsOf(all: readonly AcceptedRecipient[], whole: Delivery): readonly Part<Route>[] {
-    const { routes } = this.#options;
-    const first = all[0]?.storageGroup;
-    if (first !== undefined && all.every(({ storageGroup, isOutgoing }) => storageGroup === first && !isOutgoing))
-      return [{ route: routes.get(first), delivery: whole }];
-    const split = (some: readonly AcceptedRecipient[], delivery: Delivery): Part<Route>[] =>
-      [...Map.groupBy(some, ({ storageGroup }) => storageGroup)].map(([storageGroup, recipients]) => {
-        const addresses = new Set(recipients.map(({ address }) => address));
-        return { route: routes.get(storageGroup), delivery: { ...delivery, recipients: [...addresses] } };
-      });
-    const { outgoing, incoming = [] } = Object.groupBy(all, ({ isOutgoing }) => (isOutgoing ? 'outgoing' : 'incoming'));
-    return [...split(incoming, whole), ...(outgoing === undefined ? [] : split(outgoing, outgoingOf(whole)))];
   }
 
   #log(delivery: Delivery, responses: readonly Reply[]): void {
@@ -222,17 +177,8 @@ export class Acceptance {
   }
 }
 
-function addressesOf(recipients: readonly AcceptedRecipient[]): readonly string[] {
-  return [...new Set(recipients.map(({ address }) => address))];
-}
-
 function toAll({ recipients }: Delivery, reply: Reply): RecipientReplies {
   return new Map(recipients.map((address) => [address, reply]));
-}
-
-/** Undefined if the outcome of any part is unknown. */
-function joined(all: readonly (RecipientReplies | undefined)[]): RecipientReplies | undefined {
-  return all.every((each) => each !== undefined) ? new Map(all.flatMap((each) => [...each])) : undefined;
 }
 
 async function sumsOf(pieces: Pieces, addedBytes: number, yieldTurn: YieldTurn): Promise<Omit<Findings, 'parsed'>> {
@@ -245,28 +191,4 @@ async function sumsOf(pieces: Pieces, addedBytes: number, yieldTurn: YieldTurn):
     position += piece.length;
   }
   return { coming: { ...pieces, crc32: checksum }, content: digest.digest() };
-}
-
-/** Needs its own id: the same storage group may also get the message for a mailbox, and queues deduplicate by id. */
-function outgoingOf(whole: Delivery): Delivery {
-  const deliveryId = sha256(whole.deliveryId, Buffer.from('outgoing')).subarray(0, deliveryLimits.idBytes);
-  return { ...whole, deliveryId, isOutgoing: true };
-}
-
-/**
- * Handles a partial success that gets a single reply. An error would make the sender retry for days, duplicating the
- * message for the recipients that have it. So the hub replies with success and queues it for the others.
- */
-async function queueForRefused(
-  parts: readonly Part<PartRoute>[],
-  responses: RecipientReplies,
-  deliveryId: Buffer,
-): Promise<RecipientReplies | undefined> {
-  const kept = parts.map(async ({ route, delivery }) => {
-    const recipients = delivery.recipients.filter((address) => !isSuccess(responses.get(address) ?? replies.internal));
-    return recipients.length === 0 || route?.owe({ ...delivery, recipients }, responses);
-  });
-  if (!(await Promise.all(kept)).every((isKept) => isKept === true)) return undefined;
-  const accepted = replies.accepted(deliveryId);
-  return new Map([...responses.keys()].map((address) => [address, accepted]));
 }

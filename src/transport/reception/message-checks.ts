@@ -11,6 +11,7 @@ import { isInDomains } from '../../mail/domains.ts';
 import { compileDevices, receiveConnectorsPart } from '../../mail/policy/receive-connectors.ts';
 import { authorsOf, fromAddressesOf } from '../../mail/transit/authors.ts';
 import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
+import { claimsProbe, isProbeFor } from '../../mail/transit/probe-sender.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
 import { saysSpam } from '../../mail/transit/spam-status.ts';
 import { asSubmitted } from '../../mail/transit/submitted-message.ts';
@@ -44,6 +45,16 @@ const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
 export function isOwnLmtp(options: CheckOptions, { remoteAddress }: ClientSession): boolean {
   const client = options.kind === 'lmtp' ? options.clientAt(remoteAddress) : undefined;
   return client !== undefined && (client.isNear || client.isInternal);
+}
+
+/** A message of Test-Failover passes no filter. `addRecipient` verifies the claim. */
+function isProbe(session: ClientSession): boolean {
+  return claimsProbe(senderOf(session));
+}
+
+function isSealedFor({ probeKey, clock }: CheckOptions, session: ClientSession, recipient: string): boolean {
+  const key = probeKey?.();
+  return key !== undefined && isProbeFor(senderOf(session), recipient, key, clock.wallMs());
 }
 
 /** Whether a receive connector lets the client relay. An internal server never may: it brings mail from anyone. */
@@ -82,6 +93,7 @@ export async function addRecipient(
   name: string,
 ): Promise<Reply | undefined> {
   if (rcpts.length >= options.limits.maxRecipients) return replies.tooManyRecipients;
+  if (isProbe(session) && !isSealedFor(options, session, name)) return replies.senderBlocked;
   const response = await resolve(options, session, policy, name);
   if ('code' in response) return response;
   if (recipients.length + response.length > maxRecipientsAt(options.formatLevel?.() ?? FIRST_LEVEL))
@@ -159,6 +171,7 @@ export async function checkAndAccept(
   const trace = traceOf(session, {
     login: login?.address,
     submitter: login?.guid,
+    isActing: login?.isActing,
     origin,
     hostName: options.hostName,
     wallMs: acceptedMs,
@@ -254,7 +267,7 @@ async function authenticateAndJudge(
   { recipients }: SessionState,
   isDevice: boolean,
 ): Promise<[CheckedMessage, SpamVerdict]> {
-  if (isOwnLmtp(options, session)) return [{ bytes, results: undefined }, NOT_JUDGED];
+  if (isOwnLmtp(options, session) || isProbe(session)) return [{ bytes, results: undefined }, NOT_JUDGED];
   const { checks, spamFilter } = options;
   const names = recipients.map(({ name }) => name);
   const isSubmitted = options.kind === 'submission';

@@ -33,6 +33,8 @@ export interface ReceptionPorts {
   readonly policy?: () => Promise<MailPolicy | undefined>;
   clientAt(address: string): KnownClient;
   drawIdBasis(): Buffer;
+  /** Seals the senders of Test-Failover's messages. */
+  readonly probeKey?: () => Uint8Array | undefined;
   accept(message: IncomingMessage): Promise<Verdict>;
   /** Absent: senders are not authenticated. */
   readonly checks?: SenderChecks | undefined;
@@ -49,7 +51,8 @@ export interface LoginAccount {
   readonly others?: readonly string[] | undefined;
 }
 
-export type Login = LoginAccount & { readonly others: readonly string[] };
+/** `isActing`: the user sends for a calendar's owner, without Send As. */
+export type Login = LoginAccount & { readonly others: readonly string[]; readonly isActing?: true };
 type LoginMailbox = LoginAccount & { readonly mailboxId: number };
 
 /** `delegate`: the user who logged in, if the login name also selected another user's mailbox. */

@@ -3,6 +3,7 @@
  * reply for each recipient, and does not check mail from our own servers again. Ports 587 and 465 (submission; 465 with
  * implicit TLS, RFC 8314 3.3) take mail from logged-in users, also for other domains.
  */
+
 import type net from 'node:net';
 import {
   SMTPServer,
@@ -19,6 +20,7 @@ import { messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
 import type { ConnectionLimiter } from '../../base/wire/connection-limiter.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
+import { claimsProbe } from '../../mail/transit/probe-sender.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import type { ReceptionLimits } from '../limits.ts';
 import { noPolicy } from '../policy/mail-policy.ts';
@@ -220,7 +222,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   ): Promise<Reply | undefined> {
     const policy = await (this.#ports.policy?.() ?? noPolicy);
     if (policy === undefined) return replies.policyUnavailable;
-    state.policy = policy;
+    state.policy = claimsProbe(sender.address) ? noPolicy : policy;
     if (this.#ports.kind !== 'submission') return undefined;
     const login = loginOf(session);
     if (login === undefined) return replies.loginFirst;

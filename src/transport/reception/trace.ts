@@ -15,6 +15,7 @@ export interface TraceFacts {
   readonly login: string | undefined;
   /** The GUID of that account. */
   readonly submitter?: string | undefined;
+  readonly isActing?: true | undefined;
   readonly origin?: Origin | undefined;
   readonly hostName: string;
   readonly wallMs: number;
@@ -35,8 +36,17 @@ const NOT_IN_COMMENTS = /[()\\]/g;
 export function traceOf(session: ClientSession, facts: TraceFacts): string {
   // If several names lead to one mailbox, the first counts.
   const names = new Map([...facts.mailboxes].reverse().map(([name, mailbox]) => [mailbox, name] as const));
-  const { origin, results, spam, lists, submitter } = facts;
-  return encodeTrace({ received: receivedBy(session, facts), origin, names, results, spam, lists, submitter });
+  const { origin, results, spam, lists, submitter, isActing } = facts;
+  return encodeTrace({
+    received: receivedBy(session, facts),
+    origin,
+    names,
+    results,
+    spam,
+    lists,
+    submitter,
+    isActing,
+  });
 }
 
 function receivedBy(session: ClientSession, { login, hostName, wallMs }: TraceFacts): string {

@@ -1,23 +1,30 @@
 /** Describes a message's sender and recipients to the transport rules, and returns each recipient's outcome. */
+
 import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
+import { piecesOf } from '../../base/pieces.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { RecipientDirectory, RecipientMailbox } from '../../directory/recipients.ts';
 import { areSeparated, type Customers } from '../../mail/customers.ts';
 import type { MessageStructure } from '../../mail/message/mime.ts';
+import { senderListsPart } from '../../mail/policy/sender-lists.ts';
 import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
-import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { type DeliveryTrace, decodeTrace, type OnwardChecks } from '../../mail/transit/delivery-trace.ts';
+import { originOf } from '../../mail/transit/origin.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import { calendarFilesIn } from '../../mail/transport-rules/calendar-files.ts';
 import {
   authorsIn,
   compileRules,
   identityOf,
   matchRules,
   ownersOf,
+  type Party,
   type RuledMessage,
   recipientDomains,
 } from '../../mail/transport-rules/evaluation.ts';
+import { dueRules, type OnwardStep } from '../../mail/transport-rules/onward-rules.ts';
 import { outcomeOf, type RuleOutcome } from '../../mail/transport-rules/outcome.ts';
 import { transportRules } from '../../mail/transport-rules/rule.ts';
 import type { MailPolicy } from '../policy/mail-policy.ts';
@@ -30,8 +37,8 @@ export interface MatcherOptions {
   readonly clock: Clock;
 }
 
-/** `name`: the address in RCPT. */
-export type NamedRecipient = RecipientMailbox & { readonly name?: string };
+/** `name`: the address in RCPT. `passedBy`: as in OutgoingRecipient, for one that was added later. */
+export type NamedRecipient = RecipientMailbox & { readonly name?: string; readonly passedBy?: string | undefined };
 
 export interface Arrival {
   readonly delivery: Delivery;
@@ -47,9 +54,12 @@ export interface RuledRecipient extends RuleOutcome {
   readonly names: readonly string[];
 }
 
+type DistinctRecipient = Pick<RuledRecipient, 'recipient' | 'names'> & Pick<Party, 'domains' | 'left'>;
+
 export class RuleMatcher {
   readonly #options: MatcherOptions;
   readonly #groups: GroupCache;
+  readonly #yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
   readonly #isSameCustomer: RuledMessage['isSameCustomer'] = (one, other) =>
     !areSeparated(this.#options.customers?.() ?? {}, one, other);
 
@@ -58,38 +68,78 @@ export class RuleMatcher {
     this.#groups = new GroupCache(options.finders, options.clock);
   }
 
-  /** Empty if no rule applies to any recipient. Undefined if the result depends on a group that cannot be read. */
+  /**
+   * Empty if no rule applies to any recipient. Undefined if the result depends on a group that cannot be read.
+   * Problems as of Pieces.
+   */
   async match(arrival: Arrival): Promise<readonly RuledRecipient[] | undefined> {
-    const { delivery, parsed, policy } = arrival;
-    const { clock, directory } = this.#options;
-    const domains = this.#provenDomains(arrival);
-    const distinct = this.#distinct(arrival.recipients);
-    const sets = ownersOf({ domains }, distinct).flatMap(
-      (owner) => policy.compiled(transportRules, compileRules, owner) ?? [],
-    );
+    const { delivery, parsed } = arrival;
+    const { domains, distinct, sets, trace } = this.#concerned(arrival);
     if (sets.length === 0) return [];
-    const recipients = distinct.map(({ recipient, names, domains }) => {
-      const address = addressIn(recipient.address);
-      const own = identityOf(address, guidIn(recipient.address) ?? directory.guidFor(address));
-      const aliases = this.#identities(names.filter((name) => name !== address));
-      return { recipient, names, domains, identities: [own, ...aliases] };
-    });
+    const recipients = distinct.map((each) => ({ ...each, identities: this.#identitiesOf(each, trace) }));
     const message: RuledMessage = {
       bytes: delivery.bytes,
       sizeBytes: sizeOf(delivery),
       root: parsed.root,
+      embedded: sets.some((each) => each.testsAttachments)
+        ? await calendarFilesIn(delivery.coming ?? piecesOf(delivery.bytes), parsed.root, this.#yieldTurn)
+        : undefined,
       sender: { domains, identities: this.#identities([delivery.sender, arrival.login ?? '', ...authorsIn(parsed)]) },
       recipients,
       isMember: await this.#groups.membership(sets.flatMap(({ groups }) => groups)),
       isSameCustomer: this.#isSameCustomer,
     };
-    const matched = await runInTurns(matchRules(sets, message), () => sleep(clock, 0));
+    const matched = await runInTurns(matchRules(sets, message), this.#yieldTurn);
     if (matched === undefined || matched.every(({ length }) => length === 0)) return matched && [];
-    return recipients.map((each, index) => ({
-      recipient: each.recipient,
-      names: each.names,
-      ...outcomeOf(matched[index] ?? [], each, message),
-    }));
+    return recipients.map((each, index) => {
+      const rules = matched[index] ?? [];
+      const due = trace === undefined ? rules : dueRules(rules, this.#stepTo(each, trace));
+      return { recipient: each.recipient, names: each.names, ...outcomeOf(due, each, message) };
+    });
+  }
+
+  /** Which members and targets the store must hand back for another check. */
+  checksFor(arrival: Arrival): OnwardChecks | undefined {
+    const { policy } = arrival;
+    const wanted = policy.has(transportRules) ? this.#concerned(arrival).sets.map(({ checks }) => checks) : [];
+    if (wanted.includes('all')) return 'all';
+    const hasDomainParts = policy.hasForDomains(transportRules) || policy.hasForDomains(senderListsPart);
+    return hasDomainParts || wanted.includes('domains') ? 'domains' : undefined;
+  }
+
+  /** `trace` is set for recipients that were added later. A customer's rules do not judge its own copies. */
+  #concerned(arrival: Arrival) {
+    const passedBy = arrival.recipients[0]?.passedBy;
+    const trace = passedBy === undefined ? undefined : decodeTrace(arrival.delivery.trace);
+    const isReply = trace !== undefined && originOf(trace) === 'ourselves';
+    const domains = isReply ? [domainOf(passedBy ?? '')] : this.#provenDomains(arrival);
+    const distinct = this.#distinct(arrival.recipients, domains);
+    const copiedBy = trace?.copy?.domain;
+    const sets = ownersOf({ domains }, distinct)
+      .filter((owner) => owner === undefined || copiedBy === undefined || !this.#isSameCustomer(owner, copiedBy))
+      .flatMap((owner) => arrival.policy.compiled(transportRules, compileRules, owner) ?? []);
+    return { domains, distinct, sets, trace };
+  }
+
+  /** Within a customer, a member also counts as its group, so that an exception for the group covers it. */
+  #identitiesOf({ recipient, names, domains: [domain] }: DistinctRecipient, trace: DeliveryTrace | undefined) {
+    const address = addressIn(recipient.address);
+    const own = identityOf(address, guidIn(recipient.address) ?? this.#options.directory.guidFor(address));
+    const passers = [recipient.passedBy, trace?.names.get(address)].flatMap((each) =>
+      each !== undefined && domain !== undefined && this.#isSameCustomer(domain, each) ? each : [],
+    );
+    return [own, ...this.#identities([...names, ...passers].filter((name) => name !== address))];
+  }
+
+  #stepTo({ recipient: { passedBy = '' }, domains: [domain] }: DistinctRecipient, trace: DeliveryTrace): OnwardStep {
+    const origin = originOf(trace);
+    return {
+      acted: trace.acted ?? [],
+      copiedBy: trace.copy?.domain,
+      entered: domain === undefined || this.#isSameCustomer(domain, passedBy) ? undefined : domain,
+      staysSigned: domain === undefined && (origin === 'outside' || origin === 'redirect'),
+      isSameCustomer: this.#isSameCustomer,
+    };
   }
 
   /** Anybody can claim a sender address, so it counts only after a login or from a trusted device. */
@@ -99,12 +149,17 @@ export class RuleMatcher {
     return [login ?? '', sender].filter((address) => this.#isOurs(address)).map(domainOf);
   }
 
-  #distinct(all: readonly NamedRecipient[]) {
+  /** Once a message has entered another customer, the rules of its sender's domains no longer concern it. */
+  #distinct(all: readonly NamedRecipient[], senderDomains: readonly string[]): readonly DistinctRecipient[] {
     return [...Map.groupBy(all, ({ address }) => address)].map(([reference, same]) => {
       const [address, recipient] = [addressIn(reference), same[0] as NamedRecipient];
       const names = same.map(({ name = address }) => name);
       const isOurs = !recipient.isOutgoing || this.#isOurs(address);
-      return { recipient, names, domains: isOurs ? recipientDomains(address, names, this.#isSameCustomer) : [] };
+      const domains = isOurs ? recipientDomains(address, names, this.#isSameCustomer) : [];
+      if (recipient.passedBy === undefined) return { recipient, names, domains };
+      const passer = domainOf(recipient.passedBy);
+      const left = [...senderDomains.filter((each) => this.#isSameCustomer(each, passer)), passer];
+      return { recipient, names, domains, left };
     });
   }
 

@@ -2,16 +2,23 @@
  * Turns the outcomes of transport rules into deliveries. Everything that can fail happens here, before the first
  * delivery, so that the client can still be told to retry.
  */
+
 import { sleep } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { listedMailbox } from '../../directory/locator.ts';
 import type { RecipientMailbox } from '../../directory/recipients.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
+import { areSeparated } from '../../mail/customers.ts';
 import { type Delivery, REJECTED, sizeOf } from '../../mail/transit/delivery.ts';
+import type { DeliveryTrace, OnwardChecks } from '../../mail/transit/delivery-trace.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { noTracking, type RecipientOutcome, type Track, trackOutcomes } from '../../mail/transit/tracking.ts';
+import { changesMessage } from '../../mail/transport-rules/edits.ts';
 import { ruleLimits } from '../../mail/transport-rules/limits.ts';
+import { actedMark } from '../../mail/transport-rules/onward-rules.ts';
 import { actionNamesOf } from '../../mail/transport-rules/outcome.ts';
 import { ruleIdentity, type TransportRule, trackingDetailOf } from '../../mail/transport-rules/rule.ts';
 import type { RecipientReplies } from '../delivery/recipient-replies.ts';
@@ -19,7 +26,7 @@ import { deliveryClientLimits } from '../limits.ts';
 import type { MarkedRecipient } from '../quarantine/quarantine-router.ts';
 import { type Reply, refusalOf, replies } from '../replies.ts';
 import { type Arrival, type MatcherOptions, type RuledRecipient, RuleMatcher } from './rule-matcher.ts';
-import { editedVersion, journalCopy, journalMark, withOwnId } from './versions.ts';
+import { editedVersion, journalCopy, journalMark, withOwnId, withPolicyState } from './versions.ts';
 
 export interface PlannerOptions extends MatcherOptions {
   readonly bounceFor: (delivery: Delivery, refusals: RecipientReplies) => Delivery | undefined;
@@ -27,6 +34,7 @@ export interface PlannerOptions extends MatcherOptions {
   readonly owesMuchTo: (mailbox: RecipientMailbox) => boolean;
   /** Whether another server may have this address of an accepted domain. */
   readonly isRelayed: (address: string) => boolean;
+  readonly formatLevel?: (() => number) | undefined;
   readonly track?: Track | undefined;
   readonly logger: Logger;
 }
@@ -34,6 +42,8 @@ export interface PlannerOptions extends MatcherOptions {
 export interface Version {
   readonly delivery: Delivery;
   readonly recipients: readonly MarkedRecipient[];
+  /** The rules that have changed it. */
+  readonly edits?: readonly TransportRule[];
 }
 
 /** A journal copy or a bounce. It is sent if the client gets a success reply for one of the recipients in `about`. */
@@ -54,6 +64,7 @@ interface Copying {
   readonly ruled: RuledRecipient;
 }
 
+const NO_REJECTIONS: RecipientReplies = new Map();
 const NO_JOURNALS: ReturnType<typeof journalsOf> = { journals: new Map(), marks: new Map() };
 
 export class RulePlanner {
@@ -66,12 +77,17 @@ export class RulePlanner {
     this.#matcher = new RuleMatcher(options);
   }
 
-  /** Undefined if no rule applies. A reply refuses the whole message. */
+  /** Undefined if the message goes on as it is. A reply refuses the whole message. */
   async plan(arrival: Arrival): Promise<RulePlan | Reply | undefined> {
-    const all = await this.#matcher.match(arrival);
-    if (all === undefined) return replies.rulesUndecided;
     try {
-      return all.length === 0 ? undefined : await this.#planFor(arrival, all);
+      const all = await this.#matcher.match(arrival);
+      if (all === undefined) return replies.rulesUndecided;
+      const checks = this.#checksOnward ? this.#matcher.checksFor(arrival) : undefined;
+      if (all.length === 0) {
+        const delivery = checks && withPolicyState(arrival.delivery, checks);
+        return delivery && { versions: [{ ...arrival, delivery }], rejections: NO_REJECTIONS, followUps: [] };
+      }
+      return await this.#planFor(arrival, all, checks);
     } catch (error) {
       if (!isProblem(error)) throw error;
       this.#options.logger.warn(
@@ -87,16 +103,22 @@ export class RulePlanner {
     return rejectionsOf((await this.#matcher.match(arrival)) ?? []);
   }
 
-  async #planFor(arrival: Arrival, all: readonly RuledRecipient[]): Promise<RulePlan | Reply> {
+  get #checksOnward(): boolean {
+    return (this.#options.formatLevel?.() ?? 0) >= neededLevel.onwardPolicy;
+  }
+
+  async #planFor(arrival: Arrival, all: readonly RuledRecipient[], checks?: OnwardChecks): Promise<RulePlan | Reply> {
     const accepted = all.filter(({ rejection }) => rejection === undefined);
-    const alike = Map.groupBy(accepted, ({ edits }) => edits.map(({ secret }) => secret).join());
+    const alike = Map.groupBy(accepted, (ruled) => this.#versionKey(ruled));
     const isCopied = accepted.some(({ rules }) => rules.some(({ actions }) => actions.BlindCopyTo));
     const { journals, marks } = isCopied ? journalsOf(arrival, accepted) : NO_JOURNALS;
     const eachBytes = Math.min(sizeOf(arrival.delivery), deliveryClientLimits.largeMessageBytes);
     const editedBytes = alike.values().reduce((sum, [first]) => sum + bytesToEdit(eachBytes, first?.edits), 0);
     if (editedBytes + journals.size * eachBytes > ruleLimits.versionsBytes) return replies.tooManyVersions;
     const rejections = rejectionsOf(all);
-    const followUps = accepted.length === 0 || rejections.size === 0 ? [] : await this.#bounce(arrival, rejections);
+    // The outbox reports a recipient that was added later.
+    const bounces = accepted[0] !== undefined && accepted[0].recipient.passedBy === undefined && rejections.size > 0;
+    const followUps = bounces ? await this.#bounce(arrival, rejections) : [];
     if (followUps === undefined) return replies.rulesUndecided;
     for (const reasons of journals.values()) {
       const copies = await this.#copy(arrival, reasons, marks);
@@ -104,13 +126,23 @@ export class RulePlanner {
       followUps.push(...copies);
     }
     const versions: Version[] = [];
+    const copied = [...marks.keys()].map((rule) => actedMark(rule, 'copy'));
     for (const same of alike.values()) {
       if (versions.length > 0) await this.#yieldTurn();
-      const delivery = await editedVersion(arrival, same[0]?.edits ?? [], this.#yieldTurn);
-      versions.push({ delivery, recipients: same.map(marked) });
+      const { edits = [], rules = [] } = same[0] ?? {};
+      const edited = await editedVersion(arrival, edits, this.#yieldTurn);
+      const acted = [...rules.filter(shapesVersion).map((rule) => actedMark(rule, 'version')), ...copied];
+      const delivery = this.#checksOnward ? withPolicyState(edited, checks, acted) : edited;
+      versions.push({ delivery, recipients: same.map(marked), edits });
     }
     trackOutcomes(this.#options.track ?? noTracking, arrival.delivery, all.flatMap(eventsOf));
     return { versions, rejections, followUps };
+  }
+
+  /** The trace names the rules that have quarantined a version too, so that its release does not meet them again. */
+  #versionKey({ edits, rules }: RuledRecipient): string {
+    const holding = this.#checksOnward ? rules.filter(({ actions }) => actions.Quarantine) : [];
+    return [...edits, ...holding].map((rule) => `${rule.secret} ${actionNamesOf(rule).join(' ')}`).join();
   }
 
   async #bounce(arrival: Arrival, rejections: RecipientReplies): Promise<FollowUp[] | undefined> {
@@ -140,10 +172,18 @@ export class RulePlanner {
     // A mark switches its rule off for this message, so another customer's journal must not get it.
     const owners = new Set(reasons.map((each) => each.rule.domain));
     const own = [...marks].flatMap(([{ domain }, mark]) => (owners.has(domain) ? mark : []));
-    const copy = await journalCopy(arrival.delivery, names, own, this.#yieldTurn);
-    const delivery = withOwnId({ ...copy, recipients: [target] }, 'journal', guidIn(target) !== undefined);
+    const copy = this.#checksOnward ? originOfCopy(reasons) : undefined;
+    const content = await journalCopy(arrival.delivery, { names, marks: own, copy }, this.#yieldTurn);
+    const delivery = withOwnId({ ...content, recipients: [target] }, 'journal', false);
+    // Another customer's policy is applied on the way through an outbox.
+    const entersCustomer = ({ address }: RecipientMailbox): boolean =>
+      Boolean(copy?.domain) && areSeparated(this.#options.customers?.() ?? {}, `@${copy?.domain}`, address);
     const quarantine = malwareMark(ruled.recipient);
-    const copied = recipients.map((each) => ({ ...each, quarantine }));
+    const copied = recipients.map((each) => ({
+      ...each,
+      ...(entersCustomer(each) && { isOutgoing: true as const }),
+      quarantine,
+    }));
     return [{ delivery, recipients: copied, about: reasons.map((each) => each.ruled.recipient.address) }];
   }
 
@@ -164,7 +204,7 @@ export class RulePlanner {
   }
 }
 
-/** One copy for each target, however many rules and recipients ask for it, unless it is a recipient itself. */
+/** One copy for each target, however many rules and recipients ask for it, and also if it is a recipient. */
 function journalsOf(arrival: Arrival, accepted: readonly RuledRecipient[]) {
   const keyOf = (reference: string): string => guidIn(reference) ?? canonicalAddress(reference);
   const all = accepted.flatMap((ruled) =>
@@ -178,8 +218,19 @@ function journalsOf(arrival: Arrival, accepted: readonly RuledRecipient[]) {
     all.filter(({ rule }) => !returned.has(rule)),
     ({ target }) => keyOf(target),
   );
-  for (const { recipient } of accepted) journals.delete(keyOf(recipient.address));
   return { journals, marks };
+}
+
+/** If the organisation wants the copy too, it is the organisation's, and no customer's limit or lock can drop it. */
+function originOfCopy(reasons: readonly Copying[]): NonNullable<DeliveryTrace['copy']> {
+  const { rule, ruled } = reasons.find((each) => each.rule.domain === undefined) ?? (reasons[0] as Copying);
+  if (rule.domain === undefined) return { domain: '' };
+  const isForOwnUser = domainOf(ruled.recipient.address) === rule.domain;
+  return { domain: rule.domain, guid: isForOwnUser ? guidIn(ruled.recipient.address) : undefined };
+}
+
+function shapesVersion(rule: TransportRule): boolean {
+  return rule.actions.Quarantine === true || changesMessage(rule);
 }
 
 /** Each disclaimer rewrites the text, which has grown by those before it. */

@@ -7,7 +7,7 @@ import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
-import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { type DeliveryTrace, decodeTrace, encodeTrace, withQueueId } from '../../mail/transit/delivery-trace.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { printTraceHeader } from '../../mail/transit/trace-header.ts';
@@ -30,19 +30,33 @@ export async function editedVersion(
   );
 }
 
+/** Adds to the trace what the next check needs. */
+export function withPolicyState(
+  delivery: Delivery,
+  checks: DeliveryTrace['checks'],
+  marks: readonly string[] = [],
+): Delivery {
+  const trace = decodeTrace(delivery.trace);
+  const acted = [...new Set([...(trace.acted ?? []), ...marks])];
+  return { ...delivery, trace: encodeTrace({ ...trace, checks, acted }) };
+}
+
 /** Marks the copies that this rule makes of this message. A copy that comes back is not copied again. */
 export function journalMark({ secret }: TransportRule, { parsed }: Arrival): string {
   return sha256(Buffer.from(`${secret} ${parsed.envelope.messageId}`)).toString('base64url', 0, 12);
 }
 
 /**
- * The message as it arrived, with its envelope in front. It has the null sender and no submitter, so that no bounce,
- * automatic reply or sending limit reveals the journal to the sender. Problems as of Pieces.
+ * The message as it arrived, with its envelope in front. It has the null sender, so that no bounce or automatic reply
+ * reveals the journal. Only a domain's copy keeps the submitter, for her limits. Problems as of Pieces.
  */
 export function journalCopy(
   delivery: Delivery,
-  names: Iterable<string>,
-  marks: Iterable<string>,
+  {
+    names,
+    marks,
+    copy,
+  }: { readonly names: Iterable<string>; readonly marks: Iterable<string> } & Pick<DeliveryTrace, 'copy'>,
   yieldTurn: YieldTurn,
 ): Promise<Delivery> {
   const fields = [
@@ -50,8 +64,9 @@ export function journalCopy(
     { name: 'X-Envelope-From', value: `<${delivery.sender}>` },
     { name: 'X-Envelope-To', value: [...names].map((name) => `<${name}>`).join(', ') },
   ];
-  const { received, origin, results, spam } = decodeTrace(delivery.trace);
-  const trace = encodeTrace({ received, origin, results, spam, names: new Map() });
+  const { received, origin, results, spam, submitter } = decodeTrace(delivery.trace);
+  const checked = copy?.domain ? ({ submitter, checks: 'domains' } as const) : {};
+  const trace = encodeTrace({ received, origin, results, spam, names: new Map(), copy, ...checked });
   const content = piecesOf(printTraceHeader(fields, delivery.bytes), contentOf(delivery));
   return withContent({ ...delivery, sender: '', trace }, content, yieldTurn);
 }
@@ -63,9 +78,7 @@ export function journalCopy(
 export function withOwnId(delivery: Delivery, purpose: string, isShared: boolean): Delivery {
   const about = Buffer.from([purpose, ...delivery.recipients.map(addressIn).sort()].join('\n'));
   const deliveryId = sha256(delivery.deliveryId, about).subarray(0, deliveryLimits.idBytes);
-  if (!isShared) return { ...delivery, deliveryId };
-  const version = `${deliveryId.toString('hex')}:${delivery.deliveryId.toString('hex')}`;
-  return { ...delivery, deliveryId, trace: encodeTrace({ ...decodeTrace(delivery.trace), version }) };
+  return isShared ? withQueueId(delivery, deliveryId) : { ...delivery, deliveryId };
 }
 
 function contentOf({ bytes, coming }: Delivery): Pieces {

@@ -7,22 +7,23 @@
  * lose the delivery, so the dumpster must have the message too, under an id of its own (route.ts).
  */
 
+import { sha256 } from '../../base/checksum.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { piecesOf } from '../../base/pieces.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
 import type { RecipientDirectory, RecipientMailbox } from '../../directory/recipients.ts';
-import { parseMessageInTurns } from '../../mail/message/mime.ts';
-import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits, REJECTED, SENDER_NOT_ACCEPTED } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
-import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import { addressesOf } from '../delivery/dispatcher.ts';
 import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
 import type { HeldMessage } from '../reception/received-bytes.ts';
-import { isPermanent, type Reply, refusalOf, replies } from '../replies.ts';
+import { isPermanent, refusalOf, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
+import type { CheckedMail, OnwardCheck } from '../rules/onward-check.ts';
+import type { Version } from '../rules/rule-planner.ts';
+import { onwardDelivery, resultOf } from './onward-delivery.ts';
 
 export interface InternalForwarderOptions {
   readonly directory: Pick<RecipientDirectory, 'locateAll' | 'namesFor'>;
@@ -30,10 +31,12 @@ export interface InternalForwarderOptions {
   readonly routes: ReadonlyMap<string, Route>;
   /** Waits a moment for a copy that can take it. */
   readonly isServed: (storageGroup: string) => Promise<boolean>;
+  readonly onward?: OnwardCheck;
   readonly clock: Clock;
 }
 
-export interface MailToDirectoryUsers extends Pick<OutgoingWorkItem, 'messageId' | 'sender' | 'recipients'> {
+export interface MailToDirectoryUsers
+  extends Pick<OutgoingWorkItem, 'messageId' | 'sender' | 'recipients' | 'passedBy'> {
   readonly arrival: NonNullable<OutgoingWorkItem['arrival']>;
 }
 
@@ -84,8 +87,30 @@ export class InternalForwarder {
     if (message === undefined) return results;
     if (typeof message === 'string')
       return [...results, ...located.map(({ address }) => resultOf(address, { code: 451, text: message }))];
-    const responses = await this.#deliver(await this.#deliveryOf(mail, located, message), mail, located);
-    return [...results, ...located.flatMap((each) => resultsOf(each, responses))];
+    const { versions, settled } = await this.#versionsOf(mail, located, message);
+    const responses = new Map(settled);
+    const outboxId = Buffer.from(mail.messageId, 'hex').subarray(0, deliveryLimits.idBytes);
+    for (const version of versions) {
+      const names = Buffer.from(addressesOf(version.recipients).join('\n'));
+      const ownId = versions.length === 1 ? outboxId : sha256(outboxId, names).subarray(0, deliveryLimits.idBytes);
+      for (const [address, reply] of await this.#deliver(version, ownId)) responses.set(address, reply);
+    }
+    return [...results, ...located.flatMap((each) => resultsOf(each, responses, settled))];
+  }
+
+  async #versionsOf(
+    mail: MailToDirectoryUsers,
+    located: readonly Located[],
+    message: HeldMessage,
+  ): Promise<CheckedMail> {
+    const { onward, clock } = this.#options;
+    const arrival = { ...mail.arrival, trace: withMailboxNames(mail.arrival.trace, located) };
+    const { delivery, parsed } = await onwardDelivery(mail.sender, arrival, message, () => sleep(clock, 0));
+    const recipients = located.flatMap(({ address, mailboxes }) =>
+      mailboxes.map((mailbox) => ({ ...mailbox, passedBy: mail.passedBy?.[address] })),
+    );
+    if (onward !== undefined && (await onward.appliesTo(mail))) return await onward.check(delivery, parsed, recipients);
+    return { versions: [{ delivery, recipients }], settled: new Map() };
   }
 
   async #locate({ recipients, arrival }: MailToDirectoryUsers): Promise<{
@@ -114,44 +139,13 @@ export class InternalForwarder {
     return new Set(groups.filter((_, index) => served[index]));
   }
 
-  /** A renamed recipient still sees the name that the sender, or the redirecting script, used. */
-  async #deliveryOf(
-    { sender, arrival }: MailToDirectoryUsers,
-    located: readonly Located[],
-    { bytes, rest }: HeldMessage,
-  ): Promise<Delivery> {
-    const yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
-    const pieces = rest && piecesOf(bytes, rest);
-    const { names, ...trace } = decodeTrace(arrival.trace);
-    const nameOf = (address: string): string => (trace.redirects ? address : (names.get(address) ?? address));
-    const named = located.flatMap(({ address, mailboxes }) =>
-      mailboxes.map((mailbox) => [addressIn(mailbox.address), nameOf(addressIn(address))] as const),
-    );
-    return {
-      deliveryId: Buffer.from(arrival.deliveryId, 'hex'),
-      acceptedMs: arrival.acceptedMs,
-      sender,
-      recipients: [],
-      trace: encodeTrace({ ...trace, names: new Map(named) }),
-      bytes,
-      coming: pieces && (await asRemoteBytes(pieces, yieldTurn)),
-      structure: encodeStructure(await parseMessageInTurns(pieces ?? bytes, yieldTurn)),
-    };
-  }
-
-  async #deliver(
-    whole: Delivery,
-    { messageId }: MailToDirectoryUsers,
-    located: readonly Located[],
-  ): Promise<RecipientReplies> {
-    const ownId = Buffer.from(messageId, 'hex').subarray(0, deliveryLimits.idBytes);
+  async #deliver({ delivery: whole, recipients: mailboxes }: Version, ownId: Buffer): Promise<RecipientReplies> {
     const routes = new Map(
       [...this.#options.routes].map(([name, route]) => [
         name,
         { take: (delivery: Delivery) => route.takeOver(delivery, ownId) },
       ]),
     );
-    const mailboxes = located.flatMap((each) => each.mailboxes);
     const parts = [...Map.groupBy(mailboxes, ({ storageGroup }) => storageGroup)].map(
       ([name, each]): Part<Pick<Route, 'take'>> => {
         const recipients = [...new Set(each.map(({ address }) => address))];
@@ -163,16 +157,26 @@ export class InternalForwarder {
   }
 }
 
+/** A renamed recipient still sees the name that the sender, or the redirecting script, used. */
+function withMailboxNames(text: string, located: readonly Located[]): string {
+  const { names, ...trace } = decodeTrace(text);
+  const nameOf = (address: string): string => (trace.redirects ? address : (names.get(address) ?? address));
+  const named = located.flatMap(({ address, mailboxes }) =>
+    mailboxes.map((mailbox) => [addressIn(mailbox.address), nameOf(addressIn(address))] as const),
+  );
+  return encodeTrace({ ...trace, names: new Map(named) });
+}
+
 /** None while one of its mailboxes has not answered: then the message is still owed, and comes again. */
-function resultsOf({ address, mailboxes }: Located, responses: RecipientReplies): readonly AttemptResult[] {
+function resultsOf(
+  { address, mailboxes }: Located,
+  responses: RecipientReplies,
+  byPolicy: RecipientReplies,
+): readonly AttemptResult[] {
   const own = mailboxes.map((mailbox) => responses.get(mailbox.address));
   if (own.includes(undefined)) return [];
   const refusals = own.filter((reply) => reply !== undefined && !isSuccess(reply));
   const reply = refusals.find((each) => each && !isPermanent(each)) ?? refusals[0] ?? own[0];
-  return reply === undefined ? [] : [resultOf(address, reply)];
-}
-
-function resultOf(address: string, reply: Reply): AttemptResult {
-  const refused = isPermanent(reply) ? 'refused' : 'deferred';
-  return { address, outcome: isSuccess(reply) ? 'delivered' : refused, reply: `${reply.code} ${reply.text}` };
+  const isByPolicy = mailboxes.every((mailbox) => byPolicy.has(mailbox.address));
+  return reply === undefined ? [] : [resultOf(address, reply, isByPolicy)];
 }

@@ -1,8 +1,12 @@
 /** Holds an outgoing message, which is read for signing and again for each server. A large one is kept in a file. */
 
-import type { Pieces } from '../../base/pieces.ts';
+import type { YieldTurn } from '../../base/async/turns.ts';
+import { eachPiece, type Pieces, piecesOf } from '../../base/pieces.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
+import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { LineFlaws } from '../../mail/transit/line-flaws.ts';
+import { editMessage } from '../../mail/transport-rules/edits.ts';
+import type { TransportRule } from '../../mail/transport-rules/rule.ts';
 import { outgoingSenderLimits } from '../limits.ts';
 import { type HeldMessage, ReceivedBytes } from '../reception/received-bytes.ts';
 
@@ -28,6 +32,14 @@ export class OutgoingContent {
     this.#flaws.add(piece);
     this.#received.add(piece);
     if (this.#isLarge) await this.#received.store();
+  }
+
+  /** Takes a whole message, as these rules change it. Problems as of TempFile. */
+  async addEdited({ bytes, rest }: HeldMessage, edits: readonly TransportRule[], yieldTurn: YieldTurn): Promise<void> {
+    const original = piecesOf(bytes, rest);
+    const { root } = await parseMessageInTurns(original, yieldTurn);
+    const edited = await editMessage(original, root.headerEnd, edits, yieldTurn);
+    for await (const piece of eachPiece(edited, yieldTurn)) await this.add(Buffer.from(piece));
   }
 
   /** Once, when all has come. Good until `release`. Problems as of TempFile. */

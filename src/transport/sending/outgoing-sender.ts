@@ -5,7 +5,7 @@
 
 import { towardsNextTick } from '../../base/async/ticks.ts';
 import { withTimeout } from '../../base/async/timeout.ts';
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { OpenTempFile } from '../../base/temp-file.ts';
@@ -17,14 +17,18 @@ import { transferTimeMs } from '../../copy-api/transfer-time.ts';
 import type { SigningKey } from '../../mail/transit/dkim-key.ts';
 import { type AttemptResult, domainOf, OVER_SENDING_LIMIT } from '../../mail/transit/outgoing.ts';
 import { connectorFor, type SendConnector } from '../../mail/transit/send-connector.ts';
+import type { TransportRule } from '../../mail/transport-rules/rule.ts';
 import { changeOrDelay } from '../delivery/delivery-attempt.ts';
+import { addressesOf } from '../delivery/dispatcher.ts';
 import { outgoingSenderLimits } from '../limits.ts';
 import type { InternalRelay } from '../reception/internal-relay.ts';
 import { replies } from '../replies.ts';
+import type { OnwardCheck } from '../rules/onward-check.ts';
 import type { Clearance } from './clearance.ts';
 import type { Departures, Envelope } from './departures.ts';
 import type { InternalForwarder } from './internal-forwarder.ts';
 import type { MailSigner } from './mail-signer.ts';
+import { onwardDelivery, resultOf } from './onward-delivery.ts';
 import { type OutgoingBytes, OutgoingContent } from './outgoing-content.ts';
 import { OutgoingEncodings } from './outgoing-encodings.ts';
 import { ResultBatches } from './result-batches.ts';
@@ -69,6 +73,7 @@ export interface OutgoingSenderOptions {
   readonly sendingOn?: InternalForwarder | undefined;
   readonly departures: Departures;
   readonly clearance?: Clearance | undefined;
+  readonly onward?: OnwardCheck | undefined;
   /** For people of our domains who are on another server. */
   readonly relay?: InternalRelay | undefined;
   /** Absent: mail leaves as it is. */
@@ -92,6 +97,10 @@ interface Sending {
   readonly connectors: readonly SendConnector[];
 }
 
+interface OutgoingVersion extends Pick<OutgoingWorkItem, 'recipients'> {
+  readonly edits: readonly TransportRule[];
+}
+
 interface Held {
   readonly sizeBytes: number;
   readonly domains: readonly string[];
@@ -106,6 +115,7 @@ export class OutgoingSender {
   readonly #underWay = new Set<Promise<void>>();
   readonly #batches = new Set<ResultBatches>();
   readonly #slow = new SlowDomains();
+  readonly #yieldTurn = (): Promise<void> => sleep(this.#options.clock, 0);
   readonly #running: Promise<void>;
   #woken = Promise.withResolvers<void>();
   /** As the copy has told it last. */
@@ -217,11 +227,68 @@ export class OutgoingSender {
     const verdict = item.checks && (await this.#options.clearance?.check(this.#options.finder, item));
     if (verdict === 'held') return;
     if (verdict === 'over-limit') return this.#tell(item.id, item.recipients.map(overLimit));
-    const message = new OutgoingContent(item.sizeBytes, this.#options.openFile);
+    const versions = await this.#versionsOf(item);
+    if (versions.length === 0) return;
+    await this.#withContents(item, {}, (contents) =>
+      Promise.all(
+        versions.map(({ recipients, edits }) => this.#sendVersion({ ...item, recipients }, edits, contents, settings)),
+      ),
+    );
+  }
+
+  /** Applies the mail policy, and reports the recipients that it has settled. */
+  async #versionsOf(item: OutgoingWorkItem): Promise<readonly OutgoingVersion[]> {
+    const { onward, finder } = this.#options;
+    const { sender, recipients, arrival, passedBy } = item;
+    if (onward === undefined || arrival === undefined || !(await onward.appliesTo(item)))
+      return [{ recipients, edits: [] }];
+    const way = { storageGroup: finder.storageGroup, isOutgoing: true } as const;
+    const named = recipients.map((address) => ({ address, ...way, passedBy: passedBy?.[address] }));
+    const checked = await this.#withContents(item, { asItCame: true }, async (contents) => {
+      const { delivery, parsed } = await onwardDelivery(sender, arrival, contents, this.#yieldTurn);
+      return await onward.check(delivery, parsed, named);
+    });
+    await this.#tell(
+      item.id,
+      [...(checked?.settled ?? [])].map(([address, reply]) => resultOf(address, reply, true)),
+    );
+    return (checked?.versions ?? []).map(({ recipients: some, edits = [] }) => ({
+      recipients: [...addressesOf(some)],
+      edits,
+    }));
+  }
+
+  /** The edits are applied again, to the form with the fields that the copy adds for other servers. */
+  async #sendVersion(
+    item: OutgoingWorkItem,
+    edits: OutgoingVersion['edits'],
+    contents: OutgoingBytes,
+    settings: SendingSettings,
+  ): Promise<void> {
+    if (edits.length === 0) return await this.#sendAll(item, contents, settings);
+    const edited = new OutgoingContent(item.sizeBytes, this.#options.openFile);
     try {
-      const contents = await this.#contents(item.id, message);
-      if (typeof contents === 'string') await this.#tell(item.id, deferAll(item.recipients, contents));
-      else if (contents !== undefined) await this.#sendAll(item, contents, settings);
+      await edited.addEdited(contents, edits, this.#yieldTurn);
+      await this.#sendAll(item, await edited.bytes(), settings);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      await this.#tell(item.id, deferAll(item.recipients, `4.3.0 ${error.message}`));
+    } finally {
+      edited.release();
+    }
+  }
+
+  /** Undefined if the message cannot be read now. Its recipients are then deferred, unless the copy has gone. */
+  async #withContents<T>(
+    { id, sizeBytes, recipients }: OutgoingWorkItem,
+    form: { readonly asItCame?: true },
+    use: (contents: OutgoingBytes) => Promise<T>,
+  ): Promise<T | undefined> {
+    const message = new OutgoingContent(sizeBytes, this.#options.openFile);
+    try {
+      const contents = await this.#contents(id, message, form);
+      if (typeof contents === 'string') await this.#tell(id, deferAll(recipients, contents));
+      return typeof contents === 'object' ? await use(contents) : undefined;
     } finally {
       message.release();
     }

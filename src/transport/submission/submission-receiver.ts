@@ -54,16 +54,21 @@ export async function receiveSubmission(options: ReceiverOptions, offer: Submiss
 
 /**
  * A user who may write a calendar sends its messages from the owner's addresses. The login stays her own, so her lock
- * and her sending limits apply.
+ * and her sending limits apply, and groups judge her.
  */
-async function loginFor(options: ReceiverOptions, { userGuid, ownerGuid }: SubmissionOffer): Promise<Login | Reply> {
+async function loginFor(
+  options: ReceiverOptions,
+  { userGuid, ownerGuid, sender }: SubmissionOffer,
+): Promise<Login | Reply> {
   const owner =
     ownerGuid === undefined ? undefined : await findLogin(options, ownerGuid, submissionMethods.calendarOwner);
   if (owner !== undefined && ('code' in owner || ownerGuid === userGuid)) return owner;
   const user = await findLogin(options, userGuid, submissionMethods.submitter);
-  return owner === undefined || 'code' in user
-    ? user
-    : { ...user, others: [...user.others, owner.address, ...owner.others] };
+  if (owner === undefined || 'code' in user) return user;
+  const sendAs = await options.maySendAs(sender, user);
+  if (sendAs === 'undecided') return replies.sendAs.undecided;
+  const others = [...user.others, owner.address, ...owner.others];
+  return { ...user, others, ...(sendAs !== 'allowed' && { isActing: true as const }) };
 }
 
 /** The account as it is now. A delegate's may be in any storage group. */

@@ -11,7 +11,7 @@ import {
   setMountPolicy,
   setPostmaster,
 } from '../../../cluster/register/configuration-changes.ts';
-import { customersOf } from '../../../cluster/register/customers.ts';
+import { customersOf } from '../../../cluster/register/domains/customers.ts';
 import type { FailbackPolicy } from '../../../cluster/register/register-document.ts';
 import { belongsToCustomer } from '../../../mail/customers.ts';
 import { declareCommand } from '../../command.ts';

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { DAY_MS } from '../../../base/units.ts';
-import { customersOf } from '../../../cluster/register/customers.ts';
+import { customersOf } from '../../../cluster/register/domains/customers.ts';
 import { quarantineMethods } from '../../../copy-api/quarantine-methods.ts';
 import { belongsToCustomer } from '../../../mail/customers.ts';
 import { contentFilterPart } from '../../../mail/policy/content-filter.ts';

@@ -11,6 +11,7 @@ interface Words {
   readonly user: string;
   readonly name: string;
   readonly guid: string | undefined;
+  readonly rule: string;
 }
 
 /** Returns null if no command ends the entry without harm to another user. */
@@ -37,7 +38,9 @@ const endings: Readonly<Record<AccessType, Ending>> = {
   Script: revoke,
   IdentityAddress: revoke,
   HeldMessage: revoke,
+  SenderList: revoke,
   OrganizationRedirect: () => 'Set-SieveScript',
+  RuleCopy: ({ rule }) => `Disable-TransportRule ${rule}`,
   CanOpen: ({ mailbox, user }) => `Remove-MailboxPermission ${mailbox} -User ${user}`,
   CanOpenFolder: () => null,
   CanSendAs: ({ mailbox, user }) => `Remove-ADPermission ${mailbox} -User ${user}`,
@@ -47,7 +50,11 @@ const endings: Readonly<Record<AccessType, Ending>> = {
 const types = Object.keys(endings);
 
 export const accessEntryColumns: readonly Column[] = [
-  { name: 'Identity', type: 'text', description: "The mailbox; null for the organisation's script." },
+  {
+    name: 'Identity',
+    type: 'text',
+    description: "The mailbox; null for the organisation's script and for transport rules.",
+  },
   { name: 'Type', type: 'text', description: `${types.slice(0, -1).join(', ')} or ${types.at(-1)}.` },
   { name: 'Name', type: 'text', description: 'The device, user, target, script, other mailbox or group.' },
   { name: 'Details', type: 'text', description: 'For example the folders and their rights, or the script.' },
@@ -87,10 +94,16 @@ export function accessEntryRow(entry: AccessEntry, user = entry.mailbox): Row {
 }
 
 export function endingOf(
-  { type, mailbox, name, guid, includedScript, throughGroup }: AccessEntry,
+  { type, mailbox, name, guid, includedScript, throughGroup, transportRule = '' }: AccessEntry,
   user: string,
 ): string | null {
-  const words = { mailbox: shellWord(mailbox), user: shellWord(user), name: shellWord(name), guid };
+  const words = {
+    mailbox: shellWord(mailbox),
+    user: shellWord(user),
+    name: shellWord(name),
+    guid,
+    rule: shellWord(transportRule),
+  };
   if (throughGroup !== undefined) return endings.MemberOf({ ...words, mailbox: shellWord(throughGroup) });
   if (includedScript === undefined) return endings[type](words);
   return `Remove-SieveScript ${shellWord(includedScript)} -Mailbox ${words.mailbox}`;

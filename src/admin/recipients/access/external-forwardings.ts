@@ -1,4 +1,5 @@
 /** Finds where the mail of many mailboxes is forwarded: for the organisation's list, and for Get-Mailbox. */
+
 import { isProblem } from '../../../base/problem.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import { type AccessEntry, reviewMethods } from '../../../copy-api/review-methods.ts';
@@ -7,11 +8,13 @@ import { listEach } from '../../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../../objects.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
 import { scopeOf } from './find-access.ts';
+import { ruleCopies } from './rule-copies.ts';
 
 /** Returns at most `limit` entries, sorted by mailbox. Each storage group is read only until it has more than that. */
 export async function externalForwardings(context: AdminContext, limit: number): Promise<readonly AccessEntry[]> {
   const groups = storageGroupsOf(await context.register());
-  const found = await listEach(context, groups, (group) => forwardingsIn(context, group, limit));
+  const stored = await listEach(context, groups, (group) => forwardingsIn(context, group, limit));
+  const found = [...stored, ...(await ruleCopies(context))];
   // Every storage group reports the organisation's script.
   const distinct = [...new Map(found.map((entry) => [JSON.stringify(entry), entry])).values()];
   if (distinct.length > limit)

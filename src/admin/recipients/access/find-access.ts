@@ -1,4 +1,5 @@
 /** Collects the ways into and out of a mailbox from storage groups and front ends. Unreachable ones are reported. */
+
 import { neededLevel } from '../../../base/format-levels.ts';
 import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { type AccessEntry, reviewMethods } from '../../../copy-api/review-methods.ts';
@@ -13,6 +14,7 @@ import { granteesWith, groupsWith, namesAsMember } from '../groups.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
 import { currentRecipients } from '../references.ts';
 import { rightsThroughGroups } from './group-rights.ts';
+import { ruleCopies } from './rule-copies.ts';
 import { type OpenSession, openSessionsMethod } from './session-methods.ts';
 
 export function scopeOf({ acceptedDomains }: AdminContext) {
@@ -88,6 +90,7 @@ export async function allAccess(context: AdminContext, found: FoundMailbox): Pro
     ...(hasPassword || usesDirectory ? [isLocked ? underLock(password) : password] : []),
     ...entries,
     ...(await openSessions(context, found)).map((session) => sessionEntry(found, session)),
+    ...(await ruleCopies(context, found.mailbox)),
     ...(await memberships(context, found)),
   ];
 }

@@ -31,6 +31,7 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
   Script: (mailbox, names) => `the rules of ${mailbox} still run (script ${names})`,
   IdentityAddress: (mailbox, names) => `the identities of ${mailbox} still have ${names} as Bcc or Reply-To`,
   HeldMessage: (mailbox, names) => `messages of ${mailbox} to ${names} are still waiting for their release`,
+  SenderList: (mailbox, names) => `the user's own lists of senders still apply to ${mailbox} (${names})`,
   CanOpenFolder: (mailbox) => `the user could share folders of ${mailbox}. Get-MailboxAccess shows who can read them`,
   DelegatedRule: (mailbox, names) => `the user could change the rules of ${mailbox}, which still send mail (${names})`,
 };
@@ -51,6 +52,7 @@ const setByUser: readonly AccessType[] = [
   'Script',
   'IdentityAddress',
   'HeldMessage',
+  'SenderList',
   'CanOpenFolder',
   'DelegatedRule',
 ];

@@ -1,7 +1,9 @@
 /** Remove-DistributionGroup: takes a group away; its members keep their mail. */
+
 import { z } from 'zod';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
+import { checkRemoval } from '../../policy-storage/named-recipients.ts';
 import { groupIdentity } from '../../schemas.ts';
 import { findGroup } from '../groups.ts';
 
@@ -17,6 +19,7 @@ export const removeDistributionGroup = declareCommand({
   examples: [{ line: 'Remove-DistributionGroup sales@example.test', what: 'Removes the group after confirmation.' }],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findGroup(context, identity);
+    await checkRemoval(context, mailbox);
     await context.askActiveCopy(group.name, recipientMethods.removeGroup, { address: mailbox.address });
   },
 });

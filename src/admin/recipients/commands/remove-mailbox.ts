@@ -1,8 +1,10 @@
 /** Remove-Mailbox: takes a mailbox out of use, so that it can be brought back for a time, or erases it. */
+
 import { z } from 'zod';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { currentDomainIds } from '../../hosting/domain-owners.ts';
+import { checkRemoval } from '../../policy-storage/named-recipients.ts';
 import { flag, mailboxIdentity } from '../../schemas.ts';
 import { eraseMailbox, guidToErase } from '../erasure/erase-mailbox.ts';
 import { erasureColumns, remainingData } from '../erasure/remaining-data.ts';
@@ -13,7 +15,7 @@ export const removeMailbox = declareCommand({
   name: 'Remove-Mailbox',
   synopsis: "Removes a user's mailbox; it can be restored for 30 days, unless it is erased.",
   description:
-    'Soft-deletes a mailbox. Its sessions are closed, its logins and mail are rejected, and its addresses can be reused. Get-Mailbox -SoftDeletedMailbox lists it, and Connect-Mailbox restores it with all its contents. It is deleted permanently after its storage group has been online for 30 days. A mailbox on litigation hold is refused. With -Permanent, every storage group must be online; the copies wipe their files in the background, and the result lists what remains elsewhere.',
+    'Soft-deletes a mailbox. Its sessions are closed, its logins and mail are rejected, and its addresses can be reused. Get-Mailbox -SoftDeletedMailbox lists it, and Connect-Mailbox restores it with all its contents. It is deleted permanently after its storage group has been online for 30 days. A mailbox is refused while it is on litigation hold, or a transport rule copies mail to it. With -Permanent, every storage group must be online; the copies wipe their files in the background, and the result lists what remains elsewhere.',
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,
@@ -41,11 +43,13 @@ export const removeMailbox = declareCommand({
   handler: async (context, { Identity: identity, Permanent: erases }) => {
     if (erases) {
       const guid = await guidToErase(context, identity);
+      await checkRemoval(context, { guid, address: identity });
       await eraseMailbox(context, guid);
       context.reportProgress(`The copies are wiping their files. Get-MailboxErasure ${guid} shows their progress`);
       return await remainingData(context, guid);
     }
     const { group, mailbox } = await findMailbox(context, identity);
+    await checkRemoval(context, mailbox);
     await context.askActiveCopy(group.name, recipientMethods.removeMailbox, {
       address: mailbox.address,
       ...(await currentDomainIds(context)),

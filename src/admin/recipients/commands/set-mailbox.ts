@@ -1,4 +1,5 @@
 /** Set-Mailbox: changes a mailbox's names, addresses, forwarding, limits, type, lock and password. */
+
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
@@ -10,6 +11,7 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { warnOfNewCustomer } from '../../hosting/domain-owners.ts';
 import { domainCapacityFor } from '../../hosting/domain-use.ts';
+import { warnOfJournal } from '../../policy-storage/named-recipients.ts';
 import { flag, mailboxIdentity, name, password } from '../../schemas.ts';
 import { allowedSettings, givenSettings, nothingGiven, settingParameters } from '../../setting-parameters.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
@@ -127,6 +129,7 @@ export const setMailbox = declareCommand({
     if (given.Type === 'Regular' && found.mailbox.isShared && role !== 'Server Administrator')
       await endSendAs(context, changed);
     await warnOfNewCustomer(context, address, changed.mailbox.address);
+    if (forwarding?.to || given.Type !== undefined) await warnOfJournal(context, changed.mailbox);
     if (forwarding !== undefined) await confirmForwarding(context, changed, forwarding);
     if (Object.keys(account).length > 0) await warnOfRemainingAccess(context, changed, accessAfter.accountChange);
     else if (forwarding?.to === null) await warnOfRemainingAccess(context, changed, accessAfter.forwardingRemoval);

@@ -5,10 +5,10 @@
  * Below format level 9 nothing is stored, and customers are inferred from the administrators. From that level on, the
  * first change of an administrator or a customer stores the inferred ones, so an upgrade moves no boundary.
  */
-import { neededLevel } from '../../base/format-levels.ts';
-import { MAX_CUSTOMER_LENGTH } from '../limits.ts';
-import { formatLevelOf } from './format-level.ts';
-import { member, type RegisterDocument } from './register-document.ts';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { MAX_CUSTOMER_LENGTH } from '../../limits.ts';
+import { formatLevelOf } from '../format-level.ts';
+import { member, type RegisterDocument } from '../register-document.ts';
 
 type Customers = NonNullable<RegisterDocument['domainCustomers']>;
 type Administrators = NonNullable<RegisterDocument['domainAdministrators']>;

@@ -5,9 +5,9 @@
  * A domain from below format level 8, or from the plan of a new cluster, has the id ORIGINAL_DOMAIN, and so has all
  * data without a recorded id. The upgrade therefore rewrites nothing.
  */
-import { neededLevel } from '../../base/format-levels.ts';
-import { formatLevelOf } from './format-level.ts';
-import { type DomainIdentity, member, type RegisterDocument } from './register-document.ts';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { formatLevelOf } from '../format-level.ts';
+import { type DomainIdentity, member, type RegisterDocument } from '../register-document.ts';
 
 const ORIGINAL_DOMAIN: DomainIdentity = { id: '', addedMs: 0 };
 
@@ -17,8 +17,8 @@ export function identityOfDomain({ domainIds = {} }: RegisterDocument, domain: s
 }
 
 /**
- * Part of the change that adds `domain` (with its new identity) or removes it (with none). Its limits and its customer end
- * in the same change, so that an interrupted command leaves none to the next owner.
+ * Part of the change that adds `domain` (with its new identity) or removes it (with none). Its limits and its customer
+ * end in the same change, so that an interrupted command leaves neither to the next owner.
  */
 export function withNewOwner(document: RegisterDocument, domain: string, identity?: DomainIdentity): RegisterDocument {
   const { [domain]: limits, ...domainLimits } = document.domainLimits ?? {};
