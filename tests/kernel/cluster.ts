@@ -10,8 +10,8 @@ import { guestImage } from './image.ts';
 import { moveNodeIntoGuest } from './install.ts';
 import { RemoteLoad } from './remote-load.ts';
 
-/** The only setting that allows for the guest's speed. */
-const TAKEOVER_MS = 30_000;
+/** The only setting that allows for the guest's speed. With 30 s it often loses its lease right after an activation. */
+const TAKEOVER_MS = 60_000;
 const SERVER = '192.0.2.20';
 const CLIENT = '192.0.2.99';
 const BEN = { address: 'ben@example.org', password: 'secret2' };
