@@ -69,6 +69,24 @@ test('forwarded mail: a rule stops it, and the mailbox kept no copy: the mailbox
     });
 });
 
+test('forwarded mail: the sender forwards everything to outside: the bounce of a stopped message stays here', async (t) => {
+  for (const [name, recipients] of [
+    ['redirect', [ANNA]],
+    ['forwarding', [ANNA]],
+    ['forwarding', [BO, FRIEND]],
+  ] as const)
+    await t.test(`${name} ${recipients.join()}`, async (own) => {
+      const { run, rule, send, mailOf, subjects } = await startRules(own);
+      const Script = `redirect "${FRIEND}";`;
+      if (name === 'redirect') await run('Set-SieveScript', { Identity: 'own', Mailbox: ANNA, Script, Active: true });
+      else await run('Set-Mailbox', { Identity: ANNA, ForwardingAddress: FRIEND });
+      await rule('Stop', { SentToScope: 'NotInOrganization', SubjectContainsWords: ['secret'], ...REJECT });
+      await send(ANNA, [...recipients], about('secret'));
+      assert.deepEqual(await subjects(FRIEND), ['']);
+      assert.match(mailOf(ANNA).join(), /Subject: Your message was not delivered/);
+    });
+});
+
 test("forwarded mail: outgoing rules: replies and own authors get the disclaimer, and an outsider's mail does not", async (t) => {
   const story = await startRules(t);
   const { rule, send, mailOf, subjects } = story;

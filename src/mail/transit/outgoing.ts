@@ -49,6 +49,8 @@ export interface OutgoingRecipient {
   readonly told: 'nothing' | 'delayed' | 'failed';
   /** It has failed because no mailbox or group answers to it any more (fallbacks.ts). */
   readonly isGone?: true;
+  /** It has failed because of the mail policy. From format level 9 on. */
+  readonly isStopped?: true;
   /** The GUID of the mailbox whose script has queued the redirect or reply, from format level 8 on. */
   readonly ruleOwner?: string;
   /** A redirect that no user's script has sent to another domain. Sending limits do not stop it. */
@@ -138,7 +140,7 @@ export function afterAttempt(
 
 function afterResult(
   recipient: OutgoingRecipient,
-  { outcome, reply }: AttemptResult,
+  { outcome, reply, isStopped }: AttemptResult,
   message: OutgoingMessage,
   nowMs: number,
 ): OutgoingRecipient {
@@ -146,6 +148,7 @@ function afterResult(
   const attempts = recipient.attempts + 1;
   const tried = { ...recipient, attempts, lastReply: reply.slice(0, outgoingLimits.maxReplyCharacters) };
   if (outcome === 'delivered') return { ...tried, state: 'delivered' };
+  if (isStopped) return { ...tried, state: 'failed', isStopped };
   const tries = { ageMs: nowMs - message.acceptedMs, attempts, pauseAfter };
   const isTooLate = hasExpired(tries, timesOf(message).expiresAfterMs);
   if (outcome === 'refused' || isTooLate) return { ...tried, state: 'failed' };

@@ -31,6 +31,12 @@ export function keeperReference({ guid, address }: Identified): string {
   return `${guid}! ${address}`;
 }
 
+/** For a bounce that quotes what a rule has stopped. Its recipient's forwarding must not carry that outside. */
+export function asKeeper(reference: string): string {
+  const guid = guidIn(reference);
+  return guid === undefined ? reference : keeperReference({ guid, address: addressIn(reference) });
+}
+
 /** The plain address, where no GUID is known. */
 export function referenceOrAddress(address: string, guid: string | undefined): string {
   return guid === undefined ? address : referenceTo({ guid, address });

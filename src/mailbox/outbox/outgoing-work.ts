@@ -32,7 +32,7 @@ import {
   recipientsDue,
   reportDue,
 } from '../../mail/transit/outgoing.ts';
-import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
+import { referenceOrAddress, asKeeper } from '../../mail/transit/recipient-reference.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import { printTraceHeader } from '../../mail/transit/trace-header.ts';
 import { type RecipientOutcome, reportOutcomes, type Track, trackOutcomes } from '../../mail/transit/tracking.ts';
@@ -275,11 +275,12 @@ export class OutgoingWork {
     const addresses = report.recipients.map(({ address }) => address);
     const about = Buffer.from([message.id, report.kind, ...addresses].join('\n'));
     const deliveryId = sha256(about).subarray(0, deliveryLimits.idBytes);
+    const sender = referenceOrAddress(message.sender, trace.senderGuid);
     const delivery: Delivery = {
       deliveryId,
       acceptedMs: nowMs,
       sender: '',
-      recipients: [referenceOrAddress(message.sender, trace.senderGuid)],
+      recipients: [report.recipients.some(({ isStopped }) => isStopped) ? asKeeper(sender) : sender],
       trace: responseTrace(trace),
       bytes,
       structure: encodeStructure(parseMessage(bytes)),

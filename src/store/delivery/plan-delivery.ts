@@ -175,7 +175,8 @@ function planRecipient(
   const { recipient, name, sizeBytes, isJunk } = incoming;
   const plain = state.plain.byAddress(recipient);
   const named = plain ?? mailboxFor(state.queries, recipient);
-  const isFinal = named !== undefined && (named === plain || isKeeper(recipient));
+  const isFinal =
+    named !== undefined && (named === plain || (isKeeper(recipient) && !state.queries.recipients.isGroup(named.id)));
   const planner = new SharePlanner(state, incoming, named, audience.room());
   const found = isFinal ? withInboxes(state, [named]) : recipientsWithInbox(state, named, isJunk, planner);
   if (found === undefined) return refused(recipient, 'GroupTooLarge', WHY.GroupTooLarge);

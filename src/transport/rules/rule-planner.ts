@@ -14,7 +14,7 @@ import { areSeparated } from '../../mail/customers.ts';
 import { type Delivery, REJECTED, sizeOf } from '../../mail/transit/delivery.ts';
 import type { DeliveryTrace, OnwardChecks } from '../../mail/transit/delivery-trace.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import { addressIn, guidIn, asKeeper } from '../../mail/transit/recipient-reference.ts';
 import { noTracking, type RecipientOutcome, type Track, trackOutcomes } from '../../mail/transit/tracking.ts';
 import { changesMessage } from '../../mail/transport-rules/edits.ts';
 import { ruleLimits } from '../../mail/transport-rules/limits.ts';
@@ -148,7 +148,7 @@ export class RulePlanner {
   async #bounce(arrival: Arrival, rejections: RecipientReplies): Promise<FollowUp[] | undefined> {
     const delivery = this.#options.bounceFor(arrival.delivery, rejections);
     if (delivery === undefined) return [];
-    const recipients = await this.#locate(delivery.recipients[0] ?? '', arrival);
+    const recipients = await this.#locate(asKeeper(delivery.recipients[0] ?? ''), arrival);
     return recipients && [{ delivery, recipients, about: [...rejections.keys()] }];
   }
 
