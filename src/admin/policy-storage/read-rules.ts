@@ -33,7 +33,8 @@ export async function allRules(whole: AdminContext): Promise<Rules> {
 }
 
 async function readParts(whole: AdminContext): Promise<ReadonlyMap<string, Rules>> {
-  const [{ settings = [] } = {}] = await askOrganisation(whole, settingsMethods.policy, {});
+  const [response] = await askOrganisation(whole, settingsMethods.policy, {});
+  const settings = response?.settings ?? [];
   const own = settings.filter(({ name }) => parsePolicySettingName(name).part === transportRules.name);
   const parts = new Map(own.map((part) => [part.name, JSON.parse(part.value) as Rules]));
   lastRead = { digest: policyDigest(settings) ?? '', parts };

@@ -32,7 +32,7 @@ import {
   recipientsDue,
   reportDue,
 } from '../../mail/transit/outgoing.ts';
-import { referenceOrAddress, asKeeper } from '../../mail/transit/recipient-reference.ts';
+import { asKeeper, referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import { printTraceHeader } from '../../mail/transit/trace-header.ts';
 import { type RecipientOutcome, reportOutcomes, type Track, trackOutcomes } from '../../mail/transit/tracking.ts';
