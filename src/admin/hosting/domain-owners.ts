@@ -1,4 +1,4 @@
-/** How commands keep the data of a domain's previous owner from its next one (cluster/register/domains/domain-ids.ts). */
+/** How commands keep a domain's earlier data from its next owner (cluster/register/domains/domain-ids.ts). */
 
 import { Problem } from '../../base/problem.ts';
 import { customersOf } from '../../cluster/register/domains/customers.ts';
