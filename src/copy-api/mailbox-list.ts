@@ -9,6 +9,7 @@ import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import { type Checked, call, decodeBody } from '../base/wire/method.ts';
 import { addressKeys } from '../mail/address.ts';
+import { domainOf } from '../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../mail/transit/recipient-reference.ts';
 import type { ActiveCopy, CopyFinder } from './copy-finder.ts';
 import { addressChangeSchema } from './copy-protocol.ts';
@@ -28,6 +29,8 @@ export class MailboxList {
   #addresses: Map<string, string> | undefined;
   /** Mailboxes that have just moved to another storage group, oldest first. */
   readonly #departed = new Map<string, { readonly address: string; readonly untilMs: number }>();
+  /** The GUIDs with addresses in several domains. Computed at the first use after a change. */
+  #inSeveralDomains: ReadonlySet<string> | undefined;
   #digest = '';
   #version = 0;
   /** The one that tells its changes. */
@@ -84,6 +87,11 @@ export class MailboxList {
     return this.isFollowed || this.#finder.active() === undefined ? guidIn(this.#entryOf(address) ?? '') : undefined;
   }
 
+  isInSeveralDomains(guid: string): boolean {
+    this.#inSeveralDomains ??= guidsInSeveralDomains(this.#addresses?.values() ?? []);
+    return this.#inSeveralDomains.has(guid);
+  }
+
   #entryOf(address: string): string | undefined {
     for (const key of addressKeys(address)) {
       const found = this.#addresses?.get(key);
@@ -128,6 +136,7 @@ export class MailboxList {
     for (const address of added) this.#addresses.set(keyOf(address), address);
     if (removed.length > 0) this.#version += 1;
     this.#digest = '';
+    this.#inSeveralDomains = undefined;
     this.onNews();
   }
 
@@ -172,6 +181,7 @@ export class MailboxList {
     if (followed !== undefined || addresses !== null) this.#version += 1;
     if (addresses === null) return;
     this.#addresses = byKey(addresses);
+    this.#inSeveralDomains = undefined;
     this.#digest = digest;
     for (const change of meanwhile) this.change(change);
     this.onNews();
@@ -180,6 +190,16 @@ export class MailboxList {
 
 function byKey(addresses: readonly string[]): Map<string, string> {
   return new Map(addresses.map((address) => [keyOf(address), address]));
+}
+
+function guidsInSeveralDomains(entries: Iterable<string>): ReadonlySet<string> {
+  const [firstDomains, found] = [new Map<string, string>(), new Set<string>()];
+  for (const entry of entries) {
+    const [guid = '', domain] = [guidIn(entry), domainOf(entry)];
+    if (!firstDomains.has(guid)) firstDomains.set(guid, domain);
+    else if (firstDomains.get(guid) !== domain) found.add(guid);
+  }
+  return found;
 }
 
 function keyOf(entry: string): string {

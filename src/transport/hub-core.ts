@@ -50,6 +50,7 @@ import type { LoginAccount } from './reception/reception-ports.ts';
 import { refusalOfSubmission } from './reception/sending-limit.ts';
 import { Route } from './route.ts';
 import { OnwardCheck } from './rules/onward-check.ts';
+import { PrimaryAddresses } from './rules/primary-addresses.ts';
 import { RulePlanner } from './rules/rule-planner.ts';
 import { Clearance } from './sending/clearance.ts';
 import { Departures } from './sending/departures.ts';
@@ -122,6 +123,7 @@ export class HubCore {
   /** By storage group. */
   readonly #pipelines = new Map<string, GroupPipeline>();
   readonly ids: DeliveryIds;
+  readonly primaries: PrimaryAddresses;
   readonly #acceptance: Acceptance;
   readonly #shadows: HubShadows | undefined;
   readonly #common: SharedParts;
@@ -152,16 +154,19 @@ export class HubCore {
       (await this.#pipelines.get(storageGroup)?.finder.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
     const finders = () => [...this.#pipelines.values()].map(({ finder }) => finder);
     const quarantine = new QuarantineRouter({ directory, routes });
+    this.primaries = new PrimaryAddresses(finders, clock);
     const planner = new RulePlanner({
       ...options,
       directory,
+      primaries: this.primaries,
       finders,
       bounceFor: (delivery, refusals) => reports.bounceFor(delivery, refusals),
       owesMuchTo: ({ storageGroup, address }) => this.#pipelines.get(storageGroup)?.queue.owesMuchTo(address) === true,
       isRelayed: (address) => relay.shares(address),
     });
     const dispatcher = new Dispatcher({ routes, quarantine });
-    const onward = new OnwardCheck({ ...options, policy: () => this.policy(), rules: planner, dispatcher });
+    const parts = { rules: planner, primaries: this.primaries, dispatcher };
+    const onward = new OnwardCheck({ ...options, ...parts, policy: () => this.policy() });
     const sendingOn = new InternalForwarder({ directory, routes, isServed, onward, clock });
     const returnKey = (): Uint8Array | undefined => (this.knowsOrigins ? options.returnKey?.() : undefined);
     const departures = new Departures({ acceptedDomains, returnKey, clock });

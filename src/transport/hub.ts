@@ -117,6 +117,7 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
     room,
     memory,
     resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
+    underPrimaryAddress: (mailbox, policy) => core.primaries.of(mailbox, policy),
     outboundRoute: (recipient, storageGroup) => core.outboundRoute(recipient, storageGroup),
     maySendAs: (sender, login) => core.maySendAs(sender, login),
     returnRoute: (recipient) => core.returnRoute(recipient),

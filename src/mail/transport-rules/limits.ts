@@ -32,7 +32,9 @@ export const ruleLimits = {
   /** How long a hub uses the members of a group before it reads them again, and how soon after a failure. */
   membersMs: 30 * SECOND_MS,
   membersRetryMs: 5 * SECOND_MS,
-  /** How long mail waits for fresh members before the hub uses those that it has. */
+  /** How long mail waits for fresh members or a primary address, before the hub uses what it has. */
   membersWaitMs: 2 * SECOND_MS,
   cachedGroups: 1_000,
+  /** Of recipients with addresses in several domains. */
+  cachedPrimaryAddresses: 100_000,
 };

@@ -26,9 +26,17 @@ export interface OnwardStep {
 
 /** The matching rules, each with the actions that are still due. */
 export function dueRules(matched: readonly TransportRule[], step: OnwardStep): readonly TransportRule[] {
-  return matched
-    .map((rule) => withDueActions(rule, step))
-    .filter((rule) => actionNamesOf(rule).some((name) => name !== 'stop'));
+  const due = matched.map((rule) => withDueActions(rule, step));
+  const fields = new Set(
+    step.copiedBy === undefined ? due.map(({ actions }) => actions.SetHeaderName?.toLowerCase()) : [],
+  );
+  // A rule that has set a field competes for it again, or a later rule would win just by coming a step later.
+  const competing = due.map((rule, index) => {
+    const SetHeaderName = matched[index]?.actions.SetHeaderName;
+    const competes = SetHeaderName !== undefined && fields.has(SetHeaderName.toLowerCase());
+    return competes ? { ...rule, actions: { ...rule.actions, SetHeaderName } } : rule;
+  });
+  return competing.filter((rule) => actionNamesOf(rule).some((name) => name !== 'stop'));
 }
 
 function withDueActions(rule: TransportRule, step: OnwardStep): TransportRule {

@@ -120,7 +120,9 @@ async function resolve(
   const response = await options.resolve(recipient, declaredBytes(session), storageGroup !== undefined);
   if (response.outcome === 'known') {
     const { outcome: _known, others = [], ...first } = response;
-    return [first, ...others];
+    if (policy.isEmpty || options.underPrimaryAddress === undefined) return [first, ...others];
+    const primary = await options.underPrimaryAddress(first, policy);
+    return primary === undefined ? replies.recipient.undecided : [primary, ...others];
   }
   if (response.outcome !== 'not-local') return replies.recipient[response.outcome];
   if (storageGroup === undefined) return await relay(options, session, policy, recipient);

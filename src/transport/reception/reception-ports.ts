@@ -1,6 +1,6 @@
 /** The interfaces through which an SMTP listener uses the rest of the hub: recipients, logins and acceptance. */
 import type { CurrentAddresses } from '../../directory/login/own-addresses.ts';
-import type { RecipientLookup } from '../../directory/recipients.ts';
+import type { RecipientLookup, RecipientMailbox } from '../../directory/recipients.ts';
 import type { MailPolicy } from '../policy/mail-policy.ts';
 import type { replies } from '../replies.ts';
 import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
@@ -15,6 +15,8 @@ type OutboundRoute = 'open' | keyof typeof replies.outboundRoute;
 export interface ReceptionPorts {
   /** `sizeBytes`: as the client declared it, or 0. */
   resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientLookup>;
+  /** As in rules/primary-addresses.ts. Absent: the policy sees each recipient as `resolve` returns it. */
+  underPrimaryAddress?(mailbox: RecipientMailbox, policy: MailPolicy): Promise<RecipientMailbox | undefined>;
   /** Whether users of this storage group may send to this external address. */
   outboundRoute(recipient: string, storageGroup: string): Promise<OutboundRoute>;
   /** Routes a device's mail for an external address through any storage group. */

@@ -4,6 +4,7 @@
  * each with the address of the mailbox or group that passed the message on. See docs/internals/mail-policy.md.
  */
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
+import type { RecipientMailbox } from '../../directory/recipients.ts';
 import { areSeparated, type Customers } from '../../mail/customers.ts';
 import type { MessageStructure } from '../../mail/message/mime.ts';
 import { compileLists, entriesFor, senderListsPart } from '../../mail/policy/sender-lists.ts';
@@ -18,6 +19,7 @@ import type { Dispatcher } from '../delivery/dispatcher.ts';
 import type { RecipientReplies } from '../delivery/recipient-replies.ts';
 import type { MailPolicy } from '../policy/mail-policy.ts';
 import { type Reply, replies } from '../replies.ts';
+import type { PrimaryAddresses } from './primary-addresses.ts';
 import type { Arrival, NamedRecipient } from './rule-matcher.ts';
 import type { RulePlanner, Version } from './rule-planner.ts';
 
@@ -25,6 +27,7 @@ export interface OnwardCheckOptions {
   /** Resolves with undefined if the policy cannot be obtained now. */
   readonly policy: () => Promise<MailPolicy | undefined>;
   readonly rules: Pick<RulePlanner, 'plan'>;
+  readonly primaries: Pick<PrimaryAddresses, 'of'>;
   readonly dispatcher: Pick<Dispatcher, 'sendFollowUp' | 'quarantine'>;
   readonly customers?: (() => Customers) | undefined;
 }
@@ -48,6 +51,14 @@ export class OnwardCheck {
     if (passedBy === undefined || decodeTrace(arrival?.trace ?? '').copy?.domain === '') return false;
     const policy = await this.#options.policy();
     return policy === undefined || policy.has(transportRules) || policy.hasForDomains(senderListsPart);
+  }
+
+  /** The recipients as `check` needs them. Undefined if one's primary address is unknown for now. */
+  async underPrimaryAddresses(all: readonly RecipientMailbox[]): Promise<readonly RecipientMailbox[] | undefined> {
+    const policy = await this.#options.policy();
+    const found = policy && (await Promise.all(all.map((each) => this.#options.primaries.of(each, policy))));
+    if (found === undefined) return all;
+    return found.every((each) => each !== undefined) ? found : undefined;
   }
 
   /** Copies are sent first, so that no message leaves without them. Their ids make a repetition harmless. */
@@ -83,7 +94,8 @@ export class OnwardCheck {
     const senders = [delivery.sender, ...authorsIn(parsed)].flatMap(entriesFor);
     const client = anonymousClientOf(trace.received);
     const blocked = new Set(trace.lists?.blocked);
-    const steps = Map.groupBy(recipients, ({ address, passedBy }) => `${passedBy} ${domainOf(address)}`);
+    const named = recipients.flatMap((each) => (each.name ? [each, { ...each, address: each.name }] : each));
+    const steps = Map.groupBy(named, ({ address, passedBy }) => `${passedBy} ${domainOf(address)}`);
     for (const [{ address, passedBy = '' }] of steps.values() as Iterable<[NamedRecipient]>) {
       const domain = domainOf(addressIn(address));
       if (domain === domainOf(passedBy) || domain === domainOf(login ?? '')) continue;

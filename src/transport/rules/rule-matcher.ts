@@ -76,7 +76,7 @@ export class RuleMatcher {
     const { delivery, parsed } = arrival;
     const { domains, distinct, sets, trace } = this.#concerned(arrival);
     if (sets.length === 0) return [];
-    const recipients = distinct.map((each) => ({ ...each, identities: this.#identitiesOf(each, trace) }));
+    const recipients = distinct.map((each) => ({ ...each, identities: this.#identitiesOf(each, trace, parsed) }));
     const message: RuledMessage = {
       bytes: delivery.bytes,
       sizeBytes: sizeOf(delivery),
@@ -112,7 +112,7 @@ export class RuleMatcher {
     const passedBy = arrival.recipients[0]?.passedBy;
     const trace = passedBy === undefined ? undefined : decodeTrace(arrival.delivery.trace);
     const isReply = trace !== undefined && originOf(trace) === 'ourselves';
-    const domains = isReply ? [domainOf(passedBy ?? '')] : this.#provenDomains(arrival);
+    const domains = isReply ? [domainOf(this.#writerOf(arrival.parsed, passedBy))] : this.#provenDomains(arrival);
     const distinct = this.#distinct(arrival.recipients, domains);
     const copiedBy = trace?.copy?.domain;
     const sets = ownersOf({ domains }, distinct)
@@ -121,11 +121,31 @@ export class RuleMatcher {
     return { domains, distinct, sets, trace };
   }
 
+  /** The mailbox that has written a reply or a notification. A report counts as mail of the one that passes it on. */
+  #writerOf(parsed: MessageStructure, passedBy = ''): string {
+    const [author = passedBy] = parsed.root.subtype === 'report' ? [] : authorsIn(parsed);
+    return this.#isSameMailbox(author, passedBy) ? passedBy : author;
+  }
+
+  #isSameMailbox(one: string, other: string): boolean {
+    const { directory } = this.#options;
+    return (directory.guidFor(one) ?? one) === (directory.guidFor(other) ?? other);
+  }
+
   /** Within a customer, a member also counts as its group, so that an exception for the group covers it. */
-  #identitiesOf({ recipient, names, domains: [domain] }: DistinctRecipient, trace: DeliveryTrace | undefined) {
+  #identitiesOf(
+    { recipient, names, domains: [domain] }: DistinctRecipient,
+    trace: DeliveryTrace | undefined,
+    parsed: MessageStructure,
+  ) {
     const address = addressIn(recipient.address);
     const own = identityOf(address, guidIn(recipient.address) ?? this.#options.directory.guidFor(address));
-    const passers = [recipient.passedBy, trace?.names.get(address)].flatMap((each) =>
+    // The recipient of a reply or a notification is not behind the mailbox that has written it.
+    const isOwnMail =
+      trace !== undefined &&
+      originOf(trace) === 'ourselves' &&
+      authorsIn(parsed).some((author) => this.#isSameMailbox(author, recipient.passedBy ?? ''));
+    const passers = [isOwnMail ? undefined : recipient.passedBy, trace?.names.get(address)].flatMap((each) =>
       each !== undefined && domain !== undefined && this.#isSameCustomer(domain, each) ? each : [],
     );
     return [own, ...this.#identities([...names, ...passers].filter((name) => name !== address))];

@@ -25,10 +25,12 @@ import type { RecipientReplies } from '../delivery/recipient-replies.ts';
 import { deliveryClientLimits } from '../limits.ts';
 import type { MarkedRecipient } from '../quarantine/quarantine-router.ts';
 import { type Reply, refusalOf, replies } from '../replies.ts';
+import type { PrimaryAddresses } from './primary-addresses.ts';
 import { type Arrival, type MatcherOptions, type RuledRecipient, RuleMatcher } from './rule-matcher.ts';
 import { editedVersion, journalCopy, journalMark, withOwnId, withPolicyState } from './versions.ts';
 
 export interface PlannerOptions extends MatcherOptions {
+  readonly primaries: Pick<PrimaryAddresses, 'of'>;
   readonly bounceFor: (delivery: Delivery, refusals: RecipientReplies) => Delivery | undefined;
   /** Whether the hub's queue has reached its limit for this full mailbox. */
   readonly owesMuchTo: (mailbox: RecipientMailbox) => boolean;
@@ -158,7 +160,7 @@ export class RulePlanner {
     reasons: readonly Copying[],
     marks: ReadonlyMap<TransportRule, string>,
   ): Promise<FollowUp[] | undefined> {
-    const { owesMuchTo, track = noTracking, logger } = this.#options;
+    const { owesMuchTo, primaries, track = noTracking, logger } = this.#options;
     const { target, rule, ruled } = reasons[0] as Copying;
     const recipients = await this.#locate(target, arrival);
     if (recipients === undefined) return undefined;
@@ -172,23 +174,31 @@ export class RulePlanner {
     // A mark switches its rule off for this message, so another customer's journal must not get it.
     const owners = new Set(reasons.map((each) => each.rule.domain));
     const own = [...marks].flatMap(([{ domain }, mark]) => (owners.has(domain) ? mark : []));
-    const copy = this.#checksOnward ? originOfCopy(reasons) : undefined;
+    // Only a domain's copies depend on the journal's customer.
+    const journal = owners.has(undefined)
+      ? recipients[0]
+      : recipients[0] && (await primaries.of(recipients[0], arrival.policy));
+    if (journal === undefined) return undefined;
+    const isForeign = (domain: string | undefined): boolean =>
+      Boolean(domain) && areSeparated(this.#options.customers?.() ?? {}, `@${domain}`, journal.address);
+    const copy = this.#checksOnward ? originOfCopy(reasons, isForeign) : undefined;
     const content = await journalCopy(arrival.delivery, { names, marks: own, copy }, this.#yieldTurn);
     const delivery = withOwnId({ ...content, recipients: [target] }, 'journal', false);
-    // Another customer's policy is applied on the way through an outbox.
-    const entersCustomer = ({ address }: RecipientMailbox): boolean =>
-      Boolean(copy?.domain) && areSeparated(this.#options.customers?.() ?? {}, `@${copy?.domain}`, address);
     const quarantine = malwareMark(ruled.recipient);
     const copied = recipients.map((each) => ({
       ...each,
-      ...(entersCustomer(each) && { isOutgoing: true as const }),
+      // Another customer's policy is applied on the way through an outbox.
+      ...(isForeign(copy?.domain) && { isOutgoing: true as const }),
       quarantine,
     }));
     return [{ delivery, recipients: copied, about: reasons.map((each) => each.ruled.recipient.address) }];
   }
 
   /** Empty if there is no such recipient, and undefined if that is unknown. Mostly the address lists suffice. */
-  async #locate(address: string, { recipients: [first] }: Arrival): Promise<readonly RecipientMailbox[] | undefined> {
+  async #locate(
+    address: string,
+    { recipients: [first], delivery }: Arrival,
+  ): Promise<readonly RecipientMailbox[] | undefined> {
     const { finders, directory, isRelayed } = this.#options;
     const guid = guidIn(address);
     const listed = guid === undefined ? undefined : listedMailbox(finders(), addressIn(address));
@@ -200,7 +210,14 @@ export class RulePlanner {
     // An address literal would let senders probe the ports of internal machines.
     const hasDomain = parseAddress(address)?.domain.startsWith('[') === false;
     const leaves = hasDomain && (found.outcome === 'not-local' || isRelayed(address));
-    return leaves ? [{ address, storageGroup: first.storageGroup, isOutgoing: true }] : [];
+    const storageGroup = first.passedBy === undefined ? first.storageGroup : this.#commonOutbox(delivery);
+    return leaves ? [{ address, storageGroup, isOutgoing: true }] : [];
+  }
+
+  /** Later recipients are checked in several batches. Their copies must meet in one outbox, which takes an id once. */
+  #commonOutbox({ deliveryId }: Delivery): string {
+    const names = this.#options.finders().map(({ storageGroup }) => storageGroup);
+    return names.sort()[deliveryId.readUInt16BE() % names.length] ?? '';
   }
 }
 
@@ -221,9 +238,16 @@ function journalsOf(arrival: Arrival, accepted: readonly RuledRecipient[]) {
   return { journals, marks };
 }
 
-/** If the organisation wants the copy too, it is the organisation's, and no customer's limit or lock can drop it. */
-function originOfCopy(reasons: readonly Copying[]): NonNullable<DeliveryTrace['copy']> {
-  const { rule, ruled } = reasons.find((each) => each.rule.domain === undefined) ?? (reasons[0] as Copying);
+/**
+ * If the organisation wants the copy too, it is the organisation's, and no customer's limit or lock can drop it. The
+ * same holds for the journal's own customer against another.
+ */
+function originOfCopy(
+  reasons: readonly Copying[],
+  isForeign: (domain: string | undefined) => boolean,
+): NonNullable<DeliveryTrace['copy']> {
+  const own = reasons.find((each) => !isForeign(each.rule.domain)) ?? (reasons[0] as Copying);
+  const { rule, ruled } = reasons.find((each) => each.rule.domain === undefined) ?? own;
   if (rule.domain === undefined) return { domain: '' };
   const isForOwnUser = domainOf(ruled.recipient.address) === rule.domain;
   return { domain: rule.domain, guid: isForOwnUser ? guidIn(ruled.recipient.address) : undefined };

@@ -81,7 +81,8 @@ export class InternalForwarder {
   ): Promise<readonly AttemptResult[]> {
     const { located: all, results } = await this.#locate(mail);
     const served = await this.#servedOf(all);
-    const located = all.filter(({ mailboxes }) => mailboxes.every(({ storageGroup }) => served.has(storageGroup)));
+    const reachable = all.filter(({ mailboxes }) => mailboxes.every(({ storageGroup }) => served.has(storageGroup)));
+    const located = await this.#underPrimaryAddresses(mail, reachable);
     if (located.length === 0) return results;
     const message = await read();
     if (message === undefined) return results;
@@ -98,6 +99,17 @@ export class InternalForwarder {
     return [...results, ...located.flatMap((each) => resultsOf(each, responses, settled))];
   }
 
+  /** Leaves out those whose primary address is unknown for now. They are still owed. */
+  async #underPrimaryAddresses(mail: MailToDirectoryUsers, all: readonly Located[]): Promise<readonly Located[]> {
+    const { onward } = this.#options;
+    if (onward === undefined || !(await onward.appliesTo(mail))) return all;
+    const found = all.map(async (each) => {
+      const mailboxes = await onward.underPrimaryAddresses(each.mailboxes);
+      return mailboxes === undefined ? [] : [{ ...each, mailboxes }];
+    });
+    return (await Promise.all(found)).flat();
+  }
+
   async #versionsOf(
     mail: MailToDirectoryUsers,
     located: readonly Located[],
@@ -107,7 +119,12 @@ export class InternalForwarder {
     const arrival = { ...mail.arrival, trace: withMailboxNames(mail.arrival.trace, located) };
     const { delivery, parsed } = await onwardDelivery(mail.sender, arrival, message, () => sleep(clock, 0));
     const recipients = located.flatMap(({ address, mailboxes }) =>
-      mailboxes.map((mailbox) => ({ ...mailbox, passedBy: mail.passedBy?.[address] })),
+      mailboxes.map((mailbox) => ({
+        ...mailbox,
+        // A redirect names an address, which may be an alias in another domain.
+        ...(guidIn(address) === undefined && { name: address }),
+        passedBy: mail.passedBy?.[address],
+      })),
     );
     if (onward !== undefined && (await onward.appliesTo(mail))) return await onward.check(delivery, parsed, recipients);
     return { versions: [{ delivery, recipients }], settled: new Map() };

@@ -13,12 +13,13 @@ import { Problem, temporaryProblem } from '../../../src/base/problem.ts';
 import { call, type Method, type Peer, type RequestOf } from '../../../src/base/wire/method.ts';
 import { formatRange } from '../../../src/cluster/register/format-level.ts';
 import type { CopyFinder } from '../../../src/copy-api/copy-finder.ts';
+import type { Customers } from '../../../src/mail/customers.ts';
 import { OrganisationSync } from '../../../src/service/organisation/organisation-sync.ts';
 import type { StoredRecord } from '../../../src/store/apply.ts';
 import { MailboxMove, type MoveJob, type MovePort } from '../../../src/transfer/mailbox-moves.ts';
 import { restoreMailbox } from '../../../src/transfer/restore/restore-mailbox.ts';
 import { type HostedGroup, replayed } from './hosted-group.ts';
-import { CUSTOMERS, SECOND, STORAGE_GROUPS } from './names.ts';
+import { CUSTOMER_OF_DOMAIN, CUSTOMERS, SECOND, STORAGE_GROUPS } from './names.ts';
 
 type RestoreOrder = RequestOf<typeof transferMethods.restoreMailbox>;
 
@@ -30,6 +31,8 @@ export class Cluster extends FakeCluster {
   readonly backups = new Map<string, readonly StoredRecord[]>();
   /** The host that runs a move crashes before it sends a request of this method. */
   crashesMoveAt: string | undefined;
+  /** As hubs, sessions and calendars know them. */
+  customers = (): Customers => CUSTOMER_OF_DOMAIN;
   readonly finders: readonly CopyFinder[];
   readonly #groups: readonly HostedGroup[];
   readonly #clock: Clock;

@@ -18,18 +18,18 @@ import type { LoginProtocol } from '../../../src/settings/protocol-settings.ts';
 import { type HubOptions, makeListeners } from '../../../src/transport/hub.ts';
 import { HubCore, type HubStorageGroup } from '../../../src/transport/hub-core.ts';
 import { SmtpListener } from '../../../src/transport/reception/smtp-listener.ts';
+import type { SpamVerdict } from '../../../src/transport/reception/spam-filter.ts';
 import type { OutgoingJob } from '../../../src/transport/sending/outgoing-sender.ts';
 import type { Cluster } from './cluster.ts';
-import { CUSTOMER_OF_DOMAIN, CUSTOMERS, PARTNER, SPAMMER, STORAGE_GROUPS } from './names.ts';
+import { BULK, CUSTOMERS, PARTNER, SPAMMER, STORAGE_GROUPS } from './names.ts';
 import { replace, type Undo } from './replace.ts';
 import { SmtpClient } from './smtp-client.ts';
 
 const HUB = 'hub';
-const QUARANTINED = {
-  kind: 'judged',
-  status: 'Yes, score=9.0',
-  quarantine: { type: 'HighConfSpam', reason: 'score 9.0' },
-} as const;
+const VERDICTS: Readonly<Record<string, SpamVerdict>> = {
+  [SPAMMER]: { kind: 'judged', status: 'Yes, score=9.0', quarantine: { type: 'HighConfSpam', reason: 'score 9.0' } },
+  [BULK]: { kind: 'judged', status: 'Yes, score=6.0' },
+};
 const REPLIES = { delivered: '250 2.0.0 OK', deferred: '451 4.3.0 Later', refused: '550 5.1.1 No such user' };
 
 /** Argon2 and TLS contexts would take nearly all of the time. Passwords are compared as FakeCluster stores them. */
@@ -74,7 +74,7 @@ export class FrontEnd {
         file: { load: async () => undefined, save: async () => undefined },
       },
       outgoing: { send: async (job) => this.#answer(job), close: () => undefined },
-      customers: () => CUSTOMER_OF_DOMAIN,
+      customers: () => this.#cluster.customers(),
       track: (event) => this.tracked.push(event),
       returnKey: () => Buffer.alloc(32, 1),
       openFile: openMemoryFile,
@@ -89,7 +89,7 @@ export class FrontEnd {
       hostName: HUB,
       certificate: { certificate: '', key: '' },
       allowPlaintextLogin: true,
-      spamFilter: { judge: async ({ sender }) => (sender === SPAMMER ? QUARANTINED : { kind: 'unknown' }) },
+      spamFilter: { judge: async ({ sender }) => VERDICTS[sender] ?? { kind: 'unknown' } },
       login: (request) => this.#authenticator.verify(request),
       ...overrides,
     };

@@ -6,6 +6,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
 import { DavService } from '../../../src/dav/dav-service.ts';
+import type { Customers } from '../../../src/mail/customers.ts';
 import type { MailSite } from '../../../src/mail/transit/site.ts';
 import { SessionScheduler } from '../../../src/mailbox/account/session-scheduler.ts';
 import { Copies, type CopyHost } from '../../../src/mailbox/testing/copies.ts';
@@ -18,11 +19,17 @@ import { StorageGroup } from '../../../src/store/storage-group.ts';
 import { MemoryJournal } from '../../../src/store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../src/store/testing/memory-packs.ts';
 import { makeWorld, SIGNATURE } from '../../../src/store/testing/store-world.ts';
-import { CUSTOMER_OF_DOMAIN } from './names.ts';
 
 interface Files {
   readonly database: Database;
   readonly packs: Packs;
+}
+
+interface Parts {
+  readonly clock: Clock;
+  readonly site: MailSite;
+  readonly customers: () => Customers;
+  readonly seed: number;
 }
 
 /** An empty database at the current schema, and the log that leads to it. */
@@ -64,11 +71,10 @@ export class HostedGroup {
   #journal = new MemoryJournal();
   #active: { readonly store: StorageGroup; readonly database: Database } | undefined;
 
-  constructor(name: string, parts: { readonly clock: Clock; readonly site: MailSite; readonly seed: number }) {
+  constructor(name: string, parts: Parts) {
     this.name = name;
-    const { clock, site } = parts;
+    const { clock, site, customers } = parts;
     const turns = new SessionScheduler({ clock, sliceMs: 1, yieldTurn: async () => undefined });
-    const customers = () => CUSTOMER_OF_DOMAIN;
     this.#dav = new DavService({ clock, logger: silentLogger, turns, site: { ...site, customers } });
     this.copies = new Copies(clock, new MemoryNetwork(), name, { site, dav: this.#dav });
     this.#clock = parts.clock;

@@ -5,6 +5,7 @@ import type { Row } from '../../../src/admin/command.ts';
 import { execute } from '../../../src/admin/registry.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
+import { customersOf } from '../../../src/cluster/register/domains/customers.ts';
 import { settingsMethods } from '../../../src/copy-api/settings-methods.ts';
 import { DavClient } from '../../../src/dav/front/dav-client.ts';
 import type { LoginResult } from '../../../src/directory/login/authentication.ts';
@@ -15,7 +16,7 @@ import type { HubOptions } from '../../../src/transport/hub.ts';
 import { Cluster } from './cluster.ts';
 import { FrontEnd } from './front-end.ts';
 import { HostedGroup } from './hosted-group.ts';
-import { ADMINISTRATORS, CUSTOMER_OF_DOMAIN, CUSTOMERS, STORAGE_GROUPS } from './names.ts';
+import { ADMINISTRATORS, CUSTOMERS, HELP_DESK, STORAGE_GROUPS } from './names.ts';
 
 const TICK_MS = 100;
 const MAX_TICKS = 1_200;
@@ -48,7 +49,8 @@ export class World {
 
   constructor(formatLevel: number) {
     const { clock, site } = this;
-    this.groups = STORAGE_GROUPS.map((name, seed) => new HostedGroup(name, { clock, site, seed }));
+    const customers = () => this.cluster.customers();
+    this.groups = STORAGE_GROUPS.map((name, seed) => new HostedGroup(name, { clock, site, customers, seed }));
     this.cluster = new Cluster(this.groups, clock, formatLevel);
     this.frontEnd = new FrontEnd(this.cluster, clock);
     this.dav = new DavClient({ finders: this.cluster.finders, clock, random: new SeededRandom(5) });
@@ -68,10 +70,16 @@ export class World {
     for (const group of this.groups) group.stop();
   }
 
-  /** `caller`: OPERATOR, or the domain of a customer. */
+  /** Until then each domain is a customer, except to the commands, for which the register has none. */
+  readCustomersFromRegister(): void {
+    this.cluster.customers = () => customersOf(this.cluster.document());
+  }
+
+  /** `caller`: OPERATOR, HELP_DESK, or the domain of a customer. */
   async execute(caller: string, command: string, parameters: Record<string, unknown> = {}): Promise<readonly Row[]> {
     this.cluster.caller = { name: caller, domains: ADMINISTRATORS[caller]?.domains };
-    return (await this.finish(execute(this.cluster, { command, parameters }, 'Server Administrator'))).rows;
+    const role = caller === HELP_DESK ? 'Recipient Administrator' : 'Server Administrator';
+    return (await this.finish(execute(this.cluster, { command, parameters }, role))).rows;
   }
 
   async failOver(storageGroup: string): Promise<void> {
@@ -85,7 +93,7 @@ export class World {
     const { store } = this.cluster.hosted(login.storageGroup);
     const session = { store, mailboxId: login.mailboxId, isDelegate: login.delegate !== undefined };
     const parts = { clock: this.clock, turns: this.#turns, searchReader: searchHere };
-    return new Account({ ...session, ...parts, customers: () => CUSTOMER_OF_DOMAIN });
+    return new Account({ ...session, ...parts, customers: () => this.cluster.customers() });
   }
 
   /** Advances the clock for as long as `work` waits for it. */
