@@ -12,11 +12,13 @@ import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
 import { objectIdOf } from '../../src/mailbox/account/object-ids.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
-import { hasReaders, holds, keepsMail, type Model, mayBounce, type Recipient, reachedFrom } from './model.ts';
+import { hasReaders, holds, keepsMail, type Model, type Recipient, reachedFrom } from './model.ts';
 import { checkCalendars } from './operations/calendars.ts';
 import { checkSenderLists } from './operations/sender-lists.ts';
 import { checkWebSessions } from './operations/sign-in.ts';
 import { checkUploads } from './operations/uploads.ts';
+import { checkCustomers } from './policy/customer-operations.ts';
+import { checkPolicy } from './policy/probes.ts';
 import { Mismatch, type Scene } from './scene.ts';
 import { FRIEND, STRANGER } from './world/names.ts';
 
@@ -31,6 +33,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   const { world, model } = scene;
   const suspects = isThorough ? () => true : nearGrants(model.grants);
   await checkListings(scene);
+  if (model.policy.isUsed) await checkCustomers(scene);
   checkSenderLists(scene);
   checkUploads(scene);
   if (isThorough) await checkMembers(scene);
@@ -45,6 +48,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   checkUnclaimed(scene);
   checkHolds(scene);
   checkErasures(scene);
+  await checkPolicy(scene, isThorough);
 }
 
 /** The parties of each grant, and all who have ever shared an address with them. */
@@ -260,7 +264,8 @@ export async function sendToAll(scene: Scene, mayDefer = false): Promise<void> {
     if (subject === undefined) return;
     if (to === undefined) throw new Mismatch('receives', `Mail to ${address} is accepted, which nobody has`);
     scene.model.deliver({ subject, to });
-    if (reachedFrom(to).filter(keepsMail).every(mayBounce)) scene.model.unclaimed.push(subject);
+    const keepers = reachedFrom(to).filter(keepsMail);
+    if (keepers.every((each) => scene.model.mayBounce(each))) scene.model.unclaimed.push(subject);
   });
   await Promise.all(attempts);
 }
@@ -302,7 +307,7 @@ function subjectsIn(store: StorageGroup, address: string): readonly string[] {
 /** Undefined for mail that no step has sent, such as a notice to the owner. */
 export function subjectOf(message: Buffer): string | undefined {
   const text = message.toString('latin1');
-  const subject = /^Subject: (mail-\S+)/m.exec(text)?.[1];
+  const subject = /^Subject: (?:\[\w+\]\s+)*(mail-\S+)/m.exec(text)?.[1];
   return subject !== undefined && text.includes('multipart/report') ? bounceOf(subject) : subject;
 }
 

@@ -9,13 +9,15 @@ import type { Scene } from './scene.ts';
 import { ADDRESSES, CUSTOMERS, OPERATOR } from './world/names.ts';
 
 /** Acts on the product, and changes the model as the manual says. */
-export type Step = (scene: Scene) => Promise<void>;
+export type Step = ((scene: Scene) => Promise<void>) & Pick<Operation, 'changesOnlyPolicy'>;
 
 export interface Operation {
   /** How often it is drawn, relative to the others. */
   readonly weight: number;
   /** It is also drawn before the upgrade, in a sequence that starts at an earlier format level. */
   readonly precedesUpgrade?: boolean;
+  /** Only the mail policy is checked after it, which halves the time of its step. */
+  readonly changesOnlyPolicy?: boolean | undefined;
   /** Undefined: it makes no sense now. The step must not keep an object of this model. */
   readonly draw: (dice: Dice, model: Model) => Step | undefined;
 }
@@ -63,7 +65,8 @@ export class Dice {
   /** Mostly an administrator who manages the address. */
   caller(address: string): string {
     if (this.chance(50)) return OPERATOR;
-    return this.oneOf(this.chance(8) ? CUSTOMERS : CUSTOMERS.filter((each) => manages(each, address)));
+    const domain = this.oneOf(this.chance(8) ? CUSTOMERS : CUSTOMERS.filter((each) => manages(each, address)));
+    return this.#model.policy.hasAdministrator(domain) ? domain : OPERATOR;
   }
 
   /** One of its addresses, one that it once had, or its GUID. */
@@ -91,7 +94,7 @@ export class Dice {
   /** Mostly a free address, and by preference one that has had an owner. `near`: mostly of that address's customer. */
   newAddress(near?: string): string {
     if (this.chance(10)) return this.oneOf(ADDRESSES);
-    const isFar = near === undefined || this.chance(15);
+    const isFar = near === undefined || this.chance(this.#model.policy.isUsed ? 40 : 15);
     const free = ADDRESSES.filter(
       (each) => !this.#model.ownerOf(each) && (isFar || manages(near.split('@')[1] ?? '', each)),
     );

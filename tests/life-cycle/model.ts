@@ -5,7 +5,8 @@
 
 import type { ShareLevel } from '../../src/dav/protocol.ts';
 import type { LoginProtocol } from '../../src/settings/protocol-settings.ts';
-import { FRIEND, OPERATOR } from './world/names.ts';
+import { domainOf, Policy, type Script } from './policy/policy.ts';
+import { BULK, FRIEND, OPERATOR, PEST, STRANGER } from './world/names.ts';
 
 export class Recipient {
   /** As steps and failures name it, for example #3. A command gets the GUID in its place. */
@@ -37,6 +38,7 @@ export class Recipient {
   lockedBy: string | undefined;
   messageLimit: number | undefined;
   forwarding: { readonly to: Recipient; readonly keepsCopy: boolean } | undefined;
+  script: Script | undefined;
   readonly blockedSenders = new Set<string>();
   /** When each JMAP upload expires, by its id. */
   readonly uploads = new Map<string, number>();
@@ -70,8 +72,8 @@ export class Recipient {
     return this.addresses[0] ?? '';
   }
 
-  get customer(): string {
-    return customerOf(this.address);
+  get domain(): string {
+    return domainOf(this.address);
   }
 
   /** Undefined: no mail client can log in as it now. */
@@ -135,7 +137,10 @@ export interface BackedUpMailbox {
 
 export class Model {
   readonly recipients: Recipient[] = [];
-  readonly friend = Object.assign(new Recipient(FRIEND, 'external'), { addresses: [FRIEND] });
+  readonly friend = external(FRIEND);
+  /** The external senders of probes. */
+  readonly outsiders = [STRANGER, PEST, BULK].map(external);
+  readonly policy = new Policy();
   /** Defined while the hub is cut off. */
   queued: WaitingMail[] | undefined;
   /** Its recipient was removed. It may arrive if that GUID returns. */
@@ -176,6 +181,9 @@ export class Model {
         ...sharees.keys(),
         ...acceptedSenders,
       ]),
+      ...this.policy.rules.flatMap(({ conditions: { From, SentTo, ExceptIfSentTo }, journal }) =>
+        [From, SentTo, ExceptIfSentTo, journal].filter((each) => each !== undefined),
+      ),
       ...this.submissions.flatMap(({ submitter, sender }) => [submitter, sender]),
       ...[...(this.queued ?? []), ...this.quarantined].map(({ to }) => to),
       ...[...this.backups.values()].flat().map(({ mailbox }) => mailbox),
@@ -204,23 +212,35 @@ export class Model {
     for (const group of opened) group.isClosed = true;
   }
 
-  isRemovable(recipient: Recipient): boolean {
-    return recipient.heldMail === undefined && recipient !== this.quarantineMailbox;
+  isRemovable(recipient: Recipient, caller = OPERATOR): boolean {
+    const isInUse = recipient === this.quarantineMailbox || this.policy.protects(recipient, caller);
+    return recipient.heldMail === undefined && !isInUse;
+  }
+
+  /**
+   * Its forwarding leads to a group that may accept the mail before it finds no member: one in another storage group,
+   * or any under a policy, which sends members by way of a hub too.
+   */
+  mayBounce({ forwarding, storageGroup }: Recipient): boolean {
+    if (forwarding === undefined || forwarding.keepsCopy || hasReaders(forwarding.to)) return false;
+    const isLate = (group: Recipient): boolean => this.policy.isUsed || group.storageGroup !== storageGroup;
+    return reachedFrom(forwarding.to).some((group) => isLate(group) && group.members.size > 0);
   }
 
   /** The message reaches `to` now. */
   deliver({ subject, to }: WaitingMail): void {
     if (!to.isLive) this.undeliverable.push({ subject, to });
-    for (const each of reachedFrom(to).filter(keepsMail)) (mayBounce(each) ? each.allowedMail : each.mail).add(subject);
+    for (const each of reachedFrom(to).filter(keepsMail))
+      (this.mayBounce(each) ? each.allowedMail : each.mail).add(subject);
   }
 }
 
-export function customerOf(address: string): string {
-  return address.slice(address.indexOf('@') + 1);
+export function external(address: string): Recipient {
+  return Object.assign(new Recipient(address, 'external'), { addresses: [address] });
 }
 
 export function manages(caller: string, address: string): boolean {
-  return caller === OPERATOR || caller === customerOf(address);
+  return caller === OPERATOR || caller === domainOf(address);
 }
 
 export function isNamed(recipient: Recipient, caller: string, name: string): boolean {
@@ -247,12 +267,6 @@ export function holds(grantees: ReadonlySet<Recipient>, user: Recipient, storage
 /** A mailbox keeps its mail if its forwarding target is gone, or is an empty group. */
 export function keepsMail({ kind, forwarding }: Recipient): boolean {
   return kind !== 'group' && (forwarding === undefined || forwarding.keepsCopy || !hasReaders(forwarding.to));
-}
-
-/** Its forwarding leads to a group in another storage group, which may accept the mail before it finds no member. */
-export function mayBounce({ forwarding, storageGroup }: Recipient): boolean {
-  if (forwarding === undefined || forwarding.keepsCopy || hasReaders(forwarding.to)) return false;
-  return reachedFrom(forwarding.to).some((group) => group.storageGroup !== storageGroup && group.members.size > 0);
 }
 
 /** Whether mail to it ends up anywhere. */

@@ -19,7 +19,10 @@ export class Mismatch extends Error {
     | 'held mail'
     | 'hold'
     | 'erasure'
-    | 'calendar';
+    | 'calendar'
+    | 'policy'
+    | 'journal'
+    | 'customers';
 
   constructor(rule: Mismatch['rule'], message: string) {
     super(message);
@@ -82,9 +85,14 @@ export class Scene {
     this.transcript.push(`${this.transcript.pop()}   (${text})`);
   }
 
-  newSubject(address: string): string {
+  /** For a message: no two are the same. */
+  newSerial(): number {
     this.#messages += 1;
-    return `mail-${this.#messages}-${address}`;
+    return this.#messages;
+  }
+
+  newSubject(address: string): string {
+    return `mail-${this.newSerial()}-${address}`;
   }
 
   /** Incoming mail. Undefined: the hub has refused it. */

@@ -9,6 +9,9 @@ import type { Model } from './model.ts';
 import * as operations from './operations/all.ts';
 import { reconnectHub } from './operations/failover.ts';
 import { answerWith } from './operations/submit.ts';
+import * as policyOperations from './policy/all.ts';
+import { startHosting } from './policy/customer-operations.ts';
+import { checkPolicy } from './policy/probes.ts';
 import { Mismatch, Scene } from './scene.ts';
 import { withoutCryptography } from './world/front-end.ts';
 import { OPERATOR } from './world/names.ts';
@@ -31,10 +34,19 @@ export type Plant = () => readonly Undo[];
 /** The last level at which rights and recipients were stored by address. */
 const UPGRADED_FROM_LEVEL = 7;
 
-/** Every fifth sequence starts at an earlier format level. */
+/** Every fifth sequence starts at an earlier format level, and two of five have a mail policy. */
 export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefined> {
   const upgrades = seed % 5 === 0;
-  return run((model) => drawSteps(new Dice(seed, model), model, upgrades), upgrades, plant);
+  const planOf = hasPolicy(seed) ? policyPlan : accountPlan;
+  const stepsOf = (model: Model): Iterable<Step> => {
+    const dice = new Dice(seed, model);
+    return drawSteps(dice, model, planOf(dice), upgrades);
+  };
+  return run(stepsOf, upgrades, plant);
+}
+
+export function hasPolicy(seed: number): boolean {
+  return seed % 5 === 2 || seed % 5 === 3;
 }
 
 /** Removes steps for as long as the same rule is broken. */
@@ -60,28 +72,51 @@ export function printFailure(seed: number, failure: Failure): string {
   return `Seed ${seed} fails. To repeat it: npm run life-cycle -- --from ${seed} --sequences 1\n${printSteps(failure)}`;
 }
 
+/** What a sequence is drawn from. `opening`: its first operations. */
+interface Plan {
+  readonly urn: readonly Operation[];
+  readonly opening: readonly Operation[];
+}
+
 /** Each sequence leaves some operations out and favours others, so that rare combinations come up (swarm testing). */
-function* drawSteps(dice: Dice, model: Model, upgrades: boolean): Iterable<Step> {
-  const urn = Object.values(operations).flatMap((operation) => {
+function urnOf(dice: Dice, all: readonly Operation[]): readonly Operation[] {
+  return all.flatMap((operation) => {
     const factor = dice.oneOf(operation === operations.createMailbox ? [1, 2] : [0, 1, 1, 4]);
     return Array.from({ length: factor * operation.weight }, () => operation);
   });
+}
+
+/** Something must refer to a mailbox before a change of its address can do harm. */
+function accountPlan(dice: Dice): Plan {
   const { createMailbox, createGroup, forward, backUp, submit, addAlias } = operations;
-  // Something must refer to a mailbox before a change of its address can do harm.
-  const opening = [
-    createMailbox,
-    createMailbox,
-    createMailbox,
-    dice.oneOf([createGroup, forward, createMailbox]),
-    dice.oneOf([backUp, submit, addAlias]),
-  ];
+  const urn = urnOf(dice, Object.values(operations));
+  const references = [dice.oneOf([createGroup, forward, createMailbox]), dice.oneOf([backUp, submit, addAlias])];
+  return { urn, opening: [createMailbox, createMailbox, createMailbox, ...references] };
+}
+
+/**
+ * More than half of the steps change the policy or the ways of mail. No customer may have the quarantine mailbox. The
+ * model of a hub that is cut off assumes that a storage group serves its own members at once, unlike under a policy.
+ */
+function policyPlan(dice: Dice): Plan {
+  const { createMailbox, createGroup, addMember, forward, addAlias, holdSpam, failOverWithWaitingMail } = operations;
+  const { addRules, setScript } = policyOperations;
+  const others = Object.values(operations).filter((each) => each !== holdSpam && each !== failOverWithWaitingMail);
+  const favoured = urnOf(dice, [...Object.values(policyOperations), createGroup, addMember, forward, addAlias]);
+  const urn = [...urnOf(dice, others), ...favoured, ...favoured, ...favoured, ...favoured];
+  const ways = [createGroup, dice.oneOf([forward, setScript])];
+  return { urn, opening: [startHosting, ...Array<Operation>(4).fill(createMailbox), ...ways, addRules] };
+}
+
+function* drawSteps(dice: Dice, model: Model, { urn, opening: first }: Plan, upgrades: boolean): Iterable<Step> {
+  const opening = [...first];
   for (let count = 0; count < STEPS; ) {
     const operation: Operation = opening.shift() ?? dice.oneOf(urn);
     if (upgrades && count < STEPS_BEFORE_UPGRADE && !operation.precedesUpgrade) continue;
     const step = upgrades && count === STEPS_BEFORE_UPGRADE ? upgrade : operation.draw(dice, model);
     if (step === undefined) continue;
     count += 1;
-    yield step;
+    yield operation.changesOnlyPolicy ? Object.assign(step, { changesOnlyPolicy: true }) : step;
   }
 }
 
@@ -104,7 +139,7 @@ async function run(
       steps.push(step);
       const lines = scene.transcript.length;
       await step(scene);
-      if (scene.transcript.length > lines) await checkAll(scene, false);
+      if (scene.transcript.length > lines) await (step.changesOnlyPolicy ? checkPolicy : checkAll)(scene, false);
     }
     for (const step of [reconnectHub, answerWith('refused')]) await step(scene);
     await checkAll(scene, true);

@@ -85,6 +85,8 @@ export const revokeAccess = onMailbox(1, anyMailbox, () => async (scene, { calle
   mailbox.webSessions.clear();
   mailbox.readers.clear();
   mailbox.sharees.clear();
+  mailbox.blockedSenders.clear();
+  mailbox.script = undefined;
 });
 
 export const setQuota = onMailbox(1, anyMailbox, (dice) => {

@@ -6,7 +6,7 @@ import { SHARE_LEVELS, type ShareLevel } from '../../../src/dav/protocol.ts';
 import { cardText, eventText } from '../../../src/dav/testing/dav-world.ts';
 import { DEFAULT_ADDRESS_BOOK, DEFAULT_CALENDAR } from '../../../src/mail/collection-names.ts';
 import { SHARE_ROLES } from '../../../src/mail/share-levels.ts';
-import { holds, type Recipient } from '../model.ts';
+import { holds, type Model, type Recipient } from '../model.ts';
 import { Mismatch, type Scene } from '../scene.ts';
 import { anyMailbox, onMailbox } from './account.ts';
 
@@ -53,7 +53,8 @@ export const shareCalendar = onMailbox(5, anyMailbox, (dice, model, subject) => 
     const succeeds =
       hasCalendars(scene) &&
       mailbox?.isFrozenFor(caller) === false &&
-      user?.customer === mailbox.customer &&
+      user !== undefined &&
+      scene.model.policy.isSameCustomer(user.domain, mailbox.domain) &&
       user !== mailbox &&
       !user.isShared;
     if (succeeds && mailbox.objects.size === 0) await write(scene, mailbox, serial);
@@ -108,14 +109,16 @@ function checkObjects({ world }: Scene, { storageGroup, guid, label, objects }: 
   if (has !== needs) throw new Mismatch('calendar', `${label} has the objects [${has}], not [${needs}]`);
 }
 
-function levelOf(user: Recipient, on: Recipient): ShareLevel | undefined {
+function levelOf({ policy }: Model, user: Recipient, on: Recipient): ShareLevel | undefined {
   if (holds(on.delegates, user)) return 'write';
   const held = [...on.sharees].flatMap(([sharee, level]) => (holds(new Set([sharee]), user) ? level : []));
-  return user.customer === on.customer ? SHARE_LEVELS.findLast((level) => held.includes(level)) : undefined;
+  return policy.isSameCustomer(user.domain, on.domain)
+    ? SHARE_LEVELS.findLast((level) => held.includes(level))
+    : undefined;
 }
 
 /** Deleting an object that does not exist shows the right to write, and changes nothing. */
-async function checkAccess({ world }: Scene, user: Recipient, on: Recipient): Promise<void> {
+async function checkAccess({ world, model }: Scene, user: Recipient, on: Recipient): Promise<void> {
   const access = { ...accessOf(user, on), collection: DEFAULT_CALENDAR };
   const target = { ...access, user: await world.dav.withGroups(access.user) };
   const refusal = (error: unknown): string => (isProblem(error) ? error.code : String(error));
@@ -126,7 +129,7 @@ async function checkAccess({ world }: Scene, user: Recipient, on: Recipient): Pr
     }, refusal),
     world.dav.call('remove', { ...target, name: 'absent' }).then(() => 'a deletion', refusal),
   ]);
-  const level = levelOf(user, on);
+  const level = levelOf(model, user, on);
   const seesPrivate = on.isShared && holds(on.delegates, user);
   const isMasked = (name: string): boolean => level === 'freeBusy' || (isPrivate(name) && !seesPrivate);
   const events = [...on.objects].filter((name) => collectionOf(name) === DEFAULT_CALENDAR);

@@ -12,7 +12,7 @@ export const remove: Operation = {
     const [{ kind }, caller, Identity] = [drawn, dice.caller(drawn.address), dice.nameOf(drawn)];
     return async (scene) => {
       const recipient = scene.model.find(caller, Identity, kind);
-      const succeeds = recipient?.isFrozenFor(caller) === false && scene.model.isRemovable(recipient);
+      const succeeds = recipient?.isFrozenFor(caller) === false && scene.model.isRemovable(recipient, caller);
       await scene.run(caller, kind === 'group' ? 'Remove-DistributionGroup' : 'Remove-Mailbox', { Identity }, succeeds);
       if (!succeeds) return;
       recipient.isLive = false;

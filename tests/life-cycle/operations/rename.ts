@@ -17,6 +17,7 @@ export const rename = renaming(5, (dice, { address: old }) => {
     parameters: { PrimarySmtpAddress: address, ...(dropped.length > 0 && { RemoveEmailAddress: dropped }) },
     isValid: (recipient, caller, model) =>
       model.isAvailable(caller, address, recipient) &&
+      !model.policy.isExposedByRename(recipient, address) &&
       !(recipient.isFrozenFor(caller) && (address !== recipient.address || dropped.length > 0)) &&
       dropped.every((each) => each !== address && recipient.addresses.includes(each) && manages(caller, each)),
     apply: (recipient) =>

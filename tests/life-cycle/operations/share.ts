@@ -1,16 +1,18 @@
 /** A user gives another one rights on the inbox, as IMAP's SETACL does. */
 import { present } from '../../../src/base/assert.ts';
 import type { Operation } from '../dice.ts';
-import type { Recipient } from '../model.ts';
+import type { Model, Recipient } from '../model.ts';
 import { Mismatch } from '../scene.ts';
 
 export const share: Operation = {
   weight: 4,
   precedesUpgrade: true,
-  draw: (dice, { mailboxes }) => {
+  draw: (dice, model) => {
+    const { mailboxes } = model;
     const drawn = dice.recipient(mailboxes.filter(({ workingPassword }) => workingPassword !== undefined));
     const grantee =
-      drawn && dice.recipient(mailboxes.filter((each) => each !== drawn && (canShare(drawn, each) || dice.chance(20))));
+      drawn &&
+      dice.recipient(mailboxes.filter((each) => each !== drawn && (canShare(model, drawn, each) || dice.chance(20))));
     if (drawn === undefined || grantee === undefined) return undefined;
     const [name, address] = [drawn.address, dice.oneOf(grantee.addresses)];
     const rights = drawn.readers.has(grantee) ? '' : 'lr';
@@ -21,7 +23,7 @@ export const share: Operation = {
       const account = await scene.open(owner);
       const inbox = present(account.findFolder('INBOX', 'a'), 'The owner has all rights');
       const granteeId = account.granteeId(inbox, address);
-      const isKnown = canShare(owner, user);
+      const isKnown = canShare(scene.model, owner, user);
       if (isKnown !== (granteeId !== undefined))
         throw new Mismatch('command', `SETACL must ${isKnown ? 'succeed' : 'be refused'}`);
       if (granteeId === undefined) return scene.remark('refused');
@@ -33,6 +35,7 @@ export const share: Operation = {
 };
 
 /** Within one storage group and one customer. Earlier rights remain when a rename separates the two. */
-function canShare(owner: Recipient, user: Recipient): boolean {
-  return owner.storageGroup === user.storageGroup && (owner.customer === user.customer || owner.readers.has(user));
+function canShare({ policy }: Model, owner: Recipient, user: Recipient): boolean {
+  const isSameCustomer = policy.isSameCustomer(owner.domain, user.domain);
+  return owner.storageGroup === user.storageGroup && (isSameCustomer || owner.readers.has(user));
 }

@@ -10,7 +10,7 @@ export const addMember: Operation = {
     const subject = dice.subject(model.live.filter(({ kind }) => kind === 'group'));
     if (subject === undefined) return undefined;
     const { caller, Identity } = subject;
-    const Member = [dice.chance(10) ? FRIEND : dice.other(subject, model.live)];
+    const Member = [dice.chance(model.policy.isUsed ? 25 : 10) ? FRIEND : dice.other(subject, model.live)];
     return async (scene) => {
       const group = scene.model.find(caller, Identity, 'group');
       const named = targetsNamed(scene.model, caller, Member);
@@ -54,7 +54,7 @@ export const forward: Operation = {
     const subject = dice.subject(model.mailboxes);
     if (subject === undefined) return undefined;
     const { caller, Identity } = subject;
-    const ForwardingAddress = dice.chance(10) ? FRIEND : dice.other(subject, model.live);
+    const ForwardingAddress = dice.chance(model.policy.isUsed ? 25 : 10) ? FRIEND : dice.other(subject, model.live);
     const keepsCopy = dice.chance(40);
     return async (scene) => {
       const mailbox = scene.model.find(caller, Identity, 'mailbox');
