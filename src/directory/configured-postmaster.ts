@@ -10,9 +10,9 @@ import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { totalUse } from '../copy-api/domain-methods.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
-import { tryActive } from '../copy-api/try-active.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { type LimitsByDomain, limitsOfDomain } from '../settings/domain-limits.ts';
+import { isGone, locateGuids } from './guid-locator.ts';
 
 /** Without `guid`, below format level 8 or before the mailbox exists, the address counts. */
 export interface PostmasterSetting {
@@ -20,16 +20,11 @@ export interface PostmasterSetting {
   readonly guid?: string | undefined;
 }
 
-interface Located {
-  readonly guid: string;
-  /** Undefined: no storage group has the mailbox. */
-  readonly place: { readonly finder: CopyFinder; readonly address: string } | undefined;
-}
-
 export class ConfiguredPostmaster {
   readonly #setting: () => PostmasterSetting | undefined;
   readonly #finders: readonly CopyFinder[];
-  #last: Located | undefined;
+  /** Without `address`, no storage group has the mailbox. */
+  #last: { readonly guid: string; readonly address: string | undefined } | undefined;
   #lookup: Promise<void> | undefined;
 
   /** `finders` changes in place. */
@@ -42,7 +37,7 @@ export class ConfiguredPostmaster {
   address(): string | undefined {
     const { address, guid } = this.#setting() ?? {};
     if (guid === undefined) return address;
-    return this.#last?.guid === guid ? this.#last.place?.address : undefined;
+    return this.#last?.guid === guid ? this.#last.address : undefined;
   }
 
   /** False: a storage group that may have it does not respond. Its last address may be another user's by now. */
@@ -57,35 +52,12 @@ export class ConfiguredPostmaster {
   }
 
   async #lookUp(guid: string): Promise<void> {
-    const ask = async (finder: CopyFinder, waitMs: number) => {
-      const mailboxes = await tryActive(finder, recipientMethods.namedMailboxes, { names: [guid] }, { waitMs });
-      const found = mailboxes?.find((each) => each.guid === guid);
-      return { isSilent: mailboxes === undefined, place: found && { finder, address: found.address } };
-    };
-    const last = this.#finders.filter((finder) => finder === this.#last?.place?.finder);
-    const rounds = [
-      [last, 0],
-      [this.#finders, 0],
-      // Waits for a failover.
-      [this.#finders, directoryLimits.postmasterWaitMs],
-    ] as const;
-    for (const [finders, waitMs] of rounds) {
-      const responses = await Promise.all(finders.map((finder) => ask(finder, waitMs)));
-      const place = responses.find((response) => response.place !== undefined)?.place ?? this.#offlinePlace(guid);
-      if (place === undefined && (finders === last || responses.some(({ isSilent }) => isSilent))) continue;
-      this.#last = { guid, place };
-      return;
-    }
-    this.#last = undefined;
-  }
-
-  /** The hub queues mail for a storage group that is offline, if its list confirms a known address of the mailbox. */
-  #offlinePlace(guid: string): Located['place'] {
-    for (const address of [this.#last?.place?.address, this.#setting()?.address].filter((each) => each !== undefined)) {
-      const finder = this.#finders.find((each) => !each.active() && each.addresses.guidOf(address) === guid);
-      if (finder !== undefined) return { finder, address };
-    }
-    return undefined;
+    const wanted = [this.#last?.address, this.#setting()?.address].map((address) => ({ guid, address }));
+    const ask = async (waitMs: number) => (await locateGuids(this.#finders, wanted, waitMs))(guid);
+    const atOnce = await ask(0);
+    // Waits for a failover.
+    const found = atOnce === 'undecided' ? await ask(directoryLimits.postmasterWaitMs) : atOnce;
+    this.#last = found === 'undecided' ? undefined : { guid, address: isGone(found) ? undefined : found.address };
   }
 }
 

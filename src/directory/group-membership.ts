@@ -3,9 +3,9 @@
  * member who has left loses the group's rights at once.
  */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
-import { directoryLimits } from '../copy-api/limits.ts';
 import { type Membership, type Memberships, referenceMethods, walkMemberships } from '../copy-api/reference-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
+import { locateGuids } from './guid-locator.ts';
 
 /** `members`: GUIDs, or external addresses in lower case. It stops early when it has found one of `wanted`. */
 export function membershipsOf(
@@ -35,9 +35,11 @@ export async function findMembership(
 
 /** Whether the storage groups that respond know each GUID as a mailbox. */
 async function areUsers(finders: readonly CopyFinder[], guids: readonly string[]): Promise<boolean> {
-  if (guids.length > directoryLimits.guidsAtOnce) return false;
-  const responses = await Promise.all(finders.map((finder) => tryActive(finder, referenceMethods.find, { guids })));
-  return guids.every((_, index) => responses.some((found) => found?.[index]?.isGroup === false));
+  const found = await locateGuids(
+    finders,
+    guids.map((guid) => ({ guid })),
+  );
+  return guids.map(found).every((each) => typeof each === 'object' && each.isGroup === false);
 }
 
 /** The memberships by which a user has full access to a mailbox. */

@@ -7,7 +7,8 @@ import type { Clock } from '../base/clock.ts';
 import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
 import { SECOND_MS } from '../base/units.ts';
 import type { ActiveCopy, CopyFinder } from '../copy-api/copy-finder.ts';
-import { locateGuids } from './guid-locator.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { isGone, locateGuid } from './guid-locator.ts';
 
 const routerLimits = {
   cachedMailboxes: 20_000,
@@ -68,11 +69,11 @@ export class MailboxRouter {
   async #locate(wanted: Wanted): Promise<CopyFinder> {
     const known = this.#locations.get(wanted.guid);
     if (known !== undefined) return known;
-    const found = (await locateGuids(this.#options.finders, [wanted])).get(wanted.guid);
-    if (found === undefined || found === 'unknown') throw this.#notFound();
+    const found = await locateGuid(this.#options.finders, wanted, directoryLimits.lookupWaitMs);
+    if (isGone(found)) throw this.#notFound();
     if (found === 'undecided')
       throw temporaryProblem('Busy', 'Cannot find the mailbox: it is being moved, or its storage group is offline.');
-    this.#locations.set(wanted.guid, found);
-    return found;
+    this.#locations.set(wanted.guid, found.finder);
+    return found.finder;
   }
 }

@@ -29,7 +29,7 @@ import { addressIn, guidIn, referenceOrAddress } from '../mail/transit/recipient
 import { AddressWatch } from './address-reassignment.ts';
 import { ConfiguredPostmaster, makePostmaster, type PostmasterSetting } from './configured-postmaster.ts';
 import type { LimitedDomains } from './domain-capacity.ts';
-import { locateGuids } from './guid-locator.ts';
+import { isGone, locateGuids } from './guid-locator.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { destinationsOfUsers } from './mail-to-directory-users.ts';
@@ -173,17 +173,15 @@ export class RecipientDirectory {
       const guid = guidIn(each);
       return guid === undefined ? [] : { guid, address: addressIn(each) };
     });
-    const ask = () => locateGuids(this.#finders, bound);
-    const found = await askAllGroups(this.#groups, ask, (all) => all.values().some((each) => each === 'unknown'));
+    const ask = () => locateGuids(this.#finders, bound, directoryLimits.lookupWaitMs);
+    const found = await askAllGroups(this.#groups, ask, (of) => bound.some(({ guid }) => isGone(of(guid))));
     const responses: RecipientLookup[] = [];
     for (const reference of references) {
       const guid = guidIn(reference);
-      const response = found === 'undecided' ? found : found.get(guid ?? '');
-      if (guid === undefined || response === undefined) responses.push(await this.locate(reference));
-      else
-        responses.push(
-          typeof response === 'object' ? known({ finder: response, address: reference }) : { outcome: response },
-        );
+      const response = guid && (found === 'undecided' ? found : found(guid));
+      if (!response) responses.push(await this.locate(reference));
+      else if (typeof response === 'object') responses.push(known({ finder: response.finder, address: reference }));
+      else responses.push({ outcome: isGone(response) ? 'unknown' : response });
     }
     return responses;
   }

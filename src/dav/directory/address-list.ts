@@ -7,9 +7,8 @@ import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
-import { directoryLimits } from '../../copy-api/limits.ts';
-import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
+import { isGone, locateGuids } from '../../directory/guid-locator.ts';
 import { type Customers, customerOfDomain } from '../../mail/customers.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { davLimits } from '../limits.ts';
@@ -144,17 +143,11 @@ async function readStorageGroup(finder: CopyFinder, waitMs: number): Promise<Kno
 /** A mailbox is in neither list if it moved between the two reads, or to a storage group that is now offline. */
 async function possiblyMoved(finders: readonly CopyFinder[], absent: readonly Known[]): Promise<Known[]> {
   const mailboxes = absent.filter(({ entry }) => entry.type !== 'group');
-  const moved: Known[] = [];
-  while (mailboxes.length > 0) {
-    const batch = mailboxes.splice(-directoryLimits.guidsAtOnce);
-    const guids = batch.map(({ entry }) => entry.guid);
-    const responses = await Promise.all(finders.map((finder) => tryActive(finder, referenceMethods.find, { guids })));
-    for (const [at, known] of batch.entries()) {
-      const states = responses.map((response) => (response === undefined ? 'offline' : response[at]?.state));
-      if (!states.includes('removed') && states.some(Boolean)) moved.push(known);
-    }
-  }
-  return moved;
+  const locate = await locateGuids(
+    finders,
+    mailboxes.map(({ entry }) => entry),
+  );
+  return mailboxes.filter(({ entry }) => !isGone(locate(entry.guid)));
 }
 
 function compare(one: string, other: string): number {

@@ -8,9 +8,9 @@ import { call, type Method, type RequestOf, type ResponseOf } from '../../base/w
 import type { TimeRange } from '../../calendar/filter-schema.ts';
 import type { BusyPeriod } from '../../calendar/free-busy.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
-import { referenceMethods } from '../../copy-api/reference-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
 import { membershipsOf } from '../../directory/group-membership.ts';
+import { isGone, locateGuids } from '../../directory/guid-locator.ts';
 import { askForMailbox } from '../../directory/locator.ts';
 import { MailboxRouter } from '../../directory/mailbox-router.ts';
 import { davLimits } from '../limits.ts';
@@ -167,15 +167,10 @@ export class DavClient {
   /** With each grantee's present address, and without removed grantees. */
   async shares(target: Target): Promise<Share[]> {
     const shares = await this.call('shares', target);
-    if (shares.length === 0) return [];
-    const guids = shares.map(({ guid }) => guid);
-    const found = await Promise.all(
-      this.#options.finders.map((each) => tryActive(each, referenceMethods.find, { guids })),
-    );
-    return shares.flatMap((share, at) => {
-      const live = found.find((each) => each?.[at]?.state === 'live')?.[at];
-      const isUnknown = found.some((each) => each === undefined || each[at]?.state === 'moving');
-      return live || isUnknown ? { ...share, address: live?.address ?? share.address } : [];
+    const locate = await locateGuids(this.#options.finders, shares);
+    return shares.flatMap((share) => {
+      const found = locate(share.guid);
+      return isGone(found) ? [] : { ...share, address: found === 'undecided' ? share.address : found.address };
     });
   }
 

@@ -6,6 +6,7 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { type SignInAccount, signInMethods } from '../../copy-api/sign-in/sign-in-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
+import { isGone, locateGuid } from '../guid-locator.ts';
 import { askAllGroups, type KnownGroups } from '../known-groups.ts';
 import { ownMailboxLimits } from '../own-mailbox.ts';
 
@@ -28,46 +29,23 @@ export class AccountFinder {
 
   /** `hash` names a session. Throws a temporary Problem while the mailbox is moving or may be unreachable. */
   async find(guid: string, hash?: string): Promise<Found> {
-    const known = await ask(this.#places.get(guid), guid, hash, 0);
-    if (isFinal(known)) return known;
-    const search = () =>
-      firstOrAll(
-        this.#groups.finders.map((finder) => ask(finder, guid, hash)),
-        isFinal,
-      );
-    const all = await askAllGroups(this.#groups, search, (responses) => !responses.some(isFinal));
-    if (all === 'undecided') throw unreachable();
-    const found = all.find(isFinal);
-    if (typeof found === 'object') this.#places.set(guid, found.finder);
-    if (found !== undefined) return found;
-    // A move can leave either state behind in a storage group, so they count only if no other has the mailbox.
-    if (all.includes(undefined) || (all.includes('moving') && !all.includes('removed'))) throw unreachable();
-    return all.includes('removed') ? 'closed' : 'unknown';
+    const known = await ask(this.#places.get(guid), guid, hash);
+    if (known !== undefined) return known;
+    const search = () => locateGuid(this.#groups.finders, { guid }, ownMailboxLimits.waitForActiveMs);
+    const place = await askAllGroups(this.#groups, search, isGone);
+    if (isGone(place)) return place === 'removed' ? 'closed' : place;
+    const found = place === 'undecided' ? undefined : await ask(place.finder, guid, hash);
+    if (found === undefined) throw unreachable();
+    if (found !== 'closed') this.#places.set(guid, found.finder);
+    return found;
   }
 }
 
-async function ask(
-  finder: CopyFinder | undefined,
-  guid: string,
-  hash?: string,
-  waitMs = ownMailboxLimits.waitForActiveMs,
-) {
-  if (finder === undefined) return undefined;
-  const response = await tryActive(finder, signInMethods.account, { guid, hash }, { waitMs, ofEarlier: null });
-  return response && typeof response === 'object' ? { ...response, guid, finder } : response;
-}
-
-function isFinal(response: Awaited<ReturnType<typeof ask>>): response is FoundAccount | 'closed' {
-  return Boolean(response) && response !== 'moving' && response !== 'removed';
-}
-
-/** Resolves with the first response that is enough, so that a storage group that is down delays no other. */
-export function firstOrAll<T>(responses: readonly Promise<T>[], isEnough: (response: T) => boolean): Promise<T[]> {
-  const all = Promise.all(responses);
-  return Promise.race([
-    all,
-    ...responses.map((each) => each.then((response) => (isEnough(response) ? [response] : all))),
-  ]);
+/** Undefined unless the storage group has the mailbox in use. */
+async function ask(finder: CopyFinder | undefined, guid: string, hash?: string) {
+  const response = await tryActive(finder, signInMethods.account, { guid, hash });
+  if (finder && response && typeof response === 'object') return { ...response, guid, finder };
+  return response === 'closed' ? response : undefined;
 }
 
 /** Waits for a failover, and sends the request once. */

@@ -7,7 +7,7 @@ import { type OpenIdProvider, signInMethods } from '../../copy-api/sign-in/sign-
 import { tryActive } from '../../copy-api/try-active.ts';
 import type { KnownGroups } from '../known-groups.ts';
 import { ownMailboxLimits } from '../own-mailbox.ts';
-import { type AccountFinder, callActive, type FoundAccount, firstOrAll, unreachable } from './account-finder.ts';
+import { type AccountFinder, callActive, type FoundAccount, unreachable } from './account-finder.ts';
 
 export interface ProviderUser {
   readonly issuer: string;
@@ -54,4 +54,13 @@ export async function linkedAccount(
   const { issuer, subject } = user;
   const result = await callActive(account.finder, signInMethods.link, { guid: account.guid, issuer, subject });
   return result === 'linked' ? account : result;
+}
+
+/** Resolves with the first response that is enough, so that a storage group that is down delays no other. */
+function firstOrAll<T>(responses: readonly Promise<T>[], isEnough: (response: T) => boolean): Promise<T[]> {
+  const all = Promise.all(responses);
+  return Promise.race([
+    all,
+    ...responses.map((each) => each.then((response) => (isEnough(response) ? [response] : all))),
+  ]);
 }

@@ -11,7 +11,8 @@ import {
   submissionMethods,
 } from '../../copy-api/submissions/submission-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
-import { addressIn } from '../../mail/transit/recipient-reference.ts';
+import { isGone, locateGuids } from '../../directory/guid-locator.ts';
+import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import { isSuccess } from '../delivery/recipient-replies.ts';
 import { noPolicy } from '../policy/mail-policy.ts';
@@ -23,7 +24,6 @@ import type { ClientSession, SessionState } from '../reception/session-state.ts'
 import { combine, refusalsOfUnread } from '../reception/smtp-session.ts';
 import { refusalOfAddress } from '../reception/submission-identity.ts';
 import { type Reply, replies } from '../replies.ts';
-import { currentAddresses } from './current-addresses.ts';
 import { isRetried, outcomeOf } from './submission-outcome.ts';
 
 interface ReceiverOptions extends CheckOptions, MessageReaderOptions {
@@ -99,7 +99,7 @@ async function transact(options: ReceiverOptions, offer: SubmissionOffer, login:
   const session = sessionOf(offer, login);
   const state: SessionState = { failedLogins: 0, policy, recipients: [], rcpts: [], submission };
   const refusals: (Reply | undefined)[] = [];
-  for (const address of await currentAddresses(options.source, options.finders, offer.recipients)) {
+  for (const address of await currentAddresses(options, offer.recipients)) {
     if (typeof address !== 'string') {
       if (isRetried(address)) return toAll(offer, address);
       refusals.push(address);
@@ -119,6 +119,17 @@ async function transact(options: ReceiverOptions, offer: SubmissionOffer, login:
   const data = state.rcpts.length === 0 ? { replied: [] } : await transmit(options, offer, session, state);
   const remaining = [...data.replied];
   return { ...data, replied: refusals.map((refusal) => refusal ?? remaining.shift() ?? replies.internal) };
+}
+
+/** A meeting's local parties are bound to GUIDs, so that a former address's next owner gets nothing. */
+async function currentAddresses({ source, finders }: ReceiverOptions, recipients: readonly string[]) {
+  const parties = recipients.map((each) => ({ guid: guidIn(each) ?? '', address: addressIn(each) }));
+  const outdated = new Set(parties.filter(({ guid, address }) => guid && source.guidFor?.(address) !== guid));
+  const locate = await locateGuids(finders, [...outdated]);
+  return parties.map((party): string | Reply => {
+    const found = outdated.has(party) ? locate(party.guid) : party;
+    return typeof found === 'object' ? found.address : replies.recipient[isGone(found) ? 'unknown' : found];
+  });
 }
 
 /** The equivalent of DATA. It returns a reply for each accepted recipient. */

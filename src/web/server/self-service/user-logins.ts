@@ -5,13 +5,15 @@
  */
 import type { Clock } from '../../../base/clock.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
+import { accessMethods } from '../../../copy-api/access-methods.ts';
 import { type Owner, ownerMethods } from '../../../copy-api/owner-methods.ts';
 import type { OpenIdProvider } from '../../../copy-api/sign-in/sign-in-methods.ts';
+import { tryActive } from '../../../copy-api/try-active.ts';
+import { isGone, locateGuid } from '../../../directory/guid-locator.ts';
 import type { KnownGroups } from '../../../directory/known-groups.ts';
-import type { Authenticator, LoginResult } from '../../../directory/login/authentication.ts';
+import { type Authenticator, authenticationLimits, type LoginResult } from '../../../directory/login/authentication.ts';
 import { networkOf } from '../../../directory/login/failure-delays.ts';
 import { HashScheduler } from '../../../directory/login/hash-scheduler.ts';
-import { findPasskeyOwner } from '../../../directory/login/passkey-owner.ts';
 import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
 import { OwnMailbox } from '../../../directory/own-mailbox.ts';
 import { unreachable } from '../../../directory/sign-in/account-finder.ts';
@@ -127,9 +129,14 @@ export class UserLogins {
     const { keys, finders } = this.#options;
     const asked = keys.take(ticket, 'ask');
     const guid = guidIn(response);
-    const owner = guid === undefined ? 'unknown' : await findPasskeyOwner(finders, guid);
-    if (owner === 'unavailable') throw unreachable();
-    if (owner === 'unknown' || guid === undefined) return undefined;
+    if (guid === undefined) return undefined;
+    const found = await locateGuid(finders, { guid }, authenticationLimits.waitForActiveMs);
+    if (isGone(found)) return undefined;
+    // Below format level 8, a copy may not know the query by GUID.
+    const candidates = found === 'undecided' ? finders : [found.finder];
+    const owners = await Promise.all(candidates.map((each) => tryActive(each, accessMethods.passkeyOwner, { guid })));
+    const owner = owners.find(Boolean);
+    if (!owner) throw unreachable();
     try {
       return { guid, address: owner.address, passkey: await keys.check(asked, owner.passkeys, response, place) };
     } catch (error) {
