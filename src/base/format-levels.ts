@@ -267,6 +267,9 @@ export const neededLevel = {
   // A [revocation](docs/guide/mailbox-access.md#revoking) clears the user's block and allow lists. Below: they stay,
   // and `Get-MailboxAccess` does not list them.
   revokedLists: 9,
+  // A mailbox's [aliases in the LDAP directory](docs/guide/ldap.md#aliases). Below: they work for mail and in
+  // transport rules, but not in calendars, as senders in the webmail, or as names in commands.
+  directoryAliases: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

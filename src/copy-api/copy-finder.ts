@@ -53,7 +53,7 @@ export class CopyFinder {
   /** Set by a hub, to take the JMAP submissions that the copy offers. */
   onSubmission: ((offer: SubmissionOffer) => Promise<SubmissionOutcome>) | undefined;
   /** Set by a hub: the GUID of the mailbox or group that has an address, in any storage group. */
-  guidFor: ((address: string) => string | undefined) | undefined;
+  identify: ((address: string) => Promise<string | undefined>) | undefined;
   readonly #options: CopyFinderOptions;
   readonly #peers = new Map<string, CopyPeer>();
   readonly #listeners = new Set<(active: ActiveCopy | undefined) => void>();
@@ -139,7 +139,11 @@ export class CopyFinder {
       [offer.name]: async (body: Buffer) =>
         offer.response.encode(await present(this.onSubmission, 'Only a hub gets an offer')(offer.request.decode(body))),
       [identify.name]: async (body: Buffer) =>
-        identify.response.encode(identify.request.decode(body).map((address) => this.guidFor?.(address) ?? null)),
+        identify.response.encode(
+          await Promise.all(
+            identify.request.decode(body).map(async (address) => (await this.identify?.(address)) ?? null),
+          ),
+        ),
       [name]: async (body: Buffer) =>
         response.encode((await this.senderGroups?.(request.decode(body))) ?? { guids: [], isComplete: false }),
     };

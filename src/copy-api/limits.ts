@@ -39,6 +39,8 @@ export const directoryLimits = {
   movingWaitMs: MINUTE_MS,
   /** Unknown addresses that may be asked about at the same time; a dictionary attack waits for nobody. */
   maxOpenLookups: 64,
+  /** The same for the owners of aliases in the user directory. One meeting or rule may name many. */
+  maxOpenAliasLookups: 2_000,
   /** How long a recipient that is not in the remembered list waits for an active copy. */
   lookupWaitMs: 1_000,
   /** Whether there are storage groups that a front end does not know: its host has so long to say it, */

@@ -1,6 +1,7 @@
 /** Requests of hubs and front ends to the active copy: deliveries, recipients, logins and accounts. */
 
 import * as v from 'valibot';
+import { neededLevel } from '../base/format-levels.ts';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
 import { byCommands, byFrontEnds, byHubs, mailboxGuid } from './copy-protocol.ts';
@@ -9,6 +10,7 @@ import { directoryLimits as limits } from './limits.ts';
 
 const credential = text(limits.maxCredentialCharacters);
 const addresses = list(address, limits.maxAddressesPerRequest);
+const aliases = list(address, limits.maxAddressesPerUser);
 const identity = text(1_024);
 /** A node brings back what its quarantine holds. Who asks adds time for the size of the message. */
 const delivering = { callers: ['hub', 'mailbox'], timeoutMs: 3_000, request: BYTES, response: BYTES } as const;
@@ -155,7 +157,10 @@ export const mailMethods = {
     response: v.strictObject({
       isKept: v.boolean(),
       own: v.nullable(address),
-      holders: v.array(v.strictObject({ address, identity: v.nullable(identity), isLocal: v.boolean() })),
+      /** `aliases`: the holder's recorded aliases in the user directory. Absent below format level 9. */
+      holders: v.array(
+        v.strictObject({ address, identity: v.nullable(identity), isLocal: v.boolean(), aliases: v.optional(aliases) }),
+      ),
     }),
   }),
   changeIdentity: defineMethod('change-identity', {
@@ -167,6 +172,19 @@ export const mailMethods = {
       identity,
       room: v.optional(roomSchema),
     }),
+  }),
+  /** With a null address, the aliases belong to a mailbox of another storage group. */
+  setDirectoryAliases: defineMethod('set-directory-aliases', {
+    ...byFrontEnds,
+    level: neededLevel.directoryAliases,
+    request: v.strictObject({ address: v.nullable(address), aliases }),
+  }),
+  /** The next few mailboxes that have aliases in the user directory. */
+  aliasedMailboxes: defineMethod('aliased-mailboxes', {
+    ...byHubs,
+    level: neededLevel.directoryAliases,
+    request: v.strictObject({ afterId: count }),
+    response: v.array(v.object({ id: count, address, aliases })),
   }),
   /** The next few. Null: the format level is too low. */
   unboundMailboxes: defineMethod('unbound-mailboxes', {

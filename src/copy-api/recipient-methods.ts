@@ -31,6 +31,8 @@ const mailbox = v.object({
   ...named,
   /** Not told by a copy of the first release. */
   otherAddresses: v.optional(v.array(v.string())),
+  /** Its aliases in the user directory. Absent if there are none, and below format level 9. */
+  directoryAliases: v.optional(v.array(v.string())),
   /** `guid`: of a target in another storage group; `to` is then its last known address. */
   forwarding: v.nullish(v.object({ to: v.string(), keepsCopy: v.boolean(), guid: v.optional(v.string()) })),
   /** Those that were set. */

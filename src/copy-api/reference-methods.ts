@@ -18,6 +18,8 @@ export const referenceMethods = {
           address: v.string(),
           displayName: v.string(),
           isGroup: v.boolean(),
+          /** Absent if there are none, and below format level 9. */
+          aliases: v.optional(v.array(v.string())),
         }),
       ),
     ),

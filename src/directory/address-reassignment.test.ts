@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../base/assert.ts';
+import { neededLevel } from '../base/format-levels.ts';
 import { Problem } from '../base/problem.ts';
 import { digestApplied } from '../store/digest.ts';
 import { rebuild, type World } from '../store/testing/store-world.ts';
+import { locateGuid } from './guid-locator.ts';
 import { peopleWorld } from './testing/people-world.ts';
 import type { DirectoryUser } from './user-directory.ts';
 
@@ -135,4 +137,52 @@ test('changing hands: format level 6: nothing is bound, and addresses decide', a
   const hers = await loginOf(call('anna', 'berg'));
   assert.equal(await look(), false);
   assert.deepEqual([await loginOf(call('anna', 'lind', 'berg')), await mailTo(at('lind'))], [hers, hers]);
+});
+
+/** The aliases of each mailbox, as the query by GUID returns them. */
+async function aliasesIn({ first, second, finders }: Awaited<ReturnType<typeof story>>) {
+  const all: Record<string, string> = {};
+  for (const { guid, address } of [first, second].flatMap(({ world }) => [...world.store.mailboxes()])) {
+    const found = await locateGuid(finders, { guid });
+    if (typeof found === 'object' && found.aliases) all[address] = found.aliases.join(' ');
+  }
+  return all;
+}
+
+test('directory aliases: logins, mail and the review: each brings the record up to date, and an outage keeps it', async () => {
+  const world = await story(neededLevel.directoryAliases);
+  const { call, loginOf, mailTo, review, first, second, state } = world;
+  await add(first.world, 'anna');
+  await add(second.world, 'bo');
+  await add(second.world, 'info', 'local password');
+  const remembered = call('anna', 'anna', 'Sales', 'info');
+  await loginOf(remembered);
+  assert.deepEqual(await aliasesIn(world), { [at('anna')]: at('sales') });
+  call('anna', 'anna', 'press');
+  await mailTo(at('anna'));
+  await loginOf(remembered);
+  assert.deepEqual(await aliasesIn(world), { [at('anna')]: at('press') });
+  call('anna', 'anna');
+  call('bo', 'bo', 'press');
+  await mailTo(at('press'));
+  assert.deepEqual(await aliasesIn(world), { [at('bo')]: at('press') });
+  call('bo', 'bo', 'jobs');
+  assert.ok(await review());
+  state.isAway = true;
+  await assert.rejects(review(), { code: 'DirectoryAway' });
+  assert.deepEqual(await aliasesIn(world), { [at('bo')]: at('jobs') });
+  state.isAway = false;
+  call('bo');
+  await review();
+  assert.deepEqual(await aliasesIn(world), {});
+});
+
+test('directory aliases: below their format level: nothing is stored or sent', async () => {
+  const world = await story(neededLevel.directoryAliases - 1);
+  const { store } = world.first.world;
+  const { id } = await add(world.first.world, 'anna');
+  await store.recipients.rename(id, { added: [at('local')] });
+  await world.loginOf(world.call('anna', 'anna', 'sales'));
+  await store.recipients.directoryAliases.set(at('anna'), [at('sales')]);
+  assert.deepEqual([store.settings.of(id), await aliasesIn(world)], [{}, {}]);
 });

@@ -10,7 +10,7 @@ import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { askForHolders, changeIdentity, type FoundHolder } from './identity-requests.ts';
 import type { FoundMailbox } from './locator.ts';
-import type { UserDirectory } from './user-directory.ts';
+import type { AddressOwner, DirectoryUser, UserDirectory } from './user-directory.ts';
 
 /** Is it the mailbox of another person of the directory? */
 export function belongsToAnother({ identity, isLocal }: FoundHolder, own: string | undefined): boolean {
@@ -19,24 +19,33 @@ export function belongsToAnother({ identity, isLocal }: FoundHolder, own: string
 
 /** Undefined: nobody has it, two have, or the directory cannot say. */
 export async function ownerNow(people: UserDirectory, address: string): Promise<string | undefined> {
+  return (await entryNow(people, address))?.identity;
+}
+
+export async function entryNow(people: UserDirectory, address: string): Promise<AddressOwner | undefined> {
   try {
     const owner = await people.ownerOf?.(address);
-    return owner?.isHidden ? undefined : owner?.identity;
+    return owner?.isHidden ? undefined : owner;
   } catch (error) {
     if (!isProblem(error)) throw error;
     return undefined;
   }
 }
 
+/** Called when a mailbox keeps an address that this user has in the directory. */
+type OnUser = (person: DirectoryUser, holder: FoundHolder) => Promise<void>;
+
 /** For mail to an address that a mailbox has: without it, a newcomer's first mail would go to the former owner. */
 export class AddressWatch {
   readonly #people: UserDirectory;
   readonly #clock: Clock;
+  readonly #onUser: OnUser;
   /** The checks since `#sinceMs`, by address. */
   #looks = new Map<string, Promise<boolean>>();
   #sinceMs = 0;
 
-  constructor(people: UserDirectory, clock: Clock) {
+  constructor(people: UserDirectory, clock: Clock, onUser: OnUser) {
+    this.#onUser = onUser;
     this.#people = people;
     this.#clock = clock;
   }
@@ -59,14 +68,14 @@ export class AddressWatch {
   }
 
   async #look({ finder, address }: FoundMailbox): Promise<boolean> {
-    const owner = await ownerNow(this.#people, address);
+    const { identity: owner, person } = (await entryNow(this.#people, address)) ?? {};
     if (owner === undefined) return false;
     const found = await askForHolders([finder], { identity: null, addresses: [address] }, 0);
     if (found === 'not-kept' || !found.isWhole) return false;
     const [holder] = found.holders;
-    return (
-      holder === undefined ||
-      (belongsToAnother(holder, owner) && changeIdentity('release', holder, holder.identity ?? ''))
-    );
+    if (holder === undefined) return true;
+    if (belongsToAnother(holder, owner)) return await changeIdentity('release', holder, holder.identity ?? '');
+    if (person !== undefined) await this.#onUser(person, holder);
+    return false;
   }
 }

@@ -10,7 +10,7 @@ import { askForUnbound, changeIdentity } from './identity-requests.ts';
 import { type MailboxOfUserParts, mailboxOfUser } from './mailbox-of-user.ts';
 import type { UserDirectory } from './user-directory.ts';
 
-interface BindingParts extends Pick<MailboxOfUserParts, 'finders' | 'acceptedDomains'> {
+export interface BindingParts extends Pick<MailboxOfUserParts, 'finders' | 'acceptedDomains'> {
   readonly people: UserDirectory & Required<Pick<UserDirectory, 'ownerOf'>>;
 }
 

@@ -7,7 +7,10 @@ import { tryActive } from '../copy-api/try-active.ts';
 import type { AddressHolder, UnboundMailbox } from '../store/recipients/identities.ts';
 import type { FoundMailbox } from './locator.ts';
 
-export interface FoundHolder extends AddressHolder, FoundMailbox {}
+export interface FoundHolder extends AddressHolder, FoundMailbox {
+  /** Its recorded aliases in the user directory. Absent below format level 9. */
+  readonly aliases?: readonly string[] | undefined;
+}
 
 export interface Holders {
   /** The mailbox that is bound to the identity. */

@@ -1,7 +1,8 @@
 /**
  * Finds the mailbox of a directory user: the one bound to the user's identity, or else the first that has one of the
  * addresses and no other owner, which is then bound. Otherwise the first mail or login creates one, without a local
- * password. Below format level 7 nothing is bound, and addresses alone decide.
+ * password. Below format level 7 nothing is bound, and addresses alone decide. The mailbox also learns the user's
+ * aliases (directory-aliases.ts).
  */
 import { sha256 } from '../base/checksum.ts';
 import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
@@ -11,8 +12,9 @@ import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { recipientMethods } from '../copy-api/recipient-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
-import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
-import { belongsToAnother, ownerNow } from './address-reassignment.ts';
+import { canonicalAddress } from '../mail/address.ts';
+import { belongsToAnother, entryNow, ownerNow } from './address-reassignment.ts';
+import { addressesHere, changedAliases, recordAliases } from './directory-aliases.ts';
 import { domainCapacity, type LimitedDomains } from './domain-capacity.ts';
 import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-requests.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
@@ -55,7 +57,41 @@ export async function mailboxOfUser(
   const isByAddress = person.login === 'never' || (person.identity === undefined && parts.purpose === 'mail');
   const found = isByAddress ? 'not-kept' : await askAllGroups(parts, ask, isNew);
   if (found === 'undecided') return found;
-  if (found === 'not-kept') return mailboxByAddress(parts, person, { addresses, wanted });
+  const mailbox = await (found === 'not-kept'
+    ? mailboxByAddress(parts, person, { addresses, wanted })
+    : mailboxByIdentity(parts, person, { addresses, wanted }, found));
+  if (typeof mailbox === 'object')
+    await updateAliases(parts, person, mailbox, found === 'not-kept' ? [] : found.holders);
+  return mailbox;
+}
+
+/** `holders` mostly has the mailbox, so that a record that is current costs no request. */
+async function updateAliases(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
+  mailbox: FoundMailbox,
+  holders: readonly FoundHolder[],
+): Promise<void> {
+  const { finder, address } = mailbox;
+  const isIt = (each: FoundHolder) =>
+    each.finder === finder && canonicalAddress(each.address) === canonicalAddress(address);
+  const found = holders.some(isIt)
+    ? { holders }
+    : await askForHolders([finder], { identity: null, addresses: [address] }, 0);
+  const recorded = found === 'not-kept' ? undefined : found.holders.find(isIt)?.aliases;
+  if (changedAliases(parts, person, recorded) === undefined) return;
+  // Only a fresh response counts: hosts that have cached different ones would keep undoing each other's record.
+  const fresh = (await entryNow(parts.people, person.addresses[0] ?? ''))?.person;
+  const aliases = fresh?.id === person.id ? changedAliases(parts, fresh, recorded) : undefined;
+  if (aliases !== undefined) await recordAliases(parts.finders, mailbox, aliases);
+}
+
+async function mailboxByIdentity(
+  parts: MailboxOfUserParts,
+  person: DirectoryUser,
+  { addresses, wanted }: Names,
+  found: Holders,
+): Promise<FoundMailbox | 'unknown' | 'undecided'> {
   const holders = await withoutFormerOwners(parts, person, found.holders);
   const taken = new Set(
     holders.filter((each) => belongsToAnother(each, person.identity)).map(({ address }) => address),
@@ -163,11 +199,6 @@ async function mailboxByAddress(
   if (found === 'undecided' || parts.isElsewhere === true) return found;
   await mustBeHis(parts, person, primary, wanted);
   return makeMailbox(parts, primary, person.displayName);
-}
-
-function addressesHere({ acceptedDomains }: MailboxOfUserParts, { addresses }: DirectoryUser): readonly string[] {
-  const ours = new Set(acceptedDomains.map(canonicalDomain));
-  return addresses.filter((address) => ours.has(canonicalDomain(parseAddress(address)?.domain ?? '')));
 }
 
 function recalled({ recall }: MailboxOfUserParts, addresses: readonly string[]): FoundMailbox | undefined {

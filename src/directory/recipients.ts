@@ -27,12 +27,14 @@ import {
 } from '../mail/transit/recipient-names.ts';
 import { addressIn, guidIn, referenceOrAddress } from '../mail/transit/recipient-reference.ts';
 import { AddressWatch } from './address-reassignment.ts';
+import { AliasOwners } from './alias-owners.ts';
 import { ConfiguredPostmaster, makePostmaster, type PostmasterSetting } from './configured-postmaster.ts';
 import type { LimitedDomains } from './domain-capacity.ts';
 import { isGone, locateGuids } from './guid-locator.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { destinationsOfUsers } from './mail-to-directory-users.ts';
+import type { MailboxOfUserParts } from './mailbox-of-user.ts';
 import { QuotaCheck } from './quota-check.ts';
 import { decodeDirectory, encodeDirectory } from './recipient-cache.ts';
 import type { DirectoryUser, UserDirectory } from './user-directory.ts';
@@ -86,6 +88,7 @@ export class RecipientDirectory {
   readonly #finders: CopyFinder[];
   readonly #quota: QuotaCheck;
   readonly #watch: AddressWatch | undefined;
+  readonly #aliases: AliasOwners | undefined;
   readonly #postmaster: ConfiguredPostmaster;
   /** By address. */
   readonly #makingPostmaster = new SingleFlight<string, boolean>();
@@ -98,7 +101,10 @@ export class RecipientDirectory {
   constructor(options: RecipientDirectoryOptions) {
     this.#options = options;
     this.#finders = [...options.finders];
-    this.#watch = options.people?.ownerOf && new AddressWatch(options.people, options.clock);
+    const { people, clock } = options;
+    const aliases = people && new AliasOwners(() => this.#partsFor(people), clock);
+    this.#aliases = aliases;
+    this.#watch = aliases && people.ownerOf && new AddressWatch(people, clock, aliases.update.bind(aliases));
     this.#postmaster = new ConfiguredPostmaster(options.postmaster ?? (() => undefined), this.#finders);
     this.#quota = new QuotaCheck(options.clock);
   }
@@ -200,6 +206,19 @@ export class RecipientDirectory {
     return found?.finder.addresses.guidOf(found.address);
   }
 
+  /** As `guidFor`, but also for an alias in the user directory. */
+  async identify(address: string): Promise<string | undefined> {
+    let guid = this.guidFor(address);
+    for (const name of guid === undefined ? this.namesFor(address) : []) guid ??= await this.aliasOwner(name);
+    return guid;
+  }
+
+  /** The GUID of the mailbox that has exactly this address in the user directory, and only there. */
+  async aliasOwner(address: string): Promise<string | undefined> {
+    const isFree = this.namesFor(address).length > 0 && !isCatchAll(address) && this.#recall(address) === undefined;
+    return isFree ? await this.#aliases?.guidOf(address) : undefined;
+  }
+
   /**
    * Throttles lookups of unknown names, each of which makes every storage group confirm its list. They would wait for
    * the pause of `catchUp` anyway, so they wait first and share one confirmation per pause.
@@ -282,10 +301,7 @@ export class RecipientDirectory {
     members: readonly DirectoryUser[],
     wanted: string,
   ): Promise<RecipientLookup> {
-    const { acceptedDomains, domainLimits } = this.#options;
-    const recall = (address: string): FoundMailbox | undefined => this.#recall(address);
-    const parts = { purpose: 'mail', people, ...this.#groups, acceptedDomains, domainLimits, recall } as const;
-    const places = await destinationsOfUsers(parts, members, wanted);
+    const places = await destinationsOfUsers(this.#partsFor(people), members, wanted);
     if (places === 'undecided') return { outcome: places };
     if (places.length > maxRecipientsAt(this.#options.formatLevel?.() ?? 1)) {
       people.tell?.(wanted, `a group of ${places.length} members needs format level 7. Run Set-ClusterVersion.`);
@@ -295,6 +311,12 @@ export class RecipientDirectory {
     const [first, ...others] = places.map(({ finder, ...place }) => ({ ...place, storageGroup: finder.storageGroup }));
     if (first === undefined) return { outcome: 'unknown' };
     return { outcome: 'known', ...first, ...(others.length > 0 && { others }) };
+  }
+
+  #partsFor(people: UserDirectory): MailboxOfUserParts {
+    const { acceptedDomains, domainLimits } = this.#options;
+    const recall = (address: string): FoundMailbox | undefined => this.#recall(address);
+    return { purpose: 'mail', people, ...this.#groups, acceptedDomains, domainLimits, recall };
   }
 
   #isOurs(domain: string): boolean {

@@ -90,6 +90,8 @@ export interface InternalSettings {
   readonly quarantineAgeLimitMs: number;
   /** The user's block list and allow list (mail/policy/sender-lists.ts). */
   readonly senderLists: { readonly blocked: readonly string[]; readonly allowed: readonly string[] };
+  /** Canonical and sorted (store/recipients/directory-aliases.ts). From format level 9 on. */
+  readonly directoryAliases: readonly string[];
 }
 export type InternalChange = { readonly [K in keyof InternalSettings]?: InternalSettings[K] | null };
 

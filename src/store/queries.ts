@@ -186,6 +186,11 @@ export class Queries {
     return optional(this.#rows.get('mailbox', this.#sql.mailboxById, id), mailboxOf);
   }
 
+  /** All addresses of a mailbox but its primary one: its own, then those in the user directory. */
+  aliasesOf(mailboxId: number): readonly string[] {
+    return [...this.recipients.addressesOf(mailboxId), ...(this.settings.of(mailboxId).directoryAliases ?? [])];
+  }
+
   /** Without those that are being erased. */
   removedMailboxes(): RemovedMailbox[] {
     const erasing = new Set(this.former.erasingIds());

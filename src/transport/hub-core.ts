@@ -255,20 +255,22 @@ export class HubCore {
   async maySendAs(sender: string, login: LoginAccount): Promise<SendAsResponse> {
     const finders = [...this.#pipelines.values()].map(({ finder }) => finder);
     await this.#directory.refreshPostmasterFor(sender);
-    const response = await askForSendAs(finders, login, this.#directory.namesFor(sender));
-    return response === 'denied' && (await this.#getsMailFor(sender, login)) ? 'allowed' : response;
-  }
-
-  /** Whether the address is the user's alias in the user directory. */
-  async #getsMailFor(sender: string, { address, others = [], storageGroup }: LoginAccount): Promise<boolean> {
-    const response = await this.#directory.locate(sender);
-    if (response.outcome !== 'known' || response.others !== undefined || response.storageGroup !== storageGroup)
-      return false;
-    return [address, ...others].some((own) => canonicalAddress(own) === canonicalAddress(response.address));
+    const isAlias = (await this.#directory.identify(sender)) !== this.#directory.guidFor(sender);
+    // An alias in the user directory takes precedence over a catch-all.
+    const response = isAlias ? 'denied' : await askForSendAs(finders, login, this.#directory.namesFor(sender));
+    if (response !== 'denied') return response;
+    const found = await this.#directory.locate(sender);
+    if (found.outcome !== 'known') return found.outcome === 'undecided' ? found.outcome : response;
+    if (found.others !== undefined) return response;
+    const isOwn = (own: string): boolean => canonicalAddress(own) === canonicalAddress(found.address);
+    if (found.storageGroup === login.storageGroup && [login.address, ...(login.others ?? [])].some(isOwn))
+      return 'allowed';
+    return isAlias ? await askForSendAs(finders, login, [found.address]) : response;
   }
 
   async accept(message: IncomingMessage): Promise<Verdict> {
-    const verdict = await this.#acceptance.accept(this.#withGuids(message));
+    const senderGuid = message.login && (await this.#directory.identify(message.sender));
+    const verdict = await this.#acceptance.accept(this.#withGuids(message, senderGuid));
     const outgoing = message.recipients.filter(({ isOutgoing }) => isOutgoing);
     for (const name of new Set(outgoing.map(({ storageGroup }) => storageGroup)))
       this.#pipelines.get(name)?.sender?.wake();
@@ -276,11 +278,10 @@ export class HubCore {
   }
 
   /** Binds addresses to GUIDs: the message or its bounce may wait for days, and must not reach their next owners. */
-  #withGuids(message: IncomingMessage): IncomingMessage {
+  #withGuids(message: IncomingMessage, senderGuid: string | undefined): IncomingMessage {
     const recipients = message.recipients.map((each) =>
       each.isOutgoing ? each : { ...each, address: this.#directory.referenceTo(each) },
     );
-    const senderGuid = message.login && this.#directory.guidFor(message.sender);
     const trace = senderGuid === undefined ? message.trace : encodeTrace({ ...decodeTrace(message.trace), senderGuid });
     return { ...message, recipients, trace };
   }
@@ -291,7 +292,7 @@ export class HubCore {
     const { finders } = this.#common;
     for (const finder of finders()) {
       finder.onSubmission = handler && ((offer) => handler(offer, finder, finders()));
-      finder.guidFor = (address) => this.#directory.guidFor(address);
+      finder.identify = (address) => this.#directory.identify(address);
     }
   }
 

@@ -107,9 +107,11 @@ const listRules: readonly Rule[] = [
   rule(recipients.groups, async (_, ask, view) => ownAmong(view, await ask(recipients.groups, undefined))),
   // Used only for the caller's own references. The target address is visible, as it is within one storage group.
   rule(referenceMethods.find, async (request, ask, { domains }) =>
-    (await ask(referenceMethods.find, request)).map((each) =>
-      each === null || isInDomains(domains, each.address) ? each : { ...each, displayName: '', isGroup: false },
-    ),
+    (await ask(referenceMethods.find, request)).map((found) => {
+      if (found === null) return found;
+      const { aliases: _, ...each } = found;
+      return isInDomains(domains, each.address) ? each : { ...each, displayName: '', isGroup: false };
+    }),
   ),
   rule(referenceMethods.page, async (request, ask, view) => {
     const page = await ask(referenceMethods.page, request);

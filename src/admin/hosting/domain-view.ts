@@ -26,6 +26,7 @@ export function notForDomains(cannot: string): Problem {
 interface Addressed {
   readonly address: string;
   readonly otherAddresses?: readonly string[] | undefined;
+  readonly directoryAliases?: readonly string[] | undefined;
 }
 
 /** A mailbox or a group belongs to the domain of its primary address. Its aliases in other domains are left out. */
@@ -33,7 +34,11 @@ export function ownAmong<T extends Addressed>({ domains }: DomainView, all: read
   const isOwn = (address: string): boolean => isInDomains(domains, address);
   return all
     .filter(({ address }) => isOwn(address))
-    .map((each) => (each.otherAddresses ? { ...each, otherAddresses: each.otherAddresses.filter(isOwn) } : each));
+    .map((each) => ({
+      ...each,
+      ...(each.otherAddresses && { otherAddresses: each.otherAddresses.filter(isOwn) }),
+      ...(each.directoryAliases && { directoryAliases: each.directoryAliases.filter(isOwn) }),
+    }));
 }
 
 /** Not those of a domain's previous owner. */

@@ -154,16 +154,19 @@ export function noMailbox(identity: string): Problem {
 }
 
 /**
- * By address, local part, display name or GUID; then by an alias. An address or a GUID selects only its owner, whatever
- * the display names are. An address in the other form of its domain counts where none has the form that was given: the
- * first release let both be made.
+ * By address, local part, display name or GUID; then by an alias, and last by one in the user directory. An address or
+ * a GUID selects only its owner, whatever the display names are. An address in the other form of its domain counts
+ * where none has the form that was given: the first release let both be made.
  */
 export function selectNamed<T extends FoundMailbox>(mailboxes: readonly T[], identity: string): readonly T[] {
   const wanted = foldedName(identity);
   const exact = mailboxes.filter(({ mailbox }) => namesOf(mailbox).includes(wanted));
   if (exact.length > 0 || !identity.includes('@')) return exact;
   const key = canonicalAddress(identity.trim());
-  return mailboxes.filter(({ mailbox }) => addressesOf(mailbox).some((each) => canonicalAddress(each) === key));
+  const holders = mailboxes.filter(({ mailbox }) =>
+    addressesOf(mailbox).some((each) => canonicalAddress(each) === key),
+  );
+  return holders.length > 0 ? holders : mailboxes.filter(({ mailbox }) => mailbox.directoryAliases?.includes(key));
 }
 
 /** Its own one first. */

@@ -11,6 +11,7 @@ import {
   type Party,
   type RuledMessage,
   recipientDomains,
+  withAliases,
 } from '../../mail/transport-rules/evaluation.ts';
 import type { UserScope } from '../../mail/transport-rules/rule.ts';
 import type { AdminContext } from '../context.ts';
@@ -34,14 +35,16 @@ export async function partiesOf(
   const mailboxOf = (index: number) => (found[index] ?? found[index + addresses.length])?.mailbox;
   const customers = customersOf(await context.register());
   const isSameCustomer = (one: string, other: string): boolean => !areSeparated(customers, one, other);
+  const aliasesOf = (guid: string) => found.find((each) => each?.mailbox.guid === guid)?.mailbox.directoryAliases;
+  const identities = addresses.map((address, index) => identityOf(address, mailboxOf(index)?.guid));
   const sender: Party = {
-    identities: addresses.map((address, index) => identityOf(address, mailboxOf(index)?.guid)).slice(Recipients.length),
+    identities: withAliases(identities.slice(Recipients.length), aliasesOf),
     domains: FromScope === 'InOrganization' && !isOutside(context, Sender) ? [domainOf(Sender)] : [],
   };
   const recipients = Recipients.map((name, index): Party => {
     const { address = name, guid } = mailboxOf(index) ?? {};
     const domains = isOutside(context, name) ? [] : recipientDomains(address, [name], isSameCustomer);
-    return { identities: [identityOf(address, guid), identityOf(name, guid)], domains };
+    return { identities: withAliases([identityOf(address, guid), identityOf(name, guid)], aliasesOf), domains };
   });
   return { sender, recipients, isSameCustomer };
 }

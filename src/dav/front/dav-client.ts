@@ -136,7 +136,11 @@ export class DavClient {
   /** A user, group or room of the user's customer, by any of its addresses. */
   async findPrincipal(user: DavUser, address: string): Promise<Principal | undefined> {
     const found = await askForMailbox(this.#options.finders, [address], davLimits.otherGroupWaitMs);
-    if (found === 'unknown') return undefined;
+    if (found === 'unknown') {
+      // The address lists lack the aliases of the user directory.
+      const all = this.#options.finders.map((finder) => tryActive(finder, davMethods.principal, { user, address }));
+      return (await Promise.all(all)).find(Boolean) ?? undefined;
+    }
     const principal =
       found === 'undecided'
         ? undefined

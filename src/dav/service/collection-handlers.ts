@@ -21,7 +21,8 @@ import { tokenFor } from './object-view.ts';
 
 export const collectionHandlers = {
   principal(served, { user, address }) {
-    const mailbox = served.store.mailboxByAddress(address);
+    const mailbox =
+      served.store.mailboxByAddress(address) ?? served.store.recipients.directoryAliases.ownersOf(address)[0];
     return mailbox && isSameCustomer(served, user.address, mailbox.address) ? principalOf(served.store, mailbox) : null;
   },
 

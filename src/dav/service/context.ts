@@ -76,7 +76,7 @@ export function principalOf(
 ): Principal {
   const mailboxType = !recipients.access.isShared(id) ? 'user' : settings.of(id).isRoom ? 'room' : 'shared';
   const type = recipients.isGroup(id) ? 'group' : mailboxType;
-  return { guid, address, aliases: [...recipients.addressesOf(id)], name: displayName, type };
+  return { guid, address, aliases: [...recipients.aliasesOf(id)], name: displayName, type };
 }
 
 /** Problem('MailboxMoved'), after which the front end finds out where the mailbox is, or that it was removed. */

@@ -13,6 +13,7 @@ import { bindMailboxes } from '../bind-mailboxes.ts';
 import { CachedUserDirectory } from '../cached-user-directory.ts';
 import { mailboxOfUser } from '../mailbox-of-user.ts';
 import { RecipientDirectory } from '../recipients.ts';
+import { reviewAliases } from '../review-aliases.ts';
 import type { DirectoryUser, UserDirectory } from '../user-directory.ts';
 
 export async function peopleWorld(directory: UserDirectory, formatLevel = 7, limits: LimitsByDomain = {}) {
@@ -48,6 +49,8 @@ export async function peopleWorld(directory: UserDirectory, formatLevel = 7, lim
     second: present(groups[1], 'the second'),
     clock,
     which,
+    finders: parts.finders,
+    review: () => reviewAliases(parts),
     look: () => bindMailboxes(parts),
     mailTo: async (address: string): Promise<string> => {
       await clock.advance(directoryLimits.ownerFreshMs + 1);

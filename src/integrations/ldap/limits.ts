@@ -25,5 +25,7 @@ export const ldapLimits = {
   lookMs: 10_000,
   /** Mailboxes that are bound to nobody in the directory are looked for there this often. */
   bindEveryMs: 10 * MINUTE_MS,
+  /** The recorded aliases of all mailboxes are compared with the directory this often. */
+  reviewAliasesEveryMs: HOUR_MS,
 };
 export type LdapLimits = typeof ldapLimits;

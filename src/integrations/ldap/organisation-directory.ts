@@ -8,9 +8,10 @@ import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { DirectorySettings } from '../../copy-api/settings-methods.ts';
-import { bindMailboxes } from '../../directory/bind-mailboxes.ts';
+import { type BindingParts, bindMailboxes } from '../../directory/bind-mailboxes.ts';
 import { CachedUserDirectory } from '../../directory/cached-user-directory.ts';
 import { fetchDirectorySettings } from '../../directory/directory-settings.ts';
+import { reviewAliases } from '../../directory/review-aliases.ts';
 import type {
   AddressOwner,
   DirectoryMatch,
@@ -44,8 +45,11 @@ export class OrganisationDirectory implements UserDirectory {
   #version = 0;
   #asking: Promise<void> | undefined;
   #fault: string | null = null;
-  /** When mailboxes are bound next; never while it is under way. */
-  #bindAtMs = 0;
+  /** Passes over all mailboxes. One that is under way is never due. Recorded aliases outlast their directory. */
+  readonly #passes = [
+    { run: bindMailboxes, everyMs: ldapLimits.bindEveryMs, needsDirectory: true, dueMs: 0 },
+    { run: reviewAliases, everyMs: ldapLimits.reviewAliasesEveryMs, needsDirectory: false, dueMs: 0 },
+  ];
   #cancelLook: Cancel | undefined;
 
   constructor(options: OrganisationDirectoryOptions) {
@@ -108,33 +112,34 @@ export class OrganisationDirectory implements UserDirectory {
     try {
       await this.#people();
       const current = this.#current;
-      if (current === undefined) return;
-      await this.#noting(current.ldap.check());
-      void this.#bind(current);
+      if (current !== undefined) await this.#noting(current.ldap.check());
+      if (current !== undefined || this.isNone) void this.#runPasses(current);
     } catch (error) {
       if (!isProblem(error)) this.#options.logger.error({ error: messageOf(error) }, 'directory: internal error');
     }
   }
 
-  async #bind({ people: remembered }: Current): Promise<void> {
+  async #runPasses(current: Current | undefined): Promise<void> {
     const { finders, bindsIn: acceptedDomains, clock, logger } = this.#options;
-    if (acceptedDomains === undefined || clock.monotonicMs() < this.#bindAtMs) return;
-    this.#bindAtMs = Number.POSITIVE_INFINITY;
-    const ownerOf = (address: string): Promise<AddressOwner | undefined> => {
-      if (this.#current?.people === remembered) return remembered.ownerOf(address);
-      throw temporaryProblem('DirectoryAway', 'Cannot query the directory: its settings have changed.');
-    };
-    const people = {
-      ownerOf,
+    if (acceptedDomains === undefined) return;
+    const people: BindingParts['people'] = {
+      ownerOf: async (address) => {
+        if (this.#current === current) return await current?.people.ownerOf(address);
+        throw temporaryProblem('DirectoryAway', 'Cannot query the directory: its settings have changed.');
+      },
       resolve: this.resolve.bind(this),
       verify: this.verify.bind(this),
       tell: this.tell.bind(this),
     };
-    const isWhole = await bindMailboxes({ finders, acceptedDomains, people }).catch((error: unknown) => {
-      if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'directory: internal error');
-      return false;
-    });
-    this.#bindAtMs = isWhole ? clock.monotonicMs() + ldapLimits.bindEveryMs : 0;
+    for (const pass of this.#passes) {
+      if (clock.monotonicMs() < pass.dueMs || (pass.needsDirectory && current === undefined)) continue;
+      pass.dueMs = Number.POSITIVE_INFINITY;
+      const isWhole = await pass.run({ finders, acceptedDomains, people }).catch((error: unknown) => {
+        if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'directory: internal error');
+        return false;
+      });
+      pass.dueMs = isWhole ? clock.monotonicMs() + pass.everyMs : 0;
+    }
   }
 
   /** Records the outcome of a query that went to the directory itself, not to the cache. */
@@ -174,7 +179,9 @@ export class OrganisationDirectory implements UserDirectory {
     if (JSON.stringify(settings) === JSON.stringify(this.#current?.settings ?? null)) return;
     this.#current?.ldap.close();
     this.#fault = null;
-    if (Number.isFinite(this.#bindAtMs)) this.#bindAtMs = 0;
+    // Other front ends may use a removed directory for a moment longer, and record its aliases.
+    const dueMs = settings ? 0 : this.#askedMs + directoryLimits.userDirectorySettingsMs;
+    for (const pass of this.#passes) if (Number.isFinite(pass.dueMs)) pass.dueMs = dueMs;
     this.#current =
       settings && client ? this.#follow(settings, new client.LdapDirectory(settings, this.#options.clock)) : undefined;
   }

@@ -27,6 +27,17 @@ export function identityOf(address: string, guid: string | undefined): Identity 
   return { address: canonicalAddress(address), domain: domainOf(address), guid };
 }
 
+/** Adds the aliases by which rules may name a party. They do not put it into another domain. */
+export function withAliases(
+  identities: readonly Identity[],
+  aliasesOf: (guid: string) => readonly string[] | undefined,
+): readonly Identity[] {
+  const aliases = identities.flatMap((each) =>
+    (aliasesOf(each.guid ?? '') ?? []).map((address) => ({ ...each, address })),
+  );
+  return [...identities, ...aliases];
+}
+
 /** The addresses in the From field. */
 export function authorsIn({ envelope }: MessageStructure): readonly string[] {
   const authors = (envelope.from ?? []).slice(0, MAX_AUTHORS);
@@ -84,6 +95,8 @@ export interface RuleSet {
   readonly testsAttachments: boolean;
   /** The groups whose members the rules ask for. */
   readonly groups: readonly string[];
+  /** By domain: the addresses that the rules name without a GUID. One may be an alias in the user directory. */
+  readonly addresses: ReadonlyMap<string, readonly string[]>;
   /** The local members of a group for whom the rules may decide otherwise than for the group. */
   readonly checks: OnwardChecks | undefined;
 }
@@ -99,7 +112,14 @@ export function compileRules(all: readonly TransportRule[]): RuleSet {
   const content = rules.flatMap(({ required, excepted }) => [...required.content, ...excepted.content]);
   const fields = new FieldNames(content.map(({ field }) => field));
   const testsAttachments = content.some(({ field }) => field === '');
-  return { domain, rules, fields, testsAttachments, groups: groupsIn(enabled), checks: checksOf(enabled) };
+  const addresses = Map.groupBy(addressesIn(enabled), domainOf);
+  return { domain, rules, fields, testsAttachments, groups: groupsIn(enabled), addresses, checks: checksOf(enabled) };
+}
+
+function addressesIn(rules: readonly TransportRule[]): ReadonlySet<string> {
+  const all = rules.flatMap(({ conditions, exceptions }) => [conditions, exceptions]);
+  const references = all.flatMap(({ From = [], SentTo = [] }) => [...From, ...SentTo]);
+  return new Set(references.filter((each) => guidIn(each) === undefined));
 }
 
 function checksOf(rules: readonly TransportRule[]): OnwardChecks | undefined {

@@ -163,7 +163,8 @@ export class Account {
 
   /** The grantee with this address. Another customer's mailbox is found only if it already has rights here. */
   granteeId(folder: FolderRef, address: string): number | undefined {
-    const id = this.#store.mailboxByAddress(address)?.id;
+    const id = (this.#store.mailboxByAddress(address) ?? this.#store.recipients.directoryAliases.ownersOf(address)[0])
+      ?.id;
     if (id === undefined || this.#store.recipients.isGroup(id)) return undefined;
     const hasRights = this.#store.settings.rights(folder.id).some(({ granteeId }) => granteeId === id);
     return hasRights || !this.#isSeparatedFrom(id) ? id : undefined;

@@ -65,7 +65,10 @@ async function called(store: CopyStore, names: readonly string[]): Promise<Liste
 }
 
 function ownersOf(store: CopyStore, name: string): readonly Mailbox[] {
-  if (name.includes('@')) return addressKeys(name).flatMap((key) => store.mailboxByAddress(key) ?? []);
+  if (name.includes('@')) {
+    const holders = addressKeys(name).flatMap((key) => store.mailboxByAddress(key) ?? []);
+    return holders.length > 0 ? holders : store.recipients.directoryAliases.ownersOf(name);
+  }
   const mailbox = store.recipients.withGuid(foldedName(name));
   return mailbox === undefined ? [] : [mailbox];
 }
@@ -84,10 +87,11 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
   const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.recipients.recipients(mailbox.id) ?? {};
   const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
   // The sender lists can be long, and have their own request.
-  const { senderLists: _, ...settings } = store.settings.of(mailbox.id);
+  const { senderLists: _, directoryAliases, ...settings } = store.settings.of(mailbox.id);
   const importedScheme = importedSchemeOf(mailbox.credential);
   return {
     ...briefly(store, mailbox),
+    ...(directoryAliases && { directoryAliases }),
     ...(importedScheme !== undefined && { importedScheme }),
     ...(lockedMs !== null && { lockedMs }),
     ...(store.recipients.isLockedByOperator(mailbox.id) && { isLockedByOperator: true }),

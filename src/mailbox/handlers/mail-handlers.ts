@@ -59,11 +59,19 @@ export const mailHandlers: readonly CopyHandler[] = [
     // The session's address no longer finds the mailbox. Defer if limits apply, so that no mail leaves uncounted.
     return { verdict: limits.recipientsPerHour || limits.recipientsPerDay ? 'later' : 'allowed' } as const;
   }),
-  committed(mailMethods.holders, ({ recipients: { identities } }, { identity, addresses }) => ({
-    isKept: identities.isKept(),
-    own: (identity === null ? undefined : identities.addressOf(identity)) ?? null,
-    holders: addresses.flatMap((each) => identities.holderOf(each) ?? []),
+  committed(mailMethods.holders, (store, { identity, addresses }) => ({
+    isKept: store.recipients.identities.isKept(),
+    own: (identity === null ? undefined : store.recipients.identities.addressOf(identity)) ?? null,
+    holders: addresses.flatMap((each) => holderOf(store, each)),
   })),
+  committed(mailMethods.setDirectoryAliases, ({ recipients }, { address, aliases }) =>
+    recipients.directoryAliases.set(address, aliases),
+  ),
+  committed(mailMethods.aliasedMailboxes, ({ recipients: { directoryAliases } }, { afterId }) =>
+    directoryAliases
+      .after(afterId, directoryLimits.usersAtOnce)
+      .map(({ id, address }) => ({ id, address, aliases: directoryAliases.of(id) ?? [] })),
+  ),
   committed(mailMethods.changeIdentity, async (store, { change, address, identity, room }) => {
     const { identities } = store.recipients;
     const renamed = room && store.mailboxByAddress(identities.addressOf(identity) ?? '');
@@ -73,6 +81,13 @@ export const mailHandlers: readonly CopyHandler[] = [
     mailboxes: identities.isKept() ? await identities.unbound(afterId, directoryLimits.usersAtOnce) : null,
   })),
 ];
+
+function holderOf(store: CopyStore, address: string) {
+  const { identities, directoryAliases } = store.recipients;
+  const [holder, mailbox] = [identities.holderOf(address), store.mailboxByAddress(address)];
+  const aliases = mailbox && directoryAliases.of(mailbox.id);
+  return holder === undefined ? [] : { ...holder, ...(aliases && { aliases }) };
+}
 
 /** Yields many times. A client that applies the changes pushed meanwhile ends up with the current list. */
 export async function listAddresses({ recipients }: CopyStore, known: { readonly digest: string }) {

@@ -91,7 +91,7 @@ function personAt(store: CopyStore, address: string): Mailbox {
 
 /** Colleagues are those of the mailbox's own domains: at a hoster the other accepted domains are strangers. */
 export function domainsOf({ recipients }: CopyStore, { id, address }: Mailbox): readonly string[] {
-  return [...new Set([address, ...recipients.addressesOf(id)].map(domainOf))].slice(0, simpleRuleLimits.domains);
+  return [...new Set([address, ...recipients.aliasesOf(id)].map(domainOf))].slice(0, simpleRuleLimits.domains);
 }
 
 function checked(absence: Absence): Absence {

@@ -18,7 +18,9 @@ export const submissionHandlers: readonly CopyHandler[] = [
   committed(submissionMethods.senders, (store, { userGuid, holders }) => {
     const ids = [...new Set(holders.flatMap((guid) => store.recipients.access.sendableBy(guid)))];
     const granted = ids.slice(0, MAX_IDENTITIES).map((id) => store.mailboxById(id));
-    return [store.recipients.withGuid(userGuid), ...granted].flatMap((each) => (each ? senderOf(store, each) : []));
+    return [store.recipients.withGuid(userGuid), ...granted].flatMap((each) =>
+      each ? senderOf(each, store.recipients.aliasesOf(each.id)) : [],
+    );
   }),
 ];
 
@@ -28,9 +30,10 @@ function submitterOf(store: CopyStore, guid: string, mayBeShared: boolean): Send
   if (account.place === 'moved') return 'moved';
   const mailbox = store.mailboxById(account.id);
   const isOpen = !account.isLocked && (mayBeShared || !store.recipients.access.isShared(account.id));
-  return mailbox !== undefined && isOpen ? senderOf(store, mailbox) : 'closed';
+  // The hub checks an alias of the user directory there, since the record of it may be outdated.
+  return mailbox !== undefined && isOpen ? senderOf(mailbox, store.recipients.addressesOf(mailbox.id)) : 'closed';
 }
 
-function senderOf({ recipients }: CopyStore, { id, guid, displayName, address }: Mailbox): Sender {
-  return { guid, name: displayName, address, others: recipients.addressesOf(id) };
+function senderOf({ guid, displayName, address }: Mailbox, others: readonly string[]): Sender {
+  return { guid, name: displayName, address, others };
 }

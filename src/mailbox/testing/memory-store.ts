@@ -86,6 +86,7 @@ export class MemoryStore implements CopyStore {
       release: async () => undefined,
       rename: async () => undefined,
     },
+    directoryAliases: { of: () => undefined, ownersOf: () => [], after: () => [], set: async () => undefined },
     signIn: noSignIn,
     access: {
       isKept: () => false,
@@ -117,6 +118,7 @@ export class MemoryStore implements CopyStore {
     withGuid: () => undefined,
     change: async () => undefined,
     addressesOf: () => [],
+    aliasesOf: () => [],
     expectsAny: () => false,
     listEntries: ({ address }) => [address],
     onAddresses: (listener) => {

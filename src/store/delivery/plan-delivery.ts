@@ -309,7 +309,7 @@ function fallbacksOf({ recipients, away, fallbacks }: Found): readonly Fallback<
 /** Mail forwarded by a group in another storage group is addressed to the member, but `name` is the group's. */
 function isOwnName({ queries }: PlanContext, mailbox: Mailbox, name: string): boolean {
   const isSame = (address: string): boolean => isTaggedForm(name, address);
-  return name === mailbox.address || isSame(mailbox.address) || queries.recipients.addressesOf(mailbox.id).some(isSame);
+  return name === mailbox.address || isSame(mailbox.address) || queries.aliasesOf(mailbox.id).some(isSame);
 }
 
 /**

@@ -41,6 +41,7 @@ export class SettingRows {
   readonly #database: Database;
   readonly #ofMailbox: () => StatementSync;
   readonly #next: () => StatementSync;
+  readonly #withItem: () => StatementSync;
   readonly #insert: () => StatementSync;
   readonly #forget: () => StatementSync;
 
@@ -52,6 +53,7 @@ export class SettingRows {
     this.#next = database.prepareLater(
       'SELECT min(mailbox) FROM mailbox_setting WHERE mailbox > ? AND name IN (SELECT value FROM json_each(?))',
     );
+    this.#withItem = database.prepareLater('SELECT mailbox FROM mailbox_setting WHERE name = ? AND instr(value, ?)');
     this.#insert = database.prepareLater('INSERT INTO mailbox_setting VALUES (?, ?, ?)');
     this.#forget = database.prepareLater('DELETE FROM mailbox_setting WHERE mailbox = ?');
   }
@@ -71,6 +73,15 @@ export class SettingRows {
   nextWithAny(names: readonly string[], afterId: number): number | undefined {
     if (!this.#database.has('mailbox_setting')) return undefined;
     return (this.#next().get(afterId, JSON.stringify(names))?.[0] as number | null) ?? undefined;
+  }
+
+  /** The ids of the mailboxes that have `item` in the list of this name. It scans the table. */
+  withItem(name: 'directoryAliases', item: string): number[] {
+    if (!this.#database.has('mailbox_setting')) return [];
+    const ids = this.#withItem()
+      .all(name, JSON.stringify(item))
+      .map((row) => Number(row[0]));
+    return ids.filter((id) => this.of(id)[name]?.includes(item));
   }
 
   senderLists({ id, guid }: Mailbox): CompiledLists | undefined {

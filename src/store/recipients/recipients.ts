@@ -17,6 +17,7 @@ import type { Account } from './account-facts.ts';
 import { type AddressChange, listEntriesOf } from './address-changes.ts';
 import { type AddressClaims, StoredClaims } from './address-claims.ts';
 import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
+import { type DirectoryAliases, directoryAliases } from './directory-aliases.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
 import { type MailboxAccess, StoredAccess } from './mailbox-access.ts';
 import { isLockedByOperator, limitedAddresses, planSending, type SendingVerdict } from './plan-account.ts';
@@ -76,6 +77,7 @@ export interface Recipients {
   readonly all: AllMailboxes;
   /** The links between mailboxes and directory users. */
   readonly identities: Identities;
+  readonly directoryAliases: DirectoryAliases;
   /** Delegates, app passwords and passkeys. */
   readonly access: MailboxAccess;
   readonly signIn: SignIn;
@@ -87,8 +89,10 @@ export interface Recipients {
 
   /** Not one that was removed, or is on its way here. */
   withGuid(guid: string): Mailbox | undefined;
-  /** The further ones. */
+  /** The further addresses that the mailbox holds itself, and that route its mail. */
   addressesOf(mailboxId: number): readonly string[];
+  /** Those, and its aliases in the user directory: all further addresses by which its owner is known. */
+  aliasesOf(mailboxId: number): readonly string[];
   /** Problem('MailboxNotFound' | 'AddressTaken' | 'FormatLevelTooLow' | …) */
   rename(mailboxId: number, change: NameChange): Promise<void>;
   /** Applies all of it or, after a Problem, nothing. Of a group, only the names can be changed. */
@@ -158,6 +162,7 @@ export interface Recipients {
 export class StoredRecipients implements Recipients {
   readonly all: AllMailboxes;
   readonly identities: Identities;
+  readonly directoryAliases: DirectoryAliases;
   readonly access: MailboxAccess;
   readonly signIn: SignIn;
   readonly claims: AddressClaims;
@@ -169,6 +174,7 @@ export class StoredRecipients implements Recipients {
   constructor(port: ChangePort, random: Random) {
     this.all = allMailboxes(port);
     this.identities = new StoredIdentities(port);
+    this.directoryAliases = directoryAliases(port);
     this.access = new StoredAccess(port, random);
     this.signIn = storedSignIn(port, random);
     this.claims = new StoredClaims(port);
@@ -189,6 +195,10 @@ export class StoredRecipients implements Recipients {
 
   addressesOf(mailboxId: number): readonly string[] {
     return this.#queries.recipients.addressesOf(mailboxId);
+  }
+
+  aliasesOf(mailboxId: number): readonly string[] {
+    return this.#queries.aliasesOf(mailboxId);
   }
 
   rename(mailboxId: number, change: NameChange): Promise<void> {

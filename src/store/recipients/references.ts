@@ -2,6 +2,8 @@
  * Both ends of the references between storage groups (mail/transit/recipient-reference.ts): what a GUID means here, and
  * which recipients elsewhere the mailboxes and groups of this storage group have.
  */
+
+import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { addressIn, awaitsMigration } from '../../mail/transit/recipient-reference.ts';
 import type { ChangePort } from '../database/change-port.ts';
@@ -15,6 +17,8 @@ export interface Referenced {
   readonly address: string;
   readonly displayName: string;
   readonly isGroup: boolean;
+  /** Its other addresses, including those in the user directory. From format level 9 on. */
+  readonly aliases?: readonly string[];
 }
 
 export interface ReferenceOwner {
@@ -44,13 +48,14 @@ export class StoredReferences implements References {
   }
 
   find(guid: string): Referenced | undefined {
-    const { queries } = this.#port.state();
+    const { queries, formatLevel } = this.#port.state();
     const found = queries.mailboxByGuid(guid);
     if (found === undefined) return undefined;
     const { id, address, displayName } = found.mailbox;
     const { recipients } = queries;
     const state = !found.isRemoved ? 'live' : recipients.moveOf(id).storageGroup === undefined ? 'removed' : 'moving';
-    return { state, address, displayName, isGroup: recipients.isGroup(id) };
+    const aliases = formatLevel >= neededLevel.directoryAliases ? queries.aliasesOf(id) : [];
+    return { state, address, displayName, isGroup: recipients.isGroup(id), ...(aliases.length > 0 && { aliases }) };
   }
 
   targets(reference: string): ReturnType<References['targets']> {

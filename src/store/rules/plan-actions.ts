@@ -411,7 +411,7 @@ class ActionPlan {
 
   #answerer(): Answerer {
     const { mailbox, namedAs } = this.#landing;
-    const addresses = [mailbox.address, ...this.#present.queries.recipients.addressesOf(mailbox.id)] as const;
+    const addresses = [mailbox.address, ...this.#present.queries.aliasesOf(mailbox.id)] as const;
     return { displayName: mailbox.displayName, addresses, namedAs };
   }
 

@@ -14,7 +14,13 @@ import { RuleMatcher } from './rule-matcher.ts';
 function match(domain: string, conditions: Conditions, clock = new ManualClock()) {
   const hanging = { active: () => ({ rpc: { ask: () => new Promise(() => undefined) } }) } as unknown as CopyFinder;
   const matcher = new RuleMatcher({
-    directory: { guidFor: () => undefined, namesFor: () => [], locateAll: async () => [] },
+    directory: {
+      guidFor: () => undefined,
+      identify: async () => undefined,
+      aliasOwner: async () => undefined,
+      namesFor: () => [],
+      locateAll: async () => [],
+    },
     finders: () => [hanging],
     customers: () => ({ 'a.test': 'A', 'alias.test': 'A' }),
     clock,

@@ -17,12 +17,15 @@ import { calendarFilesIn } from '../../mail/transport-rules/calendar-files.ts';
 import {
   authorsIn,
   compileRules,
+  type Identity,
   identityOf,
   matchRules,
   ownersOf,
   type Party,
   type RuledMessage,
+  type RuleSet,
   recipientDomains,
+  withAliases,
 } from '../../mail/transport-rules/evaluation.ts';
 import { dueRules, type OnwardStep } from '../../mail/transport-rules/onward-rules.ts';
 import { outcomeOf, type RuleOutcome } from '../../mail/transport-rules/outcome.ts';
@@ -31,7 +34,7 @@ import type { MailPolicy } from '../policy/mail-policy.ts';
 import { GroupCache } from './group-cache.ts';
 
 export interface MatcherOptions {
-  readonly directory: Pick<RecipientDirectory, 'guidFor' | 'namesFor' | 'locateAll'>;
+  readonly directory: Pick<RecipientDirectory, 'guidFor' | 'identify' | 'aliasOwner' | 'namesFor' | 'locateAll'>;
   readonly finders: () => readonly CopyFinder[];
   readonly customers?: (() => Customers) | undefined;
   readonly clock: Clock;
@@ -76,7 +79,15 @@ export class RuleMatcher {
     const { delivery, parsed } = arrival;
     const { domains, distinct, sets, trace } = this.#concerned(arrival);
     if (sets.length === 0) return [];
-    const recipients = distinct.map((each) => ({ ...each, identities: this.#identitiesOf(each, trace, parsed) }));
+    const [envelope, authors, aliasesOf] = await Promise.all([
+      this.#senderIdentities([delivery.sender, arrival.login ?? '']),
+      this.#senderIdentities(authorsIn(parsed)),
+      this.#aliasesIn(sets),
+    ]);
+    const recipients = distinct.map((each) => ({
+      ...each,
+      identities: withAliases(this.#identitiesOf(each, trace, authors), aliasesOf),
+    }));
     const message: RuledMessage = {
       bytes: delivery.bytes,
       sizeBytes: sizeOf(delivery),
@@ -84,7 +95,7 @@ export class RuleMatcher {
       embedded: sets.some((each) => each.testsAttachments)
         ? await calendarFilesIn(delivery.coming ?? piecesOf(delivery.bytes), parsed.root, this.#yieldTurn)
         : undefined,
-      sender: { domains, identities: this.#identities([delivery.sender, arrival.login ?? '', ...authorsIn(parsed)]) },
+      sender: { domains, identities: withAliases([...envelope, ...authors], aliasesOf) },
       recipients,
       isMember: await this.#groups.membership(sets.flatMap(({ groups }) => groups)),
       isSameCustomer: this.#isSameCustomer,
@@ -136,15 +147,16 @@ export class RuleMatcher {
   #identitiesOf(
     { recipient, names, domains: [domain] }: DistinctRecipient,
     trace: DeliveryTrace | undefined,
-    parsed: MessageStructure,
+    authors: readonly Identity[],
   ) {
     const address = addressIn(recipient.address);
     const own = identityOf(address, guidIn(recipient.address) ?? this.#options.directory.guidFor(address));
+    const [passer] = this.#identities([recipient.passedBy ?? '']);
     // The recipient of a reply or a notification is not behind the mailbox that has written it.
     const isOwnMail =
       trace !== undefined &&
       originOf(trace) === 'ourselves' &&
-      authorsIn(parsed).some((author) => this.#isSameMailbox(author, recipient.passedBy ?? ''));
+      authors.some((author) => (author.guid ?? author.address) === (passer?.guid ?? passer?.address));
     const passers = [isOwnMail ? undefined : recipient.passedBy, trace?.names.get(address)].flatMap((each) =>
       each !== undefined && domain !== undefined && this.#isSameCustomer(domain, each) ? each : [],
     );
@@ -186,6 +198,26 @@ export class RuleMatcher {
   #identities(addresses: readonly string[]) {
     const distinct = [...new Set(addresses)].filter((address) => address.includes('@'));
     return distinct.map((address) => identityOf(address, this.#options.directory.guidFor(address)));
+  }
+
+  /** A recipient's mailbox has been looked up already, but a sender may use an alias in the user directory. */
+  #senderIdentities(addresses: readonly string[]) {
+    return Promise.all(
+      this.#identities(addresses).map(async (each) => ({
+        ...each,
+        guid: each.guid ?? (await this.#options.directory.identify(each.address)),
+      })),
+    );
+  }
+
+  /** A rule names an alias of the user directory by its address if the mailbox was not known when it was saved. */
+  async #aliasesIn(sets: readonly RuleSet[]): Promise<(guid: string) => readonly string[] | undefined> {
+    const local = sets.flatMap(({ addresses }) =>
+      [...addresses.values()].filter(([first = '']) => this.#isOurs(first)).flat(),
+    );
+    const owners = await Promise.all(local.map((address) => this.#options.directory.aliasOwner(address)));
+    const byOwner = Map.groupBy(local, (_, index) => owners[index]);
+    return (guid) => byOwner.get(guid);
   }
 
   #isOurs(address: string): boolean {

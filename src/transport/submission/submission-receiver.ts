@@ -11,7 +11,7 @@ import {
   submissionMethods,
 } from '../../copy-api/submissions/submission-methods.ts';
 import { tryActive } from '../../copy-api/try-active.ts';
-import { isGone, locateGuids } from '../../directory/guid-locator.ts';
+import { isGone, locateGuid, locateGuids } from '../../directory/guid-locator.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import { isSuccess } from '../delivery/recipient-replies.ts';
@@ -67,7 +67,10 @@ async function loginFor(
   if (owner === undefined || 'code' in user) return user;
   const sendAs = await options.maySendAs(sender, user);
   if (sendAs === 'undecided') return replies.sendAs.undecided;
-  const others = [...user.others, owner.address, ...owner.others];
+  // That check has also brought the record of the owner's aliases in the user directory up to date.
+  const found = await locateGuid(options.finders, { guid: ownerGuid ?? '', address: owner.address });
+  if (typeof found === 'string') return replies.sendAs.undecided;
+  const others = [...user.others, owner.address, ...(found.aliases ?? owner.others)];
   return { ...user, others, ...(sendAs !== 'allowed' && { isActing: true as const }) };
 }
 
@@ -124,7 +127,8 @@ async function transact(options: ReceiverOptions, offer: SubmissionOffer, login:
 /** A meeting's local parties are bound to GUIDs, so that a former address's next owner gets nothing. */
 async function currentAddresses({ source, finders }: ReceiverOptions, recipients: readonly string[]) {
   const parties = recipients.map((each) => ({ guid: guidIn(each) ?? '', address: addressIn(each) }));
-  const outdated = new Set(parties.filter(({ guid, address }) => guid && source.guidFor?.(address) !== guid));
+  const owners = await Promise.all(parties.map(({ guid, address }) => guid && source.identify?.(address)));
+  const outdated = new Set(parties.filter(({ guid }, index) => guid !== owners[index]));
   const locate = await locateGuids(finders, [...outdated]);
   return parties.map((party): string | Reply => {
     const found = outdated.has(party) ? locate(party.guid) : party;

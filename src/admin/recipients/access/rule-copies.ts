@@ -37,5 +37,6 @@ function concerns({ domain, conditions: { From = [], SentTo = [] } }: TransportR
   const named = [...From, ...SentTo];
   if (named.some((reference) => guidIn(reference) === mailbox.guid)) return true;
   const namesOthers = named.length > 0 && named.every((reference) => guidIn(reference) !== undefined);
-  return !namesOthers && (domain === undefined || addressesOf(mailbox).some((each) => domainOf(each) === domain));
+  const addresses = [...addressesOf(mailbox), ...(mailbox.directoryAliases ?? [])];
+  return !namesOthers && (domain === undefined || addresses.some((each) => domainOf(each) === domain));
 }

@@ -47,14 +47,15 @@ export const entrances = {
 
 const mailActions = {
   mailbox: action({}, async ({ mailbox, settings, site, logins, stored }) => {
-    const { address, displayName, otherAddresses = [], forwarding, quota } = await mailbox.read(methods.mailbox, {});
+    const found = await mailbox.read(methods.mailbox, {});
+    const { address, displayName, otherAddresses = [], directoryAliases = [], forwarding, quota } = found;
     const { usedBytes = 0, usedMessages = 0, storageBytes = UNLIMITED, retentionMs = 0 } = quota ?? {};
     const { imap, imaps, submission, submissions, pop3s, sieve } = publicPorts(site.settings(), site.ports);
     return {
       guid: mailbox.owner.guid,
       address,
       displayName,
-      otherAddresses,
+      otherAddresses: [...otherAddresses, ...directoryAliases],
       /** Set by an administrator. */
       forwardedTo: forwarding?.to ?? null,
       usedBytes,
