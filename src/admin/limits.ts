@@ -57,6 +57,8 @@ export const adminLimits = {
   groupMembers: 10_000,
   /** Addresses in one command. This is more than a mailbox may have. */
   addressesOfMailbox: 1_000,
+  /** A warning about many mailboxes names this many. */
+  mailboxesInWarning: 10,
   passwordCharacters: 1_024,
   /** For a password in the register, where a text has at most 512 characters. */
   sealedPasswordBytes: 256,

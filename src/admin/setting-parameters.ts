@@ -74,7 +74,7 @@ function parseAge(text: string): number | undefined {
   return ageMs >= HOUR_MS && ageMs <= MAX_DAYS * DAY_MS ? ageMs : undefined;
 }
 
-function printAge(ageMs: number): string {
+export function printAge(ageMs: number): string {
   return ageMs % DAY_MS === 0 ? `${ageMs / DAY_MS}d` : printDuration(ageMs);
 }
 

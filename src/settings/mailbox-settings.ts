@@ -1,6 +1,7 @@
 /** The settings of one mailbox (Set-Mailbox). They are stored in its storage group's log, and move with it. */
 import { FIRST_LEVEL, neededLevel } from '../base/format-levels.ts';
-import type { Settings } from './setting.ts';
+import { DAY_MS } from '../base/units.ts';
+import { type Settings, UNLIMITED } from './setting.ts';
 
 const ageLimit = { kind: 'ageLimit', level: neededLevel.retention } as const;
 
@@ -22,6 +23,17 @@ export const ageLimitSettings = {
     description: 'Days in any one folder after which a message expires; or unlimited, or default.',
   },
 } as const satisfies Settings;
+
+export type AgeLimits = { readonly [K in keyof typeof ageLimitSettings]?: number | null | undefined };
+
+/** The limit of a folder with this special use. */
+export function ageLimitFor(limits: AgeLimits, specialUse: string | null | undefined): number {
+  const special = { '\\Trash': limits.trashAgeLimitMs, '\\Junk': limits.junkAgeLimitMs }[specialUse ?? ''];
+  return Math.min(special ?? UNLIMITED, limits.mailAgeLimitMs ?? UNLIMITED);
+}
+
+/** A new room's AgeLimitForAllMail. Nobody empties its inbox, and a full mailbox would refuse bookings. */
+export const ROOM_MAIL_AGE_LIMIT_MS = 30 * DAY_MS;
 
 /** A group has it too (Set-DistributionGroup). */
 export const addressListSettings = {

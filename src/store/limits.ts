@@ -263,6 +263,3 @@ export const TEMPORARY = {
   purgedAtOnce: 100,
   purgedBytesAtOnce: 16 * MIB,
 };
-
-/** A new room's AgeLimitForAllMail. Nobody empties its inbox, and a full mailbox would refuse bookings. */
-export const ROOM_MAIL_AGE_LIMIT_MS = 30 * DAY_MS;

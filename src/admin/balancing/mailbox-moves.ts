@@ -10,6 +10,7 @@ import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { copyHost, findStorageGroup } from '../objects.ts';
 import { printDuration } from '../quantities.ts';
+import { warnOfMovedLimits } from '../recipients/retention/age-limit-changes.ts';
 import { transferMethods } from '../transfer-methods.ts';
 import { isUnanswered } from '../unreachable-errors.ts';
 import { untilFailedOver } from './active-moves.ts';
@@ -24,6 +25,7 @@ export async function moveMailboxes(
   moves: readonly MailboxMove[],
   atOnce: number,
 ): Promise<MailboxesMoved> {
+  await warnOfMovedLimits(context, moves);
   const waiting = moves.values();
   const moved: MailboxMove[] = [];
   const failures: Problem[] = [];

@@ -18,6 +18,7 @@ import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { quarantineMethods } from '../../copy-api/quarantine-methods.ts';
 import { recipientMethods } from '../../copy-api/recipient-methods.ts';
 import { referenceMethods } from '../../copy-api/reference-methods.ts';
+import { retentionMethods } from '../../copy-api/retention/retention-methods.ts';
 import { reviewMethods } from '../../copy-api/review-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { searchMethods } from '../../copy-api/search-methods.ts';
@@ -296,6 +297,8 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   }),
   ownAddressOnly(recipients.unbindMailbox),
   ownAddressOnly(recipients.setLimits),
+  // A warning shows the age limits that apply to the caller's own mailbox.
+  rule(retentionMethods.ageLimits, (request, ask) => ask(retentionMethods.ageLimits, request)),
   rule(recipients.setSettings, (request, ask, view) => {
     const isAllowed = (name: string) =>
       ['requiresSecondFactor', 'isHidden'].includes(name) || Object.hasOwn(ageLimitSettings, name);

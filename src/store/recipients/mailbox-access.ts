@@ -7,15 +7,10 @@ import { present as mustBe } from '../../base/assert.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { ROOM_MAIL_AGE_LIMIT_MS } from '../../settings/mailbox-settings.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
-import {
-  MAX_APP_PASSWORDS,
-  MAX_DELEGATES,
-  MAX_DEVICE_NAME_CHARACTERS,
-  MAX_PASSKEYS,
-  ROOM_MAIL_AGE_LIMIT_MS,
-} from '../limits.ts';
+import { MAX_APP_PASSWORDS, MAX_DELEGATES, MAX_DEVICE_NAME_CHARACTERS, MAX_PASSKEYS } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
 import { mailboxOrProblem, type PlanContext, planMailbox } from '../messages/plan-folders.ts';

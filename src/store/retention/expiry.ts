@@ -6,7 +6,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { isMailFolder } from '../../mail/collection-names.ts';
 import { QUARANTINE_FOLDER } from '../../mail/mailbox-name.ts';
-import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
+import { ageLimitFor, ageLimitSettings } from '../../settings/mailbox-settings.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Period } from '../database/passed-time.ts';
@@ -105,7 +105,5 @@ function ageLimitOf({ queries }: PlanContext, { mailboxId, name, specialUse }: F
   const limits = { ...queries.settings.of(ALL_MAILBOXES), ...queries.settings.of(mailboxId) };
   // The exception is the spam quarantine, whose retention no other limit may shorten.
   if (name === QUARANTINE_FOLDER && limits.quarantineAgeLimitMs !== undefined) return limits.quarantineAgeLimitMs;
-  const { trashAgeLimitMs = UNLIMITED, junkAgeLimitMs = UNLIMITED, mailAgeLimitMs = UNLIMITED } = limits;
-  if (specialUse === '\\Trash') return Math.min(trashAgeLimitMs, mailAgeLimitMs);
-  return specialUse === '\\Junk' ? Math.min(junkAgeLimitMs, mailAgeLimitMs) : mailAgeLimitMs;
+  return ageLimitFor(limits, specialUse);
 }

@@ -12,12 +12,13 @@ import { flag, lineOfText, storageGroupIdentity } from '../../schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
 import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mailboxes.ts';
 import { unfinishedMovesTo } from '../removed-mailboxes.ts';
+import { warnOfMovedLimits } from '../retention/age-limit-changes.ts';
 
 export const moveMailbox = declareCommand({
   name: 'Move-Mailbox',
   synopsis: 'Moves mailboxes to another storage group.',
   description:
-    'Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. Shared folders work only within one storage group; a mailbox that would leave behind a user with whom it shares one is refused unless you use -Force. The rights are kept, and work again when both are in one storage group (format level 8; below it, every mailbox with shared folders needs -Force, which ends the sharing). If the command is interrupted, run it again. The source data is kept for 30 days; if the target loses the mailbox, Connect-Mailbox -MoveSource restores it.',
+    "Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. It warns if the target's defaults change a mailbox's age limits. Shared folders work only within one storage group; a mailbox that would leave behind a user with whom it shares one is refused unless you use -Force. The rights are kept, and work again when both are in one storage group (format level 8; below it, every mailbox with shared folders needs -Force, which ends the sharing). If the command is interrupted, run it again. The source data is kept for 30 days; if the target loses the mailbox, Connect-Mailbox -MoveSource restores it.",
   parameters: () =>
     z
       .strictObject({
@@ -70,6 +71,10 @@ export const moveMailbox = declareCommand({
     const together = await movingTogether(context, moving);
     const tied = moving.find(({ mailbox }) => together.get(mailbox.guid) === false);
     if (tied !== undefined && !isForced) throw wouldSeparate(tied);
+    await warnOfMovedLimits(
+      context,
+      moving.map(({ group, mailbox }) => ({ mailbox, from: group.name, to: target.name })),
+    );
     const rows = [];
     for (const { group, mailbox } of moving) {
       const isWhole = together.get(mailbox.guid);

@@ -23,6 +23,7 @@ import { givenNames, nameParameters } from '../name-parameters.ts';
 import { refuseHash } from '../passwords/listed-password.ts';
 import { refuseShortPassword } from '../passwords/minimum-length.ts';
 import { bindPostmaster } from '../postmaster.ts';
+import { conversionWarning, limitsAfterConversion } from '../retention/age-limit-changes.ts';
 import { endSendAs } from '../send-as-rights.ts';
 
 export const setMailbox = declareCommand({
@@ -52,7 +53,7 @@ export const setMailbox = declareCommand({
       Type: z
         .enum(['Regular', 'Shared', 'Room'])
         .describe(
-          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it.',
+          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it. A former room loses the age limit of 30 days that rooms get.',
         )
         .optional(),
       Password: password.optional(),
@@ -125,7 +126,9 @@ export const setMailbox = declareCommand({
       names: names && (await namesPart(context, found, names)),
       ...account,
     };
+    const ageWarning = await conversionWarning(context, found, given.Type, givenSettings(mailboxSettings, given));
     const changed = await applyChange(context, found, parts);
+    if (ageWarning !== undefined) context.reportProgress(ageWarning);
     if (given.Type === 'Regular' && found.mailbox.isShared && role !== 'Server Administrator')
       await endSendAs(context, changed);
     await warnOfNewCustomer(context, address, changed.mailbox.address);
@@ -178,11 +181,11 @@ async function accountParts(
 async function settingParts(
   context: AdminContext,
   { group, mailbox }: FoundMailbox,
-  given: object,
+  given: Pick<GivenAccount, 'Type'>,
 ): Promise<ChangeParts> {
   const { address } = mailbox;
   const limits = givenSettings(limitSettings, given);
-  const wished = givenSettings(mailboxSettings, given);
+  const wished = { ...limitsAfterConversion(mailbox, given.Type), ...givenSettings(mailboxSettings, given) };
   const settings = allowedSettings(await context.register(), mailboxSettings, wished, `Cannot change ${address}`);
   const within = limits.storageBytes === undefined ? {} : await domainCapacityFor(context, group, address);
   return {
