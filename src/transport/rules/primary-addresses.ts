@@ -7,8 +7,7 @@ import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
-import { referenceMethods } from '../../copy-api/reference-methods.ts';
-import { tryActive } from '../../copy-api/try-active.ts';
+import { isGone, locateGuid } from '../../directory/guid-locator.ts';
 import type { RecipientMailbox } from '../../directory/recipients.ts';
 import { senderListsPart } from '../../mail/policy/sender-lists.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
@@ -50,8 +49,9 @@ export class PrimaryAddresses {
   async #ask(finder: CopyFinder, guid: string, known: string): Promise<string | undefined> {
     const limitMs = scaledMs(this.#clock, ruleLimits.membersWaitMs);
     const waitMs = this.#lastKnown.has(guid) ? 0 : limitMs;
-    const asking = tryActive(finder, referenceMethods.find, { guids: [guid] }, { waitMs });
-    const found = await withTimeout(this.#clock, limitMs, asking, () => undefined);
-    return found && (found[0]?.state === 'live' ? found[0].address : known);
+    const asking = locateGuid([finder], { guid }, waitMs);
+    const found = await withTimeout(this.#clock, limitMs, asking, () => 'undecided' as const);
+    if (found === 'undecided') return undefined;
+    return isGone(found) ? known : found.address;
   }
 }

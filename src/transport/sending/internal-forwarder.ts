@@ -177,9 +177,14 @@ export class InternalForwarder {
 /** A renamed recipient still sees the name that the sender, or the redirecting script, used. */
 function withMailboxNames(text: string, located: readonly Located[]): string {
   const { names, ...trace } = decodeTrace(text);
-  const nameOf = (address: string): string => (trace.redirects ? address : (names.get(address) ?? address));
+  const nameOf = (reference: string, { address: current }: RecipientMailbox): string => {
+    const address = addressIn(reference);
+    if (!trace.redirects) return names.get(address) ?? address;
+    // A member's former address may have a new owner, whose rules must not apply.
+    return guidIn(reference) === undefined ? address : addressIn(current);
+  };
   const named = located.flatMap(({ address, mailboxes }) =>
-    mailboxes.map((mailbox) => [addressIn(mailbox.address), nameOf(addressIn(address))] as const),
+    mailboxes.map((mailbox) => [addressIn(mailbox.address), nameOf(address, mailbox)] as const),
   );
   return encodeTrace({ ...trace, names: new Map(named) });
 }
