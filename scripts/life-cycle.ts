@@ -4,17 +4,19 @@
  *
  *   --sequences N   how many (200)        --from SEED   the first seed (HOLDFAST_SEED, or by the clock; printed)
  *   --failures N    stops after so many (1)
+ *   --policy        skips the seeds without a mail policy
  *   --planted       searches each planted fault instead, and prints its seed and its shortest sequence
  */
 import { parseArgs } from 'node:util';
 import { findPlanted, plantedFaults } from '../tests/life-cycle/planted-faults.ts';
-import { printFailure, printSteps, runSeed, shrink } from '../tests/life-cycle/sequence.ts';
+import { hasPolicy, printFailure, printSteps, runSeed, shrink } from '../tests/life-cycle/sequence.ts';
 
 const { values } = parseArgs({
   options: {
     sequences: { type: 'string', default: '200' },
     from: { type: 'string', default: process.env['HOLDFAST_SEED'] ?? String(Math.floor(Date.now() / 1_000)) },
     failures: { type: 'string', default: '1' },
+    policy: { type: 'boolean', default: false },
     planted: { type: 'boolean', default: false },
   },
 });
@@ -28,11 +30,13 @@ function count(name: 'sequences' | 'from' | 'failures'): number {
 async function runSequences(from: number, sequences: number, maxFailures: number): Promise<boolean> {
   console.log(`Running ${sequences} sequences from seed ${from}`);
   let [done, failures] = [0, 0];
-  for (; done < sequences && failures < maxFailures; done++) {
-    const failure = await runSeed(from + done);
+  for (let seed = from; done < sequences && failures < maxFailures; seed++) {
+    if (values.policy && !hasPolicy(seed)) continue;
+    done += 1;
+    const failure = await runSeed(seed);
     if (failure === undefined) continue;
     failures += 1;
-    console.log(`${printFailure(from + done, await shrink(failure))}\n`);
+    console.log(`${printFailure(seed, await shrink(failure))}\n`);
   }
   const { user, system } = process.cpuUsage();
   console.log(`${done} sequences, ${failures} failed, ${Math.round((user + system) / 1e6)} s of CPU time`);

@@ -41,7 +41,9 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   if (world.cluster.formatLevel >= neededLevel.jmap) await world.finish(checkJmapReading(scene, suspects));
   await world.finish(checkCalendars(scene, isThorough ? suspects : nearGrants([...model.grants, ...model.shares])));
   if (model.queued === undefined) {
-    await world.finish(Promise.all([checkSending(scene, suspects), sendToAll(scene)]));
+    // Under a policy each message takes several rounds, and the probes already go wherever something has changed.
+    const sendsToAll = isThorough || !model.policy.isUsed;
+    await world.finish(Promise.all([checkSending(scene, suspects), sendsToAll && sendToAll(scene)]));
     await world.deliverNewMail();
   }
   checkInboxes(scene);
@@ -240,13 +242,14 @@ async function checkSending({ world, model }: Scene, isSuspect: Suspects): Promi
     const found: string[] = [];
     for (const address of new Set(owners.flatMap(({ everAddresses }) => [...everAddresses])))
       if (await client.from(address)) found.push(address);
-    const expected = model.live
-      .filter((each) => each === user || holds(each.senders, user))
-      .flatMap((each) => each.addresses);
+    const permitted = model.live.filter((each) => each === user || holds(each.senders, user));
+    const expected = permitted.flatMap((each) => each.addresses);
     compare('sends', `The list of addresses that ${user.label} can send from`, found, expected);
     if (world.cluster.formatLevel < neededLevel.jmap) return;
     const { senders } = await findSenders(world.cluster.finders, user.guid);
     const identities = new Set(senders.flatMap(({ address, others }) => [address, ...others]));
+    // An LDAP alias is offered only once a hub has recorded it.
+    for (const { directoryAlias = '' } of permitted) identities.delete(directoryAlias);
     compare('sends', `The list of JMAP identities of ${user.label}`, [...identities], expected);
   });
   await Promise.all(attempts);

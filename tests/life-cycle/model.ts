@@ -24,6 +24,8 @@ export class Recipient {
   heldMail: Set<string> | undefined;
   /** The primary address is first. */
   addresses: readonly string[] = [];
+  /** Only the LDAP directory has it. */
+  directoryAlias: string | undefined;
   displayName = '';
   /** What opens it while it is live and not locked. */
   password: string | undefined;
@@ -70,6 +72,11 @@ export class Recipient {
 
   get address(): string {
     return this.addresses[0] ?? '';
+  }
+
+  /** All addresses at which it gets mail. */
+  get mailAddresses(): readonly string[] {
+    return this.directoryAlias === undefined ? this.addresses : [...this.addresses, this.directoryAlias];
   }
 
   get domain(): string {

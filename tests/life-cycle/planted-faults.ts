@@ -16,8 +16,9 @@ import { type CollectionName, isMailFolder } from '../../src/mail/collection-nam
 import { addressIn } from '../../src/mail/transit/recipient-reference.ts';
 import { SettingRows } from '../../src/store/mailbox-settings/setting-rows.ts';
 import { RecipientTables } from '../../src/store/recipients/recipient-tables.ts';
+import { policyFaults } from './policy/planted-faults.ts';
 import type { Mismatch } from './scene.ts';
-import { type Failure, type Plant, runSeed } from './sequence.ts';
+import { type Failure, hasPolicy, type Plant, runSeed } from './sequence.ts';
 import { Cluster } from './world/cluster.ts';
 import { HostedGroup } from './world/hosted-group.ts';
 import { SECOND } from './world/names.ts';
@@ -200,7 +201,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a share shows private events',
     breaks: ['calendar'],
-    seed: 2,
+    seed: 21,
     plant: () => [
       replace(
         MailboxContext.prototype,
@@ -213,6 +214,7 @@ export const plantedFaults: readonly PlantedFault[] = [
       ),
     ],
   },
+  ...policyFaults,
 ];
 
 const unplantedRuns = new Map<number, Failure | undefined>();
@@ -229,6 +231,7 @@ export async function findPlanted(
   from = fault.seed,
 ): Promise<{ seed: number; failure: Failure } | undefined> {
   for (let seed = from; seed < from + SEARCHED_SEEDS; seed++) {
+    if (policyFaults.includes(fault) && !hasPolicy(seed)) continue;
     const failure = await runSeed(seed, fault.plant);
     if (failure !== undefined && fault.breaks.some((rule) => rule === failure.rule) && !(await runUnplanted(seed)))
       return { seed, failure };

@@ -11,6 +11,7 @@ import { reconnectHub } from './operations/failover.ts';
 import { answerWith } from './operations/submit.ts';
 import * as policyOperations from './policy/all.ts';
 import { startHosting } from './policy/customer-operations.ts';
+import { directoryOf } from './policy/directory.ts';
 import { checkPolicy } from './policy/probes.ts';
 import { Mismatch, Scene } from './scene.ts';
 import { withoutCryptography } from './world/front-end.ts';
@@ -34,7 +35,7 @@ export type Plant = () => readonly Undo[];
 /** The last level at which rights and recipients were stored by address. */
 const UPGRADED_FROM_LEVEL = 7;
 
-/** Every fifth sequence starts at an earlier format level, and two of five have a mail policy. */
+/** Every fifth sequence starts at an earlier format level, and three of ten have a mail policy. */
 export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefined> {
   const upgrades = seed % 5 === 0;
   const planOf = hasPolicy(seed) ? policyPlan : accountPlan;
@@ -46,7 +47,7 @@ export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefine
 }
 
 export function hasPolicy(seed: number): boolean {
-  return seed % 5 === 2 || seed % 5 === 3;
+  return [2, 3, 8].includes(seed % 10);
 }
 
 /** Removes steps for as long as the same rule is broken. */
@@ -100,11 +101,11 @@ function accountPlan(dice: Dice): Plan {
  */
 function policyPlan(dice: Dice): Plan {
   const { createMailbox, createGroup, addMember, forward, addAlias, holdSpam, failOverWithWaitingMail } = operations;
-  const { addRules, setScript } = policyOperations;
+  const { addRules, setScript, addDirectoryAlias } = policyOperations;
   const others = Object.values(operations).filter((each) => each !== holdSpam && each !== failOverWithWaitingMail);
   const favoured = urnOf(dice, [...Object.values(policyOperations), createGroup, addMember, forward, addAlias]);
   const urn = [...urnOf(dice, others), ...favoured, ...favoured, ...favoured, ...favoured];
-  const ways = [createGroup, dice.oneOf([forward, setScript])];
+  const ways = [createGroup, dice.oneOf([addAlias, addDirectoryAlias, forward]), dice.oneOf([forward, setScript])];
   return { urn, opening: [startHosting, ...Array<Operation>(4).fill(createMailbox), ...ways, addRules] };
 }
 
@@ -134,7 +135,7 @@ async function run(
   const scene = new Scene(new World(upgrades ? UPGRADED_FROM_LEVEL : HIGHEST_LEVEL));
   const steps: Step[] = [];
   try {
-    await scene.world.start();
+    await scene.world.start({ people: directoryOf(scene.model) });
     for (const step of stepsOf(scene.model)) {
       steps.push(step);
       const lines = scene.transcript.length;

@@ -32,7 +32,11 @@ function bind(Identity: string, Domains: readonly string[]): Step {
     const [command, rest] = policy.administrators.has(Identity)
       ? ['Set-ExchangeAdministrator', {}]
       : ['Add-ExchangeAdministrator', { Role: 'ViewOnlyAdmin', Password: 'a-long-password' }];
-    if (!(await scene.run(OPERATOR, command, { Identity, Domains, ...rest }, !policy.isExposedBy(customers)))) return;
+    // A domain that joins a customer gains no further administrator, so the manual does not say who counts as new.
+    const asNew = new Map([...Domains.map((domain) => [domain, ''] as const), ...policy.customers]);
+    const isExposed = policy.isExposedBy(customers);
+    const succeeds = isExposed === policy.isExposedBy(asNew) ? !isExposed : 'either';
+    if (!(await scene.run(OPERATOR, command, { Identity, Domains, ...rest }, succeeds))) return;
     policy.administrators.set(Identity, Domains);
     policy.customers = customers;
   };

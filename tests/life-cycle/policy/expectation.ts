@@ -146,7 +146,7 @@ function copiesOf(model: Model, reach: Reach): Expectation['copies'] {
     const reliable = rules.filter((rule) => !mayStopCopy(model, reach.journey, rule, journal));
     const isSure = reach.isSurelyCopiedBy(reliable) && journal.forwarding?.keepsCopy !== false;
     const count = new Set(rules.map((rule) => leavesCustomer(model, rule, journal))).size;
-    const isJunk = reach.journey.isSpam || rules.every((rule) => isCopyBlocked(model, rule, journal));
+    const isJunk = reach.journey.isSpam || rules.every((rule) => isCopyBlocked(model, reach.journey, rule, journal));
     for (const each of reachedFrom(journal, ({ isLive }) => isLive)) {
       const before = copies.get(each);
       const least = Math.max(before?.least ?? 0, Number(each === journal && isSure));
@@ -169,6 +169,8 @@ function mayStopCopy(model: Model, { message, visits }: Journey, rule: Rule, jou
   return (message.isSecret && rejects) || parties.some(({ lockedBy }) => lockedBy !== undefined);
 }
 
-function isCopyBlocked(model: Model, rule: Rule, journal: Recipient): boolean {
+/** A user who has logged in is exempt from her own domain's lists. */
+function isCopyBlocked(model: Model, { message }: Journey, rule: Rule, journal: Recipient): boolean {
+  if (!message.isReply && message.author.domain === journal.domain) return false;
   return leavesCustomer(model, rule, journal) && model.policy.listsOf(journal.domain).blocked.has(rule.owner ?? '');
 }

@@ -4,7 +4,7 @@
  * knows nothing of storage groups, outboxes or traces.
  */
 import { holds, type Model, type Recipient } from '../model.ts';
-import { BULK, FRIEND } from '../world/names.ts';
+import { BULK } from '../world/names.ts';
 import { domainOf, type Policy, type Rule, type Scope } from './policy.ts';
 
 export interface Message {
@@ -103,7 +103,9 @@ export class Journey {
       return [];
     }
     const { address } = script.redirect;
-    const recipient = address === FRIEND && lockedBy === undefined ? this.#model.friend : this.#model.ownerOf(address);
+    const { live, friend } = this.#model;
+    const targets = lockedBy === undefined ? [...live, friend] : live;
+    const recipient = targets.find(({ mailAddresses }) => mailAddresses.includes(address));
     return recipient === undefined ? [] : [{ recipient, address, previous, isRedirect: true }];
   }
 

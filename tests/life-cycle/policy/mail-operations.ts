@@ -8,7 +8,7 @@ import { checkPolicy, checkPolicyAcross } from './probes.ts';
 
 const scripting = onMailbox(8, anyMailbox, (dice, model, { caller, Identity }) => {
   const others = model.live.filter((each) => each !== model.find(caller, Identity));
-  const address = (dice.chance(70) ? dice.anyOf(dice.anyOf(others)?.addresses ?? []) : undefined) ?? FRIEND;
+  const address = (dice.chance(70) ? dice.anyOf(dice.anyOf(others)?.mailAddresses ?? []) : undefined) ?? FRIEND;
   const redirect = dice.chance(75) ? { address, keepsCopy: dice.chance(50) } : undefined;
   const script = { redirect, replies: redirect === undefined || dice.chance(40) };
   return async (scene, _subject, mailbox) => {
@@ -86,6 +86,7 @@ export const failOverWithProbes: Operation = {
         },
         after: async () => {
           await world.failOver(storageGroup);
+          await scene.list('Retry-Queue');
           await world.deliverWaitingMail();
         },
       });

@@ -59,7 +59,7 @@ function rankedProbes(model: Model): readonly Probe[] {
 
 function candidates(model: Model): readonly Message[] {
   const { rules } = model.policy;
-  const single = model.live.flatMap((recipient) => recipient.addresses.map((address) => ({ recipient, address })));
+  const single = model.live.flatMap((recipient) => recipient.mailAddresses.map((address) => ({ recipient, address })));
   const passers = single.filter(({ recipient }) => recipient.targets.length > 0 || recipient.script !== undefined);
   // Several recipients can get different versions, and meet again behind a group. A journal can be one of them.
   const pairs = passers.flatMap((first, index) => {
@@ -75,11 +75,11 @@ function candidates(model: Model): readonly Message[] {
   });
 }
 
-/** Of the users that no rule names and that pass nothing on, one in each domain is enough. */
+/** Of the users that no rule names, that pass nothing on and that have no LDAP alias, one in each domain is enough. */
 function authorsOf({ mailboxes, outsiders, policy }: Model): readonly Recipient[] {
   const users = mailboxes.filter(({ workingPassword }) => workingPassword !== undefined);
   const isSpecial = (user: Recipient): boolean =>
-    (user.forwarding ?? user.script?.redirect) !== undefined ||
+    (user.forwarding ?? user.script?.redirect ?? user.directoryAlias) !== undefined ||
     policy.rules.some(({ conditions }) => conditions.From === user);
   const kinds = Map.groupBy(users, (user) => (isSpecial(user) ? user : user.domain));
   return [...outsiders, ...kinds.values().flatMap((same) => same.slice(0, 1))];
@@ -117,15 +117,16 @@ async function sendProbes(scene: Scene, probes: readonly Probe[], interruption?:
 
 async function senderOf(scene: Scene, probe: Probe) {
   const { author, isSecret, to } = probe.sent;
-  const { address, workingPassword } = author;
+  const { address, domain, directoryAlias, workingPassword } = author;
+  const sender = directoryAlias?.endsWith(`@${domain}`) ? directoryAlias : address;
   const kind = workingPassword === undefined ? 'smtp' : 'submission';
   const client = scene.world.frontEnd.connect(kind, address === BULK ? BULK_CLIENT : undefined);
   const subject = `probe ${scene.newSerial()} ${isSecret ? 'secret' : 'open'}`;
   if (workingPassword !== undefined) await client.logIn(address, workingPassword);
-  const text = `From: ${address}\r\nTo: ${to[0]?.recipient.address}\r\nSubject: ${subject}\r\n\r\nHello\r\n`;
+  const text = `From: ${sender}\r\nTo: ${to[0]?.recipient.address}\r\nSubject: ${subject}\r\n\r\nHello\r\n`;
   const addresses = to.map((each) => each.address);
   return async () => {
-    const codes = await client.replyCodes(address, addresses, text);
+    const codes = await client.replyCodes(sender, addresses, text);
     return { probe, subject, isDeferred: codes.length === 0 || codes.some((code) => code >= 400 && code < 500) };
   };
 }

@@ -2,7 +2,7 @@
 import type { Dice, Operation, Step } from '../dice.ts';
 import { external, type Model, type Recipient } from '../model.ts';
 import { targetsNamed } from '../operations/targets.ts';
-import { ADDRESSES, CUSTOMERS, FRIEND, HELP_DESK, OPERATOR } from '../world/names.ts';
+import { CUSTOMERS, FRIEND, HELP_DESK, OPERATOR } from '../world/names.ts';
 import { FIELD } from './arrivals.ts';
 import type { Conditions, Rule, Scope } from './policy.ts';
 
@@ -49,13 +49,13 @@ function drawScope(dice: Dice): Scope {
 function drawSender(dice: Dice, { mailboxes }: Model): Conditions<string> {
   if (dice.chance(60)) return {};
   const user = dice.chance(25) ? dice.anyOf(mailboxes) : undefined;
-  return user === undefined ? { FromScope: drawScope(dice) } : { From: dice.oneOf(user.addresses) };
+  return user === undefined ? { FromScope: drawScope(dice) } : { From: dice.oneOf(user.mailAddresses) };
 }
 
 /** By preference one that mail is passed on to, or an exception for one that passes it on. */
 function drawRecipient(dice: Dice, { live }: Model): Conditions<string> {
   const nameAmong = (likely: readonly Recipient[]): string =>
-    dice.anyOf((dice.anyOf(dice.chance(70) ? likely : live) ?? dice.anyOf(live))?.addresses ?? []) ?? FRIEND;
+    dice.anyOf((dice.anyOf(dice.chance(70) ? likely : live) ?? dice.anyOf(live))?.mailAddresses ?? []) ?? FRIEND;
   return dice.oneOf<() => Conditions<string>>([
     () => ({}),
     () => ({}),
@@ -71,7 +71,8 @@ function addRule({ caller, conditions, journal: address, ...draft }: Draft): Ste
   return async (scene) => {
     const { model } = scene;
     const { name: Name, owner: Domain, action } = draft;
-    const find = (name: string) => targetsNamed(model, caller, [name])?.[0];
+    const find = (name: string) =>
+      model.mailboxes.find(({ directoryAlias }) => directoryAlias === name) ?? targetsNamed(model, caller, [name])?.[0];
     const names = PARTY_CONDITIONS.flatMap((key) => (conditions[key] ? [[key, conditions[key]] as const] : []));
     const parties = new Map(names.map(([key, name]) => [key, find(name)]));
     const journal = address === undefined ? external(`archive-${Name.toLowerCase()}@near.test`) : find(address);
@@ -122,7 +123,7 @@ export const changeRule: Operation = {
   },
 };
 
-/** The help desk tries to remove a journal, or to rename it to another customer. Other operations try the rest. */
+/** The help desk tries to rename a journal to another customer, and to remove it. Other operations try the rest. */
 export const takeJournal: Operation = {
   weight: 4,
   draw: (dice, model) => {
@@ -131,15 +132,14 @@ export const takeJournal: Operation = {
     );
     if (drawn === undefined) return undefined;
     const Identity = dice.nameOf(drawn);
-    const free = ADDRESSES.filter((each) => !model.ownerOf(each) && model.policy.isExposedByRename(drawn, each));
-    const address = dice.chance(60) ? dice.anyOf(free) : undefined;
     return async (scene) => {
       const { policy } = scene.model;
       const journal = scene.model.find(OPERATOR, Identity, 'mailbox');
       if (journal === undefined) return;
-      if (address !== undefined && policy.isExposedByRename(journal, address))
-        await scene.run(HELP_DESK, 'Set-Mailbox', { Identity, PrimarySmtpAddress: address }, false);
-      else if (policy.protects(journal, OPERATOR)) await scene.run(HELP_DESK, 'Remove-Mailbox', { Identity }, false);
+      for (const PrimarySmtpAddress of CUSTOMERS.map((domain) => `taken@${domain}`))
+        if (policy.isExposedByRename(journal, PrimarySmtpAddress))
+          await scene.run(HELP_DESK, 'Set-Mailbox', { Identity, PrimarySmtpAddress }, false);
+      if (policy.protects(journal, OPERATOR)) await scene.run(HELP_DESK, 'Remove-Mailbox', { Identity }, false);
     };
   },
 };

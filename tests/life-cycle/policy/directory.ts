@@ -1,0 +1,42 @@
+/** The LDAP server. Its administrator keeps each entry in step with its mailbox, and never reuses an alias. */
+import type { DirectoryUser, UserDirectory } from '../../../src/directory/user-directory.ts';
+import type { Operation } from '../dice.ts';
+import type { Model } from '../model.ts';
+import { CUSTOMERS } from '../world/names.ts';
+
+export function directoryOf(model: Model): UserDirectory {
+  const find = (wanted: string): DirectoryUser | undefined => {
+    const entries = model.mailboxes.flatMap(({ label, address, directoryAlias }) =>
+      directoryAlias === undefined ? [] : { id: label, addresses: [address, directoryAlias], displayName: label },
+    );
+    return entries.find(({ addresses }) => addresses.includes(wanted));
+  };
+  return {
+    resolve: async (address) => {
+      const person = find(address);
+      return person && { kind: 'person', person };
+    },
+    ownerOf: async (address) => {
+      const person = find(address);
+      return person && { identity: undefined, person };
+    },
+    verify: async () => undefined,
+  };
+}
+
+export const addDirectoryAlias: Operation = {
+  weight: 4,
+  changesOnlyPolicy: true,
+  draw: (dice, { mailboxes }) => {
+    const drawn = dice.recipient(mailboxes.filter(({ directoryAlias }) => directoryAlias === undefined));
+    if (drawn === undefined) return undefined;
+    const { address, domain } = drawn;
+    const alias = `ldap-${dice.serial()}@${dice.chance(60) ? domain : dice.oneOf(CUSTOMERS)}`;
+    return async ({ model, transcript }) => {
+      const mailbox = model.ownerOf(address);
+      if (mailbox?.kind !== 'mailbox' || mailbox.directoryAlias !== undefined) return;
+      transcript.push(`The LDAP directory gives ${address} the alias ${alias}`);
+      mailbox.directoryAlias = alias;
+    };
+  },
+};
