@@ -37,8 +37,17 @@ export const transferMethods = {
       sourceGroup: v.optional(text),
       path: v.nullable(text),
       until: v.nullable(text),
+      /** From format level 9 on. */
+      skipsPurged: v.optional(v.boolean()),
     }),
-    response: v.object({ restored: count, alreadyThere: count, inBackup: count, lsn: count }),
+    /** `sourceGuid`: the mailbox of the backup. Earlier versions omit it. */
+    response: v.object({
+      restored: count,
+      alreadyThere: count,
+      inBackup: count,
+      lsn: count,
+      sourceGuid: v.optional(text),
+    }),
   }),
   importMailbox: defineMethod('import-mailbox', {
     ...longCall,

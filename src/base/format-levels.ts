@@ -270,6 +270,12 @@ export const neededLevel = {
   // A mailbox's [aliases in the LDAP directory](docs/guide/ldap.md#aliases). Below: they work for mail and in
   // transport rules, but not in calendars, as senders in the webmail, or as names in commands.
   directoryAliases: 9,
+  // Schema 26: a table for the mail policy. Below: it is stored as annotations.
+  policyTable: 9,
+  // Schema 27: [final purges](docs/guide/search-and-delete.md#a-deletion-is-final-for-users), and deleted items that
+  // only administrators see. Below: users can restore purged mail and all that a hold keeps, queued copies still
+  // arrive, and a hold does not keep mail that is forwarded without a copy.
+  hiddenItems: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

@@ -170,7 +170,6 @@ export type ChannelPace = Pick<typeof directoryLimits, 'reconnectMaxMs' | 'pingI
 
 /** The bounds of Search-Mailbox in a copy. A page ends with the first of the `page` limits that it reaches. */
 export const searchLimits = {
-  criterionCharacters: 1_000,
   pageMailboxes: 250,
   pageMatches: 250,
   pageMs: 500,

@@ -23,6 +23,8 @@ export const messageMethods = {
       v.object({
         ...message,
         removedMs: v.number(),
+        /** Only administrators see it. */
+        isHidden: v.optional(v.boolean()),
         subject: v.nullable(v.string()),
         /** Both decoded. Not told by an earlier version. */
         shown: v.optional(v.object({ subject: v.string(), from: v.string() })),
@@ -39,8 +41,13 @@ export const messageMethods = {
       items: v.nullable(list(v.strictObject({ folderId: count, uid: count }), limits.maxItemsPerRequest)),
       folderName: v.nullable(folderName),
     }),
-    /** `skipped`: the events and contacts whose UID is in use, and the bookings whose room is taken. */
-    response: v.object({ restored: v.number(), skipped: v.optional(v.object({ exists: count, collides: count })) }),
+    response: v.object({
+      restored: v.number(),
+      /** The events and contacts whose UID is in use, and the bookings whose room is taken. */
+      skipped: v.optional(v.object({ exists: count, collides: count })),
+      /** The restored messages that only administrators had seen. */
+      hidden: v.optional(count),
+    }),
   }),
 
   /** A page: messages behind the one that is named, in the order of folders and UIDs. `withIds` needs level 8. */

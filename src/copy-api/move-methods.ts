@@ -42,7 +42,7 @@ const outline = v.strictObject({
   outline: v.strictObject({
     uidNext: count,
     runs: v.array(count),
-    items: v.array(v.strictObject({ uid: count, removedMs: count })),
+    items: v.array(v.strictObject({ uid: count, removedMs: count, isHidden: v.optional(v.boolean()) })),
   }),
 });
 const deliveries = v.strictObject({

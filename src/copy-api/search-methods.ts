@@ -1,25 +1,13 @@
 /** The requests of Search-Mailbox. A copy keeps no state between them, and each may be repeated after a failover. */
+
 import * as v from 'valibot';
 import { neededLevel } from '../base/format-levels.ts';
 import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';
-import { count, list, text } from '../base/wire/schemas.ts';
+import { count, list } from '../base/wire/schemas.ts';
+import { criteriaSchema } from '../mail/search/criteria.ts';
+import { purgeSchema } from '../store/discovery/purge-rows.ts';
 import { byCommands, byNodes, mailboxGuid as guid } from './copy-protocol.ts';
 import { searchLimits as limits } from './limits.ts';
-
-const criterion = v.optional(v.pipe(text(limits.criterionCharacters), v.minLength(1)));
-
-/** A message must meet all that are given. */
-export const criteriaSchema = v.strictObject({
-  from: criterion,
-  subject: criterion,
-  messageId: criterion,
-  text: criterion,
-  startMs: v.optional(v.number()),
-  endMs: v.optional(v.number()),
-  /** Leaves out events and contacts. */
-  isMailOnly: v.optional(v.boolean()),
-});
-export type Criteria = Checked<typeof criteriaSchema>;
 
 /** The folders of a mailbox that remain to be searched, and the position in the first. */
 const cursor = v.nullable(v.strictObject({ folderIds: v.array(count), afterUid: count }));
@@ -66,7 +54,21 @@ export const searchMethods = {
     request: v.strictObject({ guids: list(guid, limits.pageMailboxes), cursor, criteria: criteriaSchema, domains }),
     response: v.object({ mailboxes: v.array(mailboxMatches), finished: count, cursor }),
   }),
-  /** The response has an entry for each of `folders`. */
+  /** Precedes the deletions, so that a match which a hub still has does not arrive behind the search. */
+  beginPurge: defineMethod('search-begin-purge', {
+    ...searching,
+    level: neededLevel.hiddenItems,
+    /** Without `guid`: in all mailboxes. */
+    request: v.strictObject({ guid: v.optional(guid), criteria: criteriaSchema, domains }),
+  }),
+  /** The purges that a restore into this mailbox must not undo. */
+  purges: defineMethod('search-purges', {
+    ...searching,
+    level: neededLevel.hiddenItems,
+    request: v.strictObject({ guid }),
+    response: v.array(purgeSchema),
+  }),
+  /** The response has an entry for each of `folders`. From format level 9 on, `uids` may name deleted items. */
   remove: defineMethod('search-remove', {
     ...searching,
     request: v.strictObject({

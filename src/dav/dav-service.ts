@@ -29,6 +29,8 @@ export class DavService {
     if (served === undefined) return;
     served.store.collections.collides = async (...booking) =>
       (await import('./scheduling/room-bookings.ts')).collides(served, ...booking);
+    served.store.discovery.withdrawInvitation = async (mail) =>
+      (await import('./scheduling/purged-invitation.ts')).withdrawInvitation(served, mail);
   }
 
   /** Applies the commit rule, to refusals too. */

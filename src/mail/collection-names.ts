@@ -24,6 +24,8 @@ export const SCHEDULING_INBOX = { kind: 'scheduling', name: 'inbox' } as const;
 export const ENDED_MEETINGS = { kind: 'scheduling', name: 'ended' } as const;
 /** Delivered invitations and replies that have not been applied to a calendar yet. It holds mail, not objects. */
 export const PENDING_FOLDER = `${PREFIXES.scheduling}pending`;
+/** Mail passes through it to become a deleted item that only administrators see. They see it as from the inbox. */
+export const HIDDEN_FOLDER = '/Hidden';
 
 export function isCollectionFolder(folderName: string): boolean {
   return folderName.startsWith('/');

@@ -107,3 +107,6 @@ export const MAX_LIST_ENTRIES = 20_000;
 export const MAX_USER_LIST_ENTRIES = 1_000;
 /** The results of sender lists in a trace, which must also hold the longest authentication results. */
 export const MAX_LIST_FINDINGS_BYTES = 600;
+
+/** One criterion of Search-Mailbox. */
+export const MAX_CRITERION_CHARACTERS = 1_000;

@@ -267,7 +267,8 @@ export class CopyService {
   }
 }
 
-async function handleDelivery({ store, track, site, senderGroups }: Served, delivery: Delivery): Promise<Buffer> {
+async function handleDelivery(served: Served, delivery: Delivery): Promise<Buffer> {
+  const { store, track, site, senderGroups, searchTurns } = served;
   let destinations: readonly Destination[] = [];
   const onPlanned = (planned: readonly Destination[]): void => {
     destinations = planned;
@@ -275,7 +276,7 @@ async function handleDelivery({ store, track, site, senderGroups }: Served, deli
   try {
     const results = await (delivery.isOutgoing
       ? store.outbox.accept(delivery)
-      : store.deliver(delivery, { site, onPlanned, senderGroups }));
+      : store.deliver(delivery, { site, onPlanned, senderGroups, searchText: searchTurns.searchText }));
     await store.settled();
     trackDelivery(track, delivery, results, destinations);
     return encodeDeliveryResults(results);

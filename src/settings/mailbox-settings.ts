@@ -100,6 +100,8 @@ export interface InternalSettings {
   readonly isRoom: true;
   /** How long the spam quarantine's mailbox keeps a message. */
   readonly quarantineAgeLimitMs: number;
+  /** From format level 9 on: a hold has kept the items that were deleted before this date beyond their retention. */
+  readonly hiddenBeforeMs: number;
   /** The user's block list and allow list (mail/policy/sender-lists.ts). */
   readonly senderLists: { readonly blocked: readonly string[]; readonly allowed: readonly string[] };
   /** Canonical and sorted (store/recipients/directory-aliases.ts). From format level 9 on. */

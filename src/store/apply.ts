@@ -12,7 +12,11 @@ import { IncomingMessages } from './bodies/incoming-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import { PURGED_ROWS } from './data/mailbox-data.ts';
 import type { Database } from './database/database.ts';
-import { SCHEMA_VERSION_WITH_GRANTED_RIGHTS, SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
+import {
+  SCHEMA_VERSION_WITH_GRANTED_RIGHTS,
+  SCHEMA_VERSION_WITH_OWN_TABLES,
+  SCHEMA_VERSION_WITH_POLICY,
+} from './database/migrations.ts';
 import { emailHandlers, endEmailStates } from './emails/apply-emails.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
 import type { ImportedFact } from './imported/imported-facts.ts';
@@ -26,6 +30,7 @@ import { MovingWriter } from './moves/apply-moving.ts';
 import type { MovingFact } from './moves/moving-facts.ts';
 import { OutgoingWriter } from './outbox/apply-outgoing.ts';
 import type { OutgoingFact } from './outbox/outgoing-facts.ts';
+import { migratePolicy } from './outbox/policy-rows.ts';
 import type { Queries } from './queries.ts';
 import type { AccessFact } from './recipients/access-facts.ts';
 import { RecipientWriter } from './recipients/apply-recipients.ts';
@@ -49,6 +54,7 @@ type Handlers = { readonly [T in FactType]: Handler<FactOf<T>> };
 const MIGRATION_FILLS: Readonly<Record<number, (database: Database) => void>> = {
   [SCHEMA_VERSION_WITH_OWN_TABLES]: migrateAnnotations,
   [SCHEMA_VERSION_WITH_GRANTED_RIGHTS]: migrateRights,
+  [SCHEMA_VERSION_WITH_POLICY]: migratePolicy,
 };
 
 export class Applier {
@@ -89,6 +95,7 @@ export class Applier {
       UploadRemoved: (fact) => queries.temporary.removed(fact),
       CallResultsChanged: (fact) => queries.temporary.resultsChanged(fact),
       TimePassed: (fact, lsn) => retained.timePassed(fact, lsn),
+      PurgesSet: (fact) => queries.purges.set(fact),
       MessagesAged: (fact, lsn) => queries.ages.aged(fact, lsn),
       MailboxErased: (fact, lsn) => {
         queries.former.erased(fact, lsn);
@@ -202,6 +209,7 @@ function mailHandlers(
     MessagesExpunged: (fact, lsn) => messages.expunged(fact, lsn),
     MessagesRetained: (fact, lsn) => messages.retained(fact, lsn),
     RetainedPurged: (fact) => retained.purged(fact),
+    RetainedHidden: (fact) => retained.hidden(fact),
     RetainedRestored: (fact, lsn) => messages.restored(fact, lsn),
     MailboxLimitsSet: (fact) => settings.limitsSet(fact),
     RightsSet: (fact) => settings.rightsSet(fact),

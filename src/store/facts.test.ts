@@ -11,6 +11,7 @@ const appendedByCommand = fc
 const deliveredWithHeads = fc
   .tuple(arbitraries.MessageDelivered, fc.array(fc.record({ ...target, head }), { minLength: 1, maxLength: 8 }))
   .map(([fact, targets]): Fact => ({ ...fact, targets }));
+const hidden = arbitraries.MessagesRetained.map((fact) => ({ ...fact, isHidden: true }));
 
 const anyFact: fc.Arbitrary<Fact> = fc.oneof(
   deliveredWithHeads,
@@ -18,7 +19,7 @@ const anyFact: fc.Arbitrary<Fact> = fc.oneof(
   ...(Object.values(arbitraries) as fc.Arbitrary<Fact>[]),
 );
 
-for (const [name, arbitrary] of Object.entries({ ...arbitraries, deliveredWithHeads, appendedByCommand })) {
+for (const [name, arbitrary] of Object.entries({ ...arbitraries, deliveredWithHeads, appendedByCommand, hidden })) {
   test(`facts: ${name}: reads what it wrote`, () => {
     fc.assert(
       fc.property(arbitrary as fc.Arbitrary<Fact>, (fact) => {
@@ -57,6 +58,8 @@ test('facts: numbers of kinds: never change', () => {
     ['MessagesExpunged', 13],
     ['MessagesRetained', 14],
     ['RetainedPurged', 15],
+    ['RetainedHidden', 247],
+    ['PurgesSet', 248],
     ['RetainedRestored', 16],
     ['MailboxLimitsSet', 17],
     ['RightsSet', 18],

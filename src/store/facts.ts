@@ -27,7 +27,7 @@ import { outgoingKinds } from './outbox/outgoing-facts.ts';
 import { accessKinds } from './recipients/access-facts.ts';
 import { accountKinds } from './recipients/account-facts.ts';
 import { recipientKinds } from './recipients/recipient-facts.ts';
-import { retentionKinds } from './retention/retention-facts.ts';
+import { retainedAndHidden, retentionKinds } from './retention/retention-facts.ts';
 import { ruleKinds } from './rules/rule-facts.ts';
 import { signInKinds } from './sign-in/sign-in-facts.ts';
 import { sendingKinds } from './submissions/sending-facts.ts';
@@ -102,21 +102,25 @@ type Started = Extract<Declared, { type: 'EpochStarted' }>;
 
 type Piece = Extract<Declared, { type: 'MessagePiece' }>;
 
+type Retained = Extract<Declared, { type: 'MessagesRetained' }>;
+
 export type Fact =
-  | Exclude<Declared, Appended | Started | Piece>
+  | Exclude<Declared, Appended | Started | Piece | Retained>
+  | (Retained & { readonly isHidden?: boolean })
   | (Piece & { readonly storedOffset?: number })
   | (Appended & { readonly command?: AppendCommand })
   | (Started & { readonly validityJump?: number });
 export type FactType = Fact['type'];
 export type FactOf<T extends FactType> = Extract<Fact, { type: T }>;
 
-/** Four facts have additional kinds, which higher format levels write. */
+/** Five facts have additional kinds, which higher format levels write. */
 const furtherKinds: readonly (readonly [string, Kind])[] = [
   ['MessageDelivered', deliveredWithHeads],
   ['MessageDelivered', deliveredWithFlags],
   ['MessagesAppended', appendedByCommand],
   ['EpochStarted', epochWithValidityGap],
   ['MessagePiece', framedPiece],
+  ['MessagesRetained', retainedAndHidden],
 ];
 
 const kindsByNumber = new Map(
@@ -151,6 +155,7 @@ export function encodeFact(fact: Fact, capacityBytes = 256): EncodedFact {
 
 function kindOf(fact: Fact): Kind {
   if (fact.type === 'MessagePiece' && fact.storedOffset !== undefined) return framedPiece;
+  if (fact.type === 'MessagesRetained' && fact.isHidden) return retainedAndHidden;
   if (fact.type === 'EpochStarted' && fact.validityJump !== undefined) return epochWithValidityGap;
   if (fact.type === 'MessageDelivered' && fact.targets[0]?.head !== undefined)
     return fact.targets.some(({ marked }) => marked !== undefined) ? deliveredWithFlags : deliveredWithHeads;

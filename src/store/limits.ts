@@ -20,6 +20,11 @@ export const RESTORE_SLICE_MESSAGES = 100;
 /** Index entries that Search-Mailbox reads in one step, to find the folders with deleted items. */
 export const DISCOVERY_INDEX_ROWS = 2_000;
 
+/** The purges whose criteria are kept: for each mailbox, for each customer's mailboxes, and for all mailboxes. */
+export const REMEMBERED_PURGES = 100;
+/** After a failover, the new host's clock may be a little behind the date of a purge. */
+export const MAX_PURGE_AHEAD_MS = MINUTE_MS;
+
 /** Deleted items that one look for expired ones forgets. */
 export const PURGED_AT_ONCE = 500;
 

@@ -20,6 +20,7 @@ import type { PendingMessages } from './collections/pending-messages.ts';
 import type { MailboxData } from './data/mailbox-data.ts';
 import type { GroupLookup } from './delivery/group-senders.ts';
 import type { Destination } from './delivery/plan-delivery.ts';
+import type { TextSearch } from './delivery/purged-mail.ts';
 import type { Discovery } from './discovery/discovery.ts';
 import type { EmailIndex } from './emails/email-index.ts';
 import type { ImportedMail } from './imported/imported-mail.ts';
@@ -288,6 +289,8 @@ export interface DeliveryOptions {
   readonly site?: MailSite | undefined;
   /** Finds the sender's groups in all storage groups, if a group accepts mail only from members. */
   readonly senderGroups?: GroupLookup | undefined;
+  /** Searches the message for the text of a purge. Without it, that is done on the serving thread. */
+  readonly searchText?: TextSearch | undefined;
   /** Called with the message's destinations, before the delivery is committed. */
   readonly onPlanned?: (destinations: readonly Destination[]) => void;
 }

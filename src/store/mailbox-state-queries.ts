@@ -1,27 +1,38 @@
 /** The prepared, checked statements for deleted items, limits, rights and annotations. queries.ts has the others. */
+
+import { HIDDEN_FOLDER } from '../mail/collection-names.ts';
 import { MAX_UID } from '../mail/limits.ts';
+import { INBOX } from '../mail/mailbox-name.ts';
 import { UNLIMITED } from '../settings/setting.ts';
 import type { Database, Prepared } from './database/database.ts';
 import { type Dates, type Period, parsePeriods } from './database/passed-time.ts';
 import { type CheckedRows, type Row, wholeRow } from './database/row-sum.ts';
 import { PERIODS_ROW } from './database/schema.ts';
 import { DELETED_ITEM_RETENTION_MS } from './limits.ts';
-import type {
-  Annotation,
-  AnnotationPlace,
-  DeletedItem,
-  FolderRights,
-  MailboxLimits,
-  MailboxQuota,
+import {
+  type Annotation,
+  type AnnotationPlace,
+  type DeletedItem,
+  type FolderRights,
+  HIDDEN_ITEM,
+  type MailboxLimits,
+  type MailboxQuota,
 } from './mailbox-state.ts';
-import { PolicyRows } from './policy-rows.ts';
+import { PolicyRows } from './outbox/policy-rows.ts';
 import { GrantedRights } from './sharing/granted-rights.ts';
 
 const DELETED_ITEM = wholeRow('retained');
 
 export interface StoredItem extends DeletedItem {
+  /** They include HIDDEN_ITEM, so that it moves with the mailbox. */
   readonly flags: number;
   readonly keywords: readonly string[];
+}
+
+export interface ItemCounts {
+  readonly folderName: string;
+  readonly count: number;
+  readonly hidden: number;
 }
 
 const DATED = `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ?1 AND removed_ms`;
@@ -30,8 +41,9 @@ const SQL = {
   usage: `SELECT ${wholeRow('mailbox_usage')} FROM mailbox_usage WHERE mailbox = ?`,
   limits: `SELECT ${wholeRow('mailbox_limit')} FROM mailbox_limit WHERE mailbox = ?`,
   deletedItems: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
-  recoverable: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? AND folder_name NOT GLOB '/Scheduling/*'
-        ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
+  recoverable: `${DATED} >= ?2 AND NOT flags & ?3 AND folder_name NOT GLOB '/Scheduling/*'
+        ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?4`,
+  dated: `${DATED} >= ?2 AND removed_ms < ?3 LIMIT 1`,
   lastItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? ORDER BY uid DESC LIMIT 1`,
   deletedItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`,
   rights: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`,
@@ -42,8 +54,8 @@ const SQL = {
         WHERE r.grantee <> 0`,
   mailbox: `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id = ?`,
   itemsOf: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid`,
-  itemCounts:
-    'SELECT folder, max(folder_name), count(*) FROM retained WHERE mailbox = ? GROUP BY folder ORDER BY folder',
+  itemCounts: `SELECT folder, max(folder_name), count(*), sum(flags & ${HIDDEN_ITEM} > 0) FROM retained WHERE mailbox = ?
+        GROUP BY folder ORDER BY folder`,
   annotationOwners: 'SELECT DISTINCT owner FROM annotation WHERE mailbox = ? AND folder = ? ORDER BY owner',
   annotations: `SELECT ${wholeRow('annotation')} FROM annotation WHERE mailbox = ? AND folder = ? AND owner = ? ORDER BY name`,
   nextWithItems: 'SELECT min(mailbox) FROM retained WHERE mailbox > ?',
@@ -90,8 +102,15 @@ export class MailboxStateQueries {
     return this.#rows.all('retained', this.#sql.deletedItems, mailboxId, limit).map(deletedItemOf);
   }
 
-  recoverableItems(mailboxId: number, limit: number): DeletedItem[] {
-    return this.#rows.all('retained', this.#sql.recoverable, mailboxId, limit).map(deletedItemOf);
+  /** `shownFromMs`: leaves out the hidden items, and those that were removed before that date. */
+  recoverableItems(mailboxId: number, limit: number, shownFromMs?: number): DeletedItem[] {
+    const filter = shownFromMs === undefined ? [Number.MIN_SAFE_INTEGER, 0] : [shownFromMs, HIDDEN_ITEM];
+    return this.#rows.all('retained', this.#sql.recoverable, mailboxId, ...filter, limit).map(deletedItemOf);
+  }
+
+  /** Whether an item was removed from `fromMs` on, and before `beforeMs`. */
+  hasItemsDated(mailboxId: number, fromMs: number, beforeMs: number): boolean {
+    return this.#rows.get('retained', this.#sql.dated, mailboxId, fromMs, beforeMs) !== undefined;
   }
 
   lastItemOf(folderId: number): DeletedItem | undefined {
@@ -133,9 +152,9 @@ export class MailboxStateQueries {
   }
 
   /** By folder, also of those that are gone. */
-  itemCounts(mailboxId: number): ReadonlyMap<number, { readonly folderName: string; readonly count: number }> {
-    const rows = this.#sql.itemCounts.all(mailboxId) as unknown as readonly (readonly [number, string, number])[];
-    return new Map(rows.map(([folderId, folderName, count]) => [folderId, { folderName, count }]));
+  itemCounts(mailboxId: number): ReadonlyMap<number, ItemCounts> {
+    const rows = this.#sql.itemCounts.all(mailboxId) as unknown as (readonly [number, string, number, number])[];
+    return new Map(rows.map(([folderId, folderName, count, hidden]) => [folderId, { folderName, count, hidden }]));
   }
 
   /** Ids of folders of others that it, or anyone, may list. */
@@ -175,10 +194,11 @@ export function deletedItemOf(row: Row): DeletedItem {
   return {
     folderId: Number(row[0]),
     uid: Number(row[1]),
-    folderName: String(row[3]),
+    folderName: row[3] === HIDDEN_FOLDER ? INBOX : String(row[3]),
     bodyId: Number(row[4]),
     internalDateMs: Number(row[7]),
     sizeBytes: Number(row[8]),
     removedMs: Number(row[9]),
+    isHidden: (Number(row[5]) & HIDDEN_ITEM) !== 0,
   };
 }

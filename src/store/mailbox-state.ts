@@ -35,6 +35,9 @@ export interface MailboxQuota {
 /** Mailbox 0 in limits: the storage group's defaults. */
 export const ALL_MAILBOXES = 0;
 
+/** A bit in the flags of a deleted item, above those of a message: only administrators see the item. */
+export const HIDDEN_ITEM = 0x100;
+
 export interface DeletedItem {
   readonly folderId: number;
   readonly uid: number;
@@ -44,18 +47,26 @@ export interface DeletedItem {
   readonly internalDateMs: number;
   readonly sizeBytes: number;
   readonly removedMs: number;
+  /** It was purged, or only a hold keeps it. The mailbox's user can neither see nor restore it. */
+  readonly isHidden: boolean;
 }
 
 /** `collection`: a whole calendar or address book. `internal`: a message that only the server needed. */
 export type ItemKind = 'mail' | 'object' | 'collection' | 'internal';
 
-/** Counts the events and contacts that stay deleted items (collections/old-objects.ts). */
-export type SkippedItems = Record<'exists' | 'collides', number>;
+/** The events and contacts that stay deleted items (collections/old-objects.ts), and the hidden mail that returns. */
+export type RestoreCounts = Record<'exists' | 'collides' | 'hidden', number>;
+
+export interface RestoreOptions {
+  /** The mailbox's user asks, so hidden items count as missing. */
+  readonly isOwner?: boolean;
+  readonly counts?: RestoreCounts;
+}
 
 export interface DeletedItems {
   readonly objects: Pick<DeletedObjects, 'kindOf' | 'pathOf'>;
   /** Newest removal first. Without those of the scheduling inbox, which clients empty all the time. */
-  list(mailboxId: number, limit: number): readonly DeletedItem[];
+  list(mailboxId: number, limit: number, isOwner?: boolean): readonly DeletedItem[];
   /**
    * Restores items with new UIDs into `folderName` or, if it is null, into their original folders, which are recreated
    * if necessary. Skips missing items and returns the number restored. Problem('MailboxFull' | 'FolderNameInvalid')
@@ -65,7 +76,7 @@ export interface DeletedItems {
     mailboxId: number,
     items: readonly Pick<DeletedItem, 'folderId' | 'uid'>[],
     folderName: string | null,
-    skipped?: SkippedItems,
+    options?: RestoreOptions,
   ): Promise<number>;
   /**
    * Records the time served since the last call or the start of the epoch. Only this ages deleted items

@@ -16,6 +16,7 @@ import type { Database, Prepared, Tally } from './database/database.ts';
 import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SCHEMA_VERSION } from './database/schema.ts';
+import { PurgeRows } from './discovery/purge-rows.ts';
 import { EmailRows } from './emails/email-rows.ts';
 import { ImportedRows } from './imported/imported-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
@@ -106,6 +107,7 @@ export class Queries {
   readonly saveDates: SaveDates;
   readonly temporary: TemporaryRows;
   readonly ages: MessageAges;
+  readonly purges: PurgeRows;
   readonly former: FormerMailboxes;
   readonly imported: ImportedRows;
   readonly removedNames: RemovedNames;
@@ -131,6 +133,7 @@ export class Queries {
     this.saveDates = new SaveDates(database);
     this.temporary = new TemporaryRows(database);
     this.ages = new MessageAges(database);
+    this.purges = new PurgeRows(database);
     this.former = new FormerMailboxes(database);
     this.imported = new ImportedRows(database);
     this.removedNames = new RemovedNames(database);

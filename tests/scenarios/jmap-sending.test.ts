@@ -188,6 +188,16 @@ test('JMAP sending: what SMTP refuses: gets its SetError at once, also when held
   assert.equal((await call('Email/query')).ids.length, cases.length + 2);
 });
 
+test('JMAP sending: held, and deleted by Search-Mailbox, also after a move: it is not sent', async (t) => {
+  const { run, send, wait, subjectsOf, left } = await start(t);
+  for (const subject of ['mail-1', 'mail-2', 'mail-3']) await send(subject, { to: [BO, FRIEND], parameters: HELD });
+  await run('Search-Mailbox', { Subject: 'mail-1', DeleteContent: true });
+  await run('Move-Mailbox', { Identity: [ANNA], TargetDatabase: SECOND });
+  await run('Search-Mailbox', { Subject: 'mail-2', DeleteContent: true });
+  await wait();
+  assert.deepEqual([subjectsOf(BO), left()], [['mail-3'], ['mail-3']]);
+});
+
 test('JMAP sending: held: outlasts its email, a purge, a failover and a move, unless it is canceled', async (t) => {
   const { world, run, call, groupOf, send, wait, subjectsOf, left } = await start(t);
   const purge = async () => {

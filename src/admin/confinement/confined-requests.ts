@@ -330,6 +330,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   withDomains(recipients.forwardMailbox),
   withDomains(searchMethods.list),
   withDomains(searchMethods.find),
+  withDomains(searchMethods.beginPurge),
   withDomains(searchMethods.remove),
   withDomains(reviewMethods.grants),
   withDomains(reviewMethods.revoke),

@@ -33,6 +33,8 @@ interface Removal {
   readonly entry: MailboxResult;
   readonly folderId: number;
   readonly uids: readonly number[];
+  /** They are deleted items already, and are only hidden from their user. */
+  readonly wereDeleted: boolean;
 }
 
 /** Errors that concern one message, and not its storage group. */
@@ -89,7 +91,13 @@ export class MailboxSearch {
         throw result.reason;
   }
 
+  async #beginPurge(storageGroup: string): Promise<void> {
+    const { isFinal, only, criteria } = this.#order;
+    if (isFinal) await this.#ask(storageGroup, searchMethods.beginPurge, { guid: only?.guid, criteria });
+  }
+
   async #list(storageGroup: string): Promise<void> {
+    await this.#beginPurge(storageGroup);
     for (let afterId: number | null = 0; afterId !== null; ) {
       const page: ResponseOf<typeof searchMethods.list> = await this.#ask(storageGroup, searchMethods.list, {
         afterId,
@@ -104,6 +112,7 @@ export class MailboxSearch {
   }
 
   async #search(storageGroup: string, all: readonly string[]): Promise<void> {
+    if (this.#order.only !== undefined) await this.#beginPurge(storageGroup);
     let cursor: Cursor = null;
     for (let done = 0; done < all.length; ) {
       const guids = all.slice(done, done + searchLimits.pageMailboxes);
@@ -130,14 +139,18 @@ export class MailboxSearch {
     for (const match of mailbox.matches) {
       try {
         await this.#port.writer?.write(mailbox, match, this.#pieces(storageGroup, mailbox.guid, match));
-        if (!match.isDeleted && !mailbox.isRemoved) removable.push(match);
+        if ((this.#order.isFinal || !match.isDeleted) && !mailbox.isRemoved) removable.push(match);
       } catch (error) {
         if (!isProblem(error) || !MESSAGE_ERRORS.has(error.code)) throw error;
         entry.error = mailboxErrors.notExported;
       }
     }
-    const byFolder = Map.groupBy(removable, ({ folderId }) => folderId);
-    return [...byFolder].map(([folderId, matches]) => ({ entry, folderId, uids: matches.map(({ uid }) => uid) }));
+    return [...Map.groupBy(removable, ({ folderId, isDeleted }) => `${folderId} ${isDeleted}`).values()].map(
+      (matches) => {
+        const { folderId, isDeleted } = present(matches[0], 'A group has a member');
+        return { entry, folderId, uids: matches.map(({ uid }) => uid), wereDeleted: isDeleted };
+      },
+    );
   }
 
   async *#pieces(storageGroup: string, guid: string, { folderId, uid, sizeBytes }: Match): AsyncGenerator<Buffer> {
@@ -151,10 +164,10 @@ export class MailboxSearch {
   async #remove(storageGroup: string, removals: readonly Removal[]): Promise<void> {
     const folders = removals.map(({ entry: { guid }, folderId, uids }) => ({ guid, folderId, uids }));
     const results = await this.#ask(storageGroup, searchMethods.remove, { folders });
-    for (const [index, { entry, uids }] of removals.entries()) {
+    for (const [index, { entry, uids, wereDeleted }] of removals.entries()) {
       const { deleted, hasNoRetention, elsewhere } = present(results[index], 'Each folder has a result');
-      entry.deleted += deleted;
-      entry.recoverable += deleted;
+      entry.deleted += wereDeleted ? 0 : deleted;
+      entry.recoverable += wereDeleted ? 0 : deleted;
       if (elsewhere !== undefined) this.#pending.set(entry.guid, elsewhere);
       else if (deleted < uids.length) entry.error = mailboxErrors[hasNoRetention ? 'noRetention' : 'notDeleted'];
     }

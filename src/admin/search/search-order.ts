@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count } from '../../base/wire/schemas.ts';
-import { criteriaSchema } from '../../copy-api/search-methods.ts';
+import { criteriaSchema } from '../../mail/search/criteria.ts';
 import { longCall } from '../host-methods.ts';
 
 const [text, texts] = [v.string(), v.array(v.string())];
@@ -14,6 +14,8 @@ const order = v.object({
   only: v.optional(v.object({ guid: text, storageGroup: text })),
   criteria: criteriaSchema,
   deletes: v.boolean(),
+  /** From format level 9 on, a deletion also covers deleted items and queued mail. */
+  isFinal: v.optional(v.boolean()),
   maxRows: count,
 });
 export type SearchOrder = Checked<typeof order>;

@@ -63,7 +63,7 @@ export async function receiveFromOrganiser(context: MailboxContext, incoming: In
 }
 
 /** After a rename, the organiser writes from her new address, and may name either that or the former one. */
-function isFromOrganiser(
+export function isFromOrganiser(
   context: MailboxContext,
   stored: StoredMeeting | undefined,
   { message, sender }: Incoming,

@@ -17,7 +17,7 @@ import { decodeTransferEncoding } from '../../mail/message/transfer-encoding.ts'
 import { fromAddressesOf } from '../../mail/transit/authors.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { isInSite } from '../../mail/transit/site.ts';
-import type { PendingMessage } from '../../store/collections/pending-messages.ts';
+import type { ReceivedMessage } from '../../store/collections/pending-messages.ts';
 import { isSameCustomer, MailboxContext, type Served } from '../service/context.ts';
 import { fileInInbox, type Incoming, receiveFromOrganiser } from './incoming-invitation.ts';
 import { schedulingLimits as limits } from './limits.ts';
@@ -26,7 +26,7 @@ import { identify } from './outgoing-mails.ts';
 import { meetingObject, placesOf, readMeeting, type StoredMeeting } from './stored-meetings.ts';
 
 /** The caller holds the mailbox's `writers` lock. Only a temporary Problem is worth another attempt. */
-export async function applyMessage(served: Served, pending: PendingMessage): Promise<void> {
+export async function applyMessage(served: Served, pending: ReceivedMessage): Promise<void> {
   const mailbox = served.store.mailboxById(pending.mailboxId);
   if (mailbox === undefined) return;
   const context = new MailboxContext(served, mailbox, mailbox);
@@ -37,7 +37,7 @@ export async function applyMessage(served: Served, pending: PendingMessage): Pro
   await context.slice.step();
 }
 
-function readMessage({ served, store, owner }: MailboxContext, pending: PendingMessage): Incoming | undefined {
+export function readMessage({ served, store, owner }: MailboxContext, pending: ReceivedMessage): Incoming | undefined {
   const structure = store.structure(pending.bodyId);
   const [part, trace] = [findCalendarPart(structure), decodeTrace(pending.trace ?? '')];
   const sender = senderOf({

@@ -9,12 +9,12 @@ import type { Envelope } from '../../mail/message/envelope.ts';
 import { type CopyHandler, committed, mailboxAt } from '../committed.ts';
 
 export const deletedItemHandlers: readonly CopyHandler[] = [
-  committed(messageMethods.deletedItems, (store, { address, limit }) => {
+  committed(messageMethods.deletedItems, (store, { address, limit }, { source }) => {
     const { id } = mailboxAt(store, address);
     const { objects } = store.deletedItems;
     const sent = sentFolderName(store.folders(id));
     const paths = new Map<number, string>();
-    return store.deletedItems.list(id, limit).flatMap((item) => {
+    return store.deletedItems.list(id, limit, source === 'self-service').flatMap((item) => {
       const kind = objects.kindOf(item);
       if (kind === 'internal') return [];
       const listed = { ...item, ...headingOf(store.structure(item.bodyId).envelope) };
@@ -25,12 +25,14 @@ export const deletedItemHandlers: readonly CopyHandler[] = [
       return { ...listed, kind, folderName, subject: listed.shown.subject };
     });
   }),
-  committed(messageMethods.restoreItems, async (store, { address, items, folderName }) => {
+  committed(messageMethods.restoreItems, async (store, { address, items, folderName }, { source }) => {
     const { id } = mailboxAt(store, address);
-    const wanted = items ?? store.deletedItems.list(id, directoryLimits.maxItemsPerRequest);
-    const skipped = { exists: 0, collides: 0 };
-    const restored = await store.deletedItems.restore(id, wanted, folderName, skipped);
-    return { restored, ...(skipped.exists + skipped.collides > 0 && { skipped }) };
+    const isOwner = source === 'self-service';
+    const wanted = items ?? store.deletedItems.list(id, directoryLimits.maxItemsPerRequest, isOwner);
+    const counts = { exists: 0, collides: 0, hidden: 0 };
+    const restored = await store.deletedItems.restore(id, wanted, folderName, { isOwner, counts });
+    const { hidden, ...skipped } = counts;
+    return { restored, ...(skipped.exists + skipped.collides > 0 && { skipped }), ...(hidden > 0 && { hidden }) };
   }),
 ];
 

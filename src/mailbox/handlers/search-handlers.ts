@@ -3,7 +3,7 @@ import { runInTurns } from '../../base/async/turns.ts';
 import { Problem } from '../../base/problem.ts';
 import { searchLimits as limits } from '../../copy-api/limits.ts';
 import { searchMethods } from '../../copy-api/search-methods.ts';
-import { type CopyHandler, committed } from '../committed.ts';
+import { type CopyHandler, committed, mailboxAt } from '../committed.ts';
 import { SearchPage } from '../search/search-page.ts';
 
 export const searchHandlers: readonly CopyHandler[] = [
@@ -16,6 +16,8 @@ export const searchHandlers: readonly CopyHandler[] = [
   committed(searchMethods.find, ({ discovery }, request, { searchTurns }) =>
     new SearchPage(discovery, searchTurns, request).find(),
   ),
+  committed(searchMethods.beginPurge, ({ discovery }, { guid, ...purge }) => discovery.beginPurge(guid, purge)),
+  committed(searchMethods.purges, (store, { guid }) => store.discovery.purgesOf(mailboxAt(store, guid))),
   committed(searchMethods.remove, async ({ discovery }, { folders, domains }, { searchTurns }) => {
     const step = searchTurns.begin(discovery);
     const results = [];

@@ -29,7 +29,7 @@ export class SearchPage {
     this.#discovery = discovery;
     this.#request = request;
     this.#step = turns.begin(discovery);
-    this.#matcher = new ItemMatcher({ discovery, step: this.#step, reader: turns.reader }, request.criteria);
+    this.#matcher = new ItemMatcher({ discovery, step: this.#step, reader: turns.searchText }, request.criteria);
     this.#clock = turns.clock;
   }
 

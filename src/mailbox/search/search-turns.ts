@@ -1,5 +1,6 @@
 /** Shares the serving thread. However many administrators' searches run, they use the time of one busy session. */
 import { type Clock, sleep } from '../../base/clock.ts';
+import type { TextSearch } from '../../store/delivery/purged-mail.ts';
 import type { Discovery } from '../../store/discovery/discovery.ts';
 import type { SearchReader } from '../account/large-message-search.ts';
 import { accountLimits } from '../account/limits.ts';
@@ -7,17 +8,17 @@ import { SessionScheduler } from '../account/session-scheduler.ts';
 import { TimeSlice } from '../account/time-slice.ts';
 
 /** Searches queue as one user, under an id that no mailbox has. */
-export const SEARCH_USER_ID = 0;
+const SEARCH_USER_ID = 0;
 
 export class SearchTurns {
   readonly clock: Clock;
   /** Without one, large messages are read on the serving thread. */
-  readonly reader: SearchReader | undefined;
+  readonly searchText: TextSearch | undefined;
   readonly #scheduler: SessionScheduler;
 
   constructor(clock: Clock, reader?: SearchReader) {
     this.clock = clock;
-    this.reader = reader;
+    this.searchText = reader && ((query) => reader({ ...query, mailboxId: SEARCH_USER_ID }));
     this.#scheduler = new SessionScheduler({ clock, sliceMs: accountLimits.sliceMs, yieldTurn: () => sleep(clock, 0) });
   }
 

@@ -1,6 +1,8 @@
 /** Lists the records of quarantined tails and what became of each, for Get-QuarantinedChange. It changes nothing. */
+
 import type { Disk } from '../../log/disk.ts';
-import type { DivergentTail, TailChange, TailMessage, TailMessageState } from '../../store/delivery/divergent-tail.ts';
+import type { DivergentTail, TailMessage, TailMessageState } from '../../store/delivery/divergent-tail.ts';
+import type { TailChange } from '../../store/delivery/tail-changes.ts';
 import type { Queries } from '../../store/queries.ts';
 import { listTails, type Tail } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';

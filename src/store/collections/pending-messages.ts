@@ -12,40 +12,39 @@ import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
 import type { MessageRow, MessageSource } from '../mail-store.ts';
-import { type PlanContext, planFolders } from '../messages/plan-folders.ts';
+import type { PlanContext } from '../messages/plan-folders.ts';
+import type { ServerFolders } from '../messages/server-folders.ts';
 import { isTrash } from '../messages/trash.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { collectionLimits } from './limits.ts';
 
+/** A rule's copy of such a mail is none. */
+export function isSchedulingMail(structure: Buffer, trace: string): boolean {
+  // Decoding every structure would slow down all mail. The name of the parameter is stored as text.
+  if (!structure.includes('method')) return false;
+  return decodeTrace(trace).copy === undefined && findCalendarPart(decodeStructure(structure)) !== undefined;
+}
+
 /** Decides for each mailbox of one delivery whether it also gets a pending message. */
 export class PendingFiler {
   readonly #isScheduling: boolean;
-  /** The mailboxes whose folder must be created before the delivery is planned again. */
-  readonly #lacking = new Set<number>();
+  readonly #folders: ServerFolders;
 
-  constructor({ structure, trace }: Delivery, formatLevel: number) {
-    // Decoding every structure would slow down all mail. The name of the parameter is stored as text.
-    this.#isScheduling =
-      formatLevel >= neededLevel.calendars &&
-      structure.includes('method') &&
-      decodeTrace(trace).copy === undefined &&
-      findCalendarPart(decodeStructure(structure)) !== undefined;
-  }
-
-  get lacksFolders(): boolean {
-    return this.#lacking.size > 0;
+  constructor({ structure, trace }: Delivery, formatLevel: number, folders: ServerFolders) {
+    this.#folders = folders;
+    this.#isScheduling = formatLevel >= neededLevel.calendars && isSchedulingMail(structure, trace);
   }
 
   /** Spam is left out, and so is a message that the owner's rules have discarded, or filed as junk or trash. */
-  withPending({ queries }: PlanContext, { mailbox, isJunk }: Landing, fate: Fate): Fate {
+  withPending(state: PlanContext, { mailbox, isJunk }: Landing, fate: Fate): Fate {
     if (!this.#isScheduling || isJunk) return fate;
     const isWanted = fate.filed.some(
       ({ folder, isDeleted }) =>
         folder.mailboxId === mailbox.id && !isDeleted && folder.specialUse !== '\\Junk' && !isTrash(folder),
     );
     if (!isWanted) return fate;
-    const folder = queries.folderByName(mailbox.id, PENDING_FOLDER);
-    if (folder === undefined) this.#lacking.add(mailbox.id);
+    const { queries } = state;
+    const folder = this.#folders.find(state, mailbox.id, PENDING_FOLDER);
     if (folder === undefined || folder.messageCount >= collectionLimits.pendingMessages) return fate;
     // Nobody empties a room's inbox.
     const filed =
@@ -54,23 +53,15 @@ export class PendingFiler {
         : fate.filed;
     return { ...fate, filed: [...filed, { folder, name: PENDING_FOLDER, flags: 0, keywords: [] }] };
   }
-
-  async createFolders(port: ChangePort): Promise<void> {
-    for (const mailboxId of this.#lacking) {
-      await port.change((state) => {
-        const { queries } = state;
-        if (queries.mailboxById(mailboxId) && !queries.folderByName(mailboxId, PENDING_FOLDER))
-          port.record([planFolders(state, mailboxId, [PENDING_FOLDER])]);
-      });
-      await port.yieldTurn();
-    }
-    this.#lacking.clear();
-  }
 }
 
-export interface PendingMessage extends MessageRow, MessageSource {
+export interface ReceivedMessage extends Pick<MessageRow, 'bodyId' | 'internalDateMs'>, MessageSource {
   readonly mailboxId: number;
+}
+
+export interface PendingMessage extends ReceivedMessage {
   readonly folderId: number;
+  readonly uid: number;
 }
 
 export class PendingMessages {

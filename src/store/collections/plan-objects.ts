@@ -14,7 +14,7 @@ import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import type { Folder, NewMessage } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { movePairs, planAppend, planRemoval } from '../messages/plan-messages.ts';
+import { movePairs, planAppend, planHiddenRemoval, planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft, fitsQuota, quotaOf } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
 import { planObjects } from '../submissions/object-list.ts';
@@ -44,6 +44,8 @@ export interface CollectionChange {
   readonly mails?: readonly SchedulingMail[] | undefined;
   /** The server acts on its own: it keeps no sent message, and the quota does not apply. */
   readonly isAutomatic?: boolean | undefined;
+  /** Search-Mailbox deletes the objects, so only administrators can restore them. */
+  readonly isPurge?: boolean | undefined;
 }
 
 /** The messages to append: the objects, then the deletion markers, then the mails. */
@@ -81,7 +83,7 @@ export function planChange(
     ...state.queries.removedNames.plan(folder.id, named),
     ...planSubmissions(state, folder.mailboxId, mails, state.tally.nextBodyId + firstMail),
     ...(messages.length === 0 ? [] : [planAppend(state, folder, messages, freedBy(change, messages))]),
-    ...planOldVersions(state, folder, index, { removed, deleted, markers }),
+    ...planOldVersions(state, folder, index, { removed, deleted, markers }, change.isPurge === true),
     ...planSent(state, folder, newUids.slice(firstMail), change.isAutomatic === true),
   ];
   return { facts, result: removed };
@@ -110,29 +112,33 @@ function freedBy({ writes, isAutomatic }: CollectionChange, messages: readonly N
 }
 
 /**
- * A deleted object becomes a deleted item, and under a hold so does every replaced version. Older versions go first
- * and markers last, so that nothing reappears if the log ends in between.
+ * A deleted object becomes a deleted item, and under a hold every replaced version becomes a hidden one. Older
+ * versions go first and markers last, so that nothing reappears if the log ends in between.
  */
 function planOldVersions(
   state: PlanContext,
   folder: Folder,
   index: CollectionIndex,
   { removed, deleted, markers }: Readonly<Record<'removed' | 'deleted' | 'markers', readonly number[]>>,
+  isPurge: boolean,
 ): Fact[] {
   const isOnHold = state.queries.settings.isOnHold(folder.mailboxId);
   const stageOf = (uid: number) => {
     const entry = index.entryOf(uid);
     if (entry?.isDeleted) return 'marker';
     // A message that is no object is a scheduling mail, which its submission may still need.
-    const isHidden = entry !== undefined && index.versions(entry.name)[0]?.isDeleted === true;
-    return entry === undefined || isOnHold || isHidden || deleted.includes(uid) ? 'kept' : 'replaced';
+    const isMarked = entry !== undefined && index.versions(entry.name)[0]?.isDeleted === true;
+    if (deleted.includes(uid)) return isPurge ? 'hidden' : 'kept';
+    if (entry === undefined || isMarked) return 'kept';
+    return isOnHold ? 'hidden' : 'replaced';
   };
-  const { replaced = [], kept = [], marker = [] } = Object.groupBy(removed, stageOf);
+  const { replaced = [], hidden = [], kept = [], marker = [] } = Object.groupBy(removed, stageOf);
   const rangesOf = (uids: readonly number[]) => runsOf(uids.toSorted((one, other) => one - other));
   const expunged = (uids: readonly number[]): Fact[] =>
     uids.length === 0 ? [] : [{ type: 'MessagesExpunged', folderId: folder.id, ranges: rangesOf(uids) }];
   const retained = kept.length === 0 ? [] : [planRemoval(state, folder, rangesOf(kept))];
-  return [...expunged(replaced), ...retained, ...expunged([...marker, ...markers])];
+  const concealed = hidden.length === 0 ? [] : [planHiddenRemoval(state, folder, rangesOf(hidden))];
+  return [...expunged(replaced), ...concealed, ...retained, ...expunged([...marker, ...markers])];
 }
 
 function planSubmissions(

@@ -1,7 +1,9 @@
 /** The kinds of data that a mailbox's user sees in a mail program (data-kind.ts). */
+
 import * as v from 'valibot';
 import { neededLevel } from '../../base/format-levels.ts';
 import { count, matching } from '../../base/wire/schemas.ts';
+import { purgeSchema } from '../discovery/purge-rows.ts';
 import type { Fact } from '../facts.ts';
 import { isOf } from '../imported/imported-rows.ts';
 import type { Mailbox } from '../mail-store.ts';
@@ -109,6 +111,25 @@ export const deletedItems: DataKind = {
   name: 'deleted items',
   tables: { retained: { with: 'message' } },
   move: 'streamed',
+  ...ONLY_MOVED,
+};
+
+/** A mailbox takes along the purges of all mailboxes too, because its new storage group may not have had them. */
+export const purges: DataKind = {
+  name: 'criteria of purges',
+  tables: { purge: BY_MAILBOX },
+  move: {
+    mailbox: part({
+      fields: { purges: v.optional(v.array(purgeSchema)) },
+      level: neededLevel.hiddenItems,
+      read: ({ queries }, mailbox: Mailbox) => ({ purges: queries.purges.covering(mailbox) }),
+      plan: ({ queries }, mailbox, { purges: moved = [] }) => {
+        const known = new Set(queries.purges.covering(mailbox).map(({ criteria }) => JSON.stringify(criteria)));
+        const missing = moved.filter(({ criteria }) => !known.has(JSON.stringify(criteria)));
+        return queries.purges.plan(mailbox.id, missing);
+      },
+    }),
+  },
   ...ONLY_MOVED,
 };
 

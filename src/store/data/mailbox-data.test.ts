@@ -73,6 +73,8 @@ async function fill(world: World): Promise<Mailbox> {
     await store.submissions
       .vacation(id)
       .change(() => [{ id: 'singleton', text: 'Away', textBody: null, htmlBody: 'Away' }]);
+  if (store.formatLevel >= neededLevel.hiddenItems)
+    await store.discovery.beginPurge(mailbox.guid, { criteria: { from: 'phish.test' } });
   await store.setSubscribed(id, 'Junk', false);
   await settings.setRights(inbox.id, { granteeId: ANYONE, rights: 'lr' });
   await settings.setRights(store.folderByName(idOf(world, BO), 'Sent')?.id ?? 0, { granteeId: id, rights: 'lr' });

@@ -37,6 +37,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   mailData.emailIndex,
   mailData.messageAges,
   mailData.deletedItems,
+  mailData.purges,
   mailData.deliveryIds,
   mailData.subscriptions,
   mailData.folderRights,
@@ -51,7 +52,14 @@ export const MAILBOX_DATA: readonly DataKind[] = [
 ];
 
 /** The tables that hold no data of any existing mailbox. */
-export const STORAGE_GROUP_TABLES: readonly Table[] = ['meta', 'pack', 'outgoing_state', 'command', 'former_mailbox'];
+export const STORAGE_GROUP_TABLES: readonly Table[] = [
+  'meta',
+  'pack',
+  'outgoing_state',
+  'command',
+  'former_mailbox',
+  'policy_part',
+];
 
 /** The rows that MailboxPurged deletes: those whose `column` holds the mailbox's id. */
 export const PURGED_ROWS = MAILBOX_DATA.flatMap(({ tables }) =>

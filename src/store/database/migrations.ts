@@ -71,6 +71,8 @@ export const MIGRATED_TABLES = {
   call_result: table('mailbox position', 'key until_ms json'),
   sending_object: table('mailbox kind id', 'due_ms value'),
   removed_object: table('folder position', 'uid name'),
+  policy_part: table('of_domain name', 'value'),
+  purge: table('mailbox purged_ms', 'value'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
@@ -89,6 +91,8 @@ export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;
 export const SCHEMA_VERSION_WITH_RECIPIENT_GUIDS = 17;
 /** From this version on, records and packs may hold frames (bodies/frames.ts), which earlier programs would misread. */
 export const SCHEMA_VERSION_WITH_FRAMES = 19;
+/** The step that moves the mail policy out of `annotation` (outbox/policy-rows.ts). */
+export const SCHEMA_VERSION_WITH_POLICY = 26;
 
 /** Derived from the messages (emails/email-index.ts). Repair empties them, and the next reader fills them again. */
 export const EMAIL_INDEX_TABLES: readonly MigratedTable[] = [
@@ -334,6 +338,22 @@ CREATE INDEX provider_link_subject ON provider_link (subject);
     sql: `
 ${created('removed_object', 'folder INTEGER, position INTEGER, uid INTEGER NOT NULL, name TEXT NOT NULL')}
 CREATE TRIGGER collection_gone AFTER DELETE ON folder BEGIN DELETE FROM removed_object WHERE folder = old.id; END;
+`,
+  },
+  {
+    version: SCHEMA_VERSION_WITH_POLICY,
+    level: neededLevel.policyTable,
+    tables: ['policy_part'],
+    sql: `
+${created('policy_part', 'of_domain INTEGER, name TEXT, value BLOB NOT NULL')}
+`,
+  },
+  {
+    version: 27,
+    level: neededLevel.hiddenItems,
+    tables: ['purge'],
+    sql: `
+${created('purge', 'mailbox INTEGER, purged_ms INTEGER, value TEXT NOT NULL')}
 `,
   },
 ];

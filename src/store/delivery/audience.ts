@@ -16,6 +16,7 @@ import { checkUidsLeft } from '../messages/quota.ts';
 import { forEachRecipient, type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { Fate } from '../rules/plan-actions.ts';
 import type { DeliveryTarget } from './delivery-facts.ts';
+import { planHiddenCopies } from './hidden-copies.ts';
 import type { Destination } from './plan-delivery.ts';
 
 /** What one mailbox gets. */
@@ -42,6 +43,7 @@ export class Audience {
   readonly destinations: Destination[] = [];
   /** By mailbox. */
   readonly #shares = new Map<number, Share>();
+  readonly #hidden: Share[] = [];
   /** Recipients elsewhere that groups and forwardings reach, and those that scripts redirect to. */
   readonly #elsewhere: Onward = { names: new Map(), fallbacks: [], passers: new Map() };
   readonly #redirected: Onward = { names: new Map(), fallbacks: [], passers: new Map(), ruleOwners: new Map() };
@@ -81,6 +83,7 @@ export class Audience {
         forwarding,
       } = share.fate;
       const { id, guid, address: own } = share.mailbox;
+      if (share.fate.hiddenIn && !this.#shares.get(id)?.fate.hiddenIn) this.#hidden.push(share);
       this.#shares.set(id, share);
       this.destinations.push(...destinationsOf(share));
       for (const address of redirects)
@@ -101,10 +104,15 @@ export class Audience {
 
   facts(state: PlanContext, delivery: Delivery): readonly Fact[] {
     const facts = this.#leavingFacts(state, delivery);
-    const bodyId = state.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
+    let bodyId = state.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
     const marks: Fate['marks'][number][] = [];
     for (const { fate } of this.#shares.values()) marks.push(...fate.marks);
     if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(state.wallMs), marks });
+    if (this.#hidden.length > 0) {
+      const hidden = planHiddenCopies(state, delivery, this.#hidden, bodyId);
+      for (const fact of hidden.facts) facts.push(fact);
+      bodyId += hidden.bodyIds;
+    }
     const { targets, removals } = this.#targets(state, bodyId + 1);
     if (targets.length === 0) return facts;
     const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
@@ -171,13 +179,13 @@ function leavingReply(delivery: Delivery, { guid, address }: Mailbox): Leaving {
 }
 
 function destinationsOf({ mailbox: { address }, fate, name: via }: Share): readonly Destination[] {
-  const { filed, redirects, rejection, notes, forwarding } = fate;
+  const { filed, redirects, rejection, notes, forwarding, discardedBy = 'a rule' } = fate;
   const isDropped = filed.length + redirects.length === 0 && forwarding !== 'only';
   const dropped = isDropped ? [rejection ? 'rejected' : 'discarded'] : [];
   return [
     ...notes.map((detail) => ({ address, via, kind: 'note', detail }) as const),
     ...filed.filter(isMailFolder).map(({ name }) => ({ address, via, kind: 'filed', folder: name }) as const),
-    ...dropped.map((how) => ({ address, via, kind: 'dropped', detail: `${how} by a rule` }) as const),
+    ...dropped.map((how) => ({ address, via, kind: 'dropped', detail: `${how} by ${discardedBy}` }) as const),
   ];
 }
 

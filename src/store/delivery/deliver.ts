@@ -18,14 +18,16 @@ import type { ChangePort } from '../database/change-port.ts';
 import { MAX_DELIVERY_PLANS } from '../limits.ts';
 import type { DeliveryOptions, Mailbox, MailStore } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { DeliveryScripts } from '../rules/delivery-scripts.ts';
-import type { Fate, Landing } from '../rules/plan-actions.ts';
-import { planActions, unruledFate } from '../rules/plan-actions.ts';
+import { ServerFolders } from '../messages/server-folders.ts';
+import { type Arrival, DeliveryScripts } from '../rules/delivery-scripts.ts';
+import { type Fate, type Landing, planActions, unruledFate } from '../rules/plan-actions.ts';
 import { ScriptFolders } from '../rules/script-folders.ts';
 import type { StoredScripts } from '../rules/scripts.ts';
 import { nameOfFolder } from '../sharing/other-users.ts';
 import { GroupSenders } from './group-senders.ts';
+import { keptUnderHold, purgedFate } from './hidden-copies.ts';
 import { type FateOf, planDelivery } from './plan-delivery.ts';
+import { PurgedMail } from './purged-mail.ts';
 
 const NO_SITE: MailSite = { acceptedDomains: [] };
 
@@ -48,7 +50,9 @@ export class Deliverer {
   readonly #site: MailSite;
   readonly #scripts: DeliveryScripts;
   readonly #senders: GroupSenders;
+  readonly #purged: PurgedMail;
   readonly #pending: PendingFiler;
+  readonly #serverFolders = new ServerFolders();
   /** By mailbox and name. */
   readonly #wantedFolders = new Map<string, Filing & { readonly mailboxId: number }>();
   readonly #triedFolders = new Set<string>();
@@ -59,7 +63,8 @@ export class Deliverer {
     this.#delivery = withSharedId(delivery);
     this.#how = how;
     this.#senders = new GroupSenders(delivery, how.senderGroups);
-    this.#pending = new PendingFiler(delivery, parts.port.state().formatLevel);
+    this.#purged = new PurgedMail(delivery, how.searchText);
+    this.#pending = new PendingFiler(delivery, parts.port.state().formatLevel, this.#serverFolders);
     this.#site = how.site ?? NO_SITE;
     this.#scripts = new DeliveryScripts(parts.port, parts.scripts, this.#delivery, this.#site);
   }
@@ -72,9 +77,10 @@ export class Deliverer {
         return results;
       }
       await this.#senders.resolve();
+      await this.#purged.resolve();
       await this.#scripts.runPutOff();
       await this.#createFolders();
-      await this.#pending.createFolders(this.#parts.port);
+      await this.#serverFolders.create(this.#parts.port);
     }
     throw temporaryProblem('Busy', 'Cannot deliver the message: its recipients keep changing. Try again.');
   }
@@ -86,28 +92,31 @@ export class Deliverer {
       this.#scripts.hasPutOff ||
       this.#senders.isPending ||
       this.#wantedFolders.size > 0 ||
-      this.#pending.lacksFolders
+      this.#purged.isPending ||
+      this.#serverFolders.areLacking
     )
       return { facts: [], result: undefined };
     this.#how.onPlanned?.(destinations);
     return { facts, result: results };
   }
 
-  #fateOf(present: PlanContext): FateOf {
-    return (landing, { name, head, isKeeper }) => {
-      const { mailbox, folder } = landing;
-      const verdict = this.#scripts.verdictFor({ mailboxId: mailbox.id, name, head, isKeeper });
-      if (verdict === undefined) return this.#pending.withPending(present, landing, unruledFate(folder));
-      const known = { present, delivery: this.#delivery, scripts: this.#parts.scripts, site: this.#site };
-      const fate = planActions(
-        { ...known, willCreate: (id, filing) => this.#willCreate(id, filing) },
-        landing,
-        verdict,
-      );
-      if (fate.failure !== undefined)
-        this.#failures.set(mailbox.id, { mailbox, about: verdict.about, reason: fate.failure });
-      return this.#pending.withPending(present, landing, keptUnderHold(present, landing, fate));
+  #fateOf(state: PlanContext): FateOf {
+    return (landing, arrival) => {
+      if (this.#purged.isPurgedIn(state, landing.mailbox)) return purgedFate(state, landing, this.#serverFolders);
+      const fate = keptUnderHold(state, landing, this.#byScripts(state, landing, arrival), this.#serverFolders);
+      return this.#pending.withPending(state, landing, fate);
     };
+  }
+
+  #byScripts(present: PlanContext, landing: Landing, { name, head, isKeeper }: Omit<Arrival, 'mailboxId'>): Fate {
+    const { mailbox, folder } = landing;
+    const verdict = this.#scripts.verdictFor({ mailboxId: mailbox.id, name, head, isKeeper });
+    if (verdict === undefined) return unruledFate(folder);
+    const known = { present, delivery: this.#delivery, scripts: this.#parts.scripts, site: this.#site };
+    const fate = planActions({ ...known, willCreate: (id, filing) => this.#willCreate(id, filing) }, landing, verdict);
+    if (fate.failure !== undefined)
+      this.#failures.set(mailbox.id, { mailbox, about: verdict.about, reason: fate.failure });
+    return fate;
   }
 
   #willCreate(mailboxId: number, filing: Filing): boolean {
@@ -154,18 +163,4 @@ export class Deliverer {
     }
     await port.yieldTurn();
   }
-}
-
-/**
- * A mailbox on hold keeps what its scripts discard or file into another mailbox. Mail that is sent on is left out: if
- * it came back undeliverable, it would count as a duplicate and never reach the inbox.
- */
-function keptUnderHold({ queries }: PlanContext, { mailbox, folder }: Landing, fate: Fate): Fate {
-  const isSentOn = fate.redirects.length > 0 || fate.forwarding === 'only';
-  const isKept = fate.filed.some((each) => each.folder.mailboxId === mailbox.id);
-  if (isSentOn || isKept || fate.rejection !== undefined || !queries.settings.isOnHold(mailbox.id)) return fate;
-  return {
-    ...fate,
-    filed: [...fate.filed, { folder, name: 'deleted items', flags: 0, keywords: [], isDeleted: true }],
-  };
 }

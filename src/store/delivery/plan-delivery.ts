@@ -8,7 +8,7 @@
  * members and targets whom the mail policy may treat differently, because only a hub applies it.
  *
  * The log may end between two records, and the hub then retries. The order of the records makes that safe: first the
- * outbox, whose ids the next attempt finds, then the scripts' marks, and the delivery last.
+ * outbox, whose ids the next attempt finds, then the scripts' marks and the hidden copies, and the delivery last.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -289,7 +289,7 @@ class SharePlanner implements Gates {
 }
 
 function hasEffect({ filed, redirects, marks, notes }: Fate): boolean {
-  // An automatic reply or a notification always has a note.
+  // An automatic reply, a notification or a copy for a hold always has a note.
   return filed.length + redirects.length + marks.length + notes.length > 0;
 }
 

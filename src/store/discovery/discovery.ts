@@ -4,20 +4,24 @@
  */
 
 import type { Steps } from '../../base/async/turns.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { MAX_UID } from '../../mail/limits.ts';
+import { isSchedulingMail, type ReceivedMessage } from '../collections/pending-messages.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import { DISCOVERY_INDEX_ROWS } from '../limits.ts';
 import type { Folder, Mailbox, MailStore } from '../mail-store.ts';
-import type { DeletedItem } from '../mailbox-state.ts';
+import { ALL_MAILBOXES, type DeletedItem } from '../mailbox-state.ts';
 import { deletedItemOf } from '../mailbox-state-queries.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
 import type { StoredMessages } from '../messages/stored-messages.ts';
 import { isRemoved, mailboxOf } from '../recipients/mailbox-rows.ts';
+import { planPurgeOf } from './plan-purge.ts';
+import type { Purge } from './purge-rows.ts';
 
 export interface SearchedMailbox extends Mailbox {
   readonly isRemoved: boolean;
@@ -25,7 +29,7 @@ export interface SearchedMailbox extends Mailbox {
   readonly elsewhere: string | undefined;
 }
 
-export interface Item extends Omit<DeletedItem, 'removedMs'> {
+export interface Item extends Omit<DeletedItem, 'removedMs' | 'isHidden'> {
   readonly isDeleted: boolean;
 }
 
@@ -41,23 +45,27 @@ const FOLDERS_OF_DELETED = `SELECT max(removed_ms), folder FROM (SELECT removed_
   GROUP BY folder ORDER BY 1, 2`;
 
 export class Discovery {
+  /** Takes the event of a purged invitation out of the calendar. Set by the copy's calendar service. */
+  withdrawInvitation: ((mail: ReceivedMessage) => Promise<void>) | undefined;
   readonly stored: StoredMessages;
   readonly searchTexts: MailStore['searchTexts'];
   readonly objects: MailStore['deletedItems']['objects'];
   readonly #port: ChangePort;
+  readonly #submissions: MailStore['submissions'];
   readonly #rows: Database['rows'];
   readonly #sql: Readonly<Record<'mailboxes' | 'items' | 'inUse' | 'folders', ReturnType<Database['prepareLater']>>>;
 
   constructor(
     port: ChangePort,
     database: Database,
-    store: Pick<Discovery, 'stored' | 'searchTexts'>,
+    store: Pick<Discovery, 'stored' | 'searchTexts'> & Pick<MailStore, 'submissions'>,
     objects: Discovery['objects'],
   ) {
     this.objects = objects;
     this.stored = store.stored;
     this.searchTexts = (folderId, queries) => store.searchTexts(folderId, queries);
     this.#port = port;
+    this.#submissions = store.submissions;
     this.#rows = database.rows;
     this.#sql = {
       mailboxes: database.prepareLater(MAILBOXES),
@@ -124,18 +132,47 @@ export class Discovery {
     return items.sort((one, other) => one.uid - other.uid).slice(0, limit);
   }
 
+  /** Stores the criteria, for one mailbox or for all. A mailbox that has moved gets them in its new storage group. */
+  beginPurge(guid: string | undefined, { criteria, domains }: Omit<Purge, 'purgedMs'>): Promise<void> {
+    return this.#port.change(({ queries, wallMs }) => {
+      const mailbox = guid === undefined ? undefined : this.mailbox(guid);
+      if (guid !== undefined && (mailbox?.isRemoved !== false || !this.isVisible(mailbox, domains))) return;
+      const purge = { purgedMs: Math.floor(wallMs), criteria, domains: mailbox ? undefined : domains?.toSorted() };
+      for (const fact of queries.purges.plan(mailbox?.id ?? ALL_MAILBOXES, [purge])) this.#port.record([fact]);
+    });
+  }
+
+  purgesOf(mailbox: Mailbox): Purge[] {
+    return this.#port.state().queries.purges.covering(mailbox);
+  }
+
   /**
    * Makes deleted items of the messages with these ascending UIDs, unless the mailbox would not keep them. `deleted`
    * counts those that are deleted items afterwards, so a request that is repeated after a failover has the same result.
    */
-  remove(mailboxId: number, folderId: number, uids: readonly number[]) {
-    return this.#port.change((state) => {
-      const folder = state.queries.mailboxById(mailboxId) && this.folder(mailboxId, folderId);
+  async remove(mailboxId: number, folderId: number, uids: readonly number[]) {
+    const { invitations, ...result } = await this.#port.change((state) => {
+      const isInUse = state.queries.mailboxById(mailboxId) !== undefined;
+      const isFinal = isInUse && state.formatLevel >= neededLevel.hiddenItems;
+      const folder = isInUse ? this.folder(mailboxId, folderId) : undefined;
       const present = uids.filter((uid) => state.queries.message(folderId, uid) !== undefined);
-      const fact = folder && present.length > 0 ? planRemoval(state, folder, runsOf(present)) : undefined;
-      if (fact?.type === 'MessagesRetained') this.#port.record([fact]);
-      const deleted = uids.filter((uid) => state.mailboxState.deletedItem(mailboxId, folderId, uid) !== undefined);
-      return { deleted: deleted.length, hasNoRetention: fact?.type === 'MessagesExpunged' };
+      const removal = folder && present.length > 0 ? [planRemoval(state, folder, runsOf(present))] : [];
+      const hasNoRetention = removal[0]?.type === 'MessagesExpunged';
+      const facts = isFinal ? planPurgeOf(state, { mailboxId, folderId, uids }, this.#submissions) : removal;
+      if (facts.length > 0 && !hasNoRetention) this.#port.record(facts);
+      const items = uids.flatMap((uid) => state.mailboxState.deletedItem(mailboxId, folderId, uid) ?? []);
+      return { deleted: items.length, hasNoRetention, invitations: isFinal ? this.#invitations(mailboxId, items) : [] };
+    });
+    for (const invitation of invitations) await this.withdrawInvitation?.(invitation);
+    return result;
+  }
+
+  #invitations(mailboxId: number, items: readonly DeletedItem[]): ReceivedMessage[] {
+    return items.flatMap(({ bodyId, internalDateMs }) => {
+      const contents = this.stored.contents(bodyId);
+      const { sender, trace } = contents.source;
+      const isInvitation = trace !== null && isSchedulingMail(Buffer.from(contents.keptStructure().bytes), trace);
+      return isInvitation ? { mailboxId, bodyId, internalDateMs, sender, trace } : [];
     });
   }
 

@@ -26,6 +26,7 @@ import type { DeliveryHead } from '../delivery/delivery-facts.ts';
 import type { FactOf } from '../facts.ts';
 import { DELIVERIES_PURGED_AT_ONCE, DELIVERY_MEMORY_MS, TOMBSTONE_RUNS } from '../limits.ts';
 import type { FolderEvent, MessageSource } from '../mail-store.ts';
+import { HIDDEN_ITEM } from '../mailbox-state.ts';
 import { keywordColumn, type Queries } from '../queries.ts';
 import type { RetainedWriter } from '../retention/apply-retained.ts';
 import { returnIdOfCommand } from './append-facts.ts';
@@ -75,8 +76,8 @@ const SQL = {
   forgetUsage: `UPDATE mailbox_usage SET size_bytes = mailbox_usage.size_bytes - f.size_bytes,
         message_count = mailbox_usage.message_count - f.message_count
         FROM folder f WHERE f.id = ? AND mailbox_usage.mailbox = f.mailbox`,
-  retainRun: `INSERT INTO retained SELECT m.folder, m.uid, f.mailbox, f.name, m.body, m.flags, m.keywords, m.internal_date_ms,
-        m.size_bytes, ? FROM folder f JOIN message m ON m.folder = f.id WHERE f.id = ? AND m.uid BETWEEN ? AND ?`,
+  retainRun: `INSERT INTO retained SELECT m.folder, m.uid, f.mailbox, f.name, m.body, m.flags | ?, m.keywords,
+        m.internal_date_ms, m.size_bytes, ? FROM folder f JOIN message m ON m.folder = f.id WHERE f.id = ? AND m.uid BETWEEN ? AND ?`,
   deleteRun: `DELETE FROM ${RUN}`,
   insertTombstone: 'INSERT INTO tombstone VALUES (?, ?, ?, ?)',
   tombstoneRuns: 'SELECT tombstone_runs FROM folder WHERE id = ?',
@@ -202,7 +203,7 @@ export class MessageWriter {
     const { folderId, removedMs } = fact;
     noteRemoval(this.#database.tally, removedMs);
     const uids = fact.ranges.flatMap((range) => {
-      this.#sql.retainRun.run(removedMs, folderId, range.first, range.last);
+      this.#sql.retainRun.run(fact.isHidden ? HIDDEN_ITEM : 0, removedMs, folderId, range.first, range.last);
       return this.#remove(folderId, range, lsn);
     });
     this.#boundTombstones(folderId);

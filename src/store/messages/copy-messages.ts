@@ -7,7 +7,7 @@ import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { CopyOptions, CopyResult } from '../mail-store.ts';
 import { type IdempotencyKey, knownResponse, planCommandRecord, uidsOf } from './command-history.ts';
 import { folderOrProblem, type PlanContext } from './plan-folders.ts';
-import { checkCopy, planCopiedFlags, planCopy, planRemoval } from './plan-messages.ts';
+import { checkCopy, planCopiedFlags, planCopy, planHiddenRemoval } from './plan-messages.ts';
 import { planSaved } from './save-dates.ts';
 
 type CopyType = 'MessagesCopied' | 'MessagesMoved';
@@ -61,7 +61,7 @@ function copySlice(
   // Another session may have removed some of the messages in the meantime.
   const uids = UidSet.of(slice).select(queries.uidsBetween(request.folderId, ...endsOf([slice])));
   const { source, target } = folders;
-  // A mailbox on hold keeps what is moved to another one, as a deleted item.
+  // A mailbox on hold keeps what is moved to another one, as a hidden deleted item.
   const isHeld =
     type === 'MessagesMoved' && source.mailboxId !== target.mailboxId && queries.settings.isOnHold(source.mailboxId);
   const fact = planCopy(state, isHeld ? 'MessagesCopied' : type, { ...folders, uids });
@@ -73,7 +73,7 @@ function copySlice(
     fact,
     ...(flags === undefined ? [] : [flags]),
     ...planSaved(state, folders.target, uids.length),
-    ...(isHeld ? [planRemoval(state, source, runsOf(uids))] : []),
+    ...(isHeld ? [planHiddenRemoval(state, source, runsOf(uids))] : []),
   ]);
   return fact.pairs;
 }

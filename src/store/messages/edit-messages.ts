@@ -10,7 +10,7 @@ import type { CopyResult, FlagMask, Folder, MessageRow } from '../mail-store.ts'
 import { keywordColumn } from '../queries.ts';
 import { planFlags } from './change-flags.ts';
 import { folderOrProblem, type PlanContext } from './plan-folders.ts';
-import { planCopy, planRemoval } from './plan-messages.ts';
+import { planCopy, planHiddenRemoval, planRemoval } from './plan-messages.ts';
 import { checkQuota } from './quota.ts';
 import { planSaved } from './save-dates.ts';
 
@@ -51,7 +51,8 @@ export function editMessages(port: ChangePort, edits: readonly MessageEdit[], ri
 
 function planExpunge(state: PlanContext, { folder, messages, isReplaced }: MessageEdit): Fact {
   const ranges = runsOf(messages.map(({ uid }) => uid));
-  if (!isReplaced || state.queries.settings.isOnHold(folder.mailboxId)) return planRemoval(state, folder, ranges);
+  if (!isReplaced) return planRemoval(state, folder, ranges);
+  if (state.queries.settings.isOnHold(folder.mailboxId)) return planHiddenRemoval(state, folder, ranges);
   return { type: 'MessagesExpunged', folderId: folder.id, ranges };
 }
 

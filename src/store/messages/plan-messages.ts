@@ -1,4 +1,5 @@
 /** Plans appends, removals and copies as facts. It runs on the active copy, in the same step that applies them. */
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { ALL_FLAGS } from '../../mail/flags.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
@@ -62,15 +63,22 @@ export function planRemoval(
   ranges: readonly UidRange[],
 ): FactOf<'MessagesRetained'> | FactOf<'MessagesExpunged'> {
   const { settings, sending } = state.queries;
-  const { mailboxId } = folder;
-  if (
-    quotaOf(state, mailboxId).retentionMs === 0 &&
-    !settings.isOnHold(mailboxId) &&
-    sending.open(mailboxId).length === 0
-  ) {
-    return { type: 'MessagesExpunged', folderId: folder.id, ranges };
-  }
-  return { type: 'MessagesRetained', folderId: folder.id, ranges, removedMs: state.wallMs };
+  const { id: folderId, mailboxId } = folder;
+  if (quotaOf(state, mailboxId).retentionMs === 0 && sending.open(mailboxId).length === 0)
+    return settings.isOnHold(mailboxId)
+      ? planHiddenRemoval(state, folder, ranges)
+      : { type: 'MessagesExpunged', folderId, ranges };
+  return { type: 'MessagesRetained', folderId, ranges, removedMs: state.wallMs };
+}
+
+/** For a purge, and for messages that only a hold keeps. From format level 9 on, the user does not see these items. */
+export function planHiddenRemoval(
+  { wallMs, formatLevel }: PlanContext,
+  { id: folderId }: Folder,
+  ranges: readonly UidRange[],
+): FactOf<'MessagesRetained'> {
+  const tier = formatLevel >= neededLevel.hiddenItems && { isHidden: true };
+  return { type: 'MessagesRetained', folderId, ranges, removedMs: wallMs, ...tier };
 }
 
 interface CopyPlan {

@@ -26,7 +26,7 @@ import {
   movingAnnotation,
   recipientAnnotation,
 } from '../recipients/recipient-annotations.ts';
-import { planEndOfMailbox, planPurge } from '../retention/plan-retention.ts';
+import { planEndOfMailbox, planHiding, planPurge } from '../retention/plan-retention.ts';
 import type { FolderOutline, MovedDeliveries, MovedFolder, MovedMailbox, MovedMessage } from './moving-mailbox.ts';
 import { planArrival, planArrivalOfFolders } from './plan-arrival.ts';
 
@@ -95,10 +95,11 @@ export class ArrivingMailboxes {
       while (await this.#port.change((state) => this.#removeSome(state, place, outline))) await this.#port.yieldTurn();
     return this.#port.change((state) => {
       const folderId = this.#placeOfItems(state, place);
-      const there = new Map(outline.items.map((item) => [item.uid, item.removedMs]));
+      const there = new Map(outline.items.map((item) => [item.uid, item]));
       const here = folderId === undefined ? [] : state.mailboxState.itemsOf(folderId);
       const gone = here.filter(({ uid }) => !there.has(uid));
       if (gone.length > 0) this.#port.record([planPurge(gone)]);
+      for (const fact of planHiding(here.filter(({ uid }) => there.get(uid)?.isHidden))) this.#port.record([fact]);
       if (place.uidValidity !== null) this.#goOn(this.#folderAt(state, place), outline);
       for (const { uid } of here) there.delete(uid);
       return [...there.keys()];

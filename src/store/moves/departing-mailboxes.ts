@@ -18,6 +18,7 @@ import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
 import type { Folder, Mailbox } from '../mail-store.ts';
+import type { ItemCounts } from '../mailbox-state-queries.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import type { RecentMarks } from '../messages/recent-marks.ts';
 import type { Queries } from '../queries.ts';
@@ -129,7 +130,9 @@ export class DepartingMailboxes {
     return {
       uidNext: folder?.uidNext ?? 1,
       runs: runsOf(queries.uids(folderId)).flatMap(({ first, last }) => [first, last]),
-      items: mailboxState.itemsOf(folderId).map(({ uid, removedMs }) => ({ uid, removedMs })),
+      items: mailboxState
+        .itemsOf(folderId)
+        .map(({ uid, removedMs, isHidden }) => ({ uid, removedMs, ...(isHidden && { isHidden }) })),
     };
   }
 
@@ -186,14 +189,14 @@ export class DepartingMailboxes {
     const present = new Set(folders.map(({ id }) => id));
     const deleted = [...counts].filter(([id]) => !present.has(id));
     return [
-      ...folders.map((folder) => this.#folder(folder, counts.get(folder.id)?.count ?? 0)),
-      ...deleted.map(([id, { folderName, count }]) => deletedFolder(id, folderName, count)),
+      ...folders.map((folder) => this.#folder(folder, counts.get(folder.id))),
+      ...deleted.map(([id, items]) => deletedFolder(id, items)),
     ].map((folder) => ({ ...folder, ...describeFolderData(state, { id: folder.id, mailboxId }, hasLeft) }));
   }
 
-  #folder(folder: Folder, itemCount: number): MovedFolder {
+  #folder(folder: Folder, items: ItemCounts | undefined): MovedFolder {
     const { id, name, uidValidity, uidNext, highestModseq: modseq, specialUse } = folder;
-    const version = `${modseq}/${uidNext}/${itemCount}`;
+    const version = `${modseq}/${uidNext}/${versionOf(items)}`;
     return { id, name, uidValidity, version, modseq, specialUse, untoldFrom: this.#told.untoldFrom(folder) };
   }
 
@@ -224,8 +227,14 @@ export function addressKeysOf(queries: Queries, { id, address }: Pick<Mailbox, '
   return [address, ...queries.recipients.addressesOf(id)].map((each) => canonicalAddress(each));
 }
 
-function deletedFolder(id: number, name: string, itemCount: number): MovedFolder {
-  return { id, name, uidValidity: null, version: `${itemCount}`, modseq: 0, specialUse: null, untoldFrom: 1 };
+function deletedFolder(id: number, items: ItemCounts): MovedFolder {
+  const version = versionOf(items);
+  return { id, name: items.folderName, uidValidity: null, version, modseq: 0, specialUse: null, untoldFrom: 1 };
+}
+
+/** Without hidden items it is what a copy of format level 8 gives, which may take over during the move. */
+function versionOf(items: ItemCounts | undefined): string {
+  return items?.hidden ? `${items.count}-${items.hidden}` : `${items?.count ?? 0}`;
 }
 
 /** At least one, and not much more than a page together. */

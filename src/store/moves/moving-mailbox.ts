@@ -70,5 +70,9 @@ export interface FolderOutline {
   readonly uidNext: number;
   /** The first and last UID of each run of messages, alternating. */
   readonly runs: readonly number[];
-  readonly items: readonly { readonly uid: number; readonly removedMs: number }[];
+  readonly items: readonly {
+    readonly uid: number;
+    readonly removedMs: number;
+    readonly isHidden?: boolean | undefined;
+  }[];
 }

@@ -1,4 +1,5 @@
 /** Applies the records about deleted items and counted time (passed-time.ts). Only apply.ts calls it. */
+
 import type { StatementSync } from 'node:sqlite';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { BodyReferences } from '../bodies/body-references.ts';
@@ -7,6 +8,7 @@ import { endPeriod, printPeriods } from '../database/passed-time.ts';
 import { impossible } from '../database/record-problem.ts';
 import { PERIODS_ROW } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
+import { HIDDEN_ITEM } from '../mailbox-state.ts';
 import { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import type { RestoredMessage } from './retention-facts.ts';
 
@@ -18,6 +20,7 @@ export class RetainedWriter {
   readonly #item: StatementSync;
   readonly #insertMessage: StatementSync;
   readonly #deleteRun: StatementSync;
+  readonly #hideRun: StatementSync;
 
   constructor(database: Database) {
     this.#database = database;
@@ -28,10 +31,13 @@ export class RetainedWriter {
     this.#bodies = new BodyReferences(database, 'retained');
     this.#item = database.prepare('SELECT flags, size_bytes FROM retained WHERE folder = ? AND uid = ?');
     this.#insertMessage = database.prepare(
-      `INSERT INTO message SELECT ?, ?, body, flags & ~${FLAG_DELETED}, keywords, ?, internal_date_ms, size_bytes
-        FROM retained WHERE folder = ? AND uid = ?`,
+      `INSERT INTO message SELECT ?, ?, body, flags & ~${FLAG_DELETED | HIDDEN_ITEM}, keywords, ?, internal_date_ms,
+        size_bytes FROM retained WHERE folder = ? AND uid = ?`,
     );
     this.#deleteRun = database.prepare('DELETE FROM retained WHERE folder = ? AND uid BETWEEN ? AND ?');
+    this.#hideRun = database.prepare(
+      `UPDATE retained SET flags = flags | ${HIDDEN_ITEM} WHERE folder = ? AND uid BETWEEN ? AND ?`,
+    );
   }
 
   timePassed({ passedMs, agedLsn }: FactOf<'TimePassed'>, lsn: number): void {
@@ -50,6 +56,11 @@ export class RetainedWriter {
         throw impossible(`folder ${folderId} has no deleted item ${range.first}..${range.last}`);
       }
     }
+  }
+
+  hidden({ folders }: FactOf<'RetainedHidden'>): void {
+    for (const { folderId, ranges } of folders)
+      for (const { first, last } of ranges) this.#hideRun.run(folderId, first, last);
   }
 
   /** The item is a message of the target now; its body neither gains nor loses a reference. */

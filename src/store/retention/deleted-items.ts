@@ -13,7 +13,7 @@ import {
   RESTORE_SLICE_MESSAGES,
 } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
-import type { DeletedItem, DeletedItems } from '../mailbox-state.ts';
+import type { DeletedItem, DeletedItems, RestoreOptions } from '../mailbox-state.ts';
 import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { type PlanContext, planFolder, validName } from '../messages/plan-folders.ts';
 import { quotaOf } from '../messages/quota.ts';
@@ -23,7 +23,7 @@ import { purgeTemporary } from '../temporary/temporary-data.ts';
 import type { DeletedObjects } from './deleted-objects.ts';
 import { Erasure } from './erasure.ts';
 import { Expiry } from './expiry.ts';
-import { planEndOfMailbox, planPurge, planRestore } from './plan-retention.ts';
+import { planEndOfMailbox, planHoldExpiry, planPurge, planRestore } from './plan-retention.ts';
 
 export class StoredDeletedItems implements DeletedItems {
   readonly erasure: Erasure;
@@ -44,15 +44,17 @@ export class StoredDeletedItems implements DeletedItems {
     return this.erasure.isRunning || this.#expiry.isRunning;
   }
 
-  list(mailboxId: number, limit: number): readonly DeletedItem[] {
-    return this.#queries.recoverableItems(mailboxId, limit);
+  list(mailboxId: number, limit: number, isOwner = false): readonly DeletedItem[] {
+    const shownFromMs = this.#shownFromMs(mailboxId);
+    const items = this.#queries.recoverableItems(mailboxId, limit, isOwner ? shownFromMs : undefined);
+    return items.map((item) => withTier(item, shownFromMs));
   }
 
   async restore(
     mailboxId: number,
     items: readonly Pick<DeletedItem, 'folderId' | 'uid'>[],
     folderName: string | null,
-    skipped = { exists: 0, collides: 0 },
+    { isOwner = false, counts = { exists: 0, collides: 0, hidden: 0 } }: RestoreOptions = {},
   ): Promise<number> {
     const wantedName = folderName === null ? null : validName(folderName);
     // Each once: the second of two equal ones would find nothing to bring back.
@@ -63,17 +65,22 @@ export class StoredDeletedItems implements DeletedItems {
       if (from > 0) await this.#port.yieldTurn();
       const slice = wanted.slice(from, from + RESTORE_SLICE_MESSAGES);
       restored += await this.#port.change((state) => {
-        const found = slice.flatMap(({ folderId, uid }) => this.#queries.deletedItem(mailboxId, folderId, uid) ?? []);
+        const shownFromMs = this.#shownFromMs(mailboxId);
+        const found = slice
+          .flatMap(({ folderId, uid }) => this.#queries.deletedItem(mailboxId, folderId, uid) ?? [])
+          .map((item) => withTier(item, shownFromMs))
+          .filter(({ isHidden }) => !(isHidden && isOwner));
         const { mail = [], object = [], collection = [] } = Object.groupBy(found, (item) => this.objects.kindOf(item));
         objects.push(...object, ...collection);
         for (const [name, group] of byName(mail, wantedName)) {
           const target = this.#folder(state, mailboxId, name);
           this.#port.record([planRestore(state, target, group), ...planSaved(state, target, group.length)]);
         }
+        counts.hidden += mail.filter(({ isHidden }) => isHidden).length;
         return mail.length;
       });
     }
-    return restored + (await this.objects.restore(mailboxId, objects, skipped));
+    return restored + (await this.objects.restore(mailboxId, objects, counts));
   }
 
   async timePassed(passedMs: number): Promise<void> {
@@ -123,12 +130,20 @@ export class StoredDeletedItems implements DeletedItems {
 
   #purge(state: PlanContext, periods: readonly Period[], mailboxId: number, limit: number): number {
     // Those of a removed mailbox go with it.
-    if (state.queries.mailboxById(mailboxId) === undefined || state.queries.settings.isOnHold(mailboxId)) return 0;
+    if (state.queries.mailboxById(mailboxId) === undefined) return 0;
     const recent = datesWithin(periods, state.tally, quotaOf(state, mailboxId).retentionMs);
     if (recent === undefined) return 0;
+    if (state.queries.settings.isOnHold(mailboxId)) {
+      for (const fact of planHoldExpiry(state, mailboxId, recent)) this.#port.record([fact]);
+      return 0;
+    }
     const expired = withoutSubmitted(state.queries, mailboxId, this.#queries.expiredItems(mailboxId, recent, limit));
     if (expired.length > 0) this.#port.record([planPurge(expired)]);
     return expired.length;
+  }
+
+  #shownFromMs(mailboxId: number): number {
+    return this.#port.state().queries.settings.of(mailboxId).hiddenBeforeMs ?? Number.MIN_SAFE_INTEGER;
   }
 
   /** Recreated when it is gone. Mail that was deleted from a calendar is a scheduling message that it has sent. */
@@ -141,6 +156,10 @@ export class StoredDeletedItems implements DeletedItems {
     this.#port.record([planFolder(state, mailboxId, name)]);
     return present(state.queries.folderByName(mailboxId, name), 'The folder was just made');
   }
+}
+
+function withTier(item: DeletedItem, shownFromMs: number): DeletedItem {
+  return item.removedMs < shownFromMs ? { ...item, isHidden: true } : item;
 }
 
 /** The oldest removal first, so that what went first comes back first. */

@@ -8,7 +8,7 @@ import type { CollectionProperties } from '../collections/collections.ts';
 import { collectionLimits } from '../collections/limits.ts';
 import { COLLECTION_RECORD, parseObjectHeader } from '../collections/object-message.ts';
 import { batchesOf, type CollectionParts, mergeObjects, objectIn } from '../collections/old-objects.ts';
-import type { DeletedItem, ItemKind, SkippedItems } from '../mailbox-state.ts';
+import type { DeletedItem, ItemKind, RestoreCounts } from '../mailbox-state.ts';
 import type { StoredMessages } from '../messages/stored-messages.ts';
 import { planPurge } from './plan-retention.ts';
 
@@ -40,7 +40,7 @@ export class DeletedObjects {
   }
 
   /** The last deleted version of an object wins. Returns how many items were restored; the others stay. */
-  async restore(mailboxId: number, items: readonly DeletedItem[], skipped: SkippedItems): Promise<number> {
+  async restore(mailboxId: number, items: readonly DeletedItem[], counts: RestoreCounts): Promise<number> {
     const newestFirst = items.toSorted((one, other) => other.removedMs - one.removedMs || other.uid - one.uid);
     let restored = 0;
     // A moved object has deleted items in several collections, so the order is kept across them.
@@ -57,7 +57,7 @@ export class DeletedObjects {
         const left = this.#existing(mailboxId, batch);
         const objects = left.map(({ bodyId }) => ({ message: this.#stored.body(bodyId).toString(), isCopy: false }));
         const outcomes = left.length === 0 ? [] : await mergeObjects(this.#parts, mailboxId, { ...place, objects });
-        for (const outcome of outcomes) if (outcome !== 'written') skipped[outcome]++;
+        for (const outcome of outcomes) if (outcome !== 'written') counts[outcome]++;
         const written = left.filter((_, at) => outcomes[at] === 'written');
         restored += await this.#purge(mailboxId, written);
         await this.#parts.port.yieldTurn();
@@ -68,11 +68,18 @@ export class DeletedObjects {
     return restored;
   }
 
-  /** Adds what was deleted together with the collection. The record is dated before the first of those removals. */
+  /**
+   * Adds what was deleted together with the collection. The record is dated before the first of those removals. A
+   * purged object returns only with a record that is hidden too, which no user can name.
+   */
   #withContents(named: readonly DeletedItem[], records: readonly DeletedItem[]): DeletedItem[] {
     const oldest = records.at(-1);
     const all = oldest === undefined ? [] : this.#parts.port.state().mailboxState.itemsOf(oldest.folderId);
-    const contents = all.filter(({ removedMs }) => removedMs >= (oldest?.internalDateMs ?? 0)).reverse();
+    const contents = all
+      .filter(
+        ({ removedMs, isHidden }) => removedMs >= (oldest?.internalDateMs ?? 0) && (oldest?.isHidden || !isHidden),
+      )
+      .reverse();
     const objects = new Map([...contents, ...named].map((item) => [item.uid, item]));
     for (const { uid } of records) objects.delete(uid);
     return [...objects.values()];

@@ -1,10 +1,13 @@
 /** Plans the removal, restoration and purge of messages. The active copy dates a removal once, for all copies. */
 
+import { neededLevel } from '../../base/format-levels.ts';
+import type { Dates } from '../database/passed-time.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import { planIndexRemoval } from '../emails/plan-emails.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
+import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
 import type { DeletedItem } from '../mailbox-state.ts';
 import { folderOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
@@ -22,12 +25,32 @@ export function planFirstRemoval(state: PlanContext, folderId: number): { fact: 
 }
 
 export function planPurge(items: readonly DeletedItem[]): FactOf<'RetainedPurged'> {
-  const byFolder = new Map<number, number[]>();
-  for (const { folderId, uid } of items) byFolder.set(folderId, [...(byFolder.get(folderId) ?? []), uid]);
-  const folders = [...byFolder].map(
-    ([folderId, uids]): FolderRanges => ({ folderId, ranges: runsOf(uids.sort((a, b) => a - b)) }),
-  );
-  return { type: 'RetainedPurged', folders };
+  return { type: 'RetainedPurged', folders: rangesByFolder(items) };
+}
+
+export function planHiding(items: readonly DeletedItem[]): FactOf<'RetainedHidden'>[] {
+  const shown = items.filter(({ isHidden }) => !isHidden);
+  return shown.length === 0 ? [] : [{ type: 'RetainedHidden', folders: rangesByFolder(shown) }];
+}
+
+function rangesByFolder(items: readonly DeletedItem[]): FolderRanges[] {
+  return [...Map.groupBy(items, ({ folderId }) => folderId)].map(([folderId, own]) => {
+    return { folderId, ranges: runsOf(own.map(({ uid }) => uid).sort((a, b) => a - b)) };
+  });
+}
+
+/**
+ * Where another mailbox's items would be purged, those of a mailbox on hold are hidden from its user. One date does
+ * that, however many they are. `recent` is as of datesWithin. The date goes back only if a wrong clock has set it.
+ */
+export function planHoldExpiry(state: PlanContext, mailboxId: number, recent: Dates | null): readonly Fact[] {
+  const { queries, mailboxState, formatLevel, wallMs } = state;
+  if (formatLevel < neededLevel.hiddenItems) return [];
+  const settings = queries.settings.of(mailboxId);
+  const { hiddenBeforeMs: knownMs = 0 } = settings;
+  const hiddenBeforeMs = recent?.fromMs ?? (mailboxState.deletedItems(mailboxId, 1)[0]?.removedMs ?? 0) + 1;
+  const isDue = mailboxState.hasItemsDated(mailboxId, knownMs, hiddenBeforeMs) || knownMs > wallMs;
+  return isDue ? planMailboxSettings(state, mailboxId, { ...settings, hiddenBeforeMs }) : [];
 }
 
 /** Problem('MailboxFull' | 'FolderFull') */

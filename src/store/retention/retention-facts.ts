@@ -1,13 +1,15 @@
 /** The records about deleted items and the time that ages them. The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import { guid, id, uid } from '../database/fact-fields.ts';
+import { guid, id, optionalString, uid } from '../database/fact-fields.ts';
 import { uidRanges } from '../database/uid-ranges.ts';
 
 /** Deleted items by where they were: a folder's id and a UID in it are given out once and for ever. */
 const folderRanges = b.struct({ folderId: id, ranges: uidRanges });
 const restoredMessage = b.struct({ folderId: id, uid, targetUid: uid });
 const ageMark = b.struct({ lastUid: uid, ageMs: b.varint });
+const removal = { folderId: id, ranges: uidRanges, removedMs: b.varint };
+const purgeRow = b.struct({ purgedMs: b.varint, json: optionalString });
 
 export type AgeMark = b.ValueOf<typeof ageMark>;
 export type FolderRanges = b.ValueOf<typeof folderRanges>;
@@ -15,7 +17,7 @@ export type RestoredMessage = b.ValueOf<typeof restoredMessage>;
 
 export const retentionKinds = {
   /** Expunged, and kept as deleted items. MessagesExpunged is what keeps nothing. */
-  MessagesRetained: { kind: 14, fields: { folderId: id, ranges: uidRanges, removedMs: b.varint } },
+  MessagesRetained: { kind: 14, fields: removal },
   RetainedPurged: { kind: 15, fields: { folders: b.list(folderRanges) } },
   /** Target UIDs ascend. Flags and dates stay, but for \Deleted. */
   RetainedRestored: { kind: 16, fields: { targetFolderId: id, messages: b.list(restoredMessage) } },
@@ -28,4 +30,15 @@ export const retentionKinds = {
   MessagesAged: { kind: 220, level: neededLevel.retention, fields: { folderId: id, marks: b.list(ageMark) } },
   /** Starts an erasure (erasure.ts). `mailboxId` is a removed mailbox, or 0 if that has been purged already. */
   MailboxErased: { kind: 221, level: neededLevel.retention, fields: { mailboxId: id, guid, erasedMs: b.varint } },
+  /** From now on, only administrators see these deleted items. */
+  RetainedHidden: { kind: 247, level: neededLevel.hiddenItems, fields: { folders: b.list(folderRanges) } },
+  /** Sets rows of `purge` (discovery/purge-rows.ts), or deletes those without JSON. */
+  PurgesSet: { kind: 248, level: neededLevel.hiddenItems, fields: { mailboxId: id, rows: b.list(purgeRow) } },
+};
+
+/** MessagesRetained, for deleted items that only administrators see. */
+export const retainedAndHidden = {
+  kind: 246,
+  level: neededLevel.hiddenItems,
+  fields: { ...removal, isHidden: b.boolean },
 };

@@ -71,6 +71,10 @@ export interface Fate {
    * keeps no copy, and this is what the scripts do besides.
    */
   readonly forwarding?: 'stopped' | 'only';
+  /** The mailbox keeps a copy that only administrators see (delivery/hidden-copies.ts). */
+  readonly hiddenIn?: Folder | undefined;
+  /** For the tracking log, if no script has discarded it. */
+  readonly discardedBy?: string;
   readonly marks: readonly Mark[];
   /** An absence note, or the notice of a rejection. */
   readonly reply?: Delivery | undefined;

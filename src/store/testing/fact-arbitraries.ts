@@ -151,6 +151,15 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
     type: type('RetainedPurged'),
     folders: fc.array(fc.record({ folderId: id, ranges }), { maxLength: 4 }),
   }),
+  RetainedHidden: fc.record({
+    type: type('RetainedHidden'),
+    folders: fc.array(fc.record({ folderId: id, ranges }), { maxLength: 4 }),
+  }),
+  PurgesSet: fc.record({
+    type: type('PurgesSet'),
+    mailboxId: id,
+    rows: fc.array(fc.record({ purgedMs: id, json: fc.option(fc.json()) }), { maxLength: 4 }),
+  }),
   RetainedRestored: fc.record({
     type: type('RetainedRestored'),
     targetFolderId: id,

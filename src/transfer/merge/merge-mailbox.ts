@@ -25,7 +25,7 @@ export interface MergeGuide<M> {
   /** In the order in which they are to be added. */
   missing(): Promise<readonly M[]>;
   /** After they were added. */
-  finish(): Promise<void>;
+  finish?(): Promise<void>;
 }
 
 export interface MessageContents {
@@ -92,7 +92,7 @@ export class MailboxMerger<M extends SourceMessage> {
         onProgress(`${missing.length} of ${inBackup} messages are missing`);
         restored ??= missing.length;
         await this.#bring(missing, onProgress);
-        await guide?.finish();
+        await guide?.finish?.();
         await this.#subscribe();
         return { restored, alreadyThere: inBackup - restored, inBackup };
       } catch (error) {

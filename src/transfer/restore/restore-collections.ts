@@ -2,6 +2,7 @@
  * Merges the calendars and address books of a backup into a live mailbox (store/collections/old-objects.ts). Shares,
  * the scheduling inbox and unprocessed invitations are left out.
  */
+
 import { runToEnd } from '../../base/async/turns.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
@@ -15,6 +16,7 @@ import type { DataSource } from '../../store/data/data-kind.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { StoredMessages } from '../../store/messages/stored-messages.ts';
 import { type MergePort, type MergeTarget, nameInRequests, withRetries } from '../merge/merge-mailbox.ts';
+import type { IsPurged } from './purged-contents.ts';
 
 interface Place {
   readonly collection: CollectionName;
@@ -23,10 +25,10 @@ interface Place {
 
 /** Problem('MailboxFull' | 'TooManyCollections' | …): what was restored until then stays. */
 export async function restoreCollections(
-  source: DataSource & { readonly packs: Packs; readonly mailbox: Mailbox },
+  source: DataSource & { readonly packs: Packs; readonly mailbox: Mailbox; readonly isPurged: IsPurged },
   target: MergeTarget,
   port: MergePort,
-): Promise<Record<MergeOutcome, number>> {
+): Promise<Record<MergeOutcome | 'purged', number>> {
   const { queries } = source;
   const stored = new StoredMessages(queries, source.packs);
   const saved = queries.folders(source.mailbox.id).flatMap((folder) => {
@@ -36,11 +38,13 @@ export async function restoreCollections(
     return { collection, properties: propertiesOf(source.mailboxState, folder), index };
   });
   const isForeign = source.mailbox.guid !== target.guid;
-  const counts = { written: 0, exists: 0, collides: 0 };
+  const counts = { written: 0, exists: 0, collides: 0, purged: 0 };
   for (const { index, ...place } of saved) {
     const request = { address: nameInRequests(target), isForeign, ...placeBelow(target.targetFolder, place) };
     const isCopy = (uid: string): boolean => saved.some((other) => other.index !== index && other.index.withUid(uid));
-    for (const batch of index.size === 0 ? [[]] : batchesOf([...index.entries()])) {
+    const wanted = [...index.entries()].filter(({ bodyId, revision }) => !source.isPurged(bodyId, revision, false));
+    counts.purged += index.size - wanted.length;
+    for (const batch of wanted.length === 0 ? [[]] : batchesOf(wanted)) {
       const objects = batch.map(({ bodyId, uid }) => ({
         message: stored.body(bodyId).toString(),
         isCopy: isCopy(uid),

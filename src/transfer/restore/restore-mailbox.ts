@@ -6,19 +6,26 @@
 import { isProblem, Problem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
+import { searchMethods } from '../../copy-api/search-methods.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
 import { savedData } from '../../store/data/mailbox-data.ts';
 import type { Database } from '../../store/database/database.ts';
+import type { Purge } from '../../store/discovery/purge-rows.ts';
 import { MailboxStateQueries } from '../../store/mailbox-state-queries.ts';
+import { StoredMessages } from '../../store/messages/stored-messages.ts';
 import { Queries } from '../../store/queries.ts';
 import {
+  heldMessages,
   MailboxMerger,
   type MergePort,
   type MergeResult,
   type MergeTarget,
+  nameInRequests,
   withRetries,
 } from '../merge/merge-mailbox.ts';
+import { missingMessages } from '../merge/merge-plan.ts';
 import { backupMail, mailboxInBackup } from './backup-mail.ts';
+import { purgedBy } from './purged-contents.ts';
 import { restoreCollections } from './restore-collections.ts';
 
 export interface MailboxRestore extends MergeTarget {
@@ -26,6 +33,8 @@ export interface MailboxRestore extends MergeTarget {
   readonly source: string;
   /** Given when the administrator has named no source. `source` is then the target's address. */
   readonly sourceGuid?: string | undefined;
+  /** Leaves out what Search-Mailbox has deleted from the target. */
+  readonly skipsPurged?: boolean | undefined;
 }
 
 /** One storage group as its backup has it. */
@@ -54,7 +63,7 @@ export async function restoreMailbox(
   backups: Backups,
   port: MergePort,
   onProgress: (line: string) => void,
-): Promise<MergeResult & { readonly lsn: number }> {
+): Promise<MergeResult & { readonly lsn: number; readonly sourceGuid: string }> {
   const wanted = order.sourceGuid ?? order.source;
   const open = [...backups.storageGroups];
   const misses: Miss[] = [];
@@ -95,9 +104,22 @@ async function mergeFrom(
     packs: copy.packs,
   };
   const mail = backupMail(source, order.sourceGuid ?? order.source);
-  const messages = await new MailboxMerger(mail, order, port).run(onProgress);
-  const { written, exists, collides } = await restoreCollections({ ...source, mailbox: mail.mailbox }, order, port);
-  const objects = written + exists + collides;
+  const isPurged = purgedBy(await purgesOf(order, port), new StoredMessages(source.queries, source.packs));
+  let purgedMail = 0;
+  const missing = async () => {
+    const all = missingMessages(mail.messages, await heldMessages(port, nameInRequests(order)), order.targetFolder);
+    const wanted = all.filter(({ bodyId, internalDateMs }) => !isPurged(bodyId, internalDateMs, true));
+    purgedMail = all.length - wanted.length;
+    return wanted;
+  };
+  const messages = await new MailboxMerger({ ...mail, guide: { missing } }, order, port).run(onProgress);
+  const backup = { ...source, mailbox: mail.mailbox, isPurged };
+  const { written, exists, collides, purged } = await restoreCollections(backup, order, port);
+  const objects = written + exists + collides + purged;
+  if (purgedMail + purged > 0)
+    onProgress(
+      `Warning: Search-Mailbox has deleted ${purgedMail + purged} of the items. Only -IncludePurged restores them.`,
+    );
   if (objects > 0) onProgress(`${written} of ${objects} events and contacts were restored`);
   if (collides > 0)
     onProgress(`Warning: the room is not free for ${collides} of the bookings. Give -TargetFolder to see them.`);
@@ -107,8 +129,19 @@ async function mergeFrom(
     for (const note of await withRetries(port.rest, () => call(port, messageMethods.restoreData, request)))
       onProgress(note);
   }
-  const [restored, alreadyThere] = [messages.restored + written, messages.alreadyThere + exists];
-  return { restored, alreadyThere, inBackup: messages.inBackup + objects, lsn: copy.lsn };
+  const [restored, alreadyThere] = [messages.restored + written, messages.alreadyThere - purgedMail + exists];
+  return {
+    restored,
+    alreadyThere,
+    inBackup: messages.inBackup + objects,
+    lsn: copy.lsn,
+    sourceGuid: mail.mailbox.guid,
+  };
+}
+
+async function purgesOf({ guid, skipsPurged }: MailboxRestore, port: MergePort): Promise<readonly Purge[]> {
+  if (!skipsPurged || guid === undefined) return [];
+  return await withRetries(port.rest, () => call(port, searchMethods.purges, { guid }));
 }
 
 /** What a backup that lacks the mailbox knows of it. */

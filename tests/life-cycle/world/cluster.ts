@@ -125,6 +125,8 @@ export class Cluster extends FakeCluster {
       return { database, packs, lsn: database.appliedLsn, close: () => database.close() };
     };
     const port = { ...this.#activeCopy(storageGroup), rest: () => sleep(this.#clock, 1_000) };
-    return await restoreMailbox(order, { storageGroups: [storageGroup], open }, port, () => undefined);
+    return await restoreMailbox(order, { storageGroups: [storageGroup], open }, port, (line) =>
+      this.reportProgress(line),
+    );
   }
 }

@@ -27,8 +27,13 @@ export const getRecoverableItems = declareCommand({
     { name: 'Received', type: 'time', description: "The message's date in its folder." },
     { name: 'Deleted', type: 'time', description: 'When it was deleted.' },
     { name: 'Size', type: 'text', description: 'The size of the message.' },
+    {
+      name: 'Hidden',
+      type: 'boolean',
+      description: 'It was purged, or only a hold keeps it. Its user does not see it.',
+    },
   ],
-  table: ['Identity', 'Folder', 'Deleted', 'Size', 'Subject'],
+  table: ['Identity', 'Folder', 'Deleted', 'Size', 'Hidden', 'Subject'],
   examples: [{ line: 'Get-RecoverableItems anna@example.test', what: 'Lists what Anna can recover.' }],
   handler: async (context, { Identity: identity, ResultSize: limit }) => {
     const mailbox = await findMailbox(context, identity);
@@ -48,5 +53,6 @@ function itemRow(item: ListedItem) {
     Received: isoTime(item.internalDateMs),
     Deleted: isoTime(item.removedMs),
     Size: printSize(item.sizeBytes),
+    Hidden: item.isHidden === true,
   };
 }

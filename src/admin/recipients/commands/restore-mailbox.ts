@@ -2,16 +2,20 @@
  * Restore-Mailbox: merges one mailbox from a backup into the running system. Where Exchange mounts a recovery storage
  * group, the host with the backup builds a temporary copy.
  */
+
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';
+import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { anyNode } from '../../archive/store-check.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEach } from '../../each-storage-group.ts';
 import { formatPosition, hostNamed, isCalled, storageGroupsOf } from '../../objects.ts';
-import { lineOfText, name } from '../../schemas.ts';
+import { flag, lineOfText, name } from '../../schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
+import { warnOfErasure } from '../erasure/erase-mailbox.ts';
 import { jobTarget } from '../mailbox-requests.ts';
 import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
 import { moveSourcesIn } from '../removed-mailboxes.ts';
@@ -41,6 +45,7 @@ export const restoreMailbox = declareCommand({
         'The storage group in the archive that had the mailbox at that time. Default: it is searched for. Not with -Path.',
       ).optional(),
       TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
+      IncludePurged: flag('Also restores what Search-Mailbox -DeleteContent has deleted.'),
       Server: name(
         'The host that has the folder, or space for the temporary copy. Default: the host that runs the command; for the archive, a node.',
       ).optional(),
@@ -86,18 +91,21 @@ export const restoreMailbox = declareCommand({
     const source = named === undefined ? { source: address, sourceGuid: guid } : { source: named };
     const elsewhere = from.sourceGroup === undefined ? { otherGroups: await otherGroupsOf(context, found) } : from;
     const target = { ...(await jobTarget(context, found.mailbox)), targetFolder };
-    const order = { storageGroup: found.group.name, path, until, ...source, ...target, ...elsewhere };
+    const skipsPurged = !parameters.IncludePurged && formatLevelOf(await context.register()) >= neededLevel.hiddenItems;
+    const order = { storageGroup: found.group.name, path, until, ...source, ...target, ...elsewhere, skipsPurged };
     // Only the nodes have to reach the archive.
     const wantsNode = path === null && parameters.Server === undefined;
     const host = await (wantsNode
       ? anyNode(context, `Cannot restore ${identity}`)
       : hostNamed(context, parameters.Server));
-    const { restored, alreadyThere, inBackup, lsn } = await context.askHost(
-      host,
-      transferMethods.restoreMailbox,
-      order,
-      (line) => context.reportProgress(line),
-    );
+    const {
+      restored,
+      alreadyThere,
+      inBackup,
+      lsn,
+      sourceGuid = guid,
+    } = await context.askHost(host, transferMethods.restoreMailbox, order, (line) => context.reportProgress(line));
+    if (sourceGuid !== guid) await warnOfErasure(context, sourceGuid, address);
     return [
       {
         Identity: address,

@@ -11,7 +11,7 @@ export const restoreRecoverableItems = declareCommand({
   name: 'Restore-RecoverableItems',
   synopsis: 'Recovers deleted messages, events and contacts.',
   description:
-    "Restores a mailbox's deleted messages, with their flags and dates, to their original folder or the given one; a missing folder is recreated. Clients see them as new messages. Without -Item, restores all of them, most recently deleted first, 10,000 per run. They count toward the quota again. An event or contact always returns to its calendar or address book, unless its UID is in use again or it would book a room twice. The item of a deleted calendar or address book restores all that it had.",
+    "Restores a mailbox's deleted messages, with their flags and dates, to their original folder or the given one; a missing folder is recreated. Clients see them as new messages. Without -Item, restores all of them, also those that are hidden from the user, most recently deleted first, 10,000 per run. They count toward the quota again. An event or contact always returns to its calendar or address book, unless its UID is in use again or it would book a room twice. The item of a deleted calendar or address book restores all that it had.",
   parameters: () =>
     z.strictObject({
       Identity: mailboxIdentity,
@@ -36,15 +36,14 @@ export const restoreRecoverableItems = declareCommand({
   handler: async (context, { Identity: identity, Item: items, TargetFolder: folderName = null }) => {
     const found = await findMailbox(context, identity);
     const request = { items: items?.map(itemOf) ?? null, folderName };
-    const { restored, skipped: { exists, collides } = { exists: 0, collides: 0 } } = await restoreDeletedItems(
-      context,
-      found,
-      request,
-    );
+    const { restored, skipped, hidden } = await restoreDeletedItems(context, found, request);
+    const { exists, collides } = skipped ?? { exists: 0, collides: 0 };
     const warn = (text: string): void => context.reportProgress(`Warning: ${text}`);
     const { maxRecoverableItems: limit } = adminLimits;
     if (items === undefined && restored + exists + collides >= limit)
       warn(`at most ${limit} items are restored per run. Run it again for any that are left.`);
+    if (items === undefined && hidden !== undefined)
+      warn(`${hidden} of the messages were purged, or kept only by a hold. The user can read them now.`);
     if (exists > 0)
       warn(`the mailbox has another version of ${exists} of the events and contacts. These stay deleted.`);
     if (collides > 0) warn(`the room is not free for ${collides} of the bookings. These stay deleted.`);

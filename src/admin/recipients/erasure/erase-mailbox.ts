@@ -2,13 +2,13 @@
 import * as v from 'valibot';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { formatLevelOf, mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { mailboxGuid } from '../../../copy-api/copy-protocol.ts';
 import { foldedName } from '../../../copy-api/mailbox-names.ts';
 import { retentionMethods } from '../../../copy-api/retention/retention-methods.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEach, listAll } from '../../each-storage-group.ts';
-import { type StorageGroup, storageGroupsOf } from '../../objects.ts';
+import { isoTime, type StorageGroup, storageGroupsOf } from '../../objects.ts';
 import { removedMailboxesIn } from '../mailbox-requests.ts';
 import { mailboxesCalled, noMailbox, selectNamed } from '../mailboxes.ts';
 
@@ -58,6 +58,24 @@ export async function eraseMailbox(context: AdminContext, guid: string): Promise
     (['moving', 'purged', 'rights'] as const).flatMap((presence) => left.get(presence) ?? []),
     false,
   );
+}
+
+/** For a restore that has copied the mail of mailbox `guid` into `target`. */
+export async function warnOfErasure(context: AdminContext, guid: string, target: string): Promise<void> {
+  const document = await context.register();
+  if (formatLevelOf(document) < neededLevel.retention) return;
+  const { answers, silent } = await askEach(storageGroupsOf(document), ({ name }) =>
+    context.askActiveCopy(name, retentionMethods.erasures, { guid }),
+  );
+  const [erasure] = answers.flat();
+  if (erasure !== undefined)
+    context.reportProgress(
+      `Warning: mailbox ${guid} was erased at ${isoTime(erasure.erasedMs)}, and ${target} now has its data again. If the erasure must stand, run Remove-Mailbox ${target} -Permanent.`,
+    );
+  else if (silent.length > 0)
+    context.reportProgress(
+      `Warning: a storage group does not respond, so mailbox ${guid} may have been erased. Check it later with Get-MailboxErasure ${guid}.`,
+    );
 }
 
 async function presenceOf(context: AdminContext, guid: string) {

@@ -3,8 +3,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
-import { searchLimits } from '../../../copy-api/limits.ts';
+import { formatLevelOf, mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { MAX_CRITERION_CHARACTERS } from '../../../mail/limits.ts';
 import { foldForSearch } from '../../../mail/search/search-fold.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -23,7 +23,7 @@ const PATH_CHARACTERS = 1_000;
 
 function criterion(description: string) {
   // Text that folds to nothing would match every message.
-  return lineOfText(searchLimits.criterionCharacters)
+  return lineOfText(MAX_CRITERION_CHARACTERS)
     .refine((text) => foldForSearch(text).trim() !== '', 'it is empty')
     .describe(description)
     .optional();
@@ -38,7 +38,9 @@ const parameters = () =>
     Text: criterion('Text in the header or body. It needs the role Server Administrator.'),
     Start: periodBound('The earliest time of receipt'),
     End: periodBound('The latest time of receipt'),
-    DeleteContent: flag('Deletes the matches. Restore-RecoverableItems recovers them.'),
+    DeleteContent: flag(
+      'Deletes the matches, and those that are still queued. Only Restore-RecoverableItems recovers them.',
+    ),
     ExportPath: lineOfText(PATH_CHARACTERS)
       .startsWith('/', 'an absolute path is expected')
       .describe('A new or empty folder for the matches, as .eml files. It needs the role Server Administrator.')
@@ -128,6 +130,7 @@ async function orderOf(context: AdminContext, given: Given): Promise<SearchOrder
     only: found && { guid: found.mailbox.guid, storageGroup: found.group.name },
     criteria,
     deletes: given.DeleteContent,
+    isFinal: given.DeleteContent && formatLevelOf(document) >= neededLevel.hiddenItems,
     maxRows: given.ResultSize,
   };
 }

@@ -23,6 +23,9 @@ import { storageMethods } from '../../storage-methods.ts';
 import { askToFetch, describeExpectedLoss, fromArchiveParameter, recordFetch, withFetch } from '../archive-fetch.ts';
 import { describeMissing, type Missing } from '../loss.ts';
 
+const UNDONE_DELETIONS =
+  'Warning: erasures and purges after that point are undone. Get-QuarantinedChange names them; run them again.';
+
 interface Candidate {
   readonly group: StorageGroup;
   readonly host: string;
@@ -106,6 +109,7 @@ export const restoreStorageGroupCopy = declareCommand({
         : await context.askHost(host, storageMethods.activate, order, (line) => context.reportProgress(line));
     if (meansOtherDisk(parameters)) await note(undefined);
     if (archive !== null) await recordFetch(context, { storageGroup: group.name, copy: host }, archive);
+    if (parameters.RestorePoint !== undefined) context.reportProgress(UNDONE_DELETIONS);
     const loss = await actualLoss(context, candidate, parameters, archive);
     return [{ Identity: group.identity, ActiveCopy: host, Loss: loss }];
   },

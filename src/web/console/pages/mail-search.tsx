@@ -143,7 +143,7 @@ function deleteMatches(criteria: Given): Task {
     fixed: { ...criteria, DeleteContent: true },
     label: 'Delete messages',
     intro:
-      'Deletes every matching message, including any that has arrived since the search. They stay recoverable for as long as each mailbox keeps deleted items.',
+      'Deletes every matching message, including any that has arrived since the search. An administrator can restore them for as long as each mailbox keeps deleted items.',
     submit: 'Delete',
     isDestructive: true,
     done: (row) => `${messages(row['TotalDeleted'])} deleted.`,

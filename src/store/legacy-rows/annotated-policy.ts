@@ -1,20 +1,22 @@
 /**
- * Stores the parts of the mail policy apart from the organisation's other settings, which are read for each outgoing
- * message. A part is split into short rows, because SQLite reads all of a long row whenever a lookup compares its key.
+ * The parts of the mail policy before schema 26 (outbox/policy-rows.ts): annotations of a reserved owner. A part is
+ * split into short rows, because SQLite reads all of a long row whenever a lookup of any annotation compares its key.
  */
-import type { Database } from './database/database.ts';
-import { type OwnersRow, OwnersRows } from './legacy-rows/owners-rows.ts';
-import { ALL_MAILBOXES, type Annotation } from './mailbox-state.ts';
+import type { Database } from '../database/database.ts';
+import { ALL_MAILBOXES, type Annotation } from '../mailbox-state.ts';
+import { type OwnersRow, OwnersRows } from './owners-rows.ts';
 
 const POLICY_OWNER = 0xff_ff_ff_00;
 const ROW_BYTES = 800;
 /** A row is named after its part, followed by a space and its number. */
 const NUMBER_DIGITS = 5;
 
-export class PolicyRows {
+export class AnnotatedPolicy {
+  readonly #database: Database;
   readonly #rows: OwnersRows;
 
   constructor(database: Database) {
+    this.#database = database;
     this.#rows = new OwnersRows(database, POLICY_OWNER);
   }
 
@@ -34,6 +36,10 @@ export class PolicyRows {
       const number = String(offset / ROW_BYTES).padStart(NUMBER_DIGITS, '0');
       this.#rows.set(ALL_MAILBOXES, `${name} ${number}`, value.subarray(offset, offset + ROW_BYTES));
     }
+  }
+
+  clear(): void {
+    this.#database.prepare(`DELETE FROM ${this.#rows.rows}`).run();
   }
 }
 
