@@ -261,8 +261,9 @@ export const neededLevel = {
   // The [customer](docs/guide/hosting-customers.md#customers) of each domain. Below: `Set-AcceptedDomain -Customer` is
   // refused. Domains belong together while they have the same administrators, so check a removal of one first.
   customers: 9,
-  // The [mail policy for added recipients](docs/guide/transport-rules.md#forwarded-mail). Below: groups, forwardings,
-  // redirects, automatic replies and a domain's copies pass no rule or list, and such copies are not counted or held.
+  // Schema 28: the [mail policy for added recipients](docs/guide/transport-rules.md#forwarded-mail). Below: groups,
+  // forwardings, redirects, automatic replies and a domain's copies pass no rule or list, and such copies are not
+  // counted or held. An outside author's mail is forwarded with its tags and disclaimers.
   onwardPolicy: 9,
   // A [revocation](docs/guide/mailbox-access.md#revoking) clears the user's block and allow lists. Below: they stay,
   // and `Get-MailboxAccess` does not list them.

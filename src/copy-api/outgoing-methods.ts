@@ -68,6 +68,8 @@ const workSchema = v.strictObject({
       trace: v.string(),
       /** From format level 8 on: the results are to say which recipients are gone. */
       hasFallbacks: v.optional(v.boolean()),
+      /** From format level 9 on: `undo` has a response for it. */
+      hasUndo: v.optional(v.boolean()),
     }),
   ),
 });
@@ -118,6 +120,13 @@ export const outgoingMethods = {
   contents: defineMethod('outgoing-contents', {
     ...sending,
     request: v.strictObject({ id: count, from: count, asItCame: v.optional(v.boolean()) }),
+    response: BYTES,
+  }),
+  /** As of Delivery. Empty if the message has none. */
+  undo: defineMethod('outgoing-undo', {
+    ...sending,
+    level: neededLevel.onwardPolicy,
+    request: v.strictObject({ id: count }),
     response: BYTES,
   }),
   results: defineMethod('outgoing-results', {

@@ -220,6 +220,7 @@ function mailHandlers(
 function outgoingHandlers(outgoing: OutgoingWriter): Pick<Handlers, OutgoingFact['type']> {
   return {
     OutgoingAccepted: (fact, lsn) => outgoing.accepted(fact, lsn),
+    OutgoingUndoKept: (fact) => outgoing.undoKept(fact),
     OutgoingChanged: (fact) => outgoing.changed(fact),
     OutgoingRemoved: (fact, lsn) => outgoing.removed(fact, lsn),
     SendingSet: (fact) => outgoing.sendingSet(fact),

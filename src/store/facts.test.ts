@@ -58,6 +58,7 @@ test('facts: numbers of kinds: never change', () => {
     ['MessagesExpunged', 13],
     ['MessagesRetained', 14],
     ['RetainedPurged', 15],
+    ['OutgoingUndoKept', 249],
     ['RetainedHidden', 247],
     ['PurgesSet', 248],
     ['RetainedRestored', 16],

@@ -24,6 +24,7 @@ import { SettingRows } from './mailbox-settings/setting-rows.ts';
 import { encodeMailboxes, mailboxesServed } from './messages/delivery-history.ts';
 import { IdentityTable } from './messages/identity-table.ts';
 import { SaveDates } from './messages/save-dates.ts';
+import { UndoRows } from './outbox/undo-rows.ts';
 import { AccessRows } from './recipients/access-rows.ts';
 import { AccountRows } from './recipients/account-rows.ts';
 import { AddressChanges } from './recipients/address-changes.ts';
@@ -107,6 +108,7 @@ export class Queries {
   readonly saveDates: SaveDates;
   readonly temporary: TemporaryRows;
   readonly ages: MessageAges;
+  readonly undos: UndoRows;
   readonly purges: PurgeRows;
   readonly former: FormerMailboxes;
   readonly imported: ImportedRows;
@@ -133,6 +135,7 @@ export class Queries {
     this.saveDates = new SaveDates(database);
     this.temporary = new TemporaryRows(database);
     this.ages = new MessageAges(database);
+    this.undos = new UndoRows(database);
     this.purges = new PurgeRows(database);
     this.former = new FormerMailboxes(database);
     this.imported = new ImportedRows(database);

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { QUARANTINE_FOLDER } from '../../src/mail/mailbox-name.ts';
 import { probeSender } from '../../src/mail/transit/probe-sender.ts';
 import { ANNA, BO, EVA, FIRST, HELLO, LOG, PASSWORD, REJECT, startRules, TEAM } from '../life-cycle/start-rules.ts';
-import { FRIEND, SECOND, STORAGE_GROUPS, STRANGER } from '../life-cycle/world/names.ts';
+import { FRIEND, PARTNER, SECOND, STORAGE_GROUPS, STRANGER } from '../life-cycle/world/names.ts';
 
 type Story = Awaited<ReturnType<typeof startRules>>;
 
@@ -101,6 +101,53 @@ test("forwarded mail: outgoing rules: replies and own authors get the disclaimer
   assert.deepEqual(await subjects(STRANGER, FRIEND), ['Away', 'theirs | ours']);
   const hasFooter = [...mailOf(STRANGER), ...mailOf(FRIEND)].map((text) => text.includes('A Ltd'));
   assert.deepEqual(hasFooter, [true, false, true]);
+});
+
+for (const [mode, lines] of [
+  ['sync', 1],
+  ['async', 1],
+  ['sync', 200_000],
+] as const)
+  test(`forwarded mail: an outsider's, ${mode}, ${lines} lines: it leaves as it came, and local recipients keep their tags`, async (t) => {
+    const { world, run, rule, send, mailOf, subjects } = await startRules(t);
+    world.frontEnd.mode = mode;
+    const warning = { FromScope: 'NotInOrganization', ApplyHtmlDisclaimerText: 'Von außen' };
+    await rule('External', { ...warning, PrependSubject: '[External]' });
+    await rule('Own', { PrependSubject: '[B]', SetHeaderName: 'X-By', SetHeaderValue: 'b' }, 'b.test');
+    await run('New-DistributionGroup', { Identity: VIA, Members: [LOG, EVA, PARTNER], StorageGroup: FIRST });
+    await run('Set-Mailbox', { Identity: EVA, ForwardingAddress: FRIEND, DeliverToMailboxAndForward: true });
+    const text = `Subject: Hello\n\n${'A line of signed text\n'.repeat(lines)}`;
+    await send(STRANGER, [VIA], text);
+    await subjects();
+    await world.failOver(FIRST);
+    world.frontEnd.partnerOutcome = 'delivered';
+    world.clock.skip(3_600_000);
+    assert.deepEqual(await subjects(LOG, EVA, PARTNER, FRIEND), [
+      '[External] Hello',
+      'Your mail is forwarded to a new address | [B] [External] Hello',
+      'Hello',
+      'Hello',
+    ]);
+    const sent = `From: ${STRANGER}\n${text}`.replaceAll('\n', '\r\n');
+    // Of a large message, the remote server keeps only the beginning.
+    for (const left of [...mailOf(PARTNER), ...mailOf(FRIEND)])
+      assert.equal(left.slice(left.indexOf('\nFrom: ') + 1).slice(0, 500), sent.slice(0, 500));
+    assert.deepEqual([/^X-By: b/m.test(mailOf(FRIEND).join()), /Von au/.test(mailOf(EVA).join())], [true, true]);
+  });
+
+test("between customers: a sender's rule adds a tag or a field: the receiver's conditions see it", async (t) => {
+  const { rule, send, subjects } = await startRules(t);
+  await rule('Advert', { SubjectContainsWords: ['one'], PrependSubject: 'Lottery' }, 'a.test');
+  await rule('Field', { SubjectContainsWords: ['two'], SetHeaderName: 'X-Bulk', SetHeaderValue: 'yes' }, 'a.test');
+  await rule('No lottery', { SubjectContainsWords: ['lottery'], ...REJECT }, 'b.test');
+  await rule(
+    'Bulk',
+    { HeaderContainsMessageHeader: 'X-Bulk', HeaderContainsWords: ['yes'], PrependSubject: '[Bulk]' },
+    'b.test',
+  );
+  assert.equal(await send(ANNA, [EVA], about('one')), 550);
+  await send(ANNA, [EVA, BO], about('two'));
+  assert.deepEqual(await subjects(EVA, BO), ['[Bulk] two', 'two']);
 });
 
 for (const mode of ['sync', 'async'] as const)

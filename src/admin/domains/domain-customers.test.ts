@@ -12,7 +12,7 @@ function story(formatLevel = 9) {
       hoster('Add-ExchangeAdministrator', { Identity, Role: 'ViewOnlyAdmin', Password: 'twelve letters', Domains }),
     dismiss: (Identity: string) => hoster('Remove-ExchangeAdministrator', { Identity }),
     assign: (Identity: string, Customer: string) => hoster('Set-AcceptedDomain', { Identity, Customer }),
-    /** Of example.test, own.test and rival.test. */
+    /** The customer of each domain, in the order example.test, own.test, rival.test. */
     customers: async () => (await hoster('Get-AcceptedDomain')).map((row) => row['Customer']),
   };
 }

@@ -45,7 +45,8 @@ function isShown({ caller }: AdminContext, { domain }: TransportRule): boolean {
 }
 
 /**
- * Before a removal. Another customer's rule does not prevent it, or anybody could make a mailbox permanent.
+ * Before a removal. Only a rule that the caller can see prevents it. Otherwise one customer's rule could keep the
+ * administrator of another from removing a mailbox.
  * Problem('JournalInUse')
  */
 export async function checkRemoval(context: AdminContext, { guid, address }: Recipient): Promise<void> {

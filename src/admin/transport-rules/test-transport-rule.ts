@@ -12,9 +12,10 @@ import { repairedContent } from '../../mail/message/repaired-content.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
 import { calendarFilesIn } from '../../mail/transport-rules/calendar-files.ts';
 import { editMessage } from '../../mail/transport-rules/edits.ts';
-import { compileRules, matchRules, ownersOf, type RuledMessage } from '../../mail/transport-rules/evaluation.ts';
+import { compileRules, ownersOf, type RuledMessage } from '../../mail/transport-rules/evaluation.ts';
 import { ruleLimits } from '../../mail/transport-rules/limits.ts';
 import { outcomeOf, type RuleOutcome } from '../../mail/transport-rules/outcome.ts';
+import { matchBothSteps } from '../../mail/transport-rules/receivers-step.ts';
 import { ruleIdentity, userScopes } from '../../mail/transport-rules/rule.ts';
 import { declareCommand, type Row } from '../command.ts';
 import { visibleRules } from '../policy-storage/read-rules.ts';
@@ -77,7 +78,7 @@ export const testTransportRule = declareCommand({
     const embedded = await calendarFilesIn(piecesOf(bytes), parsed.root, yieldTurn);
     const content = { bytes, sizeBytes: bytes.length, root: parsed.root, embedded };
     const message = { ...content, sender, recipients, isMember, isSameCustomer };
-    const matched = present(await runInTurns(matchRules(sets, message), yieldTurn), 'All groups were read');
+    const matched = present(await runInTurns(matchBothSteps(sets, message), yieldTurn), 'All groups were read');
     const addressOf = await currentAddresses(context, matched.flat());
     const rows: Row[] = [];
     for (const [index, party] of recipients.entries()) {

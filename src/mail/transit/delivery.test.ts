@@ -25,8 +25,12 @@ const deliveries: fc.Arbitrary<Delivery> = fc.record(
     trace: text,
     bytes: bytes(500),
     structure: bytes(100),
+    undo: bytes(100),
   },
-  { noNullPrototype: true },
+  {
+    noNullPrototype: true,
+    requiredKeys: ['deliveryId', 'acceptedMs', 'sender', 'recipients', 'trace', 'bytes', 'structure'],
+  },
 );
 
 const results: fc.Arbitrary<DeliveryResult> = fc.oneof(

@@ -26,6 +26,8 @@ export interface Delivery {
   readonly coming?: RemoteBytes | undefined;
   /** encodeStructure(parseMessage(bytes)), made by the hub. */
   readonly structure: Buffer;
+  /** From format level 9 on, for mailboxes: transport-rules/undo.ts. The outbox keeps it for forwarded mail. */
+  readonly undo?: Buffer | undefined;
   /** Its recipients are in other domains: it goes to the outbox of its sender's storage group. */
   readonly isOutgoing?: true;
 }
@@ -61,6 +63,7 @@ export const deliveryLimits = {
   maxTraceBytes: 4_096,
   maxMessageBytes: 64 * MIB,
   maxStructureBytes: 64 * MIB,
+  maxUndoBytes: 4 * MIB,
   /** Code and message of one refusal. */
   maxReasonBytes: 1_024,
 };
@@ -74,6 +77,8 @@ export function maxRecipientsAt(formatLevel: number): number {
 const FORMAT = 1;
 /** The same fields, of mail that leaves: an earlier version must not look for mailboxes of its recipients. */
 const OUTGOING_FORMAT = 2;
+/** As FORMAT, with an undo before the structure. */
+const UNDO_FORMAT = 3;
 
 const formatUpTo = (what: string, highest: number) =>
   b.checked(what, b.u8, (format) => (format < FORMAT || format > highest) && `format ${format} is unknown here`);
@@ -92,21 +97,35 @@ function textOf(what: string, maxBytes: number): b.Layout<string> {
 
 const recipient = textOf('the recipient', deliveryLimits.maxAddressBytes);
 const headFields = {
-  format: formatUpTo('a delivery', OUTGOING_FORMAT),
+  format: formatUpTo('a delivery', UNDO_FORMAT),
   deliveryId: b.raw(deliveryLimits.idBytes),
   acceptedMs: b.u64,
 };
 const head = b.struct(headFields);
-/** `bytes`: as many of the message's `sizeBytes` as are here. */
-const announced = b.struct({
+const envelopeFields = {
   ...headFields,
   sender: textOf('the sender', deliveryLimits.maxAddressBytes),
   recipients: b.list(recipient, deliveryLimits.maxRecipients),
   trace: textOf('the trace', deliveryLimits.maxTraceBytes),
+};
+/** `bytes`: as many of the message's `sizeBytes` as are here. */
+const contentFields = {
   structure: bytesOf('the structure', deliveryLimits.maxStructureBytes),
   sizeBytes: lengthOf('the message', deliveryLimits.maxMessageBytes),
   bytes: b.rest,
+};
+const announced = b.struct({ ...envelopeFields, ...contentFields });
+const withUndo = b.struct({
+  ...envelopeFields,
+  undo: bytesOf('the undo', deliveryLimits.maxUndoBytes),
+  ...contentFields,
 });
+
+type Announced = b.ValueOf<typeof announced> & { readonly undo?: Buffer };
+
+function decodeFields(encoded: Uint8Array): Announced {
+  return encoded[0] === UNDO_FORMAT ? b.decode(withUndo, encoded) : b.decode(announced, encoded);
+}
 
 const NO_BYTES = Buffer.alloc(0);
 
@@ -124,25 +143,28 @@ export function encodeBeforeMessage(delivery: Delivery): Buffer {
   const { deliveryId, acceptedMs, sender, recipients, trace, structure } = delivery;
   const sizeBytes = sizeOf(delivery);
   const before = { format, deliveryId, acceptedMs, sender, recipients, trace, structure, sizeBytes, bytes: NO_BYTES };
-  return b.encode(announced, before, roomForTexts + delivery.structure.length);
+  const { undo } = delivery;
+  if (undo === undefined || delivery.isOutgoing) return b.encode(announced, before, roomForTexts + structure.length);
+  return b.encode(withUndo, { ...before, format: UNDO_FORMAT, undo }, roomForTexts + structure.length + undo.length);
 }
 
 /** Problem('Malformed'). Message, structure and id are views into `encoded`, not copies. */
 export function decodeDelivery(encoded: Uint8Array): Delivery {
-  const fields = b.decode(announced, encoded);
+  const fields = decodeFields(encoded);
   if (fields.bytes.length === fields.sizeBytes) return deliveryOf(fields);
   throw b.malformed('the message', `it has ${fields.bytes.length} bytes in place of ${fields.sizeBytes}`);
 }
 
 /** The same of a message of which only the beginning is here. Problem('Malformed') */
 export function decodeAnnouncedDelivery(encoded: Uint8Array): Delivery & { readonly sizeBytes: number } {
-  const fields = b.decode(announced, encoded);
+  const fields = decodeFields(encoded);
   return { ...deliveryOf(fields), sizeBytes: fields.sizeBytes };
 }
 
-function deliveryOf(fields: b.ValueOf<typeof announced>): Delivery {
+function deliveryOf(fields: Announced): Delivery {
   const { format, deliveryId, acceptedMs, sender, recipients, trace, structure, bytes } = fields;
   const delivery = { deliveryId, acceptedMs, sender, recipients, trace, structure, bytes };
+  if (fields.undo !== undefined) return { ...delivery, undo: fields.undo };
   return format === OUTGOING_FORMAT ? { ...delivery, isOutgoing: true } : delivery;
 }
 

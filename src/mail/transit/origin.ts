@@ -28,6 +28,11 @@ export function originOf({
   return LOGIN.test(received) ? 'login' : 'outside';
 }
 
+/** Its author's signature, if it has one, is not ours to renew. */
+export function hasOutsideAuthor(trace: Parameters<typeof originOf>[0]): boolean {
+  return ['outside', 'redirect'].includes(originOf(trace));
+}
+
 /** The address that logged in, with '?' for its brackets. `received` may be a whole trace. */
 export function loginIn(received: string): string | undefined {
   return LOGIN.exec(received)?.[2];

@@ -12,6 +12,7 @@ import { disclaimerOf, withDisclaimerText } from './disclaimer-text.ts';
 import { editMessage } from './edits.ts';
 import type { Actions } from './rule.ts';
 import { spliced } from './splices.ts';
+import { undone, undoOf } from './undo.ts';
 
 const FOOTER = 'Müller AG, 東京';
 const APPEND: Actions = { ApplyHtmlDisclaimerText: FOOTER };
@@ -21,16 +22,11 @@ const mail = (text: string): Buffer => Buffer.from(text.replaceAll('\n', '\r\n')
 const multipart = (subtype: string, ...parts: string[]): string =>
   `Content-Type: multipart/${subtype}; boundary=${subtype}\n\n${parts.map((part) => `--${subtype}\n${part}\n`).join('')}--${subtype}--\n`;
 
+const rulesOf = (...all: Actions[]) =>
+  all.map((actions) => ({ secret: '', name: '', isEnabled: true, conditions: {}, exceptions: {}, actions }));
+
 async function edit(bytes: Buffer, ...all: Actions[]): Promise<Buffer> {
-  const rules = all.map((actions) => ({
-    secret: '',
-    name: '',
-    isEnabled: true,
-    conditions: {},
-    exceptions: {},
-    actions,
-  }));
-  return await wholeOf(await editMessage(piecesOf(bytes), findHeaderEnd(bytes), rules, noPause), noPause);
+  return await wholeOf(await editMessage(piecesOf(bytes), findHeaderEnd(bytes), rulesOf(...all), noPause), noPause);
 }
 
 /** What an independent parser shows, without white space. */
@@ -157,6 +153,29 @@ test('subject tags: any subject: each is shown once, in the order of the rules',
 test("header fields: two rules set one field: the first wins, and the sender's values go", async () => {
   const rules = ['1', '2'].map((SetHeaderValue) => ({ SetHeaderName: 'X-A', SetHeaderValue }));
   assert.deepEqual(await edit(mail('x-a: 8\nTo: b\nX-A: 9\n\nText\n'), ...rules), mail('X-A: 1\nTo: b\n\nText\n'));
+});
+
+test('undo: real mail that two hubs have edited: only the fields that rules have set remain', async () => {
+  const [field, front] = [{ SetHeaderName: 'X-By', SetHeaderValue: 'b' }, Buffer.from('Received: by us\r\n')];
+  const steps = [
+    rulesOf({ PrependSubject: '[Außen]' }, APPEND, PREPEND),
+    rulesOf(field, { PrependSubject: '[B]' }, APPEND),
+  ];
+  for (const { name, bytes: original } of corpusMails(61 * SAMPLE_STEP)) {
+    let [bytes, undo]: [Buffer, Buffer | undefined] = [original, undefined];
+    for (const rules of steps) {
+      const edited = await editMessage(piecesOf(bytes), findHeaderEnd(bytes), rules, noPause);
+      [bytes, undo] = [await wholeOf(edited, noPause), await undoOf(edited, rules, undo, noPause)];
+    }
+    const restore = async (message: Buffer) =>
+      wholeOf(await undone(piecesOf(message), undo ?? assert.fail(), noPause), noPause);
+    assert.ok(
+      (await restore(Buffer.concat([front, bytes]))).equals(Buffer.concat([front, await edit(original, field)])),
+      name,
+    );
+    const other = Buffer.alloc(bytes.length, 'x');
+    assert.ok((await restore(other)).equals(other), `${name}: another message of the same size stays as it is`);
+  }
 });
 
 test('splices: any range: it reads like the edited buffer', async () => {

@@ -18,7 +18,7 @@ import { base64Encoder, quotedPrintableEncoder } from '../transit/wire-encoders.
 import { isAttachment } from './content-tests.ts';
 import { type Disclaimer, type TextContent, withDisclaimerText } from './disclaimer-text.ts';
 import { ruleLimits } from './limits.ts';
-import { type Splice, spliced, withFields } from './splices.ts';
+import { type Splice, withFields } from './splices.ts';
 
 const SEALED = /^(?:multipart\/(?:signed|encrypted)|application\/pgp-encrypted)$/;
 /** As attachments these are ordinary files, and the text beside them is not signed. */
@@ -33,11 +33,15 @@ const CONTENT_FIELDS = new FieldNames([...MIME_FIELDS, 'content-length', 'mime-v
 const EMPTY_LINE_AT_END = /(?:^|\n)\r?\n$/;
 const CRLF = '\r\n';
 
-/** Returns `message` itself if it is signed or encrypted, or has the disclaimer. Problems as of Pieces. */
-export async function withDisclaimer(message: Pieces, disclaimer: Disclaimer, yieldTurn: YieldTurn): Promise<Pieces> {
+/** None if the message is signed or encrypted, or has the disclaimer. Problems as of Pieces. */
+export async function disclaimerSplices(
+  message: Pieces,
+  disclaimer: Disclaimer,
+  yieldTurn: YieldTurn,
+): Promise<Splice[]> {
   const { root } = await parseMessageInTurns(message, yieldTurn);
-  if (isSealed(root) || isSealedContent(root) || root.headerEnd > MAX_HEADER_BYTES) return message;
-  if (await hasInlinePgp(message, root)) return message;
+  if (isSealed(root) || isSealedContent(root) || root.headerEnd > MAX_HEADER_BYTES) return [];
+  if (await hasInlinePgp(message, root)) return [];
   const parts = textPartsOf(root, disclaimer.isPrepended);
   const splices: Splice[] = [];
   let mustWrap = parts.length === 0 || parts.length > ruleLimits.editedParts;
@@ -47,9 +51,9 @@ export async function withDisclaimer(message: Pieces, disclaimer: Disclaimer, yi
     splices.push(...(edits ?? []));
     await yieldTurn();
   }
-  if (!mustWrap) return spliced(message, splices);
+  if (!mustWrap) return splices;
   // Programs recognise a report only as the outermost part (RFC 6522).
-  return root.subtype === 'report' ? message : await wrapped(message, root, disclaimer, yieldTurn);
+  return root.subtype === 'report' ? [] : await wrapped(message, root, disclaimer, yieldTurn);
 }
 
 function isSealed({ type, subtype, children }: Part): boolean {
@@ -145,7 +149,7 @@ function encoded(bytes: Buffer, encoding: string): Buffer {
   return lines.at(-1) === 0x0a ? lines : Buffer.concat([lines, Buffer.from(`=${CRLF}`)]);
 }
 
-async function wrapped(message: Pieces, root: Part, disclaimer: Disclaimer, yieldTurn: YieldTurn): Promise<Pieces> {
+async function wrapped(message: Pieces, root: Part, disclaimer: Disclaimer, yieldTurn: YieldTurn): Promise<Splice[]> {
   const { sizeBytes } = message;
   const header = await message.read(0, root.headerEnd);
   const fields = await runInTurns(findFieldsInSteps(header, CONTENT_FIELDS), yieldTurn);
@@ -180,8 +184,8 @@ async function wrapped(message: Pieces, root: Part, disclaimer: Disclaimer, yiel
     ...inner,
     lines(''),
   ];
-  return spliced(message, [
+  return [
     { start: 0, end: root.headerEnd, bytes: Buffer.concat(opening) },
     { start: sizeBytes, end: sizeBytes, bytes: Buffer.concat([lines(''), ...last, lines(`--${boundary}--`)]) },
-  ]);
+  ];
 }

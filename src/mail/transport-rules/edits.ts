@@ -1,19 +1,24 @@
 /** Applies the actions of transport rules that change a message: subject tags, header fields and disclaimers. */
 import { runInTurns, type Steps, type YieldTurn } from '../../base/async/turns.ts';
-import { type Pieces, partOf, piecesOf } from '../../base/pieces.ts';
+import type { Pieces } from '../../base/pieces.ts';
 import { MAX_HEADER_BYTES, MAX_HEADER_TEXT_BYTES } from '../limits.ts';
 import { asEncodedWords, decodedWords, encodeWords } from '../message/encoded-word.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findFieldsInSteps, headerText } from '../message/header.ts';
-import { withDisclaimer } from './disclaimer.ts';
+import { disclaimerSplices } from './disclaimer.ts';
 import { disclaimerOf } from './disclaimer-text.ts';
-import type { Actions, TransportRule } from './rule.ts';
-import { withFields } from './splices.ts';
+import type { TransportRule } from './rule.ts';
+import { type Splice, spliced, withFields } from './splices.ts';
 
 const SUBJECT = new FieldNames(['subject']);
 /** What may precede a tag that counts as present: prefixes such as "Re:", and other tags. */
 const PREFIXES = /^(?:\p{L}{1,4} ?: ?|\[[^\]]{1,20}\] ?){0,6}$/u;
 const FOLD_FROM_BYTES = 200;
+
+export interface EditedMessage extends Pieces {
+  /** How it came about, in order. */
+  readonly steps: readonly { readonly before: Pieces; readonly splices: readonly Splice[] }[];
+}
 
 export function changesMessage({ actions }: TransportRule): boolean {
   return (actions.PrependSubject ?? actions.SetHeaderName ?? actions.ApplyHtmlDisclaimerText) !== undefined;
@@ -28,25 +33,33 @@ export async function editMessage(
   headerEnd: number,
   rules: readonly TransportRule[],
   yieldTurn: YieldTurn,
-): Promise<Pieces> {
+): Promise<EditedMessage> {
   const all = rules.map(({ actions }) => actions);
   const end = Math.min(headerEnd, MAX_HEADER_BYTES);
-  const bytes = await runInTurns(editHeader(await message.read(0, end), all), yieldTurn);
-  let edited = piecesOf(bytes, partOf(message, end, message.sizeBytes));
+  const bytes = await runInTurns(editHeader(await message.read(0, end), rules), yieldTurn);
+  let edited = withStep({ ...message, steps: [] }, [{ start: 0, end, bytes }]);
   if (all.every((each) => each.ApplyHtmlDisclaimerText === undefined)) return edited;
   const { Append = [], Prepend = [] } = Object.groupBy(all, (each) => each.ApplyHtmlDisclaimerLocation ?? 'Append');
   for (const { ApplyHtmlDisclaimerText: text, ApplyHtmlDisclaimerLocation: place } of [...Append, ...Prepend.reverse()])
-    if (text !== undefined) edited = await withDisclaimer(edited, disclaimerOf(text, place === 'Prepend'), yieldTurn);
+    if (text !== undefined)
+      edited = withStep(edited, await disclaimerSplices(edited, disclaimerOf(text, place === 'Prepend'), yieldTurn));
   return edited;
 }
 
-function* editHeader(original: Buffer, all: readonly Actions[]): Steps<Buffer> {
+function withStep(before: EditedMessage, splices: readonly Splice[]): EditedMessage {
+  return { ...spliced(before, splices), steps: [...before.steps, { before, splices }] };
+}
+
+export function* editHeader(original: Buffer, rules: readonly TransportRule[]): Steps<Buffer> {
+  const tags = new Set(rules.flatMap(({ actions }) => actions.PrependSubject ?? []));
+  return yield* withSetFields(tags.size === 0 ? original : yield* withTags(original, [...tags]), rules);
+}
+
+export function* withSetFields(header: Buffer, rules: readonly TransportRule[]): Steps<Buffer> {
   const fields = new Map<string, string>();
-  for (const { SetHeaderName: name, SetHeaderValue: value = '' } of all)
+  for (const { SetHeaderName: name, SetHeaderValue: value = '' } of rules.map(({ actions }) => actions))
     if (name !== undefined && !fields.has(name.toLowerCase()))
       fields.set(name.toLowerCase(), `${name}: ${encodeWords(value)}\r\n`);
-  const tags = new Set(all.flatMap(({ PrependSubject }) => PrependSubject ?? []));
-  const header = tags.size === 0 ? original : yield* withTags(original, [...tags]);
   if (fields.size === 0) return header;
   const removed = yield* findFieldsInSteps(header, new FieldNames(fields.keys()));
   return withFields(header, removed, Buffer.from([...fields.values()].join('')));

@@ -31,6 +31,7 @@ export const outboxHandlers: readonly CopyHandler[] = [
     if (piece !== undefined) return piece;
     throw new Problem('MessageNotFound', `Cannot send message ${id}: it is not in the outbox any more.`);
   }),
+  committed(outgoingMethods.undo, ({ outbox }, { id }) => outbox.undo(id) ?? Buffer.alloc(0)),
   committed(outgoingMethods.results, (_, { id, results }, { outgoing }) => outgoing().results(id, results)),
   committed(outgoingMethods.queues, (_, __, { outgoing }) => outgoing().queues.queues()),
   committed(outgoingMethods.queuesOfSenders, (_, own, { outgoing }) =>

@@ -153,10 +153,10 @@ export class OutgoingWork {
     const { originalId, acceptedMs, sender } = message;
     const { outbox } = this.#options.store;
     const trace = outbox.contents(id)?.trace ?? '';
-    if (originalId !== undefined)
-      return {
-        arrival: { deliveryId: originalId, acceptedMs, trace, ...(message.fallbacks && { hasFallbacks: true }) },
-      };
+    if (originalId !== undefined) {
+      const extras = { ...(message.fallbacks && { hasFallbacks: true }), ...(outbox.undo(id) && { hasUndo: true }) };
+      return { arrival: { deliveryId: originalId, acceptedMs, trace, ...extras } };
+    }
     if (departureOf(decodeTrace(trace), sender).isWrittenHere) return {};
     // An earlier hub reads no other field, and has no use for this one where all recipients are in other domains.
     return outbox.formatLevel >= neededLevel.origin

@@ -35,6 +35,10 @@ export class MemoryOutbox implements Outbox {
     return { sender, trace, sizeBytes: bytes.length, read: (start, end) => bytes.subarray(start, end) };
   }
 
+  undo(id: number): Buffer | undefined {
+    return this.#messages.get(id)?.delivery.undo;
+  }
+
   async change(id: number, next: (message: OutgoingMessage) => OutgoingMessage | undefined): Promise<void> {
     const message = this.#messages.get(id);
     const state = message && next(message.state);

@@ -56,6 +56,7 @@ export const STORAGE_GROUP_TABLES: readonly Table[] = [
   'meta',
   'pack',
   'outgoing_state',
+  'outgoing_undo',
   'command',
   'former_mailbox',
   'policy_part',

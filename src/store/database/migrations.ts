@@ -72,6 +72,7 @@ export const MIGRATED_TABLES = {
   sending_object: table('mailbox kind id', 'due_ms value'),
   removed_object: table('folder position', 'uid name'),
   policy_part: table('of_domain name', 'value'),
+  outgoing_undo: table('folder uid', 'undo'),
   purge: table('mailbox purged_ms', 'value'),
 } as const satisfies Record<string, TableShape>;
 
@@ -354,6 +355,16 @@ ${created('policy_part', 'of_domain INTEGER, name TEXT, value BLOB NOT NULL')}
     tables: ['purge'],
     sql: `
 ${created('purge', 'mailbox INTEGER, purged_ms INTEGER, value TEXT NOT NULL')}
+`,
+  },
+  {
+    version: 28,
+    level: neededLevel.onwardPolicy,
+    tables: ['outgoing_undo'],
+    sql: `
+${created('outgoing_undo', 'folder INTEGER, uid INTEGER, undo BLOB NOT NULL')}
+CREATE TRIGGER outgoing_gone AFTER DELETE ON outgoing_state
+  BEGIN DELETE FROM outgoing_undo WHERE folder = old.folder AND uid = old.uid; END;
 `,
   },
 ];

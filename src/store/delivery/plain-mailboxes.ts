@@ -37,6 +37,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'MessagesImported',
   'SendingRowsSet',
   'OutgoingAccepted',
+  'OutgoingUndoKept',
   'OutgoingChanged',
   'OutgoingRemoved',
 ] as const);

@@ -20,6 +20,7 @@ const SILENT_TYPES = [
   'EpochStarted',
   'TimePassed',
   'MessagePiece',
+  'OutgoingUndoKept',
   'CommandNoted',
   'UploadExtended',
   'UploadRemoved',
@@ -132,7 +133,7 @@ export function describe(fact: OtherFact): string {
   }
 }
 
-function describeOutgoing(fact: OutgoingFact | FactOf<'SendingRowsSet'>): string {
+function describeOutgoing(fact: Exclude<OutgoingFact, SilentFact> | FactOf<'SendingRowsSet'>): string {
   switch (fact.type) {
     case 'SendingRowsSet':
       return 'a submission or JMAP identity was created or changed';

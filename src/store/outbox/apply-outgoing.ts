@@ -43,6 +43,10 @@ export class OutgoingWriter {
     return events;
   }
 
+  undoKept({ folderId, uid, undo }: FactOf<'OutgoingUndoKept'>): void {
+    this.#queries.undos.set(folderId, uid, undo);
+  }
+
   changed({ folderId, uid, state }: FactOf<'OutgoingChanged'>): void {
     this.#queries.outgoing.set(folderId, uid, state);
   }

@@ -30,6 +30,8 @@ export interface Outbox {
   readonly lastId: number;
   message(id: number): OutgoingMessage | undefined;
   contents(id: number): OutgoingContents | undefined;
+  /** As of Delivery. */
+  undo(id: number): Buffer | undefined;
   /** What `next` makes of it: undefined takes it away. Nothing happens to one that is gone. */
   change(id: number, next: (message: OutgoingMessage) => OutgoingMessage | undefined): Promise<void>;
   /** How mail leaves. */
@@ -84,6 +86,11 @@ export class StoredOutbox implements Outbox {
     const folder = outboxOf(state);
     const row = folder && state.queries.message(folder.id, id);
     return row && this.#readBody(row.bodyId);
+  }
+
+  undo(id: number): Buffer | undefined {
+    const state = this.#port.state();
+    return state.queries.undos.of(outboxOf(state)?.id ?? 0, id);
   }
 
   change(id: number, next: (message: OutgoingMessage) => OutgoingMessage | undefined): Promise<void> {

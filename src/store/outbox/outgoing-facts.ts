@@ -14,6 +14,8 @@ export const outgoingKinds = {
     level,
     fields: { ...envelopeFields, folderId: id, uid, bodyId: id, ...contentFields, state: b.bytes },
   },
+  /** Precedes the message that gets this UID. See undo-rows.ts. */
+  OutgoingUndoKept: { kind: 249, level: neededLevel.onwardPolicy, fields: { folderId: id, uid, undo: b.bytes } },
   /** How it stands with its recipients from now on. */
   OutgoingChanged: { kind: 41, level, fields: { folderId: id, uid, state: b.bytes } },
   /** Nothing is left to do for it, or an administrator has taken it away. */

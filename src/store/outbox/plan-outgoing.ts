@@ -56,7 +56,12 @@ export function planLeaving(state: PlanContext, messages: readonly Leaving[]): r
   assert(folderId !== undefined, 'A folder that is made has an id');
   const [uid, bodyId] = [folder?.uidNext ?? 1, state.tally.nextBodyId];
   const places = (index: number) => ({ folderId, uid: uid + index, bodyId: bodyId + index });
-  return [...created, ...fresh.map((message, index) => acceptance(state, asCopy(message) ?? message, places(index)))];
+  // An undo comes before its message, which must not leave without it.
+  const undos = fresh.flatMap(({ delivery: { undo }, originalId }, index): Fact[] =>
+    undo && originalId ? [{ type: 'OutgoingUndoKept', folderId, uid: uid + index, undo }] : [],
+  );
+  const accepted = fresh.map((message, index) => acceptance(state, asCopy(message) ?? message, places(index)));
+  return [...created, ...undos, ...accepted];
 }
 
 /** The same value for each recipient of a delivery. */

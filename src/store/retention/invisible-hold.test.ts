@@ -135,6 +135,6 @@ test('a hold: a forwarding, and the log ends at any record: one copy is kept, an
     await next.store.deliver({ ...delivery, recipients: [keeperReference(anna)] });
     assert.deepEqual(mailOf(next, ANNA), ['INBOX: letter 1']);
     next.database.writeTally();
-    assert.deepEqual([...checkRows(next.database)], []);
+    assert.deepEqual(checkRows({ connection: next.database.connection, name: 'database', sizeBytes: 0 }), []);
   }
 });

@@ -151,6 +151,7 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
     type: type('RetainedPurged'),
     folders: fc.array(fc.record({ folderId: id, ranges }), { maxLength: 4 }),
   }),
+  OutgoingUndoKept: fc.record({ type: type('OutgoingUndoKept'), folderId: id, uid, undo: bytes }),
   RetainedHidden: fc.record({
     type: type('RetainedHidden'),
     folders: fc.array(fc.record({ folderId: id, ranges }), { maxLength: 4 }),

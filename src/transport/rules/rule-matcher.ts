@@ -10,7 +10,7 @@ import type { MessageStructure } from '../../mail/message/mime.ts';
 import { senderListsPart } from '../../mail/policy/sender-lists.ts';
 import { type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
 import { type DeliveryTrace, decodeTrace, type OnwardChecks } from '../../mail/transit/delivery-trace.ts';
-import { originOf } from '../../mail/transit/origin.ts';
+import { hasOutsideAuthor, originOf } from '../../mail/transit/origin.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { calendarFilesIn } from '../../mail/transport-rules/calendar-files.ts';
@@ -19,7 +19,6 @@ import {
   compileRules,
   type Identity,
   identityOf,
-  matchRules,
   ownersOf,
   type Party,
   type RuledMessage,
@@ -29,6 +28,7 @@ import {
 } from '../../mail/transport-rules/evaluation.ts';
 import { dueRules, type OnwardStep } from '../../mail/transport-rules/onward-rules.ts';
 import { outcomeOf, type RuleOutcome } from '../../mail/transport-rules/outcome.ts';
+import { matchBothSteps } from '../../mail/transport-rules/receivers-step.ts';
 import { transportRules } from '../../mail/transport-rules/rule.ts';
 import type { MailPolicy } from '../policy/mail-policy.ts';
 import { GroupCache } from './group-cache.ts';
@@ -100,7 +100,7 @@ export class RuleMatcher {
       isMember: await this.#groups.membership(sets.flatMap(({ groups }) => groups)),
       isSameCustomer: this.#isSameCustomer,
     };
-    const matched = await runInTurns(matchRules(sets, message), this.#yieldTurn);
+    const matched = await runInTurns(matchBothSteps(sets, message), this.#yieldTurn);
     if (matched === undefined || matched.every(({ length }) => length === 0)) return matched && [];
     return recipients.map((each, index) => {
       const rules = matched[index] ?? [];
@@ -164,12 +164,11 @@ export class RuleMatcher {
   }
 
   #stepTo({ recipient: { passedBy = '' }, domains: [domain] }: DistinctRecipient, trace: DeliveryTrace): OnwardStep {
-    const origin = originOf(trace);
     return {
       acted: trace.acted ?? [],
       copiedBy: trace.copy?.domain,
       entered: domain === undefined || this.#isSameCustomer(domain, passedBy) ? undefined : domain,
-      staysSigned: domain === undefined && (origin === 'outside' || origin === 'redirect'),
+      staysSigned: domain === undefined && hasOutsideAuthor(trace),
       isSameCustomer: this.#isSameCustomer,
     };
   }

@@ -132,7 +132,8 @@ export class RulePlanner {
     for (const same of alike.values()) {
       if (versions.length > 0) await this.#yieldTurn();
       const { edits = [], rules = [] } = same[0] ?? {};
-      const edited = await editedVersion(arrival, edits, this.#yieldTurn);
+      const mayBeForwarded = this.#checksOnward && same.some(({ recipient }) => !recipient.isOutgoing);
+      const edited = await editedVersion(arrival, { edits, mayBeForwarded }, this.#yieldTurn);
       const acted = [...rules.filter(shapesVersion).map((rule) => actedMark(rule, 'version')), ...copied];
       const delivery = this.#checksOnward ? withPolicyState(edited, checks, acted) : edited;
       versions.push({ delivery, recipients: same.map(marked), edits });

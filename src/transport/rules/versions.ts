@@ -1,4 +1,5 @@
 /** Builds the deliveries that transport rules derive from a message: edited versions and journal copies. */
+
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { type Pieces, piecesOf } from '../../base/pieces.ts';
@@ -9,25 +10,27 @@ import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
 import { type DeliveryTrace, decodeTrace, encodeTrace, withQueueId } from '../../mail/transit/delivery-trace.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
+import { hasOutsideAuthor } from '../../mail/transit/origin.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { printTraceHeader } from '../../mail/transit/trace-header.ts';
 import { editMessage } from '../../mail/transport-rules/edits.ts';
 import type { TransportRule } from '../../mail/transport-rules/rule.ts';
+import { undoOf } from '../../mail/transport-rules/undo.ts';
 import { deliveryClientLimits } from '../limits.ts';
 import type { Arrival } from './rule-matcher.ts';
 
-/** Problems as of Pieces. */
+/** `mayBeForwarded`: it is for mailboxes, at a format level that has undos. Problems as of Pieces. */
 export async function editedVersion(
   { delivery, parsed }: Arrival,
-  edits: readonly TransportRule[],
+  { edits, mayBeForwarded }: { readonly edits: readonly TransportRule[]; readonly mayBeForwarded: boolean },
   yieldTurn: YieldTurn,
 ): Promise<Delivery> {
   if (edits.length === 0) return delivery;
-  return await withContent(
-    delivery,
-    await editMessage(contentOf(delivery), parsed.root.headerEnd, edits, yieldTurn),
-    yieldTurn,
-  );
+  const edited = await editMessage(contentOf(delivery), parsed.root.headerEnd, edits, yieldTurn);
+  const version = await withContent(delivery, edited, yieldTurn);
+  const isMarked = edits.some(({ actions }) => actions.PrependSubject ?? actions.ApplyHtmlDisclaimerText);
+  if (!mayBeForwarded || !(isMarked || delivery.undo) || !hasOutsideAuthor(decodeTrace(delivery.trace))) return version;
+  return { ...version, undo: await undoOf(edited, edits, delivery.undo, yieldTurn) };
 }
 
 /** Adds to the trace what the next check needs. */
@@ -92,5 +95,5 @@ async function withContent(delivery: Delivery, content: Pieces, yieldTurn: Yield
   const parsed = await parseMessageInTurns(whole ?? content, yieldTurn);
   const bytes = whole ?? (await content.read(0, Math.min(parsed.root.headerEnd, MAX_HEADER_BYTES) + KIB));
   const coming = bytes.length < content.sizeBytes ? await asRemoteBytes(content, yieldTurn) : undefined;
-  return { ...delivery, bytes, coming, structure: encodeStructure(parsed) };
+  return { ...delivery, bytes, coming, structure: encodeStructure(parsed), undo: undefined };
 }

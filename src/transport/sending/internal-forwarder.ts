@@ -18,12 +18,12 @@ import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
 import { addressesOf } from '../delivery/dispatcher.ts';
 import { deliverPart, isSuccess, type Part, type RecipientReplies } from '../delivery/recipient-replies.ts';
-import type { HeldMessage } from '../reception/received-bytes.ts';
 import { isPermanent, refusalOf, replies } from '../replies.ts';
 import type { Route } from '../route.ts';
 import type { CheckedMail, OnwardCheck } from '../rules/onward-check.ts';
 import type { Version } from '../rules/rule-planner.ts';
 import { onwardDelivery, resultOf } from './onward-delivery.ts';
+import type { OutgoingBytes } from './outgoing-content.ts';
 
 export interface InternalForwarderOptions {
   readonly directory: Pick<RecipientDirectory, 'locateAll' | 'namesFor'>;
@@ -68,7 +68,7 @@ export class InternalForwarder {
    */
   async send(
     mail: MailToDirectoryUsers,
-    read: () => Promise<HeldMessage | string | undefined>,
+    read: () => Promise<OutgoingBytes | string | undefined>,
   ): Promise<readonly AttemptResult[]> {
     const results = await this.#attempt(mail, read);
     if (mail.arrival.hasFallbacks !== true) return results;
@@ -77,7 +77,7 @@ export class InternalForwarder {
 
   async #attempt(
     mail: MailToDirectoryUsers,
-    read: () => Promise<HeldMessage | string | undefined>,
+    read: () => Promise<OutgoingBytes | string | undefined>,
   ): Promise<readonly AttemptResult[]> {
     const { located: all, results } = await this.#locate(mail);
     const served = await this.#servedOf(all);
@@ -113,7 +113,7 @@ export class InternalForwarder {
   async #versionsOf(
     mail: MailToDirectoryUsers,
     located: readonly Located[],
-    message: HeldMessage,
+    message: OutgoingBytes,
   ): Promise<CheckedMail> {
     const { onward, clock } = this.#options;
     const arrival = { ...mail.arrival, trace: withMailboxNames(mail.arrival.trace, located) };

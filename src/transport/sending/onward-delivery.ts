@@ -1,4 +1,5 @@
 /** Turns a message from an outbox back into a delivery, and replies into the results that the outbox stores. */
+
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
@@ -8,21 +9,21 @@ import type { Delivery } from '../../mail/transit/delivery.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing.ts';
 import { isSuccess } from '../delivery/recipient-replies.ts';
-import type { HeldMessage } from '../reception/received-bytes.ts';
 import { isPermanent, type Reply } from '../replies.ts';
+import type { OutgoingBytes } from './outgoing-content.ts';
 
 /** The delivery has no recipients yet. Problems as of Pieces. */
 export async function onwardDelivery(
   sender: string,
   { deliveryId, acceptedMs, trace }: NonNullable<OutgoingWorkItem['arrival']>,
-  { bytes, rest }: HeldMessage,
+  { bytes, rest, undo }: OutgoingBytes,
   yieldTurn: YieldTurn,
 ): Promise<{ readonly delivery: Delivery; readonly parsed: MessageStructure }> {
   const pieces = rest && piecesOf(bytes, rest);
   const coming = pieces && (await asRemoteBytes(pieces, yieldTurn));
   const parsed = await parseMessageInTurns(pieces ?? bytes, yieldTurn);
   const envelope = { deliveryId: Buffer.from(deliveryId, 'hex'), acceptedMs, sender, recipients: [], trace };
-  return { delivery: { ...envelope, bytes, coming, structure: encodeStructure(parsed) }, parsed };
+  return { delivery: { ...envelope, bytes, coming, undo, structure: encodeStructure(parsed) }, parsed };
 }
 
 /** `isByPolicy`: the reply is that of the mail policy, and not of a mailbox. */

@@ -7,6 +7,7 @@ import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { LineFlaws } from '../../mail/transit/line-flaws.ts';
 import { editMessage } from '../../mail/transport-rules/edits.ts';
 import type { TransportRule } from '../../mail/transport-rules/rule.ts';
+import { undone } from '../../mail/transport-rules/undo.ts';
 import { outgoingSenderLimits } from '../limits.ts';
 import { type HeldMessage, ReceivedBytes } from '../reception/received-bytes.ts';
 
@@ -14,6 +15,8 @@ export interface OutgoingBytes extends HeldMessage {
   /** `isAscii`: it is known that all of the message is. */
   readonly rest?: (Pieces & { readonly isAscii: boolean }) | undefined;
   readonly hasLongLine?: boolean;
+  /** As of Delivery. */
+  readonly undo?: Buffer | undefined;
 }
 
 export class OutgoingContent {
@@ -34,9 +37,13 @@ export class OutgoingContent {
     if (this.#isLarge) await this.#received.store();
   }
 
-  /** Takes a whole message, as these rules change it. Problems as of TempFile. */
-  async addEdited({ bytes, rest }: HeldMessage, edits: readonly TransportRule[], yieldTurn: YieldTurn): Promise<void> {
-    const original = piecesOf(bytes, rest);
+  /** Takes a whole message, as its undo and then these rules change it. Problems as of TempFile. */
+  async addEdited(
+    { bytes, rest, undo }: OutgoingBytes,
+    edits: readonly TransportRule[],
+    yieldTurn: YieldTurn,
+  ): Promise<void> {
+    const original = undo ? await undone(piecesOf(bytes, rest), undo, yieldTurn) : piecesOf(bytes, rest);
     const { root } = await parseMessageInTurns(original, yieldTurn);
     const edited = await editMessage(original, root.headerEnd, edits, yieldTurn);
     for await (const piece of eachPiece(edited, yieldTurn)) await this.add(Buffer.from(piece));

@@ -14,6 +14,7 @@ import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { type OutgoingWorkItem, outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { transferTimeMs } from '../../copy-api/transfer-time.ts';
+import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import type { SigningKey } from '../../mail/transit/dkim-key.ts';
 import { type AttemptResult, domainOf, OVER_SENDING_LIMIT } from '../../mail/transit/outgoing.ts';
 import { connectorFor, type SendConnector } from '../../mail/transit/send-connector.ts';
@@ -99,6 +100,12 @@ interface Sending {
 
 interface OutgoingVersion extends Pick<OutgoingWorkItem, 'recipients'> {
   readonly edits: readonly TransportRule[];
+}
+
+interface ContentForm {
+  /** Without the fields that the copy adds for other servers. */
+  readonly asItCame?: true;
+  readonly withUndo?: boolean | undefined;
 }
 
 interface Held {
@@ -215,7 +222,7 @@ export class OutgoingSender {
     if (arrival === undefined) return;
     const message = new OutgoingContent(item.sizeBytes, this.#options.openFile);
     const read = (): Promise<OutgoingBytes | string | undefined> =>
-      this.#contents(item.id, message, { asItCame: true });
+      this.#contents(item.id, message, { asItCame: true, withUndo: arrival.hasUndo });
     try {
       await this.#tell(item.id, (await this.#options.sendingOn?.send({ ...item, arrival }, read)) ?? []);
     } finally {
@@ -229,11 +236,22 @@ export class OutgoingSender {
     if (verdict === 'over-limit') return this.#tell(item.id, item.recipients.map(overLimit));
     const versions = await this.#versionsOf(item);
     if (versions.length === 0) return;
-    await this.#withContents(item, {}, (contents) =>
+    await this.#withContents(item, { withUndo: item.arrival?.hasUndo }, (contents) =>
       Promise.all(
-        versions.map(({ recipients, edits }) => this.#sendVersion({ ...item, recipients }, edits, contents, settings)),
+        versions.flatMap(({ recipients, edits }) =>
+          this.#byForm(recipients, contents).map(([some, form]) =>
+            this.#sendVersion({ ...item, recipients: some }, edits, form, settings),
+          ),
+        ),
       ),
     );
+  }
+
+  /** Users of our domains on another server keep the tags, like those here. */
+  #byForm(recipients: readonly string[], contents: OutgoingBytes): (readonly [readonly string[], OutgoingBytes])[] {
+    if (contents.undo === undefined) return [[recipients, contents]];
+    const groups = Map.groupBy(recipients, (address) => this.#options.sendingOn?.isOurs(address) === true);
+    return [...groups].map(([isOurs, some]) => [some, isOurs ? { ...contents, undo: undefined } : contents]);
   }
 
   /** Applies the mail policy, and reports the recipients that it has settled. */
@@ -265,7 +283,7 @@ export class OutgoingSender {
     contents: OutgoingBytes,
     settings: SendingSettings,
   ): Promise<void> {
-    if (edits.length === 0) return await this.#sendAll(item, contents, settings);
+    if (edits.length === 0 && contents.undo === undefined) return await this.#sendAll(item, contents, settings);
     const edited = new OutgoingContent(item.sizeBytes, this.#options.openFile);
     try {
       await edited.addEdited(contents, edits, this.#yieldTurn);
@@ -281,7 +299,7 @@ export class OutgoingSender {
   /** Undefined if the message cannot be read now. Its recipients are then deferred, unless the copy has gone. */
   async #withContents<T>(
     { id, sizeBytes, recipients }: OutgoingWorkItem,
-    form: { readonly asItCame?: true },
+    form: ContentForm,
     use: (contents: OutgoingBytes) => Promise<T>,
   ): Promise<T | undefined> {
     const message = new OutgoingContent(sizeBytes, this.#options.openFile);
@@ -351,7 +369,7 @@ export class OutgoingSender {
   async #contents(
     id: number,
     message: OutgoingContent,
-    form: { readonly asItCame?: true } = {},
+    { withUndo, ...form }: ContentForm,
   ): Promise<OutgoingBytes | string | undefined> {
     const { finder } = this.#options;
     let asked: ActiveCopy | undefined;
@@ -365,7 +383,10 @@ export class OutgoingSender {
         const isLast = piece.length < directoryLimits.outgoingPieceBytes;
         from += piece.length;
         await message.add(piece);
-        if (isLast) return await message.bytes();
+        if (!isLast) continue;
+        const undoMs = outgoingMethods.undo.timeoutMs + transferTimeMs(copy.rpc, deliveryLimits.maxUndoBytes);
+        const undo = withUndo ? await call(copy.rpc, outgoingMethods.undo, { id }, undoMs) : undefined;
+        return { ...(await message.bytes()), undo: undo?.length ? undo : undefined };
       }
     } catch (error) {
       if (!isProblem(error)) throw error;
