@@ -130,7 +130,9 @@ function expectationOf(model: Model, reach: Reach): Expectation {
 }
 
 function versionsOf(journey: Journey, visit: Visit): readonly Version[] {
-  const marks = visit.acted.flatMap(({ action, name }) => (action === 'tag' || action === 'disclaimer' ? name : []));
+  const staysSigned = journey.message.author.kind === 'external' && visit.recipient.kind === 'external';
+  const acted = staysSigned ? [] : visit.acted;
+  const marks = acted.flatMap(({ action, name }) => (action === 'tag' || action === 'disclaimer' ? name : []));
   return visit.fields.map((field) => ({ marks: marks.toSorted(), field, isJunk: journey.isJunkFor(visit) }));
 }
 
