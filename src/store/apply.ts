@@ -30,7 +30,7 @@ import { MovingWriter } from './moves/apply-moving.ts';
 import type { MovingFact } from './moves/moving-facts.ts';
 import { OutgoingWriter } from './outbox/apply-outgoing.ts';
 import type { OutgoingFact } from './outbox/outgoing-facts.ts';
-import { migratePolicy } from './outbox/policy-rows.ts';
+import { migratePolicy } from './policy-rows.ts';
 import type { Queries } from './queries.ts';
 import type { AccessFact } from './recipients/access-facts.ts';
 import { RecipientWriter } from './recipients/apply-recipients.ts';

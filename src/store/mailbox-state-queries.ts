@@ -18,7 +18,7 @@ import {
   type MailboxLimits,
   type MailboxQuota,
 } from './mailbox-state.ts';
-import { PolicyRows } from './outbox/policy-rows.ts';
+import { PolicyRows } from './policy-rows.ts';
 import { GrantedRights } from './sharing/granted-rights.ts';
 
 const DELETED_ITEM = wholeRow('retained');

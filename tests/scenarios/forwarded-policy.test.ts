@@ -135,6 +135,27 @@ for (const [mode, lines] of [
     assert.deepEqual([/^X-By: b/m.test(mailOf(FRIEND).join()), /Von au/.test(mailOf(EVA).join())], [true, true]);
   });
 
+test('forwarded mail: an external address is in two nested groups, and a forwarding target: it gets the message once', async (t) => {
+  const { world, run, rule, send, subjects } = await startRules(t);
+  await rule('Tag', { SentTo: [BO], PrependSubject: '[Bo]' });
+  await run('Add-DistributionGroupMember', { Identity: TEAM, Member: [FRIEND] });
+  await run('New-DistributionGroup', { Identity: VIA, Members: [TEAM, FRIEND], StorageGroup: FIRST });
+  await run('Set-Mailbox', { Identity: BO, ForwardingAddress: FRIEND, DeliverToMailboxAndForward: true });
+  await send(STRANGER, [VIA]);
+  await world.failOver(FIRST);
+  await subjects();
+  assert.deepEqual(await subjects(FRIEND, ANNA), ['Hello', 'Hello']);
+});
+
+test('journal: it was removed while its rule was disabled: it cannot come back in another customer', async (t) => {
+  const { run, rule } = await startRules(t);
+  await rule('Journal', { BlindCopyTo: [LOG], Enabled: false });
+  await run('Set-AcceptedDomain', { Identity: 'b.test', Customer: 'B' });
+  await run('Remove-Mailbox', { Identity: LOG });
+  await assert.rejects(run('Connect-Mailbox', { Identity: LOG, User: 'log@b.test' }), { code: 'JournalInUse' });
+  await run('Connect-Mailbox', { Identity: LOG, User: 'journal@a.test' });
+});
+
 test("between customers: a sender's rule adds a tag or a field: the receiver's conditions see it", async (t) => {
   const { rule, send, subjects } = await startRules(t);
   await rule('Advert', { SubjectContainsWords: ['one'], PrependSubject: 'Lottery' }, 'a.test');

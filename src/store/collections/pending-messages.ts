@@ -13,10 +13,10 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
 import type { MessageRow, MessageSource } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import type { ServerFolders } from '../messages/server-folders.ts';
 import { isTrash } from '../messages/trash.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import { collectionLimits } from './limits.ts';
+import type { ServerFolders } from './server-folders.ts';
 
 /** A rule's copy of such a mail is none. */
 export function isSchedulingMail(structure: Buffer, trace: string): boolean {

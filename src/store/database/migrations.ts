@@ -92,7 +92,7 @@ export const SCHEMA_VERSION_WITH_GRANTED_RIGHTS = 16;
 export const SCHEMA_VERSION_WITH_RECIPIENT_GUIDS = 17;
 /** From this version on, records and packs may hold frames (bodies/frames.ts), which earlier programs would misread. */
 export const SCHEMA_VERSION_WITH_FRAMES = 19;
-/** The step that moves the mail policy out of `annotation` (outbox/policy-rows.ts). */
+/** The step that moves the mail policy out of `annotation` (policy-rows.ts). */
 export const SCHEMA_VERSION_WITH_POLICY = 26;
 
 /** Derived from the messages (emails/email-index.ts). Repair empties them, and the next reader fills them again. */

@@ -15,7 +15,9 @@ import { planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft } from '../messages/quota.ts';
 import { forEachRecipient, type Leaving, planLeaving } from '../outbox/plan-outgoing.ts';
 import type { Fate } from '../rules/plan-actions.ts';
+import type { Mark } from '../rules/rule-facts.ts';
 import type { DeliveryTarget } from './delivery-facts.ts';
+import { withoutRepeats } from './external-repeats.ts';
 import { planHiddenCopies } from './hidden-copies.ts';
 import type { Destination } from './plan-delivery.ts';
 
@@ -103,9 +105,8 @@ export class Audience {
   }
 
   facts(state: PlanContext, delivery: Delivery): readonly Fact[] {
-    const facts = this.#leavingFacts(state, delivery);
+    const { facts, marks } = this.#leaving(state, delivery);
     let bodyId = state.tally.nextBodyId + facts.filter(({ type }) => type === 'OutgoingAccepted').length;
-    const marks: Fate['marks'][number][] = [];
     for (const { fate } of this.#shares.values()) marks.push(...fate.marks);
     if (marks.length > 0) facts.push({ type: 'MarksSet', nowMs: Math.floor(state.wallMs), marks });
     if (this.#hidden.length > 0) {
@@ -131,11 +132,19 @@ export class Audience {
     return facts.concat(removals);
   }
 
-  #leavingFacts(state: PlanContext, delivery: Delivery): Fact[] {
+  #leaving(state: PlanContext, delivery: Delivery): { facts: Fact[]; marks: Mark[] } {
     const [elsewhere, redirected] = [this.#elsewhere, this.#redirected];
-    if (elsewhere.names.size + redirected.names.size + this.#replies.size + this.#notifications.size === 0) return [];
-    const onward = [elsewhere, redirected].flatMap((each, hops) => onwardOf(state, delivery, each, hops));
-    return [...planLeaving(state, [...onward, ...this.#replies.values(), ...this.#notifications.values()])];
+    if (elsewhere.names.size + redirected.names.size + this.#replies.size + this.#notifications.size === 0)
+      return { facts: [], marks: [] };
+    const forwarded = onwardOf(state, delivery, elsewhere, 0);
+    const inSteps = decodeTrace(delivery.trace).checks && forwarded[0];
+    const { leaving, marks } = inSteps ? withoutRepeats(state, inSteps) : { leaving: forwarded, marks: [] };
+    const others = [
+      ...onwardOf(state, delivery, redirected, 1),
+      ...this.#replies.values(),
+      ...this.#notifications.values(),
+    ];
+    return { facts: [...planLeaving(state, [...leaving, ...others])], marks };
   }
 
   #sendOn({ names, passers }: Onward, reference: string, via: string, passedBy: string | undefined): void {

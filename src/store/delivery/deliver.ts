@@ -14,11 +14,11 @@ import { type Delivery, type DeliveryResult, deliveryLimits } from '../../mail/t
 import { withSharedId } from '../../mail/transit/delivery-trace.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import { PendingFiler } from '../collections/pending-messages.ts';
+import { ServerFolders } from '../collections/server-folders.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { MAX_DELIVERY_PLANS } from '../limits.ts';
 import type { DeliveryOptions, Mailbox, MailStore } from '../mail-store.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
-import { ServerFolders } from '../messages/server-folders.ts';
 import { type Arrival, DeliveryScripts } from '../rules/delivery-scripts.ts';
 import { type Fate, type Landing, planActions, unruledFate } from '../rules/plan-actions.ts';
 import { ScriptFolders } from '../rules/script-folders.ts';

@@ -6,6 +6,7 @@ import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { HIDDEN_FOLDER } from '../../mail/collection-names.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
+import type { ServerFolders } from '../collections/server-folders.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
@@ -13,7 +14,6 @@ import { mailboxesServed } from '../messages/delivery-history.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { planHiddenRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft } from '../messages/quota.ts';
-import type { ServerFolders } from '../messages/server-folders.ts';
 import type { Fate, Landing } from '../rules/plan-actions.ts';
 import type { Share } from './audience.ts';
 

@@ -62,6 +62,7 @@ export function subjectOf(fact: OtherFact): Pick<TailChange, 'mailboxId' | 'fold
 export function describe(fact: OtherFact): string {
   if (isAboutAccess(fact)) return describeAccess(fact);
   if (isSignInFact(fact)) return signInDescriptions[fact.type];
+  if (isAboutDeletedItems(fact)) return describeDeletedItems(fact);
   switch (fact.type) {
     case 'MailboxCreated':
       return `mailbox ${fact.address} was created`;
@@ -91,16 +92,6 @@ export function describe(fact: OtherFact): string {
       return `messages ${pairsText(fact.pairs)} were moved to another folder`;
     case 'MessagesExpunged':
       return `messages ${uidsText(fact.ranges)} were deleted`;
-    case 'MessagesRetained':
-      return `messages ${uidsText(fact.ranges)} were deleted and kept as deleted items`;
-    case 'RetainedPurged':
-      return 'deleted items were removed for good';
-    case 'RetainedHidden':
-      return 'deleted items were hidden from their user';
-    case 'PurgesSet':
-      return 'mail was purged: run Search-Mailbox -DeleteContent again';
-    case 'RetainedRestored':
-      return `${fact.messages.length} deleted items were restored`;
     case 'MailboxLimitsSet':
       return 'limits were set';
     case 'RightsSet':
@@ -130,6 +121,27 @@ export function describe(fact: OtherFact): string {
       return `annotations were set: ${fact.values.map(({ name }) => name).join(', ')}`;
     default:
       return describeOutgoing(fact);
+  }
+}
+
+type DeletedItemFact = FactOf<'MessagesRetained' | 'PurgesSet' | `Retained${'Purged' | 'Hidden' | 'Restored'}`>;
+
+function isAboutDeletedItems(fact: Fact): fact is DeletedItemFact {
+  return /Retained|PurgesSet/.test(fact.type);
+}
+
+function describeDeletedItems(fact: DeletedItemFact): string {
+  switch (fact.type) {
+    case 'MessagesRetained':
+      return `messages ${uidsText(fact.ranges)} were deleted and kept as deleted items`;
+    case 'RetainedPurged':
+      return 'deleted items were removed for good';
+    case 'RetainedHidden':
+      return 'deleted items were hidden from their user';
+    case 'PurgesSet':
+      return 'mail was purged: run Search-Mailbox -DeleteContent again';
+    case 'RetainedRestored':
+      return `${fact.messages.length} deleted items were restored`;
   }
 }
 

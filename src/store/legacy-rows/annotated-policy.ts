@@ -1,5 +1,5 @@
 /**
- * The parts of the mail policy before schema 26 (outbox/policy-rows.ts): annotations of a reserved owner. A part is
+ * The parts of the mail policy before schema 26 (policy-rows.ts): annotations of a reserved owner. A part is
  * split into short rows, because SQLite reads all of a long row whenever a lookup of any annotation compares its key.
  */
 import type { Database } from '../database/database.ts';

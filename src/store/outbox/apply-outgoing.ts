@@ -8,8 +8,8 @@ import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import { ALL_MAILBOXES, SHARED, WHOLE_MAILBOX } from '../mailbox-state.ts';
 import type { MessageWriter } from '../messages/apply-messages.ts';
+import { PolicyRows } from '../policy-rows.ts';
 import type { Queries } from '../queries.ts';
-import { PolicyRows } from './policy-rows.ts';
 
 export class OutgoingWriter {
   readonly #database: Database;

@@ -1,4 +1,4 @@
-/** The table `outgoing_undo`: for a forwarded message, how to take the rules' tags out (mail/transport-rules/undo.ts). */
+/** The table `outgoing_undo`: how to take tags out of a forwarded message (mail/transport-rules/undo.ts). */
 import type { Database } from '../database/database.ts';
 import { TableRows } from '../database/table-rows.ts';
 

@@ -1,7 +1,8 @@
 /**
  * What the scripts of one mailbox remember from one message to the next: whom they answered, which ids they saw, and
  * which messages they redirected. The counts of notifications and of notices to the owner are marks too, and so is each
- * recipient that the sending limits have counted. Keys are hashes, so the table shows no address.
+ * recipient that the sending limits have counted, or that a group has forwarded to under a mail policy. Keys are
+ * hashes, so the table shows no address.
  */
 import { sha256 } from '../../base/checksum.ts';
 import { MINUTE_MS } from '../../base/units.ts';
@@ -10,7 +11,7 @@ import type { PlanContext } from '../messages/plan-folders.ts';
 import { MARK_KEY_BYTES, type Mark } from './rule-facts.ts';
 
 export type MarkName = readonly [
-  'answered' | 'seen' | 'redirected' | 'notified' | 'notifications' | 'counted' | 'submitted',
+  'answered' | 'seen' | 'redirected' | 'notified' | 'notifications' | 'counted' | 'submitted' | 'forwarded',
   ...string[],
 ];
 

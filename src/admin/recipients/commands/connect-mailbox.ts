@@ -6,6 +6,7 @@ import { isUniqueName } from '../../../copy-api/mailbox-names.ts';
 import { declareCommand } from '../../command.ts';
 import { listAll } from '../../each-storage-group.ts';
 import { domainCapacityFor } from '../../hosting/domain-use.ts';
+import { checkRename } from '../../policy-storage/named-recipients.ts';
 import { mailAddress, name } from '../../schemas.ts';
 import { accessAfter, warnOfRemainingAccess } from '../access/remaining-access.ts';
 import { type FoundRemoved, removedMailboxesIn } from '../mailbox-requests.ts';
@@ -49,6 +50,7 @@ export const connectMailbox = declareCommand({
     const { group, mailbox } = chosen;
     if (isMoveSource) await refuseUnlessLost(context, chosen);
     await refuseLiveTwin(context, chosen);
+    if (address !== null) await checkRename(context, mailbox, address);
     const within = await domainCapacityFor(context, group, address ?? mailbox.address);
     for (const lost of await connectRemoved(context, chosen, { guid: mailbox.guid, address, ...within }, isMoveSource))
       context.reportProgress(`Warning: the alias ${lost} is no longer available, and was not restored.`);

@@ -2,12 +2,12 @@
  * The table `policy_part`: the parts of the mail policy. They are apart from the organisation's other settings, which
  * are read for each outgoing message. Before its migration they are annotations (legacy-rows/annotated-policy.ts).
  */
-import { parsePolicySettingName } from '../../mail/policy/policy-part.ts';
-import type { Database } from '../database/database.ts';
-import type { Row } from '../database/row-sum.ts';
-import { TableRows } from '../database/table-rows.ts';
-import { AnnotatedPolicy } from '../legacy-rows/annotated-policy.ts';
-import type { Annotation } from '../mailbox-state.ts';
+import { parsePolicySettingName } from '../mail/policy/policy-part.ts';
+import type { Database } from './database/database.ts';
+import type { Row } from './database/row-sum.ts';
+import { TableRows } from './database/table-rows.ts';
+import { AnnotatedPolicy } from './legacy-rows/annotated-policy.ts';
+import type { Annotation } from './mailbox-state.ts';
 
 export class PolicyRows {
   readonly #database: Database;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
-import { policyDigest, policySettingName } from '../../mail/policy/policy-part.ts';
-import { digestApplied } from '../digest.ts';
-import { MemoryJournal } from '../testing/memory-journal.ts';
-import { takenOver } from '../testing/rules-world.ts';
-import { makeWorld, rebuild } from '../testing/store-world.ts';
+import { neededLevel } from '../base/format-levels.ts';
+import { policyDigest, policySettingName } from '../mail/policy/policy-part.ts';
+import { digestApplied } from './digest.ts';
+import { MemoryJournal } from './testing/memory-journal.ts';
+import { takenOver } from './testing/rules-world.ts';
+import { makeWorld, rebuild } from './testing/store-world.ts';
 
 test('policy rows: the migration: every part keeps its bytes and the digest, and no annotation is left', async () => {
   const old = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.policyTable - 1 }) });
