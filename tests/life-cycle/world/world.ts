@@ -129,6 +129,8 @@ export class World {
       if (round === MAX_ROUNDS) throw new Error(`Mail is still under way after ${MAX_ROUNDS} rounds`);
       before = position();
       await this.#pass(ROUND_MS);
+      // A hub that has just taken mail yields before it records anything, and must not pass for idle.
+      await this.#pass(0);
     }
     this.#outboxIds = this.#lastOutboxIds();
   }
