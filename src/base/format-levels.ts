@@ -277,6 +277,14 @@ export const neededLevel = {
   // only administrators see. Below: users can restore purged mail and all that a hold keeps, queued copies still
   // arrive, and a hold does not keep mail that is forwarded without a copy.
   hiddenItems: 9,
+  // An organiser [asks an attendee again](docs/guide/meetings.md#what-is-sent). Below: the attendee's answer stays.
+  askedAgain: 9,
+  // The note that an attendee has left a long series. Below: if she changes her answer to its earlier part, the
+  // organiser takes that for the whole series.
+  leftSeries: 9,
+  // The place from which a [PUT has moved a meeting](docs/guide/meetings.md#moving-a-meeting-to-another-calendar).
+  // Below: the client's DELETE of that place gets 404.
+  movedMeetings: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

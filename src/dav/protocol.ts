@@ -236,9 +236,17 @@ export const davMethods = {
       next: v.nullable(count),
     }),
   }),
+  /** `mayMove`: if another calendar of the mailbox has this meeting, it leaves that one. */
   put: defineMethod('dav-put', {
     ...common,
-    request: v.object({ ...target, ...attempt, ...conditions, name: v.string(), text: v.string() }),
+    request: v.object({
+      ...target,
+      ...attempt,
+      ...conditions,
+      name: v.string(),
+      text: v.string(),
+      mayMove: v.optional(v.boolean()),
+    }),
     response: writeResult,
   }),
   /** `isSilent`: an attendee sends no reply (RFC 6638 8.1). */

@@ -1,14 +1,20 @@
-/** What an attendee may change in her copy of a meeting, and which changes cause a reply (RFC 6638 3.2.2). */
+/**
+ * Takes from an attendee's PUT what she may decide, and finds the changes that cause a reply (RFC 6638 3.2.2). All else
+ * stays as the organiser has sent it, without a refusal: clients rewrite it unasked, and stop syncing at a 403.
+ */
 import { Problem } from '../../base/problem.ts';
-import { type Jcal, type JcalProperty, parameterOf, propertyOf } from '../jcal.ts';
-import { MASTER, type Meeting, type Message, type Parts } from './meeting.ts';
+import { SECOND_MS } from '../../base/units.ts';
+import { type Jcal, type JcalProperty, parameterOf, propertiesOf, propertyOf } from '../jcal.ts';
+import { printWall } from '../wall-time.ts';
+import { propertyLike, utcProperty } from '../zones.ts';
+import { ClientSeries, idsBetween } from './client-series.ts';
+import { meetingLimits as limits } from './limits.ts';
+import { MASTER, Meeting, type Message, type Parts } from './meeting.ts';
 import { SCHEDULE_STATUS } from './organiser-messages.ts';
 import {
-  addressOf,
   answerIn,
   answerOf,
   attendeeIn,
-  attendeesOf,
   INTERNAL,
   isCancelled,
   isMailAddress,
@@ -18,15 +24,18 @@ import {
   publicPart,
   setAnswer,
   setParameter,
+  setText,
   textKey,
   UNANSWERED,
 } from './parts.ts';
 
 /** With her alarms, these survive the organiser's updates. */
 export const PERSONAL = ['transp', 'categories', 'color', 'percent-complete', 'completed'];
-const WRITABLE = [...PERSONAL, 'class', 'exdate', 'created', 'last-modified'];
-/** A change of these is refused. Clients drop or respell the rest, so there the stored values just stay. */
-const GUARDED = ['summary', 'location', 'description'];
+const WRITABLE = [...PERSONAL, 'class', 'created', 'last-modified'];
+/** An override in which one of these differs from the series is the organiser's. */
+const DESCRIBING = ['summary', 'location', 'description', 'status', 'attendee'];
+/** On a series that she has left: the organiser has it as declined, and her answer holds only for its overrides. */
+const LEFT = `${INTERNAL}left`;
 
 interface AttendeeChange {
   readonly parts: Parts;
@@ -34,49 +43,124 @@ interface AttendeeChange {
   readonly answered: readonly Jcal[];
 }
 
+export interface Attendee {
+  /** Her address in the stored meeting. */
+  readonly self: string;
+  /** A client may answer under any of these. */
+  readonly addresses: readonly string[];
+  readonly nowMs: number;
+  /** Whether the format level lets her copy note that she has left the series. */
+  readonly notesLeaving: boolean;
+}
+
 /** The stored meeting with what the client may change. Problem('allowed-attendee-scheduling-object-change') */
-export function changeAttendeeCopy(before: Meeting, after: Meeting, self: string): AttendeeChange {
-  if (after.organiser !== before.organiser) throw forbidden('its organiser');
-  if (before.master && (!after.master || before.outlasts(after) || !before.exclusions.isSubsetOf(after.exclusions)))
-    throw forbidden('its recurrence');
+export function changeAttendeeCopy(before: Meeting, written: Meeting, attendee: Attendee): AttendeeChange {
+  const { self } = attendee;
+  if (![before.organiser, undefined].includes(written.organiser))
+    throw forbidden('Cannot give the meeting another organiser: you are an attendee. Create a meeting of your own.');
+  const after = new Meeting(written.object, before);
+  const series = new ClientSeries(before, after);
   const [parts, answered]: [Parts, Set<Jcal>] = [new Map(), new Set()];
   const isForced = parameterOf(after.organiserLine, 'schedule-force-send')?.toUpperCase() === 'REPLY';
-  const excluded = after.exclusions.difference(before.exclusions);
-  for (const id of new Set([...after.parts.keys(), ...before.parts.keys(), ...excluded])) {
-    const [earlier, given] = [before.at(id), after.at(id)];
-    if (earlier === undefined && given !== undefined) throw forbidden('its recurrence');
+  const givenIds = new Map(after.parts.keys().map((id) => [series.storedId(id), id]));
+  const { removed, leftMs } = removedOccurrences(before, after, series);
+  for (const id of new Set([...before.parts.keys(), ...givenIds.keys(), ...removed])) {
+    const [earlier, givenId = id] = [before.at(id), givenIds.get(id)];
     if (earlier === undefined) continue;
-    if (given !== undefined) checkPart(given, earlier, self, after.reschedules(given, before, earlier));
-    const part = given === undefined ? declined(earlier, self) : withHerChanges(earlier, given, self);
-    if (after.parts.has(id)) parts.set(id, part);
+    const given = after.parts.get(givenId);
+    const isGone = given === undefined && removed.has(id);
+    const usual = given || isGone || !after.master ? undefined : plainPart(before, id, parts.get(MASTER), self);
+    const part = given
+      ? withHerChanges(earlier, given, attendee)
+      : isGone
+        ? declined(earlier, self)
+        : (usual ?? earlier);
+    const isAnswer = answerIn(part, self) !== answerIn(earlier, self);
+    if (given && isAnswer && answerIn(part, self) !== 'DECLINED' && !series.hasSameStart(givenId, given, earlier))
+      throw forbidden("Cannot answer for another time than the meeting's. Undo the change of time, and answer again.");
+    if (!isGone && !usual) parts.set(id, part);
     // A new override that merely repeats the series' new answer is reported too, which does no harm.
-    if (isForced || answerIn(part, self) !== answerIn(earlier, self)) answered.add(part);
+    if (isForced || isAnswer) answered.add(part);
   }
+  const master = parts.get(MASTER);
+  if (master) exclude(before, master, removed.difference(parts));
+  if (master && leftMs !== undefined) return leaveSeries(before, { parts, answered, removed }, leftMs, attendee);
   // The organiser would apply the series' answer to the overrides that the reply leaves out.
-  if (answered.has(parts.get(MASTER) as Jcal)) for (const part of parts.values()) answered.add(part);
+  if (answered.has(master as Jcal)) for (const part of parts.values()) answered.add(part);
   return { parts, answered: [...answered] };
 }
 
-function checkPart(given: Jcal, earlier: Jcal, self: string, isRescheduled: boolean): void {
-  const othersIn = (part: Jcal) => new Set([self, ...attendeesOf(part).map(addressOf)]);
-  if (isRescheduled) throw forbidden('its time');
-  const changed = GUARDED.find((name) => textKey(given, [name]) !== textKey(earlier, [name]));
-  if (changed !== undefined) throw forbidden(`its ${changed}`);
-  if (isCancelled(given) !== isCancelled(earlier)) throw forbidden('its status');
-  if (othersIn(given).symmetricDifference(othersIn(earlier)).size > 0) throw forbidden('its attendees');
+/** `leftMs`: she has cut off too many to name each, from this one on. Of those, `removed` has only the overrides. */
+function removedOccurrences(before: Meeting, after: Meeting, series: ClientSeries) {
+  const { head, tail } = series.cutOff(limits.answeredOccurrences + 1);
+  const leftMs = tail.length > limits.answeredOccurrences ? tail[0] : undefined;
+  const excluded = after.exclusions.values().map((id) => series.storedId(id));
+  const cut = leftMs === undefined ? tail : before.parts.keys().filter((id) => id >= leftMs);
+  const ids = [...excluded, ...(head.length > limits.answeredOccurrences ? [] : head), ...cut];
+  return { removed: new Set(ids.filter((id) => !before.exclusions.has(id) && before.at(id))), leftMs };
 }
 
-function withHerChanges(earlier: Jcal, given: Jcal, self: string): Jcal {
+/** For an override that the client has left out: the occurrence with the series' answer, unless it is the organiser's. */
+function plainPart(before: Meeting, id: number, master: Jcal | undefined, self: string): Jcal | undefined {
+  const [override, plain] = [before.parts.get(id), before.inSeries(id)];
+  if (!override || !plain || before.timeKey(override) !== before.timeKey(plain)) return undefined;
+  if (textKey(override, DESCRIBING) !== textKey(plain, DESCRIBING)) return undefined;
+  const part = pick(override, () => true);
+  setAnswer(part, self, answerIn(master, self));
+  return part;
+}
+
+function exclude({ object }: Meeting, master: Jcal, ids: Iterable<number>): void {
+  const start = propertyOf(master, 'dtstart') ?? propertyOf(master, 'due');
+  for (const id of ids) if (start) master[1].push(propertyLike(start, object.root, 'exdate', id));
+}
+
+/**
+ * Ends her series before `leftMs`. Outlook and Google ignore RANGE=THISANDFUTURE, so the reply declines the whole
+ * series, and repeats her answer for each occurrence that she still attends.
+ */
+function leaveSeries(
+  before: Meeting,
+  change: { readonly parts: Parts; readonly answered: ReadonlySet<Jcal>; readonly removed: ReadonlySet<number> },
+  leftMs: number,
+  { self, nowMs, notesLeaving }: Attendee,
+): AttendeeChange {
+  const master = change.parts.get(MASTER) as Jcal;
+  const answered = new Set([declined(master, self), ...change.answered, ...change.parts.values()]);
+  answered.delete(master);
+  const upcoming = idsBetween(before, nowMs, leftMs - 1, limits.answeredOccurrences);
+  for (const id of answerIn(master, self) === 'DECLINED' ? [] : upcoming) {
+    const part = before.parts.has(id) || change.parts.has(id) || change.removed.has(id) ? undefined : before.at(id);
+    if (part === undefined) continue;
+    setAnswer(part, self, answerIn(master, self));
+    answered.add(part);
+    change.parts.set(id, part);
+  }
+  if (notesLeaving) setText(master, LEFT, 'TRUE');
+  const { isDate = false, zone } = before.series.timing?.start ?? {};
+  // UNTIL is in UTC, unless the start is a date or floating (RFC 5545 3.3.10).
+  const until = zone ? utcProperty('until', leftMs - SECOND_MS)[3] : printWall(leftMs - SECOND_MS, isDate);
+  for (const rule of propertiesOf(master, 'rrule')) {
+    const { count: _, ...others } = rule[3] as Record<string, unknown>;
+    rule[3] = { ...others, until };
+  }
+  return { parts: change.parts, answered: [...answered] };
+}
+
+function withHerChanges(earlier: Jcal, given: Jcal, { self, addresses }: Attendee): Jcal {
   const isHers = ([name]: JcalProperty): boolean =>
     WRITABLE.includes(name) ||
     (name.startsWith('x-') && !name.startsWith(INTERNAL)) ||
     (name === 'status' && given[0] === 'vtodo');
   const part: Jcal = [given[0], [...pick(earlier, (each) => !isHers(each))[1], ...given[1].filter(isHers)], given[2]];
-  const line = attendeeIn(given, self);
+  const added = addresses.find((address) => attendeeIn(given, address) && !attendeeIn(earlier, address));
+  const line = attendeeIn(given, added ?? self);
   if (line !== undefined) {
     setAnswer(part, self, answerOf(line));
     setParameter(attendeeIn(part, self), 'rsvp', parameterOf(line, 'rsvp'));
   }
+  // Android deletes an occurrence by cancelling it.
+  if (given[0] === 'vevent' && isCancelled(given) && !isCancelled(earlier)) setAnswer(part, self, 'DECLINED');
   const agent = parameterOf(propertyOf(given, 'organizer'), 'schedule-agent');
   setParameter(propertyOf(part, 'organizer'), 'schedule-agent', agent);
   return part;
@@ -115,15 +199,19 @@ export function replyMessages(
   const status = isMailAddress(organiser) ? SCHEDULE_STATUS.sent : SCHEDULE_STATUS.invalidUser;
   for (const part of stored.values()) setParameter(propertyOf(part, 'organizer'), 'schedule-status', status);
   const parts = open.map((part) =>
-    publicPart(outlineOf(part, self, ['summary', 'location', 'percent-complete', ...more])),
+    publicPart(
+      outlineOf(propertyOf(part, LEFT) ? declined(part, self) : part, self, [
+        'summary',
+        'location',
+        'percent-complete',
+        ...more,
+      ]),
+    ),
   );
   for (const part of parts) setParameter(attendeeIn(part, self), 'rsvp', undefined);
   return isMailAddress(organiser) ? [{ method: 'REPLY', recipients: [organiser], parts }] : [];
 }
 
-function forbidden(what: string): Problem {
-  return new Problem(
-    'allowed-attendee-scheduling-object-change',
-    `Cannot change the meeting: only the organiser can change ${what}. Ask the organiser.`,
-  );
+function forbidden(message: string): Problem {
+  return new Problem('allowed-attendee-scheduling-object-change', message);
 }

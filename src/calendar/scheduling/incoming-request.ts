@@ -6,6 +6,7 @@
 import { type Jcal, type JcalProperty, keywordOf, propertyOf } from '../jcal.ts';
 import { PERSONAL } from './attendee-copy.ts';
 import { MASTER, type Meeting, type Parts } from './meeting.ts';
+import { isAskedAgain } from './organiser-copy.ts';
 import {
   answerIn,
   attendeeIn,
@@ -48,9 +49,7 @@ export function applyRequest(stored: Meeting | undefined, message: Meeting, self
   const take = (id: number, given: Jcal): void => {
     const earlier = stored?.at(id);
     const part = herCopyOf(given, earlier, self);
-    const holds = stored && earlier && !isCancelled(earlier) && !message.reschedules(given, stored, earlier);
-    const wasExcluded = stored?.exclusions.has(id) && answerIn(given, self) === 'DECLINED';
-    setAnswer(part, self, holds ? answerIn(earlier, storedSelf) : wasExcluded ? 'DECLINED' : UNANSWERED);
+    setAnswer(part, self, stored ? answerAfter(stored, message, { id, given, earlier }, self, storedSelf) : UNANSWERED);
     parts.set(id, part);
     taken.add(id);
   };
@@ -64,6 +63,23 @@ export function applyRequest(stored: Meeting | undefined, message: Meeting, self
     }
   }
   return { parts, taken };
+}
+
+/** Her answer holds while the time does. What she has removed from her copy stays declined if the organiser knows. */
+function answerAfter(
+  stored: Meeting,
+  message: Meeting,
+  { id, given, earlier }: { readonly id: number; readonly given: Jcal; readonly earlier: Jcal | undefined },
+  self: string,
+  storedSelf: string,
+): string {
+  const isLive = earlier !== undefined && !isCancelled(earlier);
+  if (isLive && isAskedAgain(given, earlier, self, storedSelf)) return UNANSWERED;
+  if (isLive && !message.reschedules(given, stored, earlier)) return answerIn(earlier, storedSelf);
+  const { master } = message;
+  const hasLeft = master && stored.master && message.timeKey(master) === stored.timeKey(stored.master);
+  const wasRemoved = stored.exclusions.has(id) || (hasLeft && message.outlasts(stored) && (id === MASTER || !earlier));
+  return wasRemoved && answerIn(given, self) === 'DECLINED' ? 'DECLINED' : UNANSWERED;
 }
 
 function outdates(one: Jcal, other: Jcal): boolean {

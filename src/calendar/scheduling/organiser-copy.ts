@@ -2,11 +2,12 @@
  * Completes what the organiser's client has written (RFC 6638 3.2.1). Answers and the order of versions belong to the
  * server, so a client that has not seen the latest replies loses none of them (3.2.10).
  */
-import { type Jcal, type JcalProperty, parameterOf, textOf } from '../jcal.ts';
+import { type Jcal, type JcalProperty, parameterOf, propertyOf, textOf } from '../jcal.ts';
 import { MASTER, type Meeting } from './meeting.ts';
 import {
   addressOf,
   answerOf,
+  attendeeIn,
   attendeesOf,
   INTERNAL,
   isCancelled,
@@ -20,12 +21,23 @@ import {
 
 /** On an ATTENDEE: the DTSTAMP of her last reply, in seconds. */
 export const REPLIED = `${INTERNAL}replied`;
+/**
+ * On an ATTENDEE: the SEQUENCE at which the organiser last took back her answer. Messages carry it, because a mere
+ * NEEDS-ACTION may also be in an update that has crossed her reply.
+ */
+const ASKED = 'x-asked-again';
 /** The SEQUENCE at which a part got its present time, if it has risen since. */
 const SCHEDULED = `${INTERNAL}scheduled`;
 
 /** A reply with a lower SEQUENCE was for another time. */
 export function scheduledSequenceOf(part: Jcal): number {
   return Number(textOf(part, SCHEDULED) ?? sequenceOf(part));
+}
+
+/** Whether the organiser has taken back the attendee's answer since the `earlier` version. */
+export function isAskedAgain(part: Jcal, earlier: Jcal, address: string, earlierAddress: string): boolean {
+  const askedAt = (line: JcalProperty | undefined): number => Number(parameterOf(line, ASKED) ?? 0);
+  return askedAt(attendeeIn(part, address)) > askedAt(attendeeIn(earlier, earlierAddress));
 }
 
 export function linesByAddress(part: Jcal | undefined): Map<string, JcalProperty> {
@@ -38,28 +50,69 @@ export function isMemberOf(line: JcalProperty, attendees: ReadonlyMap<string, un
   return groups.some((group) => group !== addressOf(line) && group.includes('@') && attendees.has(group));
 }
 
-/** Edits `after`. `lowestSequence`: that of the cancellation, if the UID was used before. */
-export function completeOrganiserCopy(
-  before: Meeting | undefined,
-  after: Meeting,
-  { own, lowestSequence }: { readonly own: ReadonlySet<string>; readonly lowestSequence: number },
-): void {
+export interface OrganiserWrite {
+  readonly own: ReadonlySet<string>;
+  /** That of the cancellation, if the UID was used before. */
+  readonly lowestSequence: number;
+  /** Whether she can take back answers. */
+  readonly mayAskAgain?: boolean;
+  /** The request names the stored ETag, so the client has seen every answer. */
+  readonly isCurrent?: boolean;
+}
+
+/** Edits `after`. */
+export function completeOrganiserCopy(before: Meeting | undefined, after: Meeting, write: OrganiserWrite): void {
+  const { own, lowestSequence } = write;
   const changesExclusions = before !== undefined && before.exclusions.symmetricDifference(after.exclusions).size > 0;
   for (const [id, part] of after.parts) {
     const earlier = before?.at(id);
     const isNew = !before || !earlier || after.reschedules(part, before, earlier) || isCancelled(earlier);
+    const asked = isNew || !write.mayAskAgain ? [] : linesAskedAgain(part, earlier, write);
     keepAnswers(part, earlier, isNew, own);
     const present = linesByAddress(part);
     const loses = attendeesOf(earlier).some((line) => !present.has(addressOf(line))) || isCancelled(part);
     const isShortened = id === MASTER && (changesExclusions || before?.outlasts(after));
-    const isRaised = earlier && !(isCancelled(earlier) && isCancelled(part)) && (isNew || loses || isShortened);
+    const isRevised = isNew || loses || isShortened || asked.length > 0;
+    const isRaised = earlier && !(isCancelled(earlier) && isCancelled(part)) && isRevised;
     const inherited = sequenceOf(earlier ?? after.master) + (isRaised ? 1 : 0);
     setSequence(part, Math.max(sequenceOf(part), inherited, lowestSequence));
+    const asking = { partstat: UNANSWERED, rsvp: 'TRUE', 'schedule-force-send': 'REQUEST' };
+    for (const line of asked) Object.assign(line[1], asking, { [ASKED]: String(sequenceOf(part)) });
     part[1] = part[1].filter(([name]) => name !== SCHEDULED);
     const scheduled = isNew ? sequenceOf(part) : scheduledSequenceOf(earlier);
     if (scheduled !== sequenceOf(part)) setText(part, SCHEDULED, String(scheduled));
   }
   if (before !== undefined) keepAnsweredOccurrences(before, after, own);
+}
+
+/**
+ * Evolution sets SCHEDULE-AGENT=CLIENT on the organiser and on all attendees for one write that is to send no mail.
+ * Taken literally, that would cancel the meeting for everybody (RFC 6638 3.2.1.2). Edits `after`.
+ */
+export function keepServerScheduling(before: Meeting, after: Meeting): void {
+  if (!isServerScheduled(before.organiserLine)) return;
+  const known = new Set(before.parts.values().flatMap(attendeesOf).filter(isServerScheduled).map(addressOf));
+  for (const part of after.parts.values())
+    for (const line of [
+      propertyOf(part, 'organizer'),
+      ...attendeesOf(part).filter((each) => known.has(addressOf(each))),
+    ])
+      setParameter(line, 'schedule-agent', undefined);
+}
+
+/** NEEDS-ACTION is the one answer that she may set (RFC 6638 3.2.1). It counts if her client has seen the reply. */
+function linesAskedAgain(part: Jcal, earlier: Jcal, { own, isCurrent }: OrganiserWrite): JcalProperty[] {
+  const [known, given] = [linesByAddress(earlier), linesByAddress(part)];
+  return attendeesOf(isCancelled(part) ? undefined : part).filter((line) => {
+    const stored = known.get(addressOf(line));
+    if (!stored || own.has(addressOf(line)) || !isServerScheduled(line) || isMemberOf(stored, given)) return false;
+    if (!line[1]['partstat'] || answerOf(line) !== UNANSWERED) return false;
+    const hasSeen = isCurrent || (line[1][REPLIED] !== undefined && line[1][REPLIED] === stored[1][REPLIED]);
+    const isForced = parameterOf(line, 'schedule-force-send')?.toUpperCase() === 'REQUEST';
+    // Android writes NEEDS-ACTION for the answers that it does not know, such as DELEGATED.
+    if (answerOf(stored) === 'DECLINED') return hasSeen || isForced;
+    return hasSeen && ['ACCEPTED', 'TENTATIVE'].includes(answerOf(stored));
+  });
 }
 
 function keepAnswers(part: Jcal, earlier: Jcal | undefined, isNew: boolean, own: ReadonlySet<string>): void {
@@ -77,7 +130,7 @@ function keepAnswers(part: Jcal, earlier: Jcal | undefined, isNew: boolean, own:
     setParameter(line, 'partstat', answer);
     // Google and Outlook send no reply without it.
     if (isNew && (earlier !== undefined || !line[1]['rsvp'])) setParameter(line, 'rsvp', 'TRUE');
-    for (const name of [REPLIED, 'schedule-status']) setParameter(line, name, parameterOf(stored, name));
+    for (const name of [REPLIED, ASKED, 'schedule-status']) setParameter(line, name, parameterOf(stored, name));
   }
 }
 

@@ -8,7 +8,6 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { decodeTransferEncoding } from '../../mail/message/transfer-encoding.ts';
 import { textOf } from '../jcal.ts';
 import { utcProperty } from '../zones.ts';
-import { changeAttendeeCopy } from './attendee-copy.ts';
 import { printMail } from './imip-mail.ts';
 import { applyReply } from './incoming-reply.ts';
 import { applyCancel, applyRequest } from './incoming-request.ts';
@@ -72,33 +71,6 @@ test('organiser: changes: only those that matter are sent, and only a reschedule
     assert.equal(answerIn(after.master, BO), answer, lines.join(' '));
     assert.doesNotMatch(after.print(), /FORCE/);
   }
-});
-
-test("attendee: a client's rewriting is tolerated, and a change of the meeting is refused", () => {
-  const lines = [...SERIES, WITH_BO, WITH_CY, 'SUMMARY:Plan', 'DESCRIPTION:a\\nb', 'SEQUENCE:3'];
-  const changed = (from: string, to: string) =>
-    changeAttendeeCopy(meetingOf(lines), meetingOf(lines.map((line) => line.replace(from, to)).toReversed()), BO);
-  const tolerated = [
-    ['Europe/Oslo', '/mozilla.org/20050126_1/Europe/Berlin'],
-    ['DURATION:PT1H', 'DTEND:20270104T100000Z'],
-    ['a\\nb', 'a\\nb\\n'],
-    ['SEQUENCE:3', 'SEQUENCE:4\r\nX-MOZ-GENERATION:2\r\nTRANSP:TRANSPARENT'],
-    [WITH_CY, `ATTENDEE;PARTSTAT=DECLINED:MAILTO:${CY.toUpperCase()}`],
-  ] as const;
-  for (const [from, to] of tolerated) {
-    const { parts, answered } = changed(from, to);
-    const [master] = parts.values();
-    assert.deepEqual([answered, master && textOf(master, 'sequence'), answerIn(master, CY)], [[], '3', 'NEEDS-ACTION']);
-  }
-  const refused = [
-    ['T10', 'T11'],
-    ['COUNT=4', 'COUNT=3'],
-    ['Plan', 'Play'],
-    [CY, 'eva@a.test'],
-    ['SEQUENCE:3', 'STATUS:CANCELLED'],
-  ] as const;
-  for (const [from, to] of refused)
-    assert.throws(() => changed(from, to), { code: 'allowed-attendee-scheduling-object-change' });
 });
 
 test('attendee: the messages of several changes in any order, some twice: she ends with the last version', () => {

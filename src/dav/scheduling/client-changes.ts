@@ -1,17 +1,17 @@
 /** Decides what is stored and sent when a client writes or deletes a calendar object (RFC 6638 3.2). */
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { CalendarObject } from '../../calendar/calendar-object.ts';
-import { propertyOf, refusal } from '../../calendar/jcal.ts';
+import { type Jcal, refusal } from '../../calendar/jcal.ts';
 import { answerParts, changeAttendeeCopy, replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
-import { completeOrganiserCopy } from '../../calendar/scheduling/organiser-copy.ts';
+import { completeOrganiserCopy, keepServerScheduling } from '../../calendar/scheduling/organiser-copy.ts';
 import { organiserMessages, recipientsOf } from '../../calendar/scheduling/organiser-messages.ts';
 import {
   answerIn,
   isServerScheduled,
   readdress,
   sequenceOf,
-  setParameter,
   setSequence,
   setText,
   UNANSWERED,
@@ -21,7 +21,6 @@ import { etagOf, type NewObject } from '../../store/collections/object-message.t
 import type { SchedulingMail } from '../../store/collections/plan-objects.ts';
 import type { MailboxContext, OpenCollection } from '../service/context.ts';
 import { checkedCalendarObject } from '../service/new-objects.ts';
-import { isMasked } from '../service/object-view.ts';
 import { MeetingMemory, ownAddresses, type Role, roleIn } from './meeting-memory.ts';
 import { mailsOf } from './outgoing-mails.ts';
 import { checkRoom, makeOpaque } from './room-bookings.ts';
@@ -45,6 +44,8 @@ export interface Write {
   readonly context: MailboxContext;
   readonly collection: OpenCollection;
   readonly key: string;
+  /** It names the stored ETag, so the client has seen every answer. */
+  readonly isCurrent?: boolean;
 }
 
 interface Versions {
@@ -107,33 +108,7 @@ export async function planRemoval(write: Write, previous: Previous, isSilent = f
   return isSpare ? [] : await endMeeting(write, stored, isSilent);
 }
 
-/**
- * Some clients store an answer as a new event: python-caldav if it answers from the scheduling inbox, and Thunderbird,
- * as if the server did no scheduling, if the user accepts a mail before the calendar is synchronised. Returns the copy
- * that the server has delivered, to which that answer belongs.
- */
-export async function deliveredCopyOf(
-  { context, collection }: Write,
-  object: CalendarObject,
-): Promise<Place | undefined> {
-  const [place] = hasOrganiser(object) ? await placesOf(context, object.uid) : [];
-  const stored = place && mayChange(context, place) ? storedMeeting(context, place) : undefined;
-  if (stored?.role.isOrganiser !== false || !isServerScheduled(stored.meeting.organiserLine)) return undefined;
-  const [given, { self }] = [new Meeting(object), stored.role];
-  const isAnswer = ![UNANSWERED, answerIn(stored.meeting.main, self)].includes(answerIn(given.main, self));
-  // In another calendar, it may be the first half of a move, after which the client deletes the delivered copy.
-  if (isServerScheduled(given.organiserLine) && !(isAnswer && place?.collection.name === collection.name))
-    return undefined;
-  for (const part of given.parts.values()) setParameter(propertyOf(part, 'organizer'), 'schedule-agent', undefined);
-  return place;
-}
-
-function mayChange(context: MailboxContext, { collection, entry }: Place): boolean {
-  const view = context.find(collection);
-  return (view?.access === 'write' || view?.access === 'manage') && !isMasked(view, entry);
-}
-
-function storedMeeting(context: MailboxContext, place: Previous): (StoredMeeting & { role: Role }) | undefined {
+export function storedMeeting(context: MailboxContext, place: Previous): (StoredMeeting & { role: Role }) | undefined {
   if (place?.entry.summary === undefined || !/^ORGANIZER/im.test(place.index.text(place.entry))) return undefined;
   const stored = readMeeting(place);
   const role = roleIn(context, stored.meeting, stored.memory);
@@ -202,7 +177,9 @@ async function asOrganiser(write: Write, { before, after, text, memory }: Versio
   if (!isScheduled || memory.self === undefined) return { text, mails: [] };
   if (!addresses.includes(former)) readdress(after.parts.values(), former, context.owner.address);
   memory.self = after.organiser;
-  completeOrganiserCopy(before, after, { own, lowestSequence });
+  if (before && !isServerScheduled(after.organiserLine)) keepServerScheduling(before, after);
+  const mayAskAgain = !isOver && context.store.formatLevel >= neededLevel.askedAgain;
+  completeOrganiserCopy(before, after, { own, lowestSequence, mayAskAgain, isCurrent: write.isCurrent === true });
   const messages = isOver ? [] : organiserMessages(before, after, own);
   const mails = await mailsOf(context, messages, occasionOf(write, memory, [after, before ?? after]));
   return { text: JSON.stringify([...after.parts]) === given ? text : after.print(undefined, [before ?? after]), mails };
@@ -221,14 +198,25 @@ async function asAttendee(write: Write, { before, after, text, memory }: Version
   const given = JSON.stringify([...after.parts]);
   const isOld = before === undefined && after.isOver(context.served.clock.wallMs());
   const answered = [...after.parts.values()].filter((part) => !isOld && answerIn(part, self) !== UNANSWERED);
-  const change = before ? changeAttendeeCopy(before, after, self) : { parts: after.parts, answered };
+  const attendee = {
+    self,
+    addresses: ownAddresses(context),
+    nowMs: context.served.clock.wallMs(),
+    notesLeaving: context.store.formatLevel >= neededLevel.leftSeries,
+  };
+  const change = before ? changeAttendeeCopy(before, after, attendee) : { parts: after.parts, answered };
   if (context.owner.type === 'room') makeOpaque(change.parts.values());
   const mails = await mailsOf(
     context,
-    replyMessages(after, change, self),
-    occasionOf(write, memory, [after, before ?? after]),
+    replyMessages(after.organiser === undefined ? (before ?? after) : after, change, self),
+    occasionOf(write, memory, [before ?? after, after]),
   );
-  const isSame = JSON.stringify([...change.parts]) === given;
+  // The client may have redefined a zone under its old name.
+  const keepsTimes = ([id, part]: [number, Jcal]) => {
+    const earlier = before?.parts.get(id);
+    return !before || !earlier || after.timeKey(part) === before.timeKey(earlier);
+  };
+  const isSame = JSON.stringify([...change.parts]) === given && after.parts.entries().every(keepsTimes);
   return { text: isSame ? text : (before ?? after).print(change.parts.values(), [after]), mails };
 }
 

@@ -1,11 +1,19 @@
 /** Stores what an organiser's REQUEST or CANCEL changes in an attendee's mailbox. A room also answers it. */
 import { isProblem } from '../../base/problem.ts';
 import { printCalendar } from '../../calendar/calendar-object.ts';
-import type { Jcal } from '../../calendar/jcal.ts';
+import { type Jcal, parameterOf } from '../../calendar/jcal.ts';
 import { replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
 import { applyCancel, applyRequest, type Update } from '../../calendar/scheduling/incoming-request.ts';
 import { MASTER, Meeting } from '../../calendar/scheduling/meeting.ts';
-import { answerIn, isCancelled, readdress, setAnswer, UNANSWERED } from '../../calendar/scheduling/parts.ts';
+import {
+  answerIn,
+  attendeeIn,
+  isCancelled,
+  readdress,
+  sequenceOf,
+  setAnswer,
+  UNANSWERED,
+} from '../../calendar/scheduling/parts.ts';
 import { type Sender, speaksFor } from '../../calendar/scheduling/trust.ts';
 import { DEFAULT_CALENDAR, SCHEDULING_INBOX } from '../../mail/collection-names.ts';
 import type { CollectionIndex } from '../../store/collections/collection-index.ts';
@@ -57,6 +65,7 @@ export async function receiveFromOrganiser(context: MailboxContext, incoming: In
     memory.remember(organiser, sender.identity);
     if (place === undefined) memory.isUntouched = !incoming.isColleague;
     if (context.owner.type === 'room' && !isCancel) askAgain(update, aligned, self);
+    if (stored && !isCancel && !incoming.isColleague) reopen(update, aligned, stored, place === undefined);
     await storeUpdate(context, incoming, { place, stored, memory }, update);
   }
   if (context.owner.type === 'room' && place !== undefined) await removeIfFree(context, place);
@@ -87,6 +96,20 @@ function askAgain({ parts, taken }: Update, message: Meeting, self: string): voi
   for (const [id, given] of message.parts) {
     const part = taken.has(id) ? parts.get(id) : undefined;
     if (part !== undefined && answerIn(given, self) !== 'DECLINED') setAnswer(part, self, UNANSWERED);
+  }
+}
+
+/**
+ * Other servers invite again by a request in which she has not answered. It may also be an ordinary update, so it
+ * reopens only what she has declined: a meeting that she has deleted, or a part with a higher SEQUENCE.
+ */
+function reopen({ parts, taken }: Update, message: Meeting, { meeting, memory }: StoredMeeting, isDeleted: boolean) {
+  const self = memory.self ?? '';
+  for (const [id, given] of message.parts) {
+    const part = taken.has(id) ? parts.get(id) : undefined;
+    const isAsked = parameterOf(attendeeIn(given, self), 'partstat')?.toUpperCase() === UNANSWERED;
+    const isRevised = isDeleted || sequenceOf(given) > sequenceOf(meeting.at(id));
+    if (part && isAsked && isRevised && answerIn(part, self) === 'DECLINED') setAnswer(part, self, UNANSWERED);
   }
 }
 

@@ -15,16 +15,19 @@ export class MeetingMemory {
   self: string | undefined;
   /** An outsider's invitation that the user has neither answered nor changed. */
   isUntouched: boolean;
+  /** A hash of the place from which a client's PUT has moved it (taken-copies.ts). */
+  movedFrom: string | undefined;
   /** The DTSTAMP of the last message that the owner sent. */
   #stampMs: number;
   /** `Sender.identity` by a hash of the address. */
   readonly #identities: Map<string, string>;
 
   constructor(entry?: Pick<ObjectEntry, 'scheduling' | 'etag'>) {
-    const { tag = entry?.etag, self, untouched, stamp, parties } = entry?.scheduling ?? {};
+    const { tag = entry?.etag, self, untouched, movedFrom, stamp, parties } = entry?.scheduling ?? {};
     this.tag = tag;
     this.self = self;
     this.isUntouched = untouched !== undefined;
+    this.movedFrom = movedFrom;
     this.#stampMs = Number(stamp ?? 0);
     this.#identities = new Map(parties?.split(' ').map((each) => each.split('=') as [string, string]));
   }
@@ -52,6 +55,7 @@ export class MeetingMemory {
       tag: this.tag,
       self: this.self,
       untouched: this.isUntouched && 'true',
+      movedFrom: this.movedFrom,
       stamp,
       parties: entries.join(' '),
     };

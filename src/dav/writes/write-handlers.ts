@@ -5,16 +5,15 @@
 
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
-import { type CalendarObject, parseCalendarObject, printCalendar } from '../../calendar/calendar-object.ts';
+import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { folderNameOf, isScheduled, isUrlName } from '../../mail/collection-names.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
 import type { Conditions, WriteResult } from '../protocol.ts';
-import { deliveredCopyOf, planPut, planRemoval, type Write } from '../scheduling/client-changes.ts';
+import { planPut, planRemoval } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
-import type { Place } from '../scheduling/stored-meetings.ts';
-
+import { copyTakenBy, takeOver, wasMovedFrom } from '../scheduling/taken-copies.ts';
 import { asWriter, type Handlers, notPermitted, type OpenCollection } from '../service/context.ts';
 import { newObject } from '../service/new-objects.ts';
 import { isMasked } from '../service/object-view.ts';
@@ -29,9 +28,12 @@ export const writeHandlers = {
       if (previous?.requestKey === key) return resultOf(previous, text, request.ifMatch === undefined);
       checkWrite(collection, name, previous, request);
       const object = isScheduled(collection) ? parseCalendarObject(text) : undefined;
-      const write = { context, collection, key };
-      const delivered = object && !previous ? await deliveredCopyOf(write, object) : undefined;
-      if (object && delivered) return await takeOver(write, { index, name, text }, delivered, object);
+      const write = { context, collection, key, isCurrent: request.ifMatch?.includes(previous?.etag ?? '') === true };
+      const taken = object && !previous ? await copyTakenBy(write, object, request.mayMove === true) : undefined;
+      if (object && taken) {
+        await takeOver(write, { index, name }, taken, object);
+        return resultOf(present(index.get(name), 'It was just written'), text, true);
+      }
       const plain = object ? undefined : newObject(collection, text);
       const conflict = uidConflict(index, name, (object ?? present(plain, 'It is not scheduled')).uid);
       if (conflict !== undefined) return conflict;
@@ -49,7 +51,8 @@ export const writeHandlers = {
       const collection = context.open(request.collection, 'write');
       const index = await context.index(collection);
       const previous = index?.get(name);
-      if (index === undefined || previous === undefined) return request.isRetry ? undefined : objectNotFound();
+      if (index === undefined || previous === undefined)
+        return request.isRetry || (await wasMovedFrom(context, collection, name)) ? undefined : objectNotFound();
       checkWrite(collection, name, previous, request);
       const write = { context, collection, key: request.key };
       const mails = isScheduled(collection)
@@ -86,27 +89,6 @@ export const writeHandlers = {
       return resultOf(entry, index.text(entry), replaced === undefined || replaced.requestKey === key);
     }),
 } satisfies Partial<Handlers>;
-
-/**
- * Applies the client's answer to the copy that the server has delivered, which gets the client's name. A copy in
- * another calendar stays there under its own, as a move would not be atomic.
- */
-async function takeOver(
-  write: Write,
-  { index, name, text }: { readonly index: CollectionIndex; readonly name: string; readonly text: string },
-  delivered: Place,
-  object: CalendarObject,
-): Promise<WriteResult> {
-  const { context, key } = write;
-  const { entry } = delivered;
-  const collection = context.open(delivered.collection, 'write');
-  const { next, mails } = await planPut({ ...write, collection }, delivered, object, printCalendar(object.root));
-  const newName = delivered.index.folderId === index.folderId ? name : entry.name;
-  const written = { name: newName, previous: delivered.index.get(newName), next: { ...next, requestKey: key } };
-  const writes = newName === entry.name ? [written] : [{ name: entry.name, previous: entry, next: undefined }, written];
-  await context.store.collections.change(delivered.index, { writes, mails });
-  return resultOf(present(delivered.index.get(newName), 'It was just written'), text, true);
-}
 
 /** RFC 9110 13.2.2, RFC 6638 8.3 */
 function checkWrite(

@@ -12,7 +12,7 @@ export async function put(exchange: Exchange): Promise<DavResponse> {
   const name = newName(path);
   if (headerOf(exchange, 'content-range') !== undefined) throw badRequest('an object cannot be written in parts');
   const text = await readData(exchange, path.area === 'addressbooks' ? 'address' : 'calendar');
-  const request = { ...targetAt(exchange, path), ...conditionsOf(exchange), name, text };
+  const request = { ...targetAt(exchange, path), ...conditionsOf(exchange), name, text, mayMove: true };
   const { status, etag, scheduleTag, isRewritten } = await written(path, dav.call('put', request));
   return {
     status,
