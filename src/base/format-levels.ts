@@ -285,6 +285,11 @@ export const neededLevel = {
   // The place from which a [PUT has moved a meeting](docs/guide/meetings.md#moving-a-meeting-to-another-calendar).
   // Below: the client's DELETE of that place gets 404.
   movedMeetings: 9,
+  // A user's [own colour, order and alarms](docs/guide/calendar-sharing.md#personal-settings) of a shared calendar, and
+  // properties of homes. Below: the properties are refused, and all users of a calendar share its alarms.
+  personalProperties: 9,
+  // Contacts of more than 1 MB. Below: they are refused, and an import leaves out their photo.
+  largeContacts: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

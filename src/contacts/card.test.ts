@@ -45,7 +45,7 @@ test('vCard: invalid, old and large cards: each refusal names its precondition',
     [APPLE + APPLE, 'valid-address-data'],
     [APPLE.slice(0, -15), 'valid-address-data'],
     [card('VERSION:2.1', 'NOTE;QUOTED-PRINTABLE:a=', 'b'), 'supported-address-data'],
-    [card('VERSION:3.0', 'UID:a', `NOTE:${'ä'.repeat(contactLimits.cardBytes / 2)}`), 'max-resource-size'],
+    [card('VERSION:3.0', 'UID:a', `NOTE:${'ä'.repeat(contactLimits.textBytes / 2)}`), 'max-resource-size'],
   ] as const;
   for (const [text, code] of cases) assert.throws(() => parseCard(text), { code });
 });

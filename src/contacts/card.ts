@@ -10,9 +10,11 @@ export interface Card {
   readonly properties: readonly Property[];
 }
 
+const MEDIA = new Set(['PHOTO', 'LOGO', 'SOUND']);
+
 /** The Problem's code is the precondition of RFC 6352 6.3.2.1. */
-export function parseCard(text: string): Card {
-  if (Buffer.byteLength(text) > contactLimits.cardBytes) throw tooLarge(`${contactLimits.cardBytes} bytes`);
+export function parseCard(text: string, maxBytes: number = contactLimits.cardBytes): Card {
+  if (Buffer.byteLength(text) > maxBytes) throw tooLarge(`${maxBytes} bytes`);
   const lines = text
     .replace(/^\ufeff/, '')
     .replace(/\r\r?\n?/g, '\n')
@@ -25,6 +27,11 @@ export function parseCard(text: string): Card {
   // The version comes first, because the lines of vCard 2.1 follow other rules.
   const version = versionOf(lines);
   const properties = lines.map(checkedProperty);
+  const textBytes = properties.reduce(
+    (sum, { name, head, value }) => sum + Buffer.byteLength(MEDIA.has(name) ? head : head + value),
+    0,
+  );
+  if (textBytes > contactLimits.textBytes) throw tooLarge(`${contactLimits.textBytes} bytes besides its photo`);
   return { uid: uidOf(properties), version, properties };
 }
 

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { contactLimits } from './limits.ts';
 
 /** The limits are those of a card, so that the form can save every card that it can show. */
-const text = v.optional(v.pipe(v.string(), v.maxLength(contactLimits.cardBytes)), '');
+const text = v.optional(v.pipe(v.string(), v.maxLength(contactLimits.textBytes)), '');
 const type = v.optional(v.picklist(['home', 'work', 'mobile', 'fax', 'pager', 'other']), 'other');
 
 function list<Entries extends v.ObjectEntries>(entries: Entries) {

@@ -2,7 +2,10 @@
 import { KIB, MIB } from '../base/units.ts';
 
 export const contactLimits = {
-  cardBytes: MIB,
+  /** Phones upload a photo as it was taken, and Base64 adds a third. */
+  cardBytes: 8 * MIB,
+  /** A card without its photos, logos and sounds. */
+  textBytes: MIB,
   /** A group in Apple's Contacts has one property for each member. */
   cardProperties: 20_000,
   propertyParameters: 100,
@@ -13,8 +16,8 @@ export const contactLimits = {
   nameCharacters: 200,
   requestedProperties: 200,
   /** A card in a file may be larger than a stored one, because its photo can be left out. */
-  fileCardBytes: 8 * MIB,
-  fileCardLines: 120_000,
+  fileCardBytes: 16 * MIB,
+  fileCardLines: 240_000,
   fileLinesPerStep: 2_000,
   /** The start of a file that decides between damaged UTF-8 and Windows-1252. */
   sampledCharacters: MIB,

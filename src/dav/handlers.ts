@@ -5,6 +5,7 @@ import { invitationHandlers } from './scheduling/invitation-handlers.ts';
 import { addressListHandlers } from './service/address-list-handlers.ts';
 import { collectionHandlers } from './service/collection-handlers.ts';
 import type { Handlers } from './service/context.ts';
+import { personalHandlers } from './service/personal-handlers.ts';
 import { readHandlers } from './service/read-handlers.ts';
 import { importHandlers } from './writes/import-handlers.ts';
 import { writeHandlers } from './writes/write-handlers.ts';
@@ -12,6 +13,7 @@ import { writeHandlers } from './writes/write-handlers.ts';
 export const handlers: Handlers = {
   ...invitationHandlers,
   ...collectionHandlers,
+  ...personalHandlers,
   ...readHandlers,
   ...writeHandlers,
   ...freeBusyHandlers,

@@ -1,5 +1,5 @@
 /** The bounds of requests for calendars and address books. */
-import { MIB, MINUTE_MS, SECOND_MS } from '../base/units.ts';
+import { KIB, MIB, MINUTE_MS, SECOND_MS } from '../base/units.ts';
 
 export const davLimits = {
   /** A response to a front end ends after this many objects, or with the object that exceeds `pageBytes`. */
@@ -11,6 +11,9 @@ export const davLimits = {
   importedObjects: 100,
   /** The collections of other mailboxes that one storage group lists for a user. */
   sharedCollections: 500,
+  /** The homes and shared collections for which a user has properties of her own, and the JSON of each. */
+  personalSubjects: 1_000,
+  personalBytes: 8 * KIB,
   /** Users whose shared collections a front end remembers. */
   cachedUsers: 5_000,
   /** The mailboxes that a front end asks at once for one free/busy request. */

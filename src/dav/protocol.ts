@@ -64,6 +64,8 @@ const listedCollection = v.object({
   access: accessLevel,
   /** It changes whenever an object does. */
   syncToken: v.string(),
+  /** The size that a contact may have. Absent: `contactLimits.textBytes`. */
+  cardBytes: v.optional(count),
 });
 export type ListedCollection = Checked<typeof listedCollection>;
 
@@ -158,12 +160,16 @@ export const davMethods = {
     request: v.object({ user, address: mailAddress }),
     response: v.nullable(principal),
   }),
-  /** A mailbox of the user's customer, and the collections in it that the user may see. `quota`: only its own. */
+  /**
+   * A mailbox of the user's customer, and the collections in it that the user may see. Only her own has `quota`, and
+   * her `personal` properties of the requested subjects (front/personal-properties.ts).
+   */
   home: defineMethod('dav-home', {
     ...common,
-    request: v.object(access),
+    request: v.object({ ...access, personal: v.optional(list(text(64), davLimits.personalSubjects)) }),
     response: v.object({
       principal,
+      personal: v.optional(v.array(properties)),
       collections: v.array(listedCollection),
       quota: v.optional(v.object({ usedBytes: count, availableBytes: v.nullable(count) })),
     }),
@@ -178,6 +184,12 @@ export const davMethods = {
   changeCollection: defineMethod('dav-change-collection', {
     ...common,
     request: v.object({ ...target, properties: v.record(v.string(), v.nullable(v.string())) }),
+  }),
+  /** In the user's own mailbox. Null removes a property. */
+  changePersonal: defineMethod('dav-change-personal', {
+    ...common,
+    level: neededLevel.personalProperties,
+    request: v.object({ ...access, subject: text(64), properties: v.record(v.string(), v.nullable(v.string())) }),
   }),
   deleteCollection: defineMethod('dav-delete-collection', { ...common, request: v.object({ ...target, ...attempt }) }),
   /** Each address is the last that this storage group knows. */

@@ -22,6 +22,8 @@ export const DEFAULT_ADDRESS_BOOK = { kind: 'addressBook', name: 'default' } as 
 export const SCHEDULING_INBOX = { kind: 'scheduling', name: 'inbox' } as const;
 /** The outlines of meetings that were deleted, or that a room has declined. No client sees it. */
 export const ENDED_MEETINGS = { kind: 'scheduling', name: 'ended' } as const;
+/** The user's own properties of homes and of shared collections. No client sees it. */
+export const PERSONAL_PROPERTIES = { kind: 'scheduling', name: 'personal' } as const;
 /** Delivered invitations and replies that have not been applied to a calendar yet. It holds mail, not objects. */
 export const PENDING_FOLDER = `${PREFIXES.scheduling}pending`;
 /** Mail passes through it to become a deleted item that only administrators see. They see it as from the inbox. */

@@ -15,10 +15,10 @@ import type { CollectionIndex } from '../../store/collections/collection-index.t
 import { etagOf } from '../../store/collections/object-message.ts';
 import type { MailboxContext } from '../service/context.ts';
 import { checkedCalendarObject } from '../service/new-objects.ts';
-import { isMasked } from '../service/object-view.ts';
+import { isMasked, textToStore, visibleText } from '../service/object-view.ts';
 import { planPut, storedMeeting, type Write } from './client-changes.ts';
 import { checkRoom } from './room-bookings.ts';
-import { type Place, placesOf, readMeeting } from './stored-meetings.ts';
+import { type Place, placesOf } from './stored-meetings.ts';
 
 /** Undefined if the object is a new one, or a second copy that is to be refused. */
 export async function copyTakenBy(
@@ -57,7 +57,9 @@ export async function takeOver(
 ): Promise<void> {
   const { context, collection, key } = write;
   const { collections, formatLevel } = context.store;
-  const text = completed(readMeeting(taken).meeting, new Meeting(object));
+  const seen = Meeting.parse(visibleText(collection, taken.index, taken.entry));
+  const whole = completed(seen, new Meeting(object));
+  const text = textToStore(collection, whole, taken.index, taken.entry);
   checkedCalendarObject(collection, object, text);
   const source = { ...write, collection: context.open(taken.collection, 'write') };
   const planned = await planPut(source, taken, parseCalendarObject(text), text);

@@ -18,6 +18,7 @@ import {
   principalOf,
 } from './context.ts';
 import { tokenFor } from './object-view.ts';
+import { personalProperties } from './personal-handlers.ts';
 
 export const collectionHandlers = {
   principal(served, { user, address }) {
@@ -26,7 +27,7 @@ export const collectionHandlers = {
     return mailbox && isSameCustomer(served, user.address, mailbox.address) ? principalOf(served.store, mailbox) : null;
   },
 
-  home(served, request) {
+  async home(served, request) {
     const context = openMailbox(served, request);
     if (context.role === 'stranger')
       throw new Problem('MailboxNotFound', 'Cannot open the mailbox: it does not exist, or you have no access to it.');
@@ -34,7 +35,8 @@ export const collectionHandlers = {
     if (context.role !== 'owner') return home;
     const { usedBytes, storageBytes } = served.store.settings.quota(context.mailbox.id);
     const availableBytes = storageBytes === UNLIMITED ? null : Math.max(0, storageBytes - usedBytes);
-    return { ...home, quota: { usedBytes, availableBytes } };
+    const personal = request.personal && (await personalProperties(context, request.personal));
+    return { ...home, quota: { usedBytes, availableBytes }, personal };
   },
 
   async shared(served, { user }) {
@@ -109,15 +111,27 @@ export const collectionHandlers = {
 
 function listed(context: MailboxContext): ListedCollection[] {
   return context.collections().map((collection) => {
-    const { kind, name, folder, access } = collection;
+    const { kind, name, folder, access, cardBytes } = collection;
     const syncToken = tokenFor(collection, folder ? context.store.collections.syncToken(folder) : EMPTY_TOKEN);
-    return { kind, name, owner: context.owner, properties: visibleProperties(collection), access, syncToken };
+    return {
+      kind,
+      name,
+      owner: context.owner,
+      properties: visibleProperties(collection),
+      access,
+      syncToken,
+      cardBytes,
+    };
   });
 }
 
 function visibleProperties(collection: OpenCollection): ListedCollection['properties'] {
-  const { properties, access } = collection;
-  const all = { displayName: displayNameOf(collection, undefined), ...properties };
+  const { properties, access, alarms } = collection;
+  // Apple's Calendar would add the owner's default alarms to every event.
+  const shown = Object.entries(properties).filter(
+    ([key]) => !alarms?.user || !/\}(default-alarm-|calendar-alarm$)/.test(key),
+  );
+  const all = { displayName: displayNameOf(collection, undefined), ...Object.fromEntries(shown) };
   if (access !== 'freeBusy') return all;
   return Object.fromEntries(
     Object.entries(all).filter(([key]) => ['displayName', 'colour', 'components'].includes(key)),

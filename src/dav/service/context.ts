@@ -2,9 +2,11 @@
 
 import type { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
+import { contactLimits } from '../../contacts/limits.ts';
 import {
   type CollectionName,
   DEFAULT_ADDRESS_BOOK,
@@ -57,6 +59,10 @@ export interface OpenCollection extends CollectionName {
   readonly access: AccessLevel;
   /** Which calendar objects the user sees only as times. */
   readonly masked: 'none' | 'private' | 'all';
+  /** Whose alarms she has in a calendar (calendar/user-alarms.ts). Undefined: all users share them. */
+  readonly alarms: { readonly user: string | undefined } | undefined;
+  /** The size that a contact may have in an address book. */
+  readonly cardBytes: number | undefined;
 }
 
 const LEVELS: readonly AccessLevel[] = [...SHARE_LEVELS, 'manage'];
@@ -138,7 +144,20 @@ export class MailboxContext {
     // A room's calendar holds other users' meetings, so it is masked for its managers too.
     const seesPrivate = this.role === 'owner' || (this.role === 'delegate' && this.owner.type === 'shared');
     const masked = kind === 'addressBook' || seesPrivate ? 'none' : access === 'freeBusy' ? 'all' : 'private';
-    return { kind, name, folder, properties, access, masked };
+    const { formatLevel } = this.store;
+    const isPersonal = kind === 'calendar' && formatLevel >= neededLevel.personalProperties;
+    const alarms = isPersonal ? { user: this.isManager ? undefined : this.user.guid } : undefined;
+    const largest = formatLevel >= neededLevel.largeContacts ? contactLimits.cardBytes : contactLimits.textBytes;
+    return {
+      kind,
+      name,
+      folder,
+      properties,
+      access,
+      masked,
+      alarms,
+      cardBytes: kind === 'addressBook' ? largest : undefined,
+    };
   }
 
   /** Problem('CollectionNotFound' | 'NotPermitted') */

@@ -4,6 +4,7 @@
  */
 import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { maskPrivate } from '../../calendar/privacy.ts';
+import { withAllAlarms, withOwnAlarms } from '../../calendar/user-alarms.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
 import type { ListedObject } from '../protocol.ts';
@@ -20,9 +21,24 @@ export function isVisible({ masked }: View, entry: ObjectEntry | undefined): ent
   return entry !== undefined && (masked !== 'all' || entry.summary?.isFree === false);
 }
 
-export function visibleText(view: View, index: CollectionIndex, entry: ObjectEntry): string {
+export function visibleText(
+  view: Pick<OpenCollection, 'masked' | 'alarms'>,
+  index: CollectionIndex,
+  entry: ObjectEntry,
+): string {
   const text = index.text(entry);
-  return isMasked(view, entry) ? maskPrivate(parseCalendarObject(text)) : text;
+  if (isMasked(view, entry)) return maskPrivate(parseCalendarObject(text));
+  return view.alarms ? withOwnAlarms(text, view.alarms.user) : text;
+}
+
+/** The user's text with the alarms that she does not see. */
+export function textToStore(
+  { alarms }: Pick<OpenCollection, 'alarms'>,
+  text: string,
+  index: CollectionIndex,
+  previous: ObjectEntry | undefined,
+): string {
+  return alarms ? withAllAlarms(text, previous && index.text(previous), alarms.user) : text;
 }
 
 /** The hash of a private text would confirm a guess of it, so a masked object's ETag derives from its revision. */

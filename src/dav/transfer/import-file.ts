@@ -1,7 +1,9 @@
 /** Imports the objects of a file into a calendar or an address book, in batches. Repeating it adds nothing. */
 import type { YieldTurn } from '../../base/async/turns.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
+import { joinCard, parseCard } from '../../contacts/card.ts';
 import { type FileObject, type FileRemark, reasonOf } from '../../contacts/imported-file.ts';
+import { contactLimits } from '../../contacts/limits.ts';
 import { davLimits } from '../limits.ts';
 import type { ImportOutcome } from '../protocol.ts';
 import { transferLimits as limits } from './limits.ts';
@@ -70,8 +72,19 @@ async function send(batch: readonly FileObject[], store: StoreBatch, report: Imp
   for (const [at, { line, name }] of batch.entries()) {
     const outcome = outcomes[at];
     if (typeof outcome === 'string') report[outcome] += 1;
-    else skip(report, { line, name, reason: reasonOf({ message: outcome?.refusal ?? '' }) });
+    else if (!(await storeWithoutPhoto(batch[at] as FileObject, store, report)))
+      skip(report, { line, name, reason: reasonOf({ message: outcome?.refusal ?? '' }) });
   }
+}
+
+/** Below the format level of large contacts, a copy refuses them, and an earlier import has stored them so. */
+async function storeWithoutPhoto({ line, name, text }: FileObject, store: StoreBatch, report: ImportReport) {
+  if (!text.startsWith('BEGIN:VCARD') || Buffer.byteLength(text) <= contactLimits.textBytes) return false;
+  const [outcome] = await store([joinCard(parseCard(text).properties.filter((each) => each.name !== 'PHOTO'))]);
+  if (typeof outcome !== 'string') return false;
+  report[outcome] += 1;
+  list(report.warnings, { line, name, reason: `its photo of more than ${contactLimits.textBytes} bytes is left out` });
+  return true;
 }
 
 function skip(report: ImportReport, remark: FileRemark): void {

@@ -11,7 +11,7 @@ import { checkNotEnded } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import { asWriter, type Handlers, type OpenCollection } from '../service/context.ts';
 import { checkedCalendarObject, newObject } from '../service/new-objects.ts';
-import { isMasked } from '../service/object-view.ts';
+import { isMasked, textToStore } from '../service/object-view.ts';
 
 export const importHandlers = {
   importObjects: (served, request) =>
@@ -21,9 +21,12 @@ export const importHandlers = {
       if (request.texts.length === 0) return [];
       const index = await context.writableIndex(collection);
       const writes = new Map<string, ObjectWrite>();
-      const plan = async (text: string): Promise<ImportOutcome> => {
-        const object = collection.kind === 'calendar' ? parseCalendarObject(text) : undefined;
-        const checked = object ? checkedCalendarObject(collection, object, text) : newObject(collection, text);
+      const plan = async (given: string): Promise<ImportOutcome> => {
+        const object = collection.kind === 'calendar' ? parseCalendarObject(given) : undefined;
+        const text = object ? textToStore(collection, given, index, index.withUid(object.uid)) : given;
+        const checked = object
+          ? checkedCalendarObject(collection, text === given ? object : parseCalendarObject(text), text)
+          : newObject(collection, text);
         const next = { ...checked, requestKey: key };
         const previous = index.withUid(next.uid);
         if (writes.has(next.uid)) throw refusal('the file has another one with its UID');

@@ -16,23 +16,24 @@ import { checkRoom } from '../scheduling/room-bookings.ts';
 import { copyTakenBy, takeOver, wasMovedFrom } from '../scheduling/taken-copies.ts';
 import { asWriter, type Handlers, notPermitted, type OpenCollection } from '../service/context.ts';
 import { newObject } from '../service/new-objects.ts';
-import { isMasked } from '../service/object-view.ts';
+import { isMasked, textToStore } from '../service/object-view.ts';
 
 export const writeHandlers = {
   put: (served, request) =>
     asWriter(served, request, async (context) => {
-      const { name, text, key } = request;
+      const { name, key } = request;
       const collection = context.open(request.collection, 'write');
       const index = await context.writableIndex(collection);
       const previous = index.get(name);
-      if (previous?.requestKey === key) return resultOf(previous, text, request.ifMatch === undefined);
+      if (previous?.requestKey === key) return resultOf(previous, request.text, request.ifMatch === undefined);
       checkWrite(collection, name, previous, request);
+      const text = textToStore(collection, request.text, index, previous);
       const object = isScheduled(collection) ? parseCalendarObject(text) : undefined;
       const write = { context, collection, key, isCurrent: request.ifMatch?.includes(previous?.etag ?? '') === true };
       const taken = object && !previous ? await copyTakenBy(write, object, request.mayMove === true) : undefined;
       if (object && taken) {
         await takeOver(write, { index, name }, taken, object);
-        return resultOf(present(index.get(name), 'It was just written'), text, true);
+        return resultOf(present(index.get(name), 'It was just written'), request.text, true);
       }
       const plain = object ? undefined : newObject(collection, text);
       const conflict = uidConflict(index, name, (object ?? present(plain, 'It is not scheduled')).uid);
@@ -42,7 +43,7 @@ export const writeHandlers = {
         : { next: present(plain, 'It is not scheduled'), mails: [] };
       const writes = [{ name, previous, next: { ...next, requestKey: key } }];
       await served.store.collections.change(index, { writes, mails });
-      return resultOf(present(index.get(name), 'It was just written'), text, previous === undefined);
+      return resultOf(present(index.get(name), 'It was just written'), request.text, previous === undefined);
     }),
 
   remove: (served, request) =>

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { isProblem } from '../../../base/problem.ts';
 import { text } from '../../../base/wire/schemas.ts';
+import { changePersonal, readPersonal } from '../../../dav/front/personal-properties.ts';
 import type { AccessLevel, ListedCollection } from '../../../dav/protocol.ts';
 import { action, type CollectionRef, collectionRef, davUser, targetOf } from './dav-user.ts';
 
@@ -30,7 +31,13 @@ export const collectionActions = {
       visit.dav.call('home', { user, owner: user.guid }),
       visit.dav.shared(user),
     ]);
-    const collections = [...home.collections, ...shared.collections].flatMap((each) => shown(each, user.guid));
+    const subjects = shared.collections.map(({ owner, kind, name }) => ({ owner: owner.guid, kind, name }));
+    const personal = await readPersonal(visit.dav, user, subjects);
+    const coloured = shared.collections.map((each, at) => ({
+      ...each,
+      properties: { ...each.properties, ...personal[at] },
+    }));
+    const collections = [...home.collections, ...coloured].flatMap((each) => shown(each, user.guid));
     return { collections, isComplete: shared.isComplete };
   }),
   /** The page chooses a random name, so a collection that exists is the result of an earlier attempt. */
@@ -43,7 +50,11 @@ export const collectionActions = {
   }),
   'change-collection': action({ collection: collectionRef, ...appearance }, async (visit, { collection, ...given }) => {
     const properties = given as Record<string, string>;
-    await visit.dav.call('changeCollection', { ...targetOf(visit, collection), properties });
+    const target = targetOf(visit, collection);
+    await visit.dav.call('changeCollection', { ...target, properties });
+    // A colour that the manager has chosen in a client would hide this one.
+    if (target.owner !== target.user.guid && given.colour !== undefined)
+      await changePersonal(visit.dav, target.user, collection, { colour: null, colourText: null });
   }),
   'delete-collection': action({ collection: collectionRef }, async (visit, { collection }) => {
     await visit.dav.call('deleteCollection', targetOf(visit, collection)).catch((error: unknown) => {

@@ -46,7 +46,7 @@ export function checkPropertyCount(count: number): void {
 
 /** A dead property is stored as XML, under its long name. */
 function deadProperties(resource: Resource): Readonly<Record<string, string>> {
-  return resource.type === 'collection' ? resource.properties : {};
+  return resource.type === 'collection' || resource.type === 'home' ? (resource.properties ?? {}) : {};
 }
 
 function selectedNames(resource: Resource, { mode, names }: Selection): readonly string[] {

@@ -153,7 +153,7 @@ const addressBook: Table<Collection> = {
   'CARD:supported-address-data': () =>
     each(['3.0', '4.0'], (version) => element('CARD:address-data-type', '', { 'content-type': 'text/vcard', version })),
   'CARD:supported-collation-set': () => each(COLLATIONS, (name) => element('CARD:supported-collation', name)),
-  'CARD:max-resource-size': () => text(contactLimits.cardBytes),
+  'CARD:max-resource-size': ({ cardBytes = contactLimits.textBytes }) => text(cardBytes),
 };
 
 /** None waits, so that a long list costs no promises. */

@@ -1,6 +1,7 @@
 /** Finds the resource at a path, and the members of a collection. The active copy decides what the user may see. */
 import { isProblem, temporaryProblem } from '../../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../../base/wire/method.ts';
+import { readPersonal, type Subject } from '../../../dav/front/personal-properties.ts';
 import type { DavMethods, ListedCollection, ListedObject, Principal, Target } from '../../../dav/protocol.ts';
 import { type CollectionKind, DEFAULT_ADDRESS_BOOK } from '../../../mail/collection-names.ts';
 import { type Exchange, headerOf } from './exchange.ts';
@@ -31,7 +32,12 @@ export interface Resources {
   /** /dav/, or one of the areas below it. */
   folder: { readonly type: 'folder'; readonly href: string; readonly area: Area | undefined };
   principal: { readonly type: 'principal'; readonly href: string; readonly principal: Principal };
-  home: { readonly type: 'home'; readonly href: string; readonly area: Area } & Home;
+  home: {
+    readonly type: 'home';
+    readonly href: string;
+    readonly area: Area;
+    readonly properties?: Collection['properties'];
+  } & Home;
   outbox: { readonly type: 'outbox'; readonly href: string };
   collection: Collection;
   object: {
@@ -72,6 +78,26 @@ export async function resourceAt(exchange: Exchange, path: Path, query: Query = 
   if (area === 'principals') return { type: 'principal', href, principal: home.principal };
   if (home.principal.type === 'group') throw notFound();
   return { type: 'home', href, area, ...home };
+}
+
+/** Undefined unless the user can have properties of her own for the resource. */
+export function personalSubjectOf({ user }: Exchange, resource: Resource): Subject | undefined {
+  if (resource.type === 'home') return { owner: resource.principal.guid, kind: resource.area };
+  if (resource.type !== 'collection' || resource.owner?.guid === user.guid) return undefined;
+  return { owner: resource.owner?.guid ?? '', kind: resource.kind, name: resource.name };
+}
+
+/** The user's own properties take the place of the owner's. */
+export async function withPersonal(exchange: Exchange, resources: readonly Resource[]): Promise<Resource[]> {
+  const subjects = resources.map((each) => personalSubjectOf(exchange, each));
+  const wanted = subjects.filter((each) => each !== undefined);
+  const found = await readPersonal(exchange.dav, exchange.user, wanted);
+  const bySubject = new Map<Subject | undefined, object | undefined>(wanted.map((each, at) => [each, found[at]]));
+  return resources.map((each, at) =>
+    each.type === 'home' || each.type === 'collection'
+      ? { ...each, properties: { ...each.properties, ...bySubject.get(subjects[at]) } }
+      : each,
+  );
 }
 
 export function parentHref({ href }: Path): string {

@@ -1,0 +1,40 @@
+/** Reads and changes a user's own properties of homes and of shared collections (service/personal-handlers.ts). */
+import { sha256 } from '../../base/checksum.ts';
+import { isProblem } from '../../base/problem.ts';
+import { davLimits } from '../limits.ts';
+import type { DavUser } from '../protocol.ts';
+import type { DavClient } from './dav-client.ts';
+
+/** A collection, or without a name the home of its kind. `owner` is a GUID, and a collection's name never changes. */
+export interface Subject {
+  readonly owner: string;
+  readonly kind: string;
+  readonly name?: string;
+}
+
+function keyOf({ owner, kind, name = '' }: Subject): string {
+  return sha256(Buffer.from(`${owner} ${kind} ${name}`)).toString('hex', 0, 16);
+}
+
+/** In the order of the subjects. A copy of an earlier release has none. */
+export async function readPersonal(dav: DavClient, user: DavUser, subjects: readonly Subject[]) {
+  if (subjects.length === 0) return [];
+  const personal = subjects.slice(0, davLimits.personalSubjects).map(keyOf);
+  return (await dav.call('home', { user, owner: user.guid, personal })).personal ?? [];
+}
+
+/** Null removes a property. False if the cluster's format level is too low. Problem('PropertiesTooLarge') */
+export async function changePersonal(
+  dav: DavClient,
+  user: DavUser,
+  subject: Subject,
+  properties: Readonly<Record<string, string | null>>,
+): Promise<boolean> {
+  try {
+    await dav.call('changePersonal', { user, owner: user.guid, subject: keyOf(subject), properties });
+    return true;
+  } catch (error) {
+    if (isProblem(error, 'NotPermitted') || isProblem(error, 'UnknownMethod')) return false;
+    throw error;
+  }
+}
