@@ -75,6 +75,7 @@ function isValidValue(type: string, value: unknown): boolean {
   return isValidValue('date-time', start) && (isValidValue('date-time', end) || isValidValue('duration', end));
 }
 
+const TIME_OF_DAY = /^:\d{8}T(?!000000|2359)([01]\d|2[0-3])[0-5]\d[0-5]\dZ?$/;
 const NAME = /^(?!(?:begin|end)[;:])[\w.-]+/i;
 const PARAMETER = /;[\w.-]+=(?:"[^"]*"(?:,"[^";]*")*(?!,")|(?!"))[^;:]*/y;
 
@@ -128,6 +129,11 @@ export function parseProperty(line: string): JcalProperty | undefined {
     return undefined;
   }
   if (!hasUsableType(property)) return undefined;
+  // ical.js would cut off a time under VALUE=DATE. Midnight and the minute before it stand for whole days.
+  if (property[2] === 'date' && /^(DTSTART|DTEND|DUE);/i.test(head) && TIME_OF_DAY.test(line.slice(colon))) {
+    const [name, parameters] = property;
+    return [name, parameters, 'date-time', line.slice(colon + 1).replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:')];
+  }
   if (property[2] !== 'date-time' || !String(property[3]).endsWith('T::')) return property;
   // A date without VALUE=DATE.
   return [property[0], property[1], 'date', ...property.slice(3).map((value) => String(value).slice(0, 10))];

@@ -10,7 +10,8 @@ import { DAY_MS } from '../base/units.ts';
 import { customOffsets, parseOffset } from './custom-zone.ts';
 import { type Jcal, type JcalProperty, jcalOf, parameterOf, propertiesOf, refusal, textOf } from './jcal.ts';
 import { calendarLimits } from './limits.ts';
-import { parseWall, printWall } from './wall-time.ts';
+import { parseWall, printWall, wallOfDate } from './wall-time.ts';
+import { readLabel } from './zone-labels.ts';
 
 /** Gives the offset from UTC at an instant, in milliseconds. */
 export type Zone = (instantMs: number) => number;
@@ -85,10 +86,29 @@ export function floatingZoneOf(zone: FloatingZone): Zone {
   return typeof zone === 'string' ? (zoneNamed(zone) ?? UTC) : zone;
 }
 
-/** The last resort for a name such as "(UTC+01:00) Amsterdam, Berlin" or "GMT+0100". */
-function offsetInName(tzid: string): Zone | undefined {
-  const match = /^\(?(?:UTC|GMT) ?([+-])(0?\d|1[0-4])(?:[:.]?([0-5]\d))?(?!\d)/.exec(tzid);
-  return match === null ? undefined : () => parseOffset(`${match[1]}${match[2]}:${match[3] ?? 0}`);
+/** In January and in July of a year whose rules today's labels describe. */
+function seasonalOffsets(name: string): number[] {
+  return [0, 6].map((month) => (zoneNamed(name) ?? UTC)(wallOfDate(2025, month, 15)));
+}
+
+export function hasSummerTime(name: string): boolean {
+  return new Set(seasonalOffsets(name)).size > 1;
+}
+
+/** The IANA name for a label such as "(UTC+01:00) Amsterdam, Berlin". Its place and its offset must agree. */
+export function labelledZoneOf(tzid: string): string | undefined {
+  const { offsetMs, candidates } = readLabel(tzid);
+  const winterOf = (name: string): number => Math.min(...seasonalOffsets(name));
+  const expectedMs = offsetMs ?? (candidates[0] === undefined ? undefined : winterOf(candidates[0]));
+  const fitting = candidates.filter((name) => zoneNamed(name) && winterOf(name) === expectedMs);
+  return offsetMs !== undefined || fitting.length === candidates.length ? fitting[0] : undefined;
+}
+
+/** The last resort: the zone of a label, or the fixed offset in a name such as "GMT+0100". */
+function zoneInName(tzid: string): Zone | undefined {
+  const [name, { offsetMs }] = [labelledZoneOf(tzid), readLabel(tzid)];
+  if (name !== undefined) return zoneNamed(name);
+  return offsetMs === undefined ? undefined : () => offsetMs;
 }
 
 const definedZones = new WeakMap<Jcal, { zones: Map<string, Zone | undefined>; rules: number }>();
@@ -104,13 +124,12 @@ export function resolveZone(tzid: string, root: ICAL.Component): Zone | undefine
   const vtimezone = calendar[2].find((one) => one[0] === 'vtimezone' && textOf(one, 'tzid') === tzid);
   defined.rules += vtimezone?.[2].flatMap((observance) => propertiesOf(observance, 'rrule')).length ?? 0;
   if (defined.rules > calendarLimits.zoneRules) throw refusal('its VTIMEZONEs have too many rules');
-  defined.zones.set(tzid, (vtimezone && customOffsets(vtimezone)) ?? named ?? offsetInName(tzid));
+  defined.zones.set(tzid, (vtimezone && customOffsets(vtimezone)) ?? named ?? zoneInName(tzid));
   return defined.zones.get(tzid);
 }
 
 /** A VTIMEZONE with today's rules as RRULEs, which Outlook needs, and with this very TZID. */
-export function vtimezoneOf(tzid: string): ICAL.Component | undefined {
-  const name = ianaNameOf(tzid);
+export function vtimezoneOf(tzid: string, name = ianaNameOf(tzid)): ICAL.Component | undefined {
   const block = name === undefined ? undefined : tzlib_get_ical_block(name)[0];
   if (block === undefined) return undefined;
   const [, , observances] = ICAL.parse(block) as Jcal;

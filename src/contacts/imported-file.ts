@@ -23,7 +23,7 @@ export interface FileObject {
   readonly text: string;
 }
 
-/** A warning describes a part that is left out of an object that is imported. */
+/** A warning describes a part that is left out of an object that is imported, or a time that may be misread. */
 export type FileEntry =
   | (FileObject & { readonly kind: 'object' })
   | (FileRemark & { readonly kind: 'skipped' | 'warning' })

@@ -53,7 +53,7 @@ test('meetings: the organiser takes back an answer: only that attendee is asked 
   const { put, edit, remove, respond, find, answersOf, subjectsOf } = await startMeetings(t);
   const text = (line: string, ...more: string[]) => meetingText('m', ANNA, [CY, ROOM], `${line}:mailto:${BO}`, ...more);
   const open = 'ATTENDEE;PARTSTAT=NEEDS-ACTION';
-  const answers = async (owner = ANNA) => /bo (\S+)/.exec(String(await answersOf(owner, 'm')))?.[1];
+  const answers = async (owner: string = ANNA) => /bo (\S+)/.exec(String(await answersOf(owner, 'm')))?.[1];
   await put(ANNA, text(open));
   await respond(CY, 'm', 'ACCEPTED');
   const ways = [

@@ -5,7 +5,7 @@
 
 import { runToEnd } from '../../base/async/turns.ts';
 import { temporaryProblem } from '../../base/problem.ts';
-import { parseCalendarObject } from '../../calendar/calendar-object.ts';
+import { parseMessageObject } from '../../calendar/files/ics-message.ts';
 import { applyReply, type Replier } from '../../calendar/scheduling/incoming-reply.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
 import { attendeeIn, setProperty, stampOf } from '../../calendar/scheduling/parts.ts';
@@ -52,7 +52,7 @@ export function readMessage({ served, store, owner }: MailboxContext, pending: R
   if (owner.type === 'room' && (!isColleague || trace.redirects)) return undefined;
   const bytes = decodeTransferEncoding(store.body(pending.bodyId, part.bodyStart, part.bodyEnd), part.encoding);
   const text = decodeCharset(bytes, part.parameters.find(({ name }) => name === 'charset')?.value);
-  const object = parseCalendarObject(text, { allowMethod: true });
+  const object = parseMessageObject(text);
   const isSupported = object.componentType === 'VEVENT' || (object.componentType === 'VTODO' && owner.type !== 'room');
   const message = new Meeting(object);
   for (const each of message.parts.values())

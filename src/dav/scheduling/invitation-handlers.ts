@@ -1,5 +1,6 @@
 /** Handles the webmail's requests that describe an invitation and answer it. */
 import { Problem } from '../../base/problem.ts';
+import { parseMessageObject } from '../../calendar/files/ics-message.ts';
 import type { TimeRange } from '../../calendar/filter-schema.ts';
 import { type JcalProperty, parameterOf, textOf } from '../../calendar/jcal.ts';
 import { answerParts, coveredParts, replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
@@ -78,7 +79,7 @@ export const invitationHandlers = {
   async invitation(served, request) {
     const context = openMailbox(served, request);
     if (context.role !== 'owner' && context.role !== 'delegate') throw notPermitted();
-    const message = Meeting.parse(request.text);
+    const message = new Meeting(parseMessageObject(request.text));
     const { uid, method = 'PUBLISH' } = message.object;
     // Read before the calendar, because the worker may finish in between.
     const hasPending = served.store.pendingMessages.next(context.mailbox.id) !== undefined;
@@ -112,7 +113,7 @@ async function meetingToAnswer(
   place: Place | undefined,
   text: string | undefined,
 ) {
-  const message = text === undefined ? undefined : Meeting.parse(text);
+  const message = text === undefined ? undefined : new Meeting(parseMessageObject(text));
   if (
     message &&
     (message.object.uid !== uid ||

@@ -1,5 +1,5 @@
 /** Joins the stored objects of a calendar or an address book into one file, piece by piece. */
-import { joinCalendar } from '../../calendar/ics-file.ts';
+import { joinCalendar } from '../../calendar/files/ics-file.ts';
 import { parseCard } from '../../contacts/card.ts';
 import { CSV_HEADER, csvRowOf } from '../../contacts/csv-export.ts';
 import type { ListedCollection, ListedObject } from '../protocol.ts';

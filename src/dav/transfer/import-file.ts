@@ -16,7 +16,7 @@ export interface ImportReport {
   /** `skipped` and `warnings` list only the first ones. */
   skippedCount: number;
   readonly skipped: FileRemark[];
-  /** Parts that were left out of imported objects. */
+  /** Parts that were left out of imported objects, and times that may be misread. */
   readonly warnings: FileRemark[];
 }
 

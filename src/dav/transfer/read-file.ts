@@ -1,6 +1,6 @@
 /** Detects the format of an imported file by its content, and splits it into objects. */
 import { Problem } from '../../base/problem.ts';
-import { type CalendarDetails, splitCalendarFile } from '../../calendar/ics-file.ts';
+import { type CalendarDetails, splitCalendarFile } from '../../calendar/files/ics-file.ts';
 import { findCsvHeader, splitCsvFile } from '../../contacts/csv-file.ts';
 import { decodeFile, type FileEntry, narrowBytes } from '../../contacts/imported-file.ts';
 import { splitCardFile } from '../../contacts/vcf-file.ts';

@@ -7,7 +7,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { errorCode, isProblem, messageOf } from '../../../base/problem.ts';
-import type { CalendarDetails } from '../../../calendar/ics-file.ts';
+import type { CalendarDetails } from '../../../calendar/files/ics-file.ts';
 import { derivedUid, reasonOf } from '../../../contacts/imported-file.ts';
 import { davMethods, type Target } from '../../../dav/protocol.ts';
 import { type ImportReport, importItems } from '../../../dav/transfer/import-file.ts';

@@ -65,7 +65,7 @@ export const t = defineTexts({
       `${added} hinzugefügt, ${updated} aktualisiert, ${unchanged} bereits vorhanden, ${skipped} übersprungen.`,
   ],
   skipped: ['Skipped', 'Übersprungen'],
-  warnings: ['Imported in part', 'Teilweise importiert'],
+  warnings: ['Imported, but to be checked', 'Importiert, aber zu prüfen'],
   line: [(line: number) => `Line ${formatNumber(line)}`, (line: number) => `Zeile ${formatNumber(line)}`],
   moreSkipped: [
     (count: number) => `and ${formatNumber(count)} more`,

@@ -1,12 +1,12 @@
 /** Reads the time and the repetition of an invitation as the calendar will show them in the reader's zone. */
 import { present } from '../../../base/assert.ts';
-import { parseCalendarObject } from '../../../calendar/calendar-object.ts';
 import { knownZone } from '../../../calendar/editing/event-times.ts';
 import { ownTimeOf, readEvent } from '../../../calendar/editing/read-event.ts';
+import { parseMessageObject } from '../../../calendar/files/ics-message.ts';
 import { jcalOf } from '../../../calendar/jcal.ts';
 
 export function timesOf(text: string, zoneName: string) {
-  const [object, zone] = [parseCalendarObject(text, { allowMethod: true }), knownZone(zoneName)];
+  const [object, zone] = [parseMessageObject(text), knownZone(zoneName)];
   const first = present(object.components[0], 'An object has a component');
   const { whole } = readEvent(object, undefined, zone);
   const series = whole && { repeat: whole.repeat, customRule: whole.customRule, time: whole.time };

@@ -1,7 +1,7 @@
 /** Whole calendars as .ics files: import cuts one into objects, and export joins objects into one. */
 import { hash } from 'node:crypto';
-import { isProblem, Problem } from '../base/problem.ts';
-import { type ComponentType, parseCalendarObject, printCalendar } from './calendar-object.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import { type ComponentType, parseCalendarObject } from '../calendar-object.ts';
 import {
   boundaryOf,
   CALENDAR_HEADER,
@@ -10,12 +10,12 @@ import {
   printProperties,
   propertyLine,
   unfoldedLines,
-  wrap,
-} from './content-lines.ts';
-import { append, type Block, readBlocks } from './ics-blocks.ts';
-import { type JcalProperty, parameterOf } from './jcal.ts';
-import { calendarLimits } from './limits.ts';
-import { ianaNameOf, vtimezoneOf } from './zones.ts';
+} from '../content-lines.ts';
+import { parameterOf } from '../jcal.ts';
+import { calendarLimits } from '../limits.ts';
+import { ianaNameOf } from '../zones.ts';
+import { type Block, readBlocks } from './ics-blocks.ts';
+import { completeOverrides, FileZoneTable, isFromOutlook, valueIn } from './ics-objects.ts';
 
 export interface CalendarDetails {
   readonly name?: string | undefined;
@@ -29,24 +29,13 @@ export type ImportItem =
   /** Comes once, before the first object. */
   | ({ kind: 'calendar' } & CalendarDetails)
   | { kind: 'object'; uid: string; componentType: ComponentType; text: string; line: number; summary: string }
-  /** A warning describes a part that is left out of an object. */
+  /** A warning describes a part that is left out of an object, or a time that may be misread. */
   | { kind: 'skipped' | 'warning'; line: number; summary: string; reason: string }
   /** Ends a step, so that the caller can let other work run. */
   | { kind: 'progress' };
 
-/** Only as much of a line as any key needs is parsed. */
-function readLine(line: string | undefined): JcalProperty | undefined {
-  return line === undefined ? undefined : parseProperty(line.slice(0, 4 * calendarLimits.uidCharacters));
-}
-
-function valueIn(line: string | undefined): string {
-  const property = readLine(line);
-  return property === undefined ? '' : String(property[3]);
-}
-
 const keyOf = (block: Block, name: string): string => valueIn(block.keys.get(name));
 const summaryOf = (block: Block): string => keyOf(block, 'summary').slice(0, calendarLimits.nameCharacters);
-const printBlock = (block: Block): string => wrap(block.name, block.lines.map(foldLine).join(''));
 
 function skipped(block: Block, reason: string, kind: 'skipped' | 'warning' = 'skipped'): ImportItem {
   return { kind, line: block.line, summary: summaryOf(block), reason };
@@ -61,17 +50,10 @@ function withDerivedUid(block: Block): Block {
   return { ...block, lines: [uid, ...lines], keys: new Map(block.keys).set('uid', uid) };
 }
 
-/** The file's components by UID and RECURRENCE-ID, and its VTIMEZONEs. */
+/** The file's components by UID and RECURRENCE-ID, and its zones. */
 class Contents {
   readonly objects = new Map<string, Map<string, Block>>();
-  readonly #zones = new Map<string, string>();
-
-  addZone(block: Block): void {
-    if (block.fault !== undefined || block.characters > calendarLimits.fileZoneCharacters) return;
-    const [tzid, text] = [keyOf(block, 'tzid'), printBlock(block)];
-    // "Customized Time Zone" can mean another zone in each VCALENDAR.
-    this.#zones.set(`${block.calendar} ${tzid}`, text).set(`any ${tzid}`, text);
-  }
+  readonly zones = new FileZoneTable();
 
   /** Returns the block that this one makes redundant, which may be itself. */
   add(given: Block): Block | undefined {
@@ -87,20 +69,6 @@ class Contents {
     const isSame = ['dtstart', 'summary'].every((name) => keyOf(block, name) === keyOf(rival, name));
     return lead === 0 && id === '' && !isSame ? this.add(withDerivedUid(block)) : block;
   }
-
-  print(blocks: readonly Block[], prefersOwnZones: boolean): string {
-    const zones = new Map<string, string>();
-    for (const block of blocks) {
-      for (const line of block.lines.filter((candidate) => /^[^:]*;TZID=/i.test(candidate))) {
-        const tzid = parameterOf(readLine(line), 'tzid');
-        if (tzid === undefined || zones.has(tzid) || zones.size > calendarLimits.zones) continue;
-        const given = this.#zones.get(`${block.calendar} ${tzid}`) ?? this.#zones.get(`any ${tzid}`);
-        const own = given === undefined || (prefersOwnZones && ianaNameOf(tzid)) ? vtimezoneOf(tzid) : undefined;
-        zones.set(tzid, own ? printCalendar(own) : (given ?? ''));
-      }
-    }
-    return wrap('vcalendar', [printProperties(CALENDAR_HEADER), ...zones.values(), ...blocks.map(printBlock)].join(''));
-  }
 }
 
 /** The line numbers in a refusal are those of the assembled object, and would mislead. */
@@ -109,25 +77,23 @@ function reasonOf({ message }: Problem): string {
   return state.replace(/line \d+/, 'a line');
 }
 
-function assemble(contents: Contents, blocks: readonly Block[], lead: Block, prefersOwnZones = false): ImportItem {
-  const text = contents.print(blocks, prefersOwnZones);
+/** The object and the warnings about its times, or why it is skipped. */
+function assemble(
+  contents: Contents,
+  blocks: readonly Block[],
+  lead: Block,
+  prefersOwnZones = false,
+): [ImportItem, ...ImportItem[]] {
+  const { text, doubts } = contents.zones.print(blocks, { prefersOwnZones });
   try {
     const { uid, componentType } = parseCalendarObject(text);
-    return { kind: 'object', uid, componentType, text, line: lead.line, summary: summaryOf(lead) };
+    const warnings = doubts.map((doubt) => skipped(lead, doubt, 'warning'));
+    return [{ kind: 'object', uid, componentType, text, line: lead.line, summary: summaryOf(lead) }, ...warnings];
   } catch (error) {
     if (!isProblem(error)) throw error;
     // A broken VTIMEZONE must not spoil the events in a zone that we know.
     const mayBeZone = !prefersOwnZones && text.includes('BEGIN:VTIMEZONE');
-    return mayBeZone ? assemble(contents, blocks, lead, true) : skipped(lead, reasonOf(error));
-  }
-}
-
-/** Outlook leaves out of an override what it shares with its series. Other programs would show it without a title. */
-function completeOverrides(parts: ReadonlyMap<string, Block>): void {
-  for (const key of ['summary', 'location']) {
-    const line = parts.get('')?.keys.get(key);
-    if (line === undefined || line.length > calendarLimits.inheritedCharacters) continue;
-    for (const block of parts.values()) if (!block.keys.has(key)) append(block, line, true);
+    return mayBeZone ? assemble(contents, blocks, lead, true) : [skipped(lead, reasonOf(error))];
   }
 }
 
@@ -140,14 +106,14 @@ function* importObject(contents: Contents, parts: Map<string, Block>): Generator
   if (characters > calendarLimits.objectBytes || blocks.length > calendarLimits.components)
     return yield skipped(lead, 'the series and its changed occurrences are too large');
   const whole = assemble(contents, blocks, lead);
-  if (whole.kind === 'object' || blocks.length === 1) return yield whole;
+  if (whole[0].kind === 'object' || blocks.length === 1) return yield* whole;
   const valid: Block[] = [];
   for (const block of blocks) {
-    const item = block.name === lead.name ? assemble(contents, [block], block) : skipped(block, 'its UID is taken');
+    const item = block.name === lead.name ? assemble(contents, [block], block)[0] : skipped(block, 'its UID is taken');
     if (item.kind === 'object') valid.push(block);
     yield item.kind === 'object' ? { kind: 'progress' } : item;
   }
-  if (valid[0] !== undefined) yield assemble(contents, valid, valid[0]);
+  if (valid[0] !== undefined) yield* assemble(contents, valid, valid[0]);
 }
 
 function readDetails(line: string): CalendarDetails {
@@ -161,7 +127,7 @@ function readDetails(line: string): CalendarDetails {
 }
 
 function* collect(contents: Contents, block: Block): Generator<ImportItem> {
-  if (block.name === 'vtimezone') return contents.addZone(block);
+  if (block.name === 'vtimezone') return contents.zones.add(block);
   if (!/^v(event|todo|journal)$/.test(block.name))
     return yield skipped(block, `a calendar cannot hold a ${block.name.toUpperCase()}`);
   if (block.fault !== undefined) return yield skipped(block, block.fault);
@@ -177,7 +143,7 @@ export function* splitCalendarFile(text: string): Generator<ImportItem> {
   if (text.length > calendarLimits.fileCharacters) throw tooLarge();
   const contents = new Contents();
   let details: CalendarDetails = {};
-  let [count, isFromOutlook] = [0, false];
+  let [count, isOutlook] = [0, false];
   for (const event of readBlocks(text)) {
     if (event.kind === 'progress') yield event;
     else if (event.kind === 'block') {
@@ -185,14 +151,17 @@ export function* splitCalendarFile(text: string): Generator<ImportItem> {
       yield* collect(contents, event.block);
     } else if (/^VERSION:1\.0/i.test(event.line))
       throw refuse('valid-calendar-data', 'it is vCalendar 1.0. Export the calendar as iCalendar (.ics)');
-    else if (/^PRODID:.*MIMEDIR/i.test(event.line)) isFromOutlook = true;
-    else details = { ...readDetails(event.line), ...details };
+    else {
+      isOutlook ||= isFromOutlook(event.line);
+      contents.zones.addHeader(event);
+      details = { ...readDetails(event.line), ...details };
+    }
   }
   if (count === 0 && !/BEGIN:VCALENDAR/i.test(text))
     throw refuse('valid-calendar-data', 'it has no VCALENDAR. Export the calendar as iCalendar (.ics)');
   yield { kind: 'calendar', ...details };
   for (const parts of contents.objects.values()) {
-    if (isFromOutlook) completeOverrides(parts);
+    if (isOutlook) completeOverrides([...parts.values()]);
     yield* importObject(contents, parts);
   }
 }

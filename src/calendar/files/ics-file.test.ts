@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseCalendarObject } from './calendar-object.ts';
+import { parseCalendarObject } from '../calendar-object.ts';
+import { summarise } from '../summary.ts';
+import { calendarText, event, exchangeZone, shown } from '../testing/sample-objects.ts';
 import { joinCalendar, splitCalendarFile } from './ics-file.ts';
-import { summarise } from './summary.ts';
-import { calendarText, event, exchangeZone, shown } from './testing/sample-objects.ts';
 
 const START = 'DTSTART:20270104T090000Z';
 const CUSTOM = 'DTSTART;TZID=Customized Time Zone:20270104T090000';

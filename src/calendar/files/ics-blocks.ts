@@ -1,7 +1,7 @@
 /** Cuts an .ics file into its components by their lines alone, and repairs the lines that exporters break. */
 import ICAL from 'ical.js';
-import { boundaryOf, CONTROL_CHARACTERS, type Line, parseProperty, unfoldedLines } from './content-lines.ts';
-import { calendarLimits } from './limits.ts';
+import { boundaryOf, CONTROL_CHARACTERS, type Line, parseProperty, unfoldedLines } from '../content-lines.ts';
+import { calendarLimits } from '../limits.ts';
 
 export interface Block {
   /** In lower case. */
@@ -18,7 +18,10 @@ export interface Block {
   hasLostLine?: boolean;
 }
 
-export type BlockEvent = { kind: 'block'; block: Block } | { kind: 'header'; line: string } | { kind: 'progress' };
+export type BlockEvent =
+  | { kind: 'block'; block: Block }
+  | { kind: 'header'; line: string; calendar: number }
+  | { kind: 'progress' };
 
 /** These never nest, so each begins a new block even if the previous one lacks its END. */
 const TOP_LEVEL = new Set(['vevent', 'vtodo', 'vjournal', 'vtimezone', 'vfreebusy', 'vcalendar']);
@@ -98,7 +101,7 @@ export function* readBlocks(text: string): Generator<BlockEvent> {
       yield { kind: 'block', block };
       block = undefined;
     }
-    if (boundary === undefined) yield { kind: 'header', line: line.text };
+    if (boundary === undefined) yield { kind: 'header', line: line.text, calendar };
     if (!boundary?.isBegin) continue;
     if (boundary.name === 'vcalendar') calendar++;
     else block = { name: boundary.name, line: line.number, calendar, lines: [], keys: new Map(), characters: 0 };
