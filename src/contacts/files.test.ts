@@ -76,7 +76,7 @@ test('.vcf file: cut, nested, joined and oversized cards: the others are read, a
   assert.deepEqual(remarks, [
     'skipped 1 Cut: it does not end with END:VCARD',
     'warning 4 Zoë: the card of its assistant is left out',
-    'warning 12 Big: its photo is left out, because a contact may have at most 1048576 bytes',
+    'warning 12 Big: its photo is left out, because a contact may have at most 8388608 bytes',
     'skipped 17 : it does not start with BEGIN:VCARD',
   ]);
 });

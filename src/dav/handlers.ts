@@ -5,9 +5,9 @@ import { invitationHandlers } from './scheduling/invitation-handlers.ts';
 import { addressListHandlers } from './service/address-list-handlers.ts';
 import { collectionHandlers } from './service/collection-handlers.ts';
 import type { Handlers } from './service/context.ts';
-import { personalHandlers } from './service/personal-handlers.ts';
 import { readHandlers } from './service/read-handlers.ts';
 import { importHandlers } from './writes/import-handlers.ts';
+import { personalHandlers } from './writes/personal-handlers.ts';
 import { writeHandlers } from './writes/write-handlers.ts';
 
 export const handlers: Handlers = {

@@ -145,3 +145,9 @@ test('export: shared zones and two zones with one name: each is written once, an
   assert.deepEqual(imported(file).details, { kind: 'calendar', name: 'A, b END:VCALENDAR', colour: '#112233' });
   for (const text of [file, objects.join('')]) assert.deepEqual(startsOf(text), ['08:00', '04:00', '08:00', '04:00']);
 });
+
+test("export: an event with another user's alarm: has only the owner's", async () => {
+  const alarms = 'BEGIN:VALARM|TRIGGER:-PT5M|END:VALARM|BEGIN:VALARM|TRIGGER:-PT9M|X-HOLDFAST-USER:ab|END:VALARM';
+  const file = (await Array.fromAsync(joinCalendar([calendarText(event(`${START}|${alarms}`))]))).join('');
+  assert.deepEqual(file.match(/TRIGGER.*/g), ['TRIGGER:-PT5M']);
+});

@@ -13,6 +13,7 @@ import {
 } from '../content-lines.ts';
 import { parameterOf } from '../jcal.ts';
 import { calendarLimits } from '../limits.ts';
+import { withOwnAlarms } from '../user-alarms.ts';
 import { ianaNameOf } from '../zones.ts';
 import { type Block, readBlocks } from './ics-blocks.ts';
 import { completeOverrides, FileZoneTable, isFromOutlook, valueIn } from './ics-objects.ts';
@@ -223,6 +224,6 @@ export async function* joinCalendar(
   if (colour) header.push(['x-apple-calendar-color', {}, 'unknown', colour]);
   yield `BEGIN:VCALENDAR\r\n${printProperties(header)}`;
   const exporter = new Exporter();
-  for await (const text of objects) yield exporter.print(text);
+  for await (const text of objects) yield exporter.print(withOwnAlarms(text, undefined));
   yield 'END:VCALENDAR\r\n';
 }

@@ -84,7 +84,7 @@ export class FileZoneTable {
         const own = name && vtimezoneOf(tzid, name);
         zones.set(tzid, own ? printCalendar(own) : (defined ?? ''));
         isRewritten ||= Boolean(own) && ianaNameOf(tzid) === undefined;
-        const isUsed = property?.[2] !== 'date' && !String(property?.[3]).endsWith('Z');
+        const isUsed = property?.[2] === 'date-time' && !String(property[3]).endsWith('Z');
         const doubt = isUsed && !/^BEGIN:(STANDARD|DAYLIGHT)/im.test(defined ?? '') ? doubtAbout(tzid) : undefined;
         if (doubt !== undefined) doubts.push(doubt);
       }

@@ -100,7 +100,7 @@ function removedOccurrences(before: Meeting, after: Meeting, series: ClientSerie
   return { removed: new Set(ids.filter((id) => !before.exclusions.has(id) && before.at(id))), leftMs };
 }
 
-/** For an override that the client has left out: the occurrence with the series' answer, unless it is the organiser's. */
+/** An override that the client has left out, with the series' answer. Undefined if it is the organiser's. */
 function plainPart(before: Meeting, id: number, master: Jcal | undefined, self: string): Jcal | undefined {
   const [override, plain] = [before.parts.get(id), before.inSeries(id)];
   if (!override || !plain || before.timeKey(override) !== before.timeKey(plain)) return undefined;

@@ -1,4 +1,4 @@
-/** Reads and changes a user's own properties of homes and of shared collections (service/personal-handlers.ts). */
+/** Reads and changes a user's own properties of homes and of shared collections (service/personal-objects.ts). */
 import { sha256 } from '../../base/checksum.ts';
 import { isProblem } from '../../base/problem.ts';
 import { davLimits } from '../limits.ts';

@@ -18,7 +18,7 @@ import {
   principalOf,
 } from './context.ts';
 import { tokenFor } from './object-view.ts';
-import { personalProperties } from './personal-handlers.ts';
+import { personalProperties } from './personal-objects.ts';
 
 export const collectionHandlers = {
   principal(served, { user, address }) {

@@ -1,20 +1,17 @@
-/**
- * Stores a user's own properties of homes and of other mailboxes' collections. They are objects of a hidden collection
- * in her mailbox, so they move, fail over and are erased with it, and the collection's owner never sees them.
- */
+/** Handles the request that changes a user's own properties (service/personal-objects.ts). */
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { PERSONAL_PROPERTIES } from '../../mail/collection-names.ts';
-import type { CollectionIndex } from '../../store/collections/collection-index.ts';
 import { davLimits } from '../limits.ts';
 import { addBounded } from '../scheduling/stored-meetings.ts';
-import { asWriter, type Handlers, type MailboxContext, notPermitted } from './context.ts';
+import { asWriter, type Handlers, notPermitted } from '../service/context.ts';
+import { personalProperties } from '../service/personal-objects.ts';
 
 export const personalHandlers = {
   changePersonal: (served, { subject, properties, ...access }) =>
     asWriter(served, access, async (context) => {
       if (context.role !== 'owner' || served.store.formatLevel < neededLevel.personalProperties) throw notPermitted();
-      const earlier = propertiesIn(await indexOf(context), subject);
+      const [earlier] = await personalProperties(context, [subject]);
       const kept = Object.entries({ ...earlier, ...properties }).filter(([, value]) => value !== null);
       const text = JSON.stringify(Object.fromEntries(kept));
       if (text === JSON.stringify(earlier)) return;
@@ -27,18 +24,3 @@ export const personalHandlers = {
       await addBounded(context, PERSONAL_PROPERTIES, davLimits.personalSubjects, write, { isAutomatic: true });
     }),
 } satisfies Partial<Handlers>;
-
-/** In the order of the subjects. */
-export async function personalProperties(context: MailboxContext, subjects: readonly string[]) {
-  const index = await indexOf(context);
-  return subjects.map((subject) => propertiesIn(index, subject));
-}
-
-function indexOf(context: MailboxContext): Promise<CollectionIndex | undefined> {
-  return context.index({ folder: context.store.collections.find(context.mailbox.id, PERSONAL_PROPERTIES)?.folder });
-}
-
-function propertiesIn(index: CollectionIndex | undefined, subject: string): Record<string, string> {
-  const entry = index?.get(subject);
-  return index && entry ? (JSON.parse(index.text(entry)) as Record<string, string>) : {};
-}
