@@ -324,6 +324,8 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['Any other rollback', ETCD, 'etcd: it forgets a takeover'],
   ['Either stops all hosts', ETCD, 'etcd: it forgets a takeover'],
   ['From format level 9 on, transport rules', 'tests/scenarios/forwarded-policy.test.ts', 'forwarded mail: by a'],
+  ['From format level 9 on, mail that', 'tests/scenarios/final-purge.test.ts', 'a purge: also of what'],
+  ['A user on', 'src/store/retention/invisible-hold.test.ts', 'a hold: any changes'],
   ['A hub that lacks the current sender lists', POLICY, 'mail policy: out of reach:'],
   [
     'After a lossy failover, restore, revert',

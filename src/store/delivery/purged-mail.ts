@@ -2,7 +2,9 @@
  * Decides whether a delivery is mail that Search-Mailbox has deleted while a hub still had it. Such mail was accepted
  * before the purge, and meets its criteria (discovery/purge-rows.ts).
  */
+
 import { type Pieces, piecesOf } from '../../base/pieces.ts';
+import { isProblem } from '../../base/problem.ts';
 import { decodeEnvelope } from '../../mail/message/structure-codec.ts';
 import { type Criteria, CriteriaTest } from '../../mail/search/criteria.ts';
 import type { TextKey } from '../../mail/search/search.ts';
@@ -38,7 +40,13 @@ export class PurgedMail {
     const { bytes, coming, acceptedMs: internalDateMs } = this.#delivery;
     for (const [name, keys] of this.#verdicts) {
       if (typeof keys === 'boolean') continue;
-      const found = await this.#search({ keys, internalDateMs, message: coming ?? piecesOf(bytes) });
+      const found = await this.#search({ keys, internalDateMs, message: coming ?? piecesOf(bytes) }).catch(
+        (error: unknown) => {
+          // Search-Mailbox does not delete a message that it cannot read either.
+          if (isProblem(error, 'SearchFailed')) return [false];
+          throw error;
+        },
+      );
       this.#verdicts.set(name, !found.includes(false));
     }
   }

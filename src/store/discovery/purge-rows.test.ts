@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { piecesOf } from '../../base/pieces.ts';
+import { Problem } from '../../base/problem.ts';
 import { HOUR_MS } from '../../base/units.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import { REMEMBERED_PURGES } from '../limits.ts';
@@ -43,6 +44,14 @@ test('purges: late mail: no script or forwarding acts on it, and other mailboxes
   assert.deepEqual([mailOf(world, ANNA), mailOf(world, BO), outboxOf(world)], [[], ['INBOX: letter 1'], []]);
   await world.store.deliver(letter(2, { acceptedMs: late.acceptedMs + 1 }));
   assert.deepEqual([hiddenOf(world, ANNA), outboxOf(world).length > 0], [1, true]);
+});
+
+test('purges: the text of a late message cannot be searched: it is delivered', async () => {
+  const world = await rulesWorld({});
+  await world.store.discovery.beginPurge(undefined, { criteria: { text: 'Hello' } });
+  const searchText = () => Promise.reject(new Problem('SearchFailed', 'Cannot search the message.'));
+  await world.store.deliver(letter(1, { acceptedMs: world.clock.nowMs }), { searchText });
+  assert.deepEqual(mailOf(world, ANNA), ['INBOX: letter 1']);
 });
 
 test('purges: dated by a clock that was ahead: new mail from that sender arrives', async () => {
