@@ -3,10 +3,10 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { overviewOf } from '../../admin/testing/overview-of.ts';
+import { EventReader } from '../parts/event-reader.ts';
 import { size } from '../parts/sizes.ts';
 import { eventsBetween } from './cluster-events.ts';
 import { commandLine } from './command-line.ts';
-import { EventReader } from './event-reader.ts';
 import { describeCopy, duration, progressIn, timeSpan, workOf } from './format.ts';
 
 test('console: how far a command is: by what it says', () => {
@@ -15,10 +15,12 @@ test('console: how far a command is: by what it says', () => {
 });
 
 test('console: events: cut anywhere, with signs of life between', () => {
-  const stream = ': nothing new\n\nevent: picture\ndata: {"a":1}\n\n: x\n\ndata: 2\n\n';
+  const stream =
+    ': nothing new\n\nevent: picture\ndata: {"a":1}\n\n: x\n\ndata: 2\n\nid: 1\r\nevent:state\r\ndata:3\r\ndata: 4\r\n\r\n';
   const expected = [
     { kind: 'picture', data: '{"a":1}' },
     { kind: 'message', data: '2' },
+    { kind: 'state', data: '3\n4' },
   ];
   for (let cut = 0; cut <= stream.length; cut++) {
     const reader = new EventReader();

@@ -4,8 +4,8 @@ import type { Row } from '../../admin/command.ts';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { HistoryPoint, Period } from '../../admin/monitoring/history.ts';
 import type { Permission } from '../../admin/permissions.ts';
-import { ask, Refusal, type Request } from '../parts/request.ts';
-import { EventReader, EventTooLong, type ServerEvent } from './event-reader.ts';
+import { EventTooLong, type ServerEvent } from '../parts/event-reader.ts';
+import { ask, eventsOf, Refusal, type Request, withIdleTimeout } from '../parts/request.ts';
 
 /** The host sends a sign of life every five seconds while it is watched, and every ten seconds of a long command. */
 const SILENCE_MS = { watching: 10_000, command: 30_000 };
@@ -99,32 +99,12 @@ export class Server {
     parameters: Readonly<Record<string, unknown>>,
     { onProgress, signal, pageLoad }: RunOptions = {},
   ): Promise<CommandResult> {
-    const idle = new IdleTimeout(SILENCE_MS.command);
-    const ending = signal ? AbortSignal.any([signal, idle.signal]) : idle.signal;
     const headers = pageLoad === undefined ? {} : { 'holdfast-page-load': pageLoad };
-    const request = { method: 'POST', body: parameters, headers, accept: 'text/event-stream', signal: ending };
-    const { body } = await this.#ask(`/api/v1/commands/${command}`, request);
-    try {
-      for await (const { kind, data } of eventsIn(body, idle)) {
-        if (kind === 'answer') return JSON.parse(data) as CommandResult;
-        if (kind === 'progress') onProgress?.((JSON.parse(data) as { line: string }).line);
-        else if (kind === 'refusal') {
-          const { status, error } = JSON.parse(data) as { status: number; error: { message: string } };
-          throw new Refusal(status, error.message);
-        }
-      }
-    } catch (error) {
-      if (error instanceof Refusal) throw error;
-      if (error instanceof EventTooLong)
-        throw new Refusal(
-          500,
-          'The command completed, but its output is too large for the console. Run it in the shell.',
-        );
-    }
-    throw new Refusal(
-      503,
-      'The connection to the host was lost. The command may still be running or may have completed. Check before you retry.',
-    );
+    const request = { method: 'POST', body: parameters, headers, accept: 'text/event-stream' };
+    return await withIdleTimeout({ signal, idleMs: SILENCE_MS.command }, async (ending, onData) => {
+      const response = await this.#ask(`/api/v1/commands/${command}`, { ...request, signal: ending });
+      return await resultIn(eventsOf(response, onData), onProgress);
+    });
   }
 
   async account(): Promise<Account> {
@@ -145,13 +125,13 @@ export class Server {
 
   /** Calls `onPicture` again and again until the connection ends or `signal` says so; then it resolves or rejects. */
   async watch(onPicture: (picture: ClusterOverview) => void, signal: AbortSignal): Promise<void> {
-    const idle = new IdleTimeout(SILENCE_MS.watching);
-    const { body } = await this.#ask('/api/v1/events', { signal: AbortSignal.any([signal, idle.signal]) });
-    for await (const { kind, data } of eventsIn(body, idle)) {
-      const said = JSON.parse(data) as ClusterOverview | { message: string };
-      if (kind === 'picture') onPicture(said as ClusterOverview);
-      else if ('message' in said) throw new Refusal(503, said.message);
-    }
+    await withIdleTimeout({ signal, idleMs: SILENCE_MS.watching }, async (ending, onData) => {
+      for await (const { kind, data } of eventsOf(await this.#ask('/api/v1/events', { signal: ending }), onData)) {
+        const said = JSON.parse(data) as ClusterOverview | { message: string };
+        if (kind === 'picture') onPicture(said as ClusterOverview);
+        else if ('message' in said) throw new Refusal(503, said.message);
+      }
+    });
   }
 
   async #ask(path: string, { method = 'GET', ...request }: Request & { method?: string } = {}): Promise<Response> {
@@ -164,42 +144,35 @@ export class Server {
   }
 }
 
-async function* eventsIn(body: Response['body'], idle: IdleTimeout): AsyncGenerator<ServerEvent> {
-  const reader = new EventReader();
+async function resultIn(
+  events: AsyncIterable<ServerEvent>,
+  onProgress?: (line: string) => void,
+): Promise<CommandResult> {
   try {
-    for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-      idle.restart();
-      yield* reader.read(text);
+    for await (const { kind, data } of events) {
+      if (kind === 'answer') return JSON.parse(data) as CommandResult;
+      if (kind === 'progress') onProgress?.((JSON.parse(data) as { line: string }).line);
+      else if (kind === 'refusal') {
+        const { status, error } = JSON.parse(data) as { status: number; error: { message: string } };
+        throw new Refusal(status, error.message);
+      }
     }
-  } finally {
-    idle.stop();
+  } catch (error) {
+    if (error instanceof Refusal) throw error;
+    if (error instanceof EventTooLong)
+      throw new Refusal(
+        500,
+        'The command completed, but its output is too large for the console. Run it in the shell.',
+      );
   }
+  throw new Refusal(
+    503,
+    'The connection to the host was lost. The command may still be running or may have completed. Check before you retry.',
+  );
 }
 
 /** For people; a host that is gone makes `fetch` throw an error that says little. */
 export function errorMessageOf(error: unknown): string {
   if (error instanceof Refusal) return error.message;
   return 'This host is not responding. Open the console on another host to continue.';
-}
-
-/** Aborts `signal` after a period without data. A host that dies sends nothing, and its connection stays open. */
-class IdleTimeout {
-  readonly #controller = new AbortController();
-  readonly signal = this.#controller.signal;
-  readonly #silenceMs: number;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-
-  constructor(silenceMs: number) {
-    this.#silenceMs = silenceMs;
-    this.restart();
-  }
-
-  restart(): void {
-    this.stop();
-    this.#timer = setTimeout(() => this.#controller.abort(), this.#silenceMs);
-  }
-
-  stop(): void {
-    clearTimeout(this.#timer);
-  }
 }

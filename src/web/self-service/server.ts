@@ -79,8 +79,7 @@ export async function logOut(): Promise<void> {
 /** The request outlives the page, because the front end may have to wait for a failover. */
 async function endSession(token: string): Promise<void> {
   for (const storage of [sessionStorage, localStorage]) storage.removeItem(SESSION);
-  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
-  await fetch('/my/log-out', { method: 'POST', headers, body: '{}', keepalive: true }).catch(() => undefined);
+  await request('POST', '/my/log-out', { body: {}, secret: token, keepalive: true }).catch(() => undefined);
 }
 
 /** Whether it may be over in a moment, like a takeover. */

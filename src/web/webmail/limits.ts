@@ -16,7 +16,6 @@ export const limits = {
   /** Shared accounts may be in a storage group that is down. Their requests must not block the user's own. */
   concurrentSharedRequests: 2,
   pingSeconds: 30,
-  eventCharacters: 1_000_000,
   /** Per account. */
   cachedEmails: 10_000,
   /** The most recent threads stay cached whatever their size, because they may be on the screen. */

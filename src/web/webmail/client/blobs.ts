@@ -1,15 +1,8 @@
 /** Uploads and downloads (RFC 8620, section 6), also of imported and exported files. */
+import { ask, chunksOf, refusalOf, withIdleTimeout } from '../../parts/request.ts';
 import { limits } from '../limits.ts';
 import { session } from './jmap.ts';
-import {
-  chunksOf,
-  fetchOk,
-  httpError,
-  localUrl,
-  type RequestHeaders,
-  withIdleTimeout,
-  withRetries,
-} from './transport.ts';
+import { localUrl, type RequestHeaders, withRetries } from './transport.ts';
 
 export interface Uploaded {
   readonly blobId: string;
@@ -33,7 +26,7 @@ export function upload(accountId: string, content: Blob, options: UploadOptions 
 /** Resolves with the JSON response. The request must be repeatable. */
 export function postBlob<T>(url: string, content: Blob, options: UploadOptions): Promise<T> {
   const attempt = (headers: RequestHeaders) =>
-    withIdleTimeout(options, (signal, onProgress) => {
+    withIdleTimeout({ idleMs: limits.attemptMs, ...options }, (signal, onProgress) => {
       const { promise, resolve, reject } = Promise.withResolvers<T>();
       // `fetch` does not report the progress of an upload.
       const http = new XMLHttpRequest();
@@ -48,7 +41,7 @@ export function postBlob<T>(url: string, content: Blob, options: UploadOptions):
       http.onloadend = () => {
         if (http.status === 0) reject(signal.reason ?? new Error('The upload was interrupted.'));
         else if (http.status < 300) resolve(http.response as T);
-        else reject(httpError(http.status, http.response));
+        else reject(refusalOf(http.status, http.response));
       };
       signal.addEventListener('abort', () => http.abort());
       http.send(content);
@@ -64,12 +57,9 @@ export function download(accountId: string, blobId: string, options: { signal?: 
 /** The result is always application/octet-stream, so that an object URL of it cannot run in the page's origin. */
 export function getBlob(url: string, options: { signal?: AbortSignal }): Promise<Blob> {
   const attempt = (headers: RequestHeaders) =>
-    withIdleTimeout(options, async (signal, onProgress) => {
+    withIdleTimeout({ idleMs: limits.attemptMs, ...options }, async (signal, onProgress) => {
       const chunks: BlobPart[] = [];
-      for await (const chunk of chunksOf(await fetchOk(url, { headers, signal }))) {
-        chunks.push(chunk);
-        onProgress();
-      }
+      for await (const chunk of chunksOf(await ask('GET', url, { headers, signal }), onProgress)) chunks.push(chunk);
       return new Blob(chunks, { type: BINARY });
     });
   return withRetries(attempt, { ...options, mayBeSlow: true });

@@ -1,8 +1,9 @@
 /** The JMAP session resource and API requests (RFC 8620, sections 2 and 3). */
+import type { Request } from '../../parts/request.ts';
 import { limits } from '../limits.ts';
 import { Value } from './observable.ts';
 import { JmapError, Responses } from './responses.ts';
-import { fetchOk, localUrl, type RetryOptions, withIdleTimeout, withRetries } from './transport.ts';
+import { fetchJson, localUrl, type RetryOptions, withRetries } from './transport.ts';
 import type { Invocation, Session, SetError } from './types.ts';
 
 export const CORE = 'urn:ietf:params:jmap:core';
@@ -25,10 +26,6 @@ export function ownAccountId(): string {
   return session().primaryAccounts[MAIL] ?? '';
 }
 
-function fetchJson<T>(url: string, init: RequestInit, options: RetryOptions = {}): Promise<T> {
-  return withIdleTimeout(options, async (signal) => (await fetchOk(url, { ...init, signal })).json() as Promise<T>);
-}
-
 export async function loadSession(): Promise<void> {
   try {
     currentSession.set(await withRetries((headers) => fetchJson<Session>('/.well-known/jmap', { headers })));
@@ -43,10 +40,10 @@ export async function request(methodCalls: readonly Invocation[], options: Retry
   const using = [CORE, MAIL, SUBMISSION].filter((capability) => capability in session().capabilities);
   const { accountId = ownAccountId() } = (methodCalls[0]?.[1] ?? {}) as { accountId?: string };
   const slots = accountId === ownAccountId() ? limits.concurrentRequests : limits.concurrentSharedRequests;
-  const body = JSON.stringify({ using, methodCalls });
+  // A retry must repeat the body, even if the caller has changed its objects meanwhile.
+  const body = JSON.parse(JSON.stringify({ using, methodCalls })) as object;
   const { methodResponses, sessionState } = await withRetries(async (headers) => {
-    const init = { method: 'POST', body, headers: { ...headers, 'content-type': 'application/json' } };
-    const response = await post(init, slots, options);
+    const response = await post({ body, headers }, slots, options);
     const errors = response.methodResponses.filter(([name]) => name === 'error').map(([, error]) => error as SetError);
     const unavailable = errors.find(({ type }) => type === 'serverUnavailable');
     if (unavailable) throw new JmapError(unavailable);
@@ -58,7 +55,7 @@ export async function request(methodCalls: readonly Invocation[], options: Retry
   return new Responses(methodResponses);
 }
 
-async function post(init: RequestInit, slots: number, options: RetryOptions) {
+async function post(init: Request, slots: number, options: RetryOptions) {
   while (running.value >= slots) await running.nextChange();
   running.set(running.value + 1);
   try {

@@ -1,8 +1,8 @@
 /** Listens for changes (RFC 8620, section 7.3). It uses `fetch`, because `EventSource` cannot send a bearer token. */
+import { ask, eventsOf, withIdleTimeout } from '../../parts/request.ts';
 import { limits } from '../limits.ts';
 import { session } from './jmap.ts';
-import { stateEventParser } from './state-events.ts';
-import { chunksOf, fetchOk, localUrl, type RequestHeaders, sleep, withIdleTimeout, withRetries } from './transport.ts';
+import { localUrl, type RequestHeaders, sleep, withRetries } from './transport.ts';
 
 const SHARED_NAME = 'holdfast-push';
 
@@ -43,15 +43,13 @@ export function listenInOneTab(onChange: (accountId: string) => void): () => voi
 async function listenForChanges(onChange: (accountId: string) => void, stop: AbortSignal): Promise<void> {
   const url = localUrl(session().eventSourceUrl, { types: '*', closeafter: 'no', ping: String(limits.pingSeconds) });
   const listen = async (signal: AbortSignal, onProgress: () => void): Promise<void> => {
-    const connect = (headers: RequestHeaders) => fetchOk(url, { headers, signal, cache: 'no-store' });
+    const connect = (headers: RequestHeaders) => ask('GET', url, { headers, signal, cache: 'no-store' });
     const response = await withRetries(connect, { signal });
     onProgress();
     for (const accountId of Object.keys(session().accounts)) onChange(accountId);
-    const [decoder, parse] = [new TextDecoder(), stateEventParser()];
-    for await (const chunk of chunksOf(response)) {
-      onProgress();
-      for (const data of parse(decoder.decode(chunk, { stream: true })))
-        for (const accountId of Object.keys((JSON.parse(data) as { changed: object }).changed)) onChange(accountId);
+    for await (const { kind, data } of eventsOf(response, onProgress)) {
+      if (kind !== 'state') continue;
+      for (const accountId of Object.keys((JSON.parse(data) as { changed: object }).changed)) onChange(accountId);
     }
   };
   while (!stop.aborted) {

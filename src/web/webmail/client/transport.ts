@@ -1,4 +1,5 @@
-/** Sends authenticated HTTP requests, and retries them through a failover or a new login. */
+/** Authenticates the webmail's requests, and retries them through a failover or a new login. */
+import { ask, Refusal, type Request, withIdleTimeout } from '../../parts/request.ts';
 import { serverErrorText } from '../../parts/texts/server-errors.ts';
 import { keepSession, keptSession } from '../../self-service/server.ts';
 import { limits } from '../limits.ts';
@@ -38,7 +39,8 @@ export async function withRetries<T>(attempt: (headers: RequestHeaders) => Promi
       const token = keptSession();
       try {
         return await attempt({ authorization: `Bearer ${token}`, 'idempotency-key': idempotencyKey });
-      } catch (error) {
+      } catch (failure) {
+        const error = failure instanceof Refusal ? asJmapError(failure) : failure;
         const hasExpired = error instanceof JmapError && error.status === 401;
         if (hasExpired && token === keptSession()) keepSession('');
         if (signal?.aborted || !(hasExpired || (isTemporary(error) && Date.now() < deadlineMs))) throw error;
@@ -65,43 +67,19 @@ export function localUrl(template: string, values: Readonly<Record<string, strin
   return path.replace(/\{(\w+)\}/g, (_match, name: string) => encodeURIComponent(values[name] ?? ''));
 }
 
-/** `body` is a problem details object (RFC 7807) or the error of an action, unless a proxy has responded. */
-export function httpError(status: number, body: unknown): JmapError {
-  const { error } = (body ?? {}) as { error?: { code: string; message: string } };
-  if (error?.code) return new JmapError({ type: error.code, description: serverErrorText(error) }, status, true);
-  const { type = '', detail = `HTTP ${status}`, limit } = (body ?? {}) as Record<string, string | undefined>;
+function asJmapError(refusal: Refusal): JmapError {
+  const { status, code, message, details } = refusal;
+  if (code !== '') return new JmapError({ type: code, description: serverErrorText(refusal) }, status, true);
+  const { type = '', limit } = details;
   // Other tabs count against these limits, so a later attempt can succeed.
   const name = limit?.startsWith('maxConcurrent') ? 'serverUnavailable' : type.slice(type.lastIndexOf(':') + 1);
-  return new JmapError({ type: name, description: detail }, status);
+  return new JmapError({ type: name, description: message }, status);
 }
 
-export async function fetchOk(url: string, init: RequestInit): Promise<Response> {
-  const response = await fetch(url, init);
-  if (!response.ok) throw httpError(response.status, await response.json().catch(() => null));
-  return response;
-}
-
-/** Aborts `work` if it does not call `onProgress` for `idleMs`. A host that loses power closes no connection. */
-export async function withIdleTimeout<T>(
-  { signal, idleMs = limits.attemptMs }: { signal?: AbortSignal | undefined; idleMs?: number },
-  work: (signal: AbortSignal, onProgress: () => void) => Promise<T>,
-): Promise<T> {
-  const idle = new AbortController();
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const onProgress = (): void => {
-    clearTimeout(timer);
-    timer = setTimeout(() => idle.abort(), idleMs);
-  };
-  onProgress();
-  try {
-    return await work(signal ? AbortSignal.any([signal, idle.signal]) : idle.signal, onProgress);
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-/** Safari cannot iterate over a stream. */
-export async function* chunksOf(response: Response): AsyncGenerator<Uint8Array<ArrayBuffer>> {
-  const reader = response.body!.getReader();
-  for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+/** One attempt of `withRetries`: a POST if there is a body, else a GET. */
+export function fetchJson<T>(path: string, request: Request, { signal }: RetryOptions = {}): Promise<T> {
+  return withIdleTimeout({ signal, idleMs: limits.attemptMs }, async (ending) => {
+    const response = await ask(request.body ? 'POST' : 'GET', path, { ...request, signal: ending });
+    return (await response.json()) as T;
+  });
 }

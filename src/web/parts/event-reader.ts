@@ -16,7 +16,8 @@ export class EventReader {
   #characters = 0;
 
   /** The events that are complete with `text`. Comments, by which the server shows that it lives, are none. */
-  read(text: string): readonly ServerEvent[] {
+  read(chunk: string): readonly ServerEvent[] {
+    const text = chunk.replaceAll('\r', '');
     if (text === '') return [];
     const endsOne = `${this.#parts.at(-1)?.slice(-1) ?? ''}${text}`.includes('\n\n');
     this.#parts.push(text);
@@ -33,7 +34,7 @@ export class EventReader {
 
 function eventOf(block: string): readonly ServerEvent[] {
   const fields = block.split('\n').map((line) => /^(event|data): ?(.*)$/.exec(line));
-  const fieldCalled = (name: string): string | undefined => fields.find((field) => field?.[1] === name)?.[2];
-  const data = fieldCalled('data');
-  return data === undefined ? [] : [{ kind: fieldCalled('event') ?? 'message', data }];
+  const valuesOf = (name: string) => fields.flatMap((field) => (field?.[1] === name ? [field[2] ?? ''] : []));
+  const data = valuesOf('data');
+  return data.length === 0 ? [] : [{ kind: valuesOf('event')[0] ?? 'message', data: data.join('\n') }];
 }
