@@ -17,21 +17,24 @@ export type RestorePoint = { readonly lsn: number } | { readonly timeMs: number 
 /** Goes through a log, files and records in their order, and finds where it stood at a time. */
 export class TimeSearch {
   readonly #timeMs: number;
-  readonly #latestMs: number;
+  #latestMs = Number.POSITIVE_INFINITY;
   #hasPassed = false;
   #lastLsn = 0;
   #endLsn = 0;
   #isLater = false;
 
-  /** `latestMs`: the whole log existed by then, so a later time in it was read from a wrong clock. */
-  constructor(timeMs: number, latestMs = Number.POSITIVE_INFINITY) {
+  constructor(timeMs: number) {
     this.#timeMs = timeMs;
-    this.#latestMs = latestMs;
   }
 
   /** The last record that may belong to the requested time; 0 without one. */
   get endLsn(): number {
     return this.#endLsn;
+  }
+
+  /** Declares that the following items existed by then, so a later time in them was read from a wrong clock. */
+  notAfter(timeMs: number): void {
+    this.#latestMs = timeMs;
   }
 
   file({ createdMs }: LogFileHeader): void {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DAY_MS } from '../../base/units.ts';
+import { DAY_MS, HOUR_MS } from '../../base/units.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
@@ -74,6 +74,22 @@ for (const errorMs of [-3 * DAY_MS, 10 * YEAR_MS]) {
     await story.checkPoints();
   });
 }
+
+test('guarantee: A wrong clock does not move restore points: it jumps ahead before the last batch of a process', async (t) => {
+  const copy = await CopyWithArchive.started(t);
+  await copy.work(0);
+  await copy.archive();
+  const story = new Story(copy);
+  await story.round();
+  await copy.work(20);
+  story.setClock(2 * HOUR_MS);
+  await copy.work(21);
+  await copy.archive();
+  story.setClock(0);
+  await copy.restartArchiving();
+  await story.round();
+  await story.checkPoints();
+});
 
 test('guarantee: Nothing in the archive expires by the wall clock: it jumps a year ahead again and again', async (t) => {
   const copy = await CopyWithArchive.started(t);

@@ -110,7 +110,7 @@ async function searchBatches(
       const batch = firstSent(intact, epochOf(candidate.lastLsn), lsn);
       // All that have the next record are damaged. The restore names them.
       if (batch === undefined) return passedEpoch === 0 ? candidate.lastLsn : lsn;
-      const found = await searchBatch(stream, batch, start.timeMs);
+      const found = await searchBatch(stream, batch, start.timeMs, sentBy(batch, batches));
       if (found === undefined) {
         intact = intact.filter((each) => each !== batch);
         continue;
@@ -132,13 +132,35 @@ function firstSent(batches: readonly DatedBatch[], epoch: number, lsn: number): 
     .sort((one, other) => one.sentMs - other.sentMs)[0];
 }
 
+/**
+ * By when the record of `batch` that follows an LSN existed. If a sender's clock jumps ahead just before its last
+ * batch, no time goes back, because a batch may be sent late. But a batch that continues it has been sent earlier.
+ */
+function sentBy(batch: DatedBatch, all: readonly DatedBatch[]): (lsn: number) => number {
+  const epoch = epochOf(batch.lastLsn);
+  const earlier = all.filter(({ afterLsn, sentMs }) => epochOf(afterLsn) === epoch && sentMs < batch.sentMs);
+  return (lsn) =>
+    earlier.reduce(
+      (least, { afterLsn, sentMs }) => (epochOf(lsn) === epoch && afterLsn > lsn ? Math.min(least, sentMs) : least),
+      batch.sentMs,
+    );
+}
+
 /** Its last record that is not later; 0 without one. Undefined if it is damaged. */
-async function searchBatch(stream: Archive, batch: DatedBatch, timeMs: number): Promise<number | undefined> {
-  const search = new TimeSearch(timeMs, batch.sentMs + TOLERANCE_MS);
+async function searchBatch(
+  stream: Archive,
+  batch: DatedBatch,
+  timeMs: number,
+  existedBy: (lsn: number) => number,
+): Promise<number | undefined> {
+  const search = new TimeSearch(timeMs);
+  let lsn = batch.afterLsn;
   try {
     for (const item of decodeBatch(await stream.get(batch.name))) {
+      search.notAfter(existedBy(lsn) + TOLERANCE_MS);
       if (item.type === 'record') {
         const record = readFrame(item.frame);
+        lsn = record.lsn;
         search.record(record);
         // The epoch began later. Mail that hubs deliver again in it states earlier times.
         if (numberOf(record.lsn) === 1 && search.endLsn === 0) return 0;
