@@ -69,6 +69,16 @@ test('forwarded mail: a rule stops it, and the mailbox kept no copy: the mailbox
     });
 });
 
+test('forwarded mail: two mailboxes without a copy send it to one target in different steps: both get it after all', async (t) => {
+  const { run, rule, send, subjects } = await startRules(t);
+  await run('New-DistributionGroup', { Identity: VIA, Members: [BO], StorageGroup: SECOND });
+  for (const Identity of [ANNA, BO])
+    await run('Set-Mailbox', { Identity, ForwardingAddress: FRIEND, DeliverToMailboxAndForward: false });
+  await rule('Stop', { SentToScope: 'NotInOrganization', ...REJECT });
+  await send(STRANGER, [VIA, ANNA]);
+  assert.match((await subjects(FRIEND, ANNA, BO)).join(), /^,[^,]*Hello,[^,]*Hello$/);
+});
+
 test('forwarded mail: the sender forwards everything to outside: the bounce of a stopped message stays here', async (t) => {
   for (const [name, recipients] of [
     ['redirect', [ANNA]],
@@ -271,6 +281,15 @@ test("copies to outside: Get-MailboxAccess lists them, and a domain administrato
   assert.deepEqual(ends(await run('Get-MailboxAccess', { Identity: ANNA })), both);
   assert.deepEqual(ends(await run('Get-MailboxAccess', { Identity: BO })), both.slice(0, 1));
   assert.deepEqual(ends(await world.execute('a.test', 'Get-MailboxAccess', { Identity: ANNA })), both.slice(1));
+});
+
+test('journal: two rules name it from before and after a rename, and act in different steps: it gets one copy', async (t) => {
+  const { run, rule, send, subjects } = await startRules(t);
+  await rule('Member', { SentTo: [BO], BlindCopyTo: [LOG] });
+  await run('Set-Mailbox', { Identity: LOG, PrimarySmtpAddress: VIA });
+  await rule('All', { BlindCopyTo: [VIA] });
+  await send(STRANGER, [TEAM]);
+  assert.deepEqual(await subjects(VIA), ['Hello']);
 });
 
 test('journal: it is named as a recipient: it still gets its copy, with the Bcc', async (t) => {

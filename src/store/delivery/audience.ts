@@ -6,7 +6,7 @@ import { isMailFolder } from '../../mail/collection-names.ts';
 import { type Delivery, deliveryLimits, maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import type { Fallback } from '../../mail/transit/fallbacks.ts';
-import { addressIn, keeperReference } from '../../mail/transit/recipient-reference.ts';
+import { addressIn, guidIn, keeperReference } from '../../mail/transit/recipient-reference.ts';
 import type { Fact } from '../facts.ts';
 import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
@@ -200,7 +200,8 @@ function destinationsOf({ mailbox: { address }, fate, name: via }: Share): reado
 
 /**
  * The id is derived from the recipients and the redirect count, so a retry finds what the first attempt queued, and a
- * message that has been redirected since gets another id. `moreHops` is 1 for a redirect.
+ * message that has been redirected since gets another id. So does a message that another mailbox sends to the same
+ * recipients without keeping a copy: that mailbox needs its own fallback. `moreHops` is 1 for a redirect.
  */
 function onwardOf(state: PlanContext, delivery: Delivery, onward: Onward, moreHops: number): readonly Leaving[] {
   const { names, ruleOwners, passers } = onward;
@@ -209,7 +210,8 @@ function onwardOf(state: PlanContext, delivery: Delivery, onward: Onward, moreHo
   const before = decodeTrace(delivery.trace);
   const redirects = (before.redirects ?? 0) + moreHops;
   const kind = redirects === 0 ? 'sent on' : `redirected ${redirects} ${moreHops}`;
-  const about = Buffer.from([kind, ...recipients].join('\n'));
+  const keepers = state.formatLevel < neededLevel.onwardPolicy ? [] : onward.fallbacks.flatMap(guidOfKeeper);
+  const about = Buffer.from([kind, ...recipients, ...[...new Set(keepers)].sort()].join('\n'));
   const deliveryId = sha256(delivery.deliveryId, about).subarray(0, deliveryLimits.idBytes);
   const byAddress = new Map(names.entries().map(([reference, via]) => [addressIn(reference), via]));
   const trace = encodeTrace({ ...before, names: byAddress, redirects });
@@ -223,4 +225,9 @@ function onwardOf(state: PlanContext, delivery: Delivery, onward: Onward, moreHo
       passers,
     },
   ];
+}
+
+/** Without the address, which may change between two attempts. */
+function guidOfKeeper({ keeper }: Fallback<string>): string[] {
+  return keeper === undefined ? [] : [guidIn(keeper) ?? keeper];
 }

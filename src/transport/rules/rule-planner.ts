@@ -184,7 +184,9 @@ export class RulePlanner {
       Boolean(domain) && areSeparated(this.#options.customers?.() ?? {}, `@${domain}`, journal.address);
     const copy = this.#checksOnward ? originOfCopy(reasons, isForeign) : undefined;
     const content = await journalCopy(arrival.delivery, { names, marks: own, copy }, this.#yieldTurn);
-    const delivery = withOwnId({ ...content, recipients: [target] }, 'journal', false);
+    // A journal takes one id once. Rules from before and after its rename name it by different addresses.
+    const named = { ...content, recipients: [this.#checksOnward ? journalKey(target) : target] };
+    const delivery = { ...withOwnId(named, 'journal', false), recipients: [target] };
     const quarantine = malwareMark(ruled.recipient);
     const copied = recipients.map((each) => ({
       ...each,
@@ -222,9 +224,12 @@ export class RulePlanner {
   }
 }
 
+function journalKey(reference: string): string {
+  return guidIn(reference) ?? canonicalAddress(reference);
+}
+
 /** One copy for each target, however many rules and recipients ask for it, and also if it is a recipient. */
 function journalsOf(arrival: Arrival, accepted: readonly RuledRecipient[]) {
-  const keyOf = (reference: string): string => guidIn(reference) ?? canonicalAddress(reference);
   const all = accepted.flatMap((ruled) =>
     ruled.rules.flatMap((rule) => rule.actions.BlindCopyTo?.map((target): Copying => ({ target, rule, ruled })) ?? []),
   );
@@ -234,7 +239,7 @@ function journalsOf(arrival: Arrival, accepted: readonly RuledRecipient[]) {
   const returned = new Set(rules.filter((rule) => header.includes(marks.get(rule) ?? '')));
   const journals = Map.groupBy(
     all.filter(({ rule }) => !returned.has(rule)),
-    ({ target }) => keyOf(target),
+    ({ target }) => journalKey(target),
   );
   return { journals, marks };
 }
