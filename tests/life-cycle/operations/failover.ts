@@ -56,8 +56,9 @@ function deliverOutside(offline: string, { subject, to }: WaitingMail): readonly
   const isOnline = ({ storageGroup, kind }: Recipient): boolean => storageGroup !== offline && kind !== 'external';
   const reached = reachedFrom(to, (each) => each.isLive && !each.isClosed && isOnline(each));
   const waiting = [to, ...reached.flatMap(({ targets }) => targets)].filter((each) => !isOnline(each));
+  // A purged mailbox leaves no trace, so it is known to be gone only when every storage group has said so.
   const dependsOnOffline = (each: Recipient) =>
-    reachedFrom(each, () => true).some(({ storageGroup }) => storageGroup === offline);
+    reachedFrom(each, () => true).some(({ storageGroup, isPurged }) => storageGroup === offline || isPurged);
   for (const each of reached.filter(({ kind }) => kind === 'mailbox')) {
     // Mail returns to a forwarder whose target is gone when the hub finally gets to it.
     if (each.forwarding?.keepsCopy === false && dependsOnOffline(each)) each.allowedMail.add(subject);
