@@ -290,6 +290,15 @@ export const neededLevel = {
   personalProperties: 9,
   // Contacts of more than 1 MB. Below: they are refused, and an import leaves out their photo.
   largeContacts: 9,
+  // The [senders of outside organisers](docs/guide/meetings.md#outside-organisers). Below: only mail from the
+  // organiser's own address changes a meeting, and a new organiser cannot be confirmed.
+  followedSenders: 9,
+  // [Tags and warnings](docs/guide/meetings.md#tags-and-warnings) in an outsider's event. Below: only the mail has
+  // them.
+  eventWarnings: 9,
+  // [Masked mail](docs/guide/calendar-sharing.md#mail-about-private-meetings) about private meetings. Below: delegates
+  // can read the details in the inbox and in Sent.
+  privateMail: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

@@ -139,6 +139,8 @@ const invitation = v.object({
    * that organiser. `pending`: the same, but the proof may be among the messages that are not yet applied.
    */
   state: v.picklist(['current', 'outdated', 'cancelled', 'foreign', 'pending']),
+  /** Accepting this update confirms a new organiser, or a new sender who writes for the present `organiser`. */
+  unconfirmed: v.optional(v.object({ what: v.picklist(['organiser', 'sender']), organiser: v.string() })),
   /** Where the event is, if it is in a calendar. */
   stored: v.optional(v.object({ collection: collectionName, name: v.string() })),
   canRespond: v.boolean(),

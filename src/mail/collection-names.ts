@@ -22,12 +22,20 @@ export const DEFAULT_ADDRESS_BOOK = { kind: 'addressBook', name: 'default' } as 
 export const SCHEDULING_INBOX = { kind: 'scheduling', name: 'inbox' } as const;
 /** The outlines of meetings that were deleted, or that a room has declined. No client sees it. */
 export const ENDED_MEETINGS = { kind: 'scheduling', name: 'ended' } as const;
+/** Who has sent which version of an outside meeting (dav/scheduling/offers.ts). No client sees it. */
+export const OFFERED_MEETINGS = { kind: 'scheduling', name: 'offered' } as const;
 /** The user's own properties of homes and of shared collections. No client sees it. */
 export const PERSONAL_PROPERTIES = { kind: 'scheduling', name: 'personal' } as const;
 /** Delivered invitations and replies that have not been applied to a calendar yet. It holds mail, not objects. */
 export const PENDING_FOLDER = `${PREFIXES.scheduling}pending`;
 /** Mail passes through it to become a deleted item that only administrators see. They see it as from the inbox. */
 export const HIDDEN_FOLDER = '/Hidden';
+
+/** Others fill them, and the user cannot empty them, so they have their own limits instead of her quota. */
+export const UNCOUNTED_FOLDERS = [
+  PENDING_FOLDER,
+  ...[SCHEDULING_INBOX, ENDED_MEETINGS, OFFERED_MEETINGS].map(folderNameOf),
+];
 
 export function isCollectionFolder(folderName: string): boolean {
   return folderName.startsWith('/');

@@ -1,6 +1,6 @@
 /** The prepared, checked statements for deleted items, limits, rights and annotations. queries.ts has the others. */
 
-import { HIDDEN_FOLDER } from '../mail/collection-names.ts';
+import { HIDDEN_FOLDER, UNCOUNTED_FOLDERS } from '../mail/collection-names.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
 import { UNLIMITED } from '../settings/setting.ts';
@@ -39,6 +39,8 @@ const DATED = `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ?1 AND remov
 
 const SQL = {
   usage: `SELECT ${wholeRow('mailbox_usage')} FROM mailbox_usage WHERE mailbox = ?`,
+  uncounted: `SELECT total(size_bytes), total(message_count) FROM folder
+        WHERE mailbox = ? AND name IN (${UNCOUNTED_FOLDERS.map((name) => `'${name}'`).join()})`,
   limits: `SELECT ${wholeRow('mailbox_limit')} FROM mailbox_limit WHERE mailbox = ?`,
   deletedItems: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
   recoverable: `${DATED} >= ?2 AND NOT flags & ?3 AND folder_name NOT GLOB '/Scheduling/*'
@@ -81,13 +83,14 @@ export class MailboxStateQueries {
     if (row === undefined) return undefined;
     const own = this.limits(mailboxId);
     const general = this.limits(0);
+    const [bytes, messages] = this.#sql.uncounted.get(mailboxId) as unknown as readonly [number, number];
     return {
       retentionMs: own.retentionMs ?? general.retentionMs ?? DELETED_ITEM_RETENTION_MS,
       warningBytes: own.warningBytes ?? general.warningBytes ?? UNLIMITED,
       storageBytes: own.storageBytes ?? general.storageBytes ?? UNLIMITED,
       messages: own.messages ?? general.messages ?? UNLIMITED,
-      usedBytes: Number(row[1]),
-      usedMessages: Number(row[2]),
+      usedBytes: Number(row[1]) - bytes,
+      usedMessages: Number(row[2]) - messages,
     };
   }
 

@@ -61,7 +61,7 @@ function mailShorthands(started: Awaited<ReturnType<typeof startWorld>>) {
   };
 }
 
-export async function startMeetings(t: TestContext, hub: Parameters<World['start']>[0] = {}) {
+export async function startMeetings(t: TestContext, hub: Parameters<World['start']>[0] = {}, level = HIGHEST_LEVEL) {
   // Loading it with the first message would take real time, during which the clock runs on.
   await import('../../src/dav/scheduling/incoming-message.ts');
   const started = await startWorld(
@@ -70,7 +70,7 @@ export async function startMeetings(t: TestContext, hub: Parameters<World['start
       [ANNA, BO],
       [CY, EVA],
     ],
-    HIGHEST_LEVEL,
+    level,
     hub,
   );
   const { world, run } = started;

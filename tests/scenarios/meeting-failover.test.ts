@@ -84,6 +84,20 @@ test('meetings: a failover after every record of an invitation and its answer: e
   assert.ok(failovers > 15, `${failovers} failovers`);
 });
 
+test('meetings: a failover after every record of a private invitation: the mail and the details arrive once', async (t) => {
+  const { world, put, settle, textOf, messagesOf } = await startMeetings(t);
+  const invite = (uid: string) => put(ANNA, meetingText(uid, ANNA, [CY], 'CLASS:PRIVATE', 'SUMMARY:secret'));
+  await invite('m0');
+  const failovers = await atEveryRecord(t, world, async (round) => {
+    await invite(`m${round}`);
+    await settle();
+    assert.match(await textOf(CY, `m${round}`), /secret/);
+    assert.equal(messagesOf(CY).length, round + 1);
+    assert.doesNotMatch([...messagesOf(CY), ...messagesOf(ANNA, 'Sent')].join(), /secret/);
+  });
+  assert.ok(failovers > 8, `${failovers} failovers`);
+});
+
 test('meetings: a failover after every record of a deletion: the cancellation is sent once', async (t) => {
   const { world, call, targetOf, settle, objectsOf, left } = await startMeetings(t);
   const uids = Array.from({ length: 20 }, (_, index) => `m${index + 1}`);

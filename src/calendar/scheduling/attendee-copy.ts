@@ -15,6 +15,7 @@ import {
   answerIn,
   answerOf,
   attendeeIn,
+  hasAccepted,
   INTERNAL,
   isCancelled,
   isMailAddress,
@@ -28,6 +29,7 @@ import {
   textKey,
   UNANSWERED,
 } from './parts.ts';
+import { removeWarnings, withoutWarnings } from './warnings.ts';
 
 /** With her alarms, these survive the organiser's updates. */
 export const PERSONAL = ['transp', 'categories', 'color', 'percent-complete', 'completed'];
@@ -104,7 +106,7 @@ function removedOccurrences(before: Meeting, after: Meeting, series: ClientSerie
 function plainPart(before: Meeting, id: number, master: Jcal | undefined, self: string): Jcal | undefined {
   const [override, plain] = [before.parts.get(id), before.inSeries(id)];
   if (!override || !plain || before.timeKey(override) !== before.timeKey(plain)) return undefined;
-  if (textKey(override, DESCRIBING) !== textKey(plain, DESCRIBING)) return undefined;
+  if (textKey(withoutWarnings(override), DESCRIBING) !== textKey(withoutWarnings(plain), DESCRIBING)) return undefined;
   const part = pick(override, () => true);
   setAnswer(part, self, answerIn(master, self));
   return part;
@@ -185,7 +187,10 @@ export function coveredParts({ parts, master }: Meeting, self: string, answer: s
   return [...parts.values()].filter((part) => !master || answer === 'DECLINED' || follows(part));
 }
 
-/** None if the client replies itself. It notes the SCHEDULE-STATUS in `stored`. `more`: further properties. */
+/**
+ * None if the client replies itself. In `stored`, it notes the SCHEDULE-STATUS, and removes the warnings from what she
+ * has accepted. `more`: further properties.
+ */
 export function replyMessages(
   meeting: Meeting,
   { parts: stored, answered }: AttendeeChange,
@@ -193,6 +198,7 @@ export function replyMessages(
   more: readonly string[] = [],
 ): Message[] {
   const { organiser = '', organiserLine } = meeting;
+  for (const part of stored.values()) if (hasAccepted(part, self)) removeWarnings(part);
   const open = answered.filter((part) => !isCancelled(part) && attendeeIn(part, self));
   for (const part of stored.values()) setParameter(propertyOf(part, 'organizer'), 'schedule-force-send', undefined);
   if (open.length === 0 || !isServerScheduled(organiserLine)) return [];
@@ -200,7 +206,7 @@ export function replyMessages(
   for (const part of stored.values()) setParameter(propertyOf(part, 'organizer'), 'schedule-status', status);
   const parts = open.map((part) =>
     publicPart(
-      outlineOf(propertyOf(part, LEFT) ? declined(part, self) : part, self, [
+      outlineOf(withoutWarnings(propertyOf(part, LEFT) ? declined(part, self) : part), self, [
         'summary',
         'location',
         'percent-complete',

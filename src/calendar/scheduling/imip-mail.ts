@@ -1,6 +1,7 @@
 /** Writes the mail that carries a scheduling message (RFC 6047): a readable text, and the calendar part beside it. */
 import { formatMessageDate } from '../../mail/internal-date.ts';
 import { asEncodedWords, encodeWords } from '../../mail/message/encoded-word.ts';
+import { maskedCalendar, PRIVATE_TITLE, WITH_DETAILS } from '../../mail/message/private-invitation.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { type Jcal, parameterOf, propertyOf, textOf } from '../jcal.ts';
 import { spanOf, timingOf } from '../timing.ts';
@@ -14,6 +15,7 @@ const ANSWER_TITLES = new Map([
   ['DECLINED', 'Declined'],
   ['TENTATIVE', 'Tentative'],
 ]);
+const PRIVATE_NOTE = 'This meeting is private. Your calendar shows its details.';
 const LISTED_OCCURRENCES = 10;
 const dayFormat = new Intl.DateTimeFormat('en-GB', { timeZone: 'UTC', dateStyle: 'full' });
 
@@ -25,6 +27,8 @@ interface MailFacts {
   /** The user who acts for `from`. */
   readonly sentBy: string | undefined;
   readonly isAutomatic: boolean;
+  /** Only the calendar part of a REQUEST then has the title, the place and the description. */
+  readonly isPrivate?: boolean;
   /** The zone in which the text gives times that are written in UTC. */
   readonly zoneName: string | undefined;
   /** It has the VTIMEZONEs. */
@@ -32,8 +36,11 @@ interface MailFacts {
 }
 
 export function printMail(message: Message, calendarText: string, facts: MailFacts): Buffer {
-  const { id, from, sentBy } = facts;
-  const subject = `${titleOf(message)}: ${oneLine(textOf(message.parts[0] as Jcal, 'summary') || '(no title)')}`;
+  const { id, from, sentBy, isPrivate } = facts;
+  const title = isPrivate ? PRIVATE_TITLE : oneLine(textOf(message.parts[0] as Jcal, 'summary') || '(no title)');
+  const subject = `${titleOf(message)}: ${title}`;
+  const hasDetails = message.method === 'REQUEST';
+  const calendar = isPrivate && !hasDetails ? maskedCalendar(calendarText) : calendarText;
   const lines = [
     `From: ${displayName(from.name)}<${from.address}>`,
     ...(sentBy === undefined ? [] : [`Sender: <${sentBy}>`]),
@@ -42,13 +49,14 @@ export function printMail(message: Message, calendarText: string, facts: MailFac
     `Date: ${formatMessageDate(facts.nowMs)}`,
     `Message-ID: <${id}@${/^[!-~]+$/.test(from.address) ? domainOf(from.address) : 'calendar.invalid'}>`,
     ...(facts.isAutomatic ? ['Auto-Submitted: auto-replied'] : []),
+    ...(isPrivate && hasDetails ? [WITH_DETAILS] : []),
     'MIME-Version: 1.0',
     `Content-Type: multipart/alternative; boundary="=_${id}"`,
     '',
     `--=_${id}`,
     mimePart('text/plain; charset=utf-8', readableText(subject, message, facts)),
     `--=_${id}`,
-    mimePart(`text/calendar; charset=utf-8; method=${message.method}`, calendarText),
+    mimePart(`text/calendar; charset=utf-8; method=${message.method}`, calendar),
     `--=_${id}--`,
     '',
   ];
@@ -88,12 +96,13 @@ function readableText(subject: string, { method, parts }: Message, facts: MailFa
     const answer = method === 'REPLY' && at > 0 ? ` (${answerOf(attendeesOf(part)[0]).toLowerCase()})` : '';
     return field(at === 0 || propertyOf(main, 'recurrence-id') ? 'When' : 'Exception', timeOf(part, facts) + answer);
   });
-  const note = textOf(main, method === 'REPLY' ? 'comment' : 'description')?.slice(0, limits.descriptionCharacters);
+  const description = facts.isPrivate ? PRIVATE_NOTE : textOf(main, 'description');
+  const note = (method === 'REPLY' ? textOf(main, 'comment') : description)?.slice(0, limits.descriptionCharacters);
   const lines = [
     subject,
     '',
     ...times,
-    ...field('Where', textOf(main, 'location')),
+    ...field('Where', facts.isPrivate ? undefined : textOf(main, 'location')),
     ...field('Organiser', organiser && `${parameterOf(organiser, 'cn') ?? ''} <${addressOf(organiser)}>`),
     ...(note ? ['', ...note.split(/\r?\n|\r/)] : []),
     '',

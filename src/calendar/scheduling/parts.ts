@@ -34,6 +34,10 @@ export function answerIn(part: Jcal | undefined, address: string): string {
   return answerOf(attendeeIn(part, address));
 }
 
+export function hasAccepted(part: Jcal, address: string): boolean {
+  return !['DECLINED', 'DELEGATED', UNANSWERED].includes(answerIn(part, address));
+}
+
 export function setAnswer(part: Jcal, address: string, answer: string): void {
   for (const line of attendeesOf(part)) if (addressOf(line) === address) line[1]['partstat'] = answer;
 }

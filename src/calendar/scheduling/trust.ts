@@ -4,7 +4,7 @@ import type { DeliveryTrace } from '../../mail/transit/delivery-trace.ts';
 import { originOf } from '../../mail/transit/origin.ts';
 
 /** The identity of an outsider whose mail has passed DMARC. */
-const VERIFIED = 'dmarc';
+export const VERIFIED = 'dmarc';
 /** DMARC's is the first finding, where no sender's text can stand (mail/transit/authentication-results.ts). */
 const DMARC_RESULT = /^[^;]*; dmarc=(\w+)/;
 

@@ -9,6 +9,7 @@ import { completeOrganiserCopy, keepServerScheduling } from '../../calendar/sche
 import { organiserMessages, recipientsOf } from '../../calendar/scheduling/organiser-messages.ts';
 import {
   answerIn,
+  hasAccepted,
   isServerScheduled,
   readdress,
   sequenceOf,
@@ -22,6 +23,7 @@ import type { SchedulingMail } from '../../store/collections/plan-objects.ts';
 import type { MailboxContext, OpenCollection } from '../service/context.ts';
 import { checkedCalendarObject } from '../service/new-objects.ts';
 import { MeetingMemory, ownAddresses, type Role, roleIn } from './meeting-memory.ts';
+import { takeStoredOffer } from './offers.ts';
 import { mailsOf } from './outgoing-mails.ts';
 import { checkRoom, makeOpaque } from './room-bookings.ts';
 import {
@@ -135,7 +137,10 @@ async function planMeeting(
   const ended = stored ? undefined : await findEnded(context, after);
   const memory = stored?.memory ?? ended?.memory ?? new MeetingMemory();
   Object.assign(memory, { self: role.self, isUntouched: false });
-  const versions = { before: stored?.meeting, after, text, memory };
+  // A mail program stores an update that the server has not applied, like a new invitation.
+  const isOffered = !role.isOrganiser && (await takeStoredOffer(context, after, stored, memory));
+  if (after.parts.values().some((part) => hasAccepted(part, role.self))) memory.followCandidate();
+  const versions = { before: isOffered ? undefined : stored?.meeting, after, text, memory };
   const planned = role.isOrganiser
     ? await asOrganiser(write, versions, Math.max(0, ...(ended?.meeting.parts.values().map(sequenceOf) ?? [])))
     : await asAttendee(write, versions);

@@ -8,21 +8,25 @@ import { MASTER, Meeting } from '../../calendar/scheduling/meeting.ts';
 import {
   answerIn,
   attendeeIn,
+  hasAccepted,
   isCancelled,
   readdress,
   sequenceOf,
   setAnswer,
   UNANSWERED,
 } from '../../calendar/scheduling/parts.ts';
-import { type Sender, speaksFor } from '../../calendar/scheduling/trust.ts';
+import { isGuid, type Sender, speaksFor } from '../../calendar/scheduling/trust.ts';
+import { addWarnings } from '../../calendar/scheduling/warnings.ts';
 import { DEFAULT_CALENDAR, SCHEDULING_INBOX } from '../../mail/collection-names.ts';
+import type { Warnings } from '../../mail/transit/delivery-trace.ts';
 import type { CollectionIndex } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
 import type { MailboxContext } from '../service/context.ts';
 import { calendarObjectOf } from '../service/new-objects.ts';
 import { schedulingLimits as limits } from './limits.ts';
-import { MeetingMemory, ownAddresses, roleIn, selfAmong } from './meeting-memory.ts';
+import { MeetingMemory, ownAddresses, roleIn, selfAmong, senderNote } from './meeting-memory.ts';
+import { noteOffer } from './offers.ts';
 import { mailsOf } from './outgoing-mails.ts';
 import { decideBooking, heldParts } from './room-bookings.ts';
 import {
@@ -41,12 +45,15 @@ export interface Incoming {
   readonly sender: Sender;
   /** An authenticated user of the recipient's customer. */
   readonly isColleague: boolean;
+  /** What transport rules have added to an outsider's mail. */
+  readonly warnings: Warnings | undefined;
 }
 
 export async function receiveFromOrganiser(context: MailboxContext, incoming: Incoming): Promise<void> {
-  const { message, sender } = incoming;
+  const { message, sender, warnings } = incoming;
   const [place] = await placesOf(context, message.object.uid);
   const stored = place ? readMeeting(place) : await findEnded(context, message);
+  await noteOffer(context, incoming, stored);
   if (!isFromOrganiser(context, stored, incoming)) return;
   const memory = stored?.memory ?? new MeetingMemory();
   const storedSelf = stored && roleIn(context, stored.meeting, memory)?.self;
@@ -62,33 +69,47 @@ export async function receiveFromOrganiser(context: MailboxContext, incoming: In
     readdress(update.parts.values(), stored?.meeting.organiser ?? organiser, organiser);
     readdress(update.parts.values(), storedSelf ?? self, self);
     memory.self = self;
-    memory.remember(organiser, sender.identity);
+    if (stored && !isFromOwnAddress(stored, incoming)) memory.follow(organiser, senderNote(sender));
+    else memory.remember(organiser, sender.identity);
+    memory.setCandidate(organiser, undefined);
     if (place === undefined) memory.isUntouched = !incoming.isColleague;
     if (context.owner.type === 'room' && !isCancel) askAgain(update, aligned, self);
     if (stored && !isCancel && !incoming.isColleague) reopen(update, aligned, stored, place === undefined);
+    if (warnings && !isCancel) warn(update, self, warnings);
     await storeUpdate(context, incoming, { place, stored, memory }, update);
   }
   if (context.owner.type === 'room' && place !== undefined) await removeIfFree(context, place);
 }
 
-/** After a rename, the organiser writes from her new address, and may name either that or the former one. */
+/** Also if it is from a sender whose invitation for that organiser the user has accepted (offers.ts). */
 export function isFromOrganiser(
   context: MailboxContext,
   stored: StoredMeeting | undefined,
-  { message, sender }: Incoming,
+  incoming: Incoming,
 ): boolean {
+  const { message, sender } = incoming;
   const organiser = (stored?.meeting ?? message).organiser;
   if (organiser === undefined || sender.identity === context.owner.guid) return false;
   if (stored === undefined)
     return !ownAddresses(context).includes(organiser) && speaksFor(sender, organiser, undefined);
   const { meeting, memory } = stored;
+  if (meeting.object.componentType !== message.object.componentType) return false;
+  if (roleIn(context, meeting, memory)?.isOrganiser) return false;
+  const isFollowed = !isGuid(sender.identity) && memory.follows(organiser, senderNote(sender));
+  return isFromOwnAddress(stored, incoming) || (isFollowed && message.organiser === organiser);
+}
+
+/** After a rename, the organiser writes from her new address, and may name either that or the former one. */
+function isFromOwnAddress({ meeting: { organiser = '' }, memory }: StoredMeeting, { message, sender }: Incoming) {
   return (
-    meeting.object.componentType === message.object.componentType &&
-    !roleIn(context, meeting, memory)?.isOrganiser &&
     [organiser, sender.address, undefined].includes(message.organiser) &&
     (message.organiser !== undefined || message.object.method === 'CANCEL') &&
     speaksFor(sender, organiser, memory.identityOf(organiser))
   );
+}
+
+function warn({ parts, taken }: Update, self: string, warnings: Warnings): void {
+  for (const [id, part] of parts) if (taken.has(id) && !hasAccepted(part, self)) addWarnings(part, warnings);
 }
 
 /** A room decides again whatever the organiser holds as unanswered. */

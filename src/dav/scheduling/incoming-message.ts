@@ -57,7 +57,8 @@ export function readMessage({ served, store, owner }: MailboxContext, pending: R
   const message = new Meeting(object);
   for (const each of message.parts.values())
     if (stampOf(each) === 0) setProperty(each, utcProperty('dtstamp', pending.internalDateMs));
-  return isSupported && !message.hasSeveralOrganisers ? { message, sender, isColleague } : undefined;
+  const warnings = isColleague ? undefined : trace.warnings;
+  return isSupported && !message.hasSeveralOrganisers ? { message, sender, isColleague, warnings } : undefined;
 }
 
 async function receiveReply(context: MailboxContext, incoming: Incoming, arrivedMs: number): Promise<void> {

@@ -2,9 +2,9 @@
 import { Problem } from '../../base/problem.ts';
 import { parseMessageObject } from '../../calendar/files/ics-message.ts';
 import type { TimeRange } from '../../calendar/filter-schema.ts';
-import { type JcalProperty, parameterOf, textOf } from '../../calendar/jcal.ts';
+import { type Jcal, type JcalProperty, parameterOf, textOf } from '../../calendar/jcal.ts';
 import { answerParts, coveredParts, replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
-import { applyRequest } from '../../calendar/scheduling/incoming-request.ts';
+import { applyRequest, type Update } from '../../calendar/scheduling/incoming-request.ts';
 import { MASTER, Meeting } from '../../calendar/scheduling/meeting.ts';
 import {
   addressOf,
@@ -14,11 +14,15 @@ import {
   compareVersions,
   isCancelled,
   readdress,
+  setAnswer,
   setParameter,
+  setProperty,
+  UNANSWERED,
 } from '../../calendar/scheduling/parts.ts';
 import { spanOf, timingOf } from '../../calendar/timing.ts';
 import { floatingZoneOf, UTC } from '../../calendar/zones.ts';
 import { DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
+import { PRIVATE_TITLE } from '../../mail/message/private-invitation.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
 import type { Invitation } from '../protocol.ts';
 import { asWriter, type Handlers, type MailboxContext, notPermitted, openMailbox } from '../service/context.ts';
@@ -29,6 +33,7 @@ import { occasionOf } from './client-changes.ts';
 import { freeName } from './incoming-invitation.ts';
 import { schedulingLimits as limits } from './limits.ts';
 import { MeetingMemory, ownAddresses, roleIn, selfAmong } from './meeting-memory.ts';
+import { findOffer, isFromKnownSender, type Offer, takeOffer } from './offers.ts';
 import { mailsOf } from './outgoing-mails.ts';
 import { checkRoom, makeOpaque } from './room-bookings.ts';
 import { findEnded, meetingObject, type Place, placesOf, readMeeting, type StoredMeeting } from './stored-meetings.ts';
@@ -38,6 +43,7 @@ const REFUSALS = {
   cancelled: 'the meeting is cancelled',
   foreign:
     "your calendar has this meeting, and the message is not confirmed as its organiser's. Answer in the calendar",
+  stranger: 'declining it would give your meeting an organiser whom you have not confirmed. Ignore the message',
 };
 
 export const invitationHandlers = {
@@ -48,7 +54,8 @@ export const invitationHandlers = {
       const collection = context.open(place?.collection ?? DEFAULT_CALENDAR, 'write');
       if (place !== undefined && isMasked(collection, place.entry)) throw notPermitted();
       if (place?.entry.requestKey === key) return;
-      const { meeting, memory } = await meetingToAnswer(context, uid, place, request.text);
+      const { meeting, memory } = await meetingToAnswer(context, place, request);
+      if (answer !== 'DECLINED') memory.followCandidate();
       const self = memory.self ?? '';
       const occurrence = recurrenceIdMs === undefined ? undefined : meeting.at(recurrenceIdMs);
       if (recurrenceIdMs !== undefined && occurrence !== undefined) meeting.parts.set(recurrenceIdMs, occurrence);
@@ -89,15 +96,19 @@ export const invitationHandlers = {
     const stored = place ? readMeeting(place) : isHidden ? undefined : await findEnded(context, message);
     const [id = MASTER] = new Meeting(message.object, stored?.meeting).parts.keys();
     const role = stored && roleIn(context, stored.meeting, stored.memory);
-    const state = stateOf(message, stored, place !== undefined);
+    const offer = isHidden ? undefined : await offerFor(context, message, place && stored);
+    const state = stateOf(message, stored, place !== undefined, offer);
+    const unconfirmed = state === 'current' && place && stored ? unconfirmedIn(message, stored, offer) : undefined;
     const given = role?.isOrganiser === false ? answerIn(stored?.meeting.at(id), role.self) : undefined;
     const isOwn = role?.isOrganiser ?? ownAddresses(context).includes(message.organiser ?? '');
     const isOpen = method === 'REQUEST' && state === 'current' && message.organiser !== undefined;
     const canRespond = isOpen && !isOwn && !isHidden;
     return {
       ...describe(message),
+      ...(place && state !== 'foreign' && detailsOf(message, stored?.meeting.at(id) ?? stored?.meeting.main)),
+      unconfirmed,
       recurrenceIdMs: id === MASTER || message.parts.size > 1 ? undefined : id,
-      answer: (['ACCEPTED', 'TENTATIVE', 'DECLINED'] as const).find((each) => each === given),
+      answer: (['ACCEPTED', 'TENTATIVE', 'DECLINED'] as const).find((each) => each === given && !unconfirmed),
       state: state === 'foreign' && hasPending ? 'pending' : state,
       stored: place && { collection: { kind: 'calendar', name: place.collection.name }, name: place.entry.name },
       canRespond,
@@ -109,9 +120,8 @@ export const invitationHandlers = {
 /** The stored meeting, with the message's text if that is new to the calendar. */
 async function meetingToAnswer(
   context: MailboxContext,
-  uid: string,
   place: Place | undefined,
-  text: string | undefined,
+  { uid, text, answer }: { readonly uid: string; readonly text?: string | undefined; readonly answer: string },
 ) {
   const message = text === undefined ? undefined : new Meeting(parseMessageObject(text));
   if (
@@ -132,24 +142,61 @@ async function meetingToAnswer(
     memory.self = role.self;
     return { meeting: kept, memory };
   }
-  const state = stateOf(message, stored, place !== undefined);
+  const offer = await offerFor(context, message, place && stored);
+  const state = stateOf(message, stored, place !== undefined, offer);
   if (state !== 'current') throw invalid(REFUSALS[state]);
   const self = selfAmong(context, message.attendees, role?.self) ?? role?.self ?? context.owner.address;
-  // Nothing proves who wrote the text, so it changes no copy that came from a proven organiser.
-  const isProven = kept !== undefined && memory.identityOf(kept.organiser ?? '') !== undefined;
-  const { parts } = isProven ? kept : applyRequest(kept, new Meeting(message.object, kept), self, role?.self);
-  memory.self = isProven ? (role?.self ?? self) : self;
-  readdress(parts.values(), role?.self ?? self, memory.self);
-  return { meeting: Meeting.parse((kept ?? message).print(parts.values(), [message])), memory };
+  // Without an offer, nothing proves who wrote the text, so it changes no copy that came from a proven organiser.
+  const isClosed = kept !== undefined && offer === undefined && memory.isProven(kept.organiser ?? '');
+  const update = isClosed
+    ? { parts: kept.parts, taken: new Set<number>() }
+    : applyRequest(kept, new Meeting(message.object, kept), self, role?.self);
+  const taking = { given: message, kept: place && stored, memory, isAccepted: answer !== 'DECLINED' };
+  if (offer && update.taken.size > 0 && !takeOffer(offer, taking)) throw invalid(REFUSALS.stranger);
+  memory.self = isClosed ? (role?.self ?? self) : self;
+  readdress(update.parts.values(), role?.self ?? self, memory.self);
+  if (kept && kept.organiser !== message.organiser) handOver(update, message, memory.self);
+  return { meeting: Meeting.parse((kept ?? message).print(update.parts.values(), [message])), memory };
 }
 
-function stateOf(message: Meeting, stored: StoredMeeting | undefined, isInCalendar: boolean) {
+/** The new organiser has no answer yet, so even an unchanged one is sent. */
+function handOver({ parts, taken }: Update, { organiserLine }: Meeting, self: string): void {
+  for (const part of parts.values()) if (organiserLine) setProperty(part, structuredClone(organiserLine));
+  const [first = MASTER] = taken;
+  const part = parts.get(first);
+  if (part !== undefined) setAnswer(part, self, UNANSWERED);
+}
+
+async function offerFor(context: MailboxContext, message: Meeting, kept: StoredMeeting | undefined) {
+  const isInvitation = message.object.method === 'REQUEST';
+  return isInvitation ? await findOffer(context, message, [message.main].values(), kept) : undefined;
+}
+
+/** What the user would confirm by accepting an update that the server has not applied. */
+function unconfirmedIn(message: Meeting, kept: StoredMeeting, offer: Offer | undefined): Invitation['unconfirmed'] {
+  const { organiser = '' } = kept.meeting;
+  if (offer === undefined) return undefined;
+  if (message.organiser !== organiser) return { what: 'organiser', organiser };
+  const [id = MASTER] = new Meeting(message.object, kept.meeting).parts.keys();
+  const earlier = kept.meeting.at(id);
+  const isNews = earlier === undefined || compareVersions(message.main, earlier) > 0;
+  return isNews && !isFromKnownSender(offer, kept) ? { what: 'sender', organiser } : undefined;
+}
+
+/** The mail about a private meeting lacks what its attendee has in her calendar. */
+function detailsOf({ main }: Meeting, stored: Jcal | undefined) {
+  if (stored === undefined || textOf(main, 'summary') !== PRIVATE_TITLE) return undefined;
+  return { summary: textOf(stored, 'summary') ?? '', location: textOf(stored, 'location') ?? '' };
+}
+
+function stateOf(message: Meeting, stored: StoredMeeting | undefined, isInCalendar: boolean, offer: Offer | undefined) {
   const { method } = message.object;
-  if (stored === undefined) return method === 'CANCEL' ? 'cancelled' : 'current';
+  const asNews = method === 'CANCEL' ? 'cancelled' : (offer?.successor ?? 'current');
+  if (stored === undefined) return asNews;
   const { meeting, memory } = stored;
   if (method !== 'REQUEST' && method !== 'CANCEL') return 'current';
-  if (meeting.organiser === undefined || meeting.organiser !== (message.organiser ?? meeting.organiser))
-    return 'foreign';
+  const isHandedOver = meeting.organiser !== (message.organiser ?? meeting.organiser);
+  if (meeting.organiser === undefined || (isHandedOver && offer === undefined)) return 'foreign';
   const pairs = [...new Meeting(message.object, meeting).parts].map(([id, part]) => ({
     id,
     part,
@@ -158,9 +205,9 @@ function stateOf(message: Meeting, stored: StoredMeeting | undefined, isInCalend
   const [{ id, part, kept }] = pairs as [(typeof pairs)[number]];
   if (kept === undefined && id !== MASTER && meeting.master) return 'cancelled';
   const order = kept === undefined ? 1 : compareVersions(part, kept);
+  if (order <= 0 && isHandedOver) return 'foreign';
   if (order <= 0) return isCancelled(kept) ? 'cancelled' : order < 0 ? 'outdated' : 'current';
-  if (isInCalendar && memory.identityOf(meeting.organiser) !== undefined) return 'foreign';
-  return method === 'CANCEL' ? 'cancelled' : 'current';
+  return isInCalendar && offer === undefined && memory.isProven(meeting.organiser) ? 'foreign' : asNews;
 }
 
 function describe({ object, main, organiserLine, series }: Meeting) {

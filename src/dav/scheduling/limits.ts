@@ -21,7 +21,11 @@ export const schedulingLimits = {
   /** The oldest are removed from the scheduling inbox, and from the deleted and declined meetings. */
   inboxMessages: 100,
   endedMeetings: 500,
-  /** Both count against the quota, so a larger message is left out of the inbox, and a larger outline is cut. */
+  /** The same for the notes of who has sent an outside invitation. */
+  offers: 500,
+  /** Besides its organiser, the senders whom one meeting follows. The one that was accepted first is dropped. */
+  followedSenders: 8,
+  /** Neither counts against the quota, so a larger message is left out of the inbox, and a larger outline is cut. */
   inboxCharacters: 64 * KIB,
   outlineCharacters: 4 * KIB,
   listedConflicts: 5,

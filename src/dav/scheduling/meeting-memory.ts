@@ -2,11 +2,25 @@
 import { sha256 } from '../../base/checksum.ts';
 import { SECOND_MS } from '../../base/units.ts';
 import type { Meeting } from '../../calendar/scheduling/meeting.ts';
-import { withoutTag } from '../../calendar/scheduling/trust.ts';
+import { type Sender, withoutTag } from '../../calendar/scheduling/trust.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import type { ObjectEntry } from '../../store/collections/collection-index.ts';
 import type { MailboxContext } from '../service/context.ts';
 import { schedulingLimits } from './limits.ts';
+
+/** An outside sender, by a hash of the address. */
+export interface SenderNote {
+  readonly key: string;
+  /** The mail has passed DMARC. */
+  readonly isVerified: boolean;
+}
+
+export function senderNote({ address, identity }: Sender): SenderNote {
+  return { key: keyOf(address), isVerified: identity !== undefined };
+}
+
+/** It follows the entry of a sender whose mail has passed DMARC. */
+const VERIFIED_MARK = '!';
 
 export class MeetingMemory {
   /** The Schedule-Tag (RFC 6638 3.2.10). Replies leave it as it is. */
@@ -21,15 +35,30 @@ export class MeetingMemory {
   #stampMs: number;
   /** `Sender.identity` by a hash of the address. */
   readonly #identities: Map<string, string>;
+  /** Those who may write for the organiser from another address (offers.ts). */
+  #senders: readonly string[];
+  /** The sender of an invitation that the user has stored, but not accepted. */
+  #candidate: string | undefined;
 
   constructor(entry?: Pick<ObjectEntry, 'scheduling' | 'etag'>) {
-    const { tag = entry?.etag, self, untouched, movedFrom, stamp, parties } = entry?.scheduling ?? {};
+    const {
+      tag = entry?.etag,
+      self,
+      untouched,
+      movedFrom,
+      stamp,
+      parties,
+      senders,
+      candidate,
+    } = entry?.scheduling ?? {};
     this.tag = tag;
     this.self = self;
     this.isUntouched = untouched !== undefined;
     this.movedFrom = movedFrom;
     this.#stampMs = Number(stamp ?? 0);
     this.#identities = new Map(parties?.split(' ').map((each) => each.split('=') as [string, string]));
+    this.#senders = senders?.split(' ') ?? [];
+    this.#candidate = candidate;
   }
 
   identityOf(address: string): string | undefined {
@@ -38,6 +67,42 @@ export class MeetingMemory {
 
   remember(address: string, identity: string | undefined): void {
     if (identity !== undefined) this.#identities.set(keyOf(address), identity);
+  }
+
+  /** Whether mail about the meeting was proven to be from the organiser, or from a sender who writes for her. */
+  isProven(organiser: string): boolean {
+    return this.identityOf(organiser) !== undefined || this.#senders.some((each) => each.endsWith(VERIFIED_MARK));
+  }
+
+  /** A sender who has passed DMARC once must pass it again. */
+  follows(organiser: string, sender: SenderNote): boolean {
+    const entries = [entryOf(organiser, sender), entryOf(organiser, { ...sender, isVerified: false })];
+    return entries.some((each) => this.#senders.includes(each));
+  }
+
+  follow(organiser: string, sender: SenderNote): void {
+    this.#add(entryOf(organiser, sender));
+  }
+
+  /** Undefined: the meeting's text is no longer a candidate's. */
+  setCandidate(organiser: string, sender: SenderNote | undefined): void {
+    this.#candidate = sender && entryOf(organiser, sender);
+  }
+
+  /** The user has accepted the meeting. */
+  followCandidate(): void {
+    if (this.#candidate !== undefined) this.#add(this.#candidate);
+    this.#candidate = undefined;
+  }
+
+  forgetSenders(): void {
+    this.#senders = [];
+  }
+
+  #add(entry: string): void {
+    if (this.#senders.some((each) => each.startsWith(entry))) return;
+    const others = this.#senders.filter((each) => !entry.startsWith(each));
+    this.#senders = [...others, entry].slice(-schedulingLimits.followedSenders);
   }
 
   /** DTSTAMP counts seconds, and orders the messages of one SEQUENCE, so each gets a later one. */
@@ -58,9 +123,16 @@ export class MeetingMemory {
       movedFrom: this.movedFrom,
       stamp,
       parties: entries.join(' '),
+      senders: this.#senders.join(' '),
+      candidate: this.#candidate,
     };
     return Object.fromEntries(Object.entries(all).filter((entry): entry is [string, string] => Boolean(entry[1])));
   }
+}
+
+/** It holds for one organiser only, because iCloud sends for all its users from one address. */
+function entryOf(organiser: string, { key, isVerified }: SenderNote): string {
+  return keyOf(`${key} ${organiser}`) + (isVerified ? VERIFIED_MARK : '');
 }
 
 function keyOf(address: string): string {

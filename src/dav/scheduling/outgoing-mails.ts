@@ -1,11 +1,14 @@
 /** Turns the messages of one change into the mails that the store queues with it. */
 import { sha256 } from '../../base/checksum.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { type Jcal, propertyOf, refusal } from '../../calendar/jcal.ts';
 import { printMail } from '../../calendar/scheduling/imip-mail.ts';
 import { type Meeting, type Message, printMessage } from '../../calendar/scheduling/meeting.ts';
 import { attendeesOf, pick, readdress, setParameter, setProperty } from '../../calendar/scheduling/parts.ts';
 import { isGuid, withoutTag } from '../../calendar/scheduling/trust.ts';
+import { isPrivate } from '../../calendar/summary.ts';
 import { utcProperty } from '../../calendar/zones.ts';
+import { maskedInvitation } from '../../mail/message/private-invitation.ts';
 import { referenceOrAddress } from '../../mail/transit/recipient-reference.ts';
 import { isInSite } from '../../mail/transit/site.ts';
 import type { SchedulingMail } from '../../store/collections/plan-objects.ts';
@@ -37,7 +40,10 @@ export async function mailsOf(
   const written = own.includes(self) || own.includes(withoutTag(self, served.site?.tagSeparator)) ? self : sender;
   const sentBy = user.guid === owner.guid ? undefined : user.address;
   const nowMs = Math.floor(served.clock.wallMs());
-  const facts = { nowMs, from: { address: sender, name: owner.name }, sentBy, isAutomatic, zoneName };
+  const masks =
+    context.store.formatLevel >= neededLevel.privateMail && versions.some(({ object }) => isPrivate(object));
+  const author = { address: sender, name: owner.name };
+  const facts = { nowMs, from: author, sentBy, isAutomatic, isPrivate: masks, zoneName };
   const mails: SchedulingMail[] = [];
   let [sizeBytes, stampMs] = [0, 0];
   for (const [at, message] of messages.entries()) {
@@ -62,6 +68,7 @@ export async function mailsOf(
       mails.push({
         id,
         bytes,
+        sentCopy: maskedInvitation(bytes),
         sender,
         recipients,
         userGuid: user.guid,

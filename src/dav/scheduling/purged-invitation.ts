@@ -8,6 +8,7 @@ import { MailboxContext, type Served } from '../service/context.ts';
 import { type Incoming, isFromOrganiser } from './incoming-invitation.ts';
 import { readMessage } from './incoming-message.ts';
 import { roleIn } from './meeting-memory.ts';
+import { withdrawOffers } from './offers.ts';
 import { placesOf, readMeeting } from './stored-meetings.ts';
 
 /** The organiser gets no reply. A stranger's mail with the UID of a real meeting leaves that meeting alone. */
@@ -17,6 +18,7 @@ export function withdrawInvitation(served: Served, mail: ReceivedMessage): Promi
     const context = mailbox && new MailboxContext(served, mailbox, mailbox);
     const incoming = context && invitationIn(context, mail);
     if (context === undefined || incoming === undefined) return;
+    await withdrawOffers(context, incoming);
     const { uid } = incoming.message.object;
     const [place] = await placesOf(context, uid);
     const stored = place && readMeeting(place);

@@ -19,6 +19,12 @@ export interface ListFindings {
   readonly author?: string | undefined;
 }
 
+/** The subject tags and the disclaimers, as plain text, that transport rules have added to an invitation. */
+export interface Warnings {
+  readonly tag: string;
+  readonly text: string;
+}
+
 export interface DeliveryTrace {
   readonly received: string;
   /** Absent where the Received field tells it: originOf. */
@@ -51,6 +57,7 @@ export interface DeliveryTrace {
   readonly checks?: OnwardChecks | undefined;
   /** The marks of the transport rules that have acted (transport-rules/onward-rules.ts). */
   readonly acted?: readonly string[] | undefined;
+  readonly warnings?: Warnings | undefined;
   /** For a rule's copy. `domain`: the rule's, or '' for the organisation. `guid`: the mailbox whose mail is copied. */
   readonly copy?: { readonly domain: string; readonly guid?: string | undefined } | undefined;
 }
@@ -81,6 +88,12 @@ const findingsSchema = v.fallback(
   {},
 );
 
+const WARNINGS = 'warnings=';
+const warningsSchema = v.fallback(
+  v.optional(v.pipe(v.string(), v.parseJson(), v.object({ tag: v.string(), text: v.string() }))),
+  undefined,
+);
+
 const CONTROLS = /\p{Cc}/u;
 
 /** Names for which there is no room are left out: the recipient then finds the mailbox's own. */
@@ -97,7 +110,7 @@ export function encodeTrace(trace: DeliveryTrace): string {
   if (results !== undefined && !CONTROLS.test(results)) text += `\n${RESULTS}\t${results}`;
   if (spam !== undefined && !CONTROLS.test(spam)) text += `\n${SPAM}\t${spam}`;
   // The longest form of every line does not fit at once.
-  const optional = trace.acted === undefined ? results && 'results' : 'acted';
+  const optional = (['acted', 'warnings', 'results'] as const).find((name) => trace[name] !== undefined);
   if (optional && Buffer.byteLength(text) > deliveryLimits.maxTraceBytes)
     return encodeTrace({ ...trace, [optional]: undefined });
   for (const [mailbox, name] of names) {
@@ -108,16 +121,18 @@ export function encodeTrace(trace: DeliveryTrace): string {
   return text;
 }
 
-function printPolicyLines({ isActing, checks, acted, copy }: DeliveryTrace): string {
+function printPolicyLines({ isActing, checks, acted, warnings, copy }: DeliveryTrace): string {
   let text = isActing ? `\n${ACTING}` : '';
   if (checks !== undefined) text += `\nchecks=${checks}`;
   if (acted?.length) text += `\n${ACTED}${acted.slice(0, MAX_ACTED_MARKS).join()}`;
+  if (warnings !== undefined) text += `\n${WARNINGS}${JSON.stringify(warnings)}`;
   return copy === undefined ? text : `${text}\ncopy=${copy.domain}${copy.guid === undefined ? '' : ` ${copy.guid}`}`;
 }
 
 function parsePolicyLine(line: string): Partial<DeliveryTrace> | undefined {
   if (line === ACTING) return { isActing: true };
   if (line.startsWith(ACTED)) return { acted: line.slice(ACTED.length).split(',') };
+  if (line.startsWith(WARNINGS)) return { warnings: v.parse(warningsSchema, line.slice(WARNINGS.length)) };
   const [, domain, guid] = COPY.exec(line) ?? [];
   if (domain !== undefined) return { copy: { domain, guid } };
   const checks = CHECKS.exec(line)?.[1] as OnwardChecks | undefined;

@@ -5,8 +5,10 @@ import { MAX_HEADER_BYTES, MAX_HEADER_TEXT_BYTES } from '../limits.ts';
 import { asEncodedWords, decodedWords, encodeWords } from '../message/encoded-word.ts';
 import { FieldNames } from '../message/field-names.ts';
 import { findFieldsInSteps, headerText } from '../message/header.ts';
+import type { Warnings } from '../transit/delivery-trace.ts';
 import { disclaimerSplices } from './disclaimer.ts';
 import { disclaimerOf } from './disclaimer-text.ts';
+import { ruleLimits } from './limits.ts';
 import type { TransportRule } from './rule.ts';
 import { type Splice, spliced, withFields } from './splices.ts';
 
@@ -44,6 +46,26 @@ export async function editMessage(
     if (text !== undefined)
       edited = withStep(edited, await disclaimerSplices(edited, disclaimerOf(text, place === 'Prepend'), yieldTurn));
   return edited;
+}
+
+/** What these rules add, before what `earlier` ones have added. Undefined if there is nothing. */
+export function warningsOf(rules: readonly TransportRule[], earlier: Warnings | undefined): Warnings | undefined {
+  const all = rules.map(({ actions }) => actions);
+  const onTop = ({ ApplyHtmlDisclaimerLocation: place }: TransportRule['actions']) => Number(place === 'Prepend');
+  const texts = all
+    .toSorted((one, other) => onTop(other) - onTop(one))
+    .map(({ ApplyHtmlDisclaimerText: text }) => text && disclaimerOf(text, true).plain);
+  const tag = joined([...all.map((each) => each.PrependSubject), earlier?.tag], ruleLimits.eventTagBytes);
+  const text = joined([...texts, earlier?.text], ruleLimits.eventWarningBytes);
+  return tag === '' && text === '' ? undefined : { tag, text };
+}
+
+function joined(texts: readonly (string | undefined)[], maxBytes: number): string {
+  const whole = [...new Set(texts)].join(' ').replace(/[\s\p{Cc}]+/gu, ' ');
+  // The cut may split a character.
+  return Buffer.from(whole.trim())
+    .toString('utf8', 0, maxBytes)
+    .replace(/\ufffd$/, '');
 }
 
 function withStep(before: EditedMessage, splices: readonly Splice[]): EditedMessage {

@@ -2,6 +2,9 @@
 import { KIB, MIB, SECOND_MS } from '../../base/units.ts';
 
 export const ruleLimits = {
+  /** What an invitation's event gets of the tags and of the disclaimers. They must fit into the message's trace. */
+  eventTagBytes: 100,
+  eventWarningBytes: 400,
   /** For the organisation, and for each domain. */
   rules: 100,
   /** In all rules of one owner. A hub compiles them in one turn, and reads and caches each group. */

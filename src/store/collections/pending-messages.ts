@@ -6,6 +6,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { findCalendarPart } from '../../mail/message/calendar-part.ts';
+import { isMaskedInvitation } from '../../mail/message/private-invitation.ts';
 import { decodeStructure } from '../../mail/message/structure-codec.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
@@ -30,9 +31,11 @@ export class PendingFiler {
   readonly #isScheduling: boolean;
   readonly #folders: ServerFolders;
 
-  constructor({ structure, trace }: Delivery, formatLevel: number, folders: ServerFolders) {
+  constructor({ structure, trace, bytes }: Delivery, formatLevel: number, folders: ServerFolders) {
     this.#folders = folders;
-    this.#isScheduling = formatLevel >= neededLevel.calendars && isSchedulingMail(structure, trace);
+    // A masked invitation is delivered again if it returns from a copy's quarantine. It must not replace the details.
+    this.#isScheduling =
+      formatLevel >= neededLevel.calendars && isSchedulingMail(structure, trace) && !isMaskedInvitation(bytes);
   }
 
   /** Spam is left out, and so is a message that the owner's rules have discarded, or filed as junk or trash. */
@@ -97,12 +100,13 @@ export class PendingMessages {
 
   /** MailboxNamed ends a move, or undoes one or a removal. */
   note(facts: readonly Fact[]): void {
-    for (const fact of facts) {
+    for (const [index, fact] of facts.entries()) {
       if (fact.type === 'MailboxNamed') this.onAdded?.(fact.mailboxId);
       if (fact.type !== 'MessageDelivered') continue;
-      // A mailbox's pending message follows its other targets.
+      // A mailbox's pending message follows its other targets. That of a private invitation has a record before theirs.
+      const isSplit = facts[index + 1]?.type === 'MessageDelivered';
       for (const [at, { mailboxId }] of fact.targets.entries())
-        if (fact.targets[at - 1]?.mailboxId === mailboxId) this.onAdded?.(mailboxId);
+        if (isSplit || fact.targets[at - 1]?.mailboxId === mailboxId) this.onAdded?.(mailboxId);
     }
   }
 }

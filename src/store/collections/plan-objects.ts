@@ -35,6 +35,8 @@ export interface SchedulingMail extends Pick<Submission, 'userGuid' | 'remoteAdd
   /** The delivery id: 32 hex digits that are the same in every attempt of a request. */
   readonly id: string;
   readonly bytes: Buffer;
+  /** What Sent gets instead, because delegates can read it. The mail itself becomes a hidden deleted item. */
+  readonly sentCopy?: Buffer | undefined;
 }
 
 export interface CollectionChange {
@@ -48,7 +50,7 @@ export interface CollectionChange {
   readonly isPurge?: boolean | undefined;
 }
 
-/** The messages to append: the objects, then the deletion markers, then the mails. */
+/** The messages to append: the objects, then the deletion markers, the mails, and their copies for Sent. */
 export function messagesOf(index: CollectionIndex, { writes, mails = [] }: CollectionChange, nowMs: number) {
   const printed = (name: string, object: NewObject): Buffer =>
     printObject(object, name, Math.max(nowMs, (index.versions(name)[0]?.revision ?? 0) + 1));
@@ -58,7 +60,8 @@ export function messagesOf(index: CollectionIndex, { writes, mails = [] }: Colle
       ? printed(name, { uid: previous.uid, text: '', subject: '', isDeleted: true })
       : [],
   );
-  return [...objects, ...markers, ...mails.map(({ bytes }) => bytes)].map((bytes): NewMessage => {
+  const copies = mails.flatMap(({ sentCopy }) => sentCopy ?? []);
+  return [...objects, ...markers, ...mails.map(({ bytes }) => bytes), ...copies].map((bytes): NewMessage => {
     return { bytes, structure: parseMessage(bytes), flags: FLAG_SEEN, keywords: [], internalDateMs: nowMs };
   });
 }
@@ -76,7 +79,10 @@ export function planChange(
   const removed = [...new Set([...writes.flatMap(versionsOf), ...index.superseded(limits.sweptPerChange)])];
   const named = removed.map((uid) => ({ uid, name: index.entryOf(uid)?.name ?? '' }));
   const newUids = messages.map((_, at) => folder.uidNext + at);
-  const firstMail = messages.length - mails.length;
+  const firstMail = messages.length - mails.length - mails.filter(({ sentCopy }) => sentCopy).length;
+  const { concealed = [], sent = [] } = Object.groupBy(newUids.slice(firstMail), (_, at) =>
+    mails[at]?.sentCopy ? 'concealed' : 'sent',
+  );
   const markers = newUids.slice(writes.filter(({ next }) => next).length, firstMail);
   const deleted = writes.flatMap(({ previous, next }) => (previous && !next ? previous.messageUid : []));
   const facts = [
@@ -84,7 +90,8 @@ export function planChange(
     ...planSubmissions(state, folder.mailboxId, mails, state.tally.nextBodyId + firstMail),
     ...(messages.length === 0 ? [] : [planAppend(state, folder, messages, freedBy(change, messages))]),
     ...planOldVersions(state, folder, index, { removed, deleted, markers }, change.isPurge === true),
-    ...planSent(state, folder, newUids.slice(firstMail), change.isAutomatic === true),
+    ...(concealed.length === 0 ? [] : [planHiddenRemoval(state, folder, runsOf(concealed))]),
+    ...planSent(state, folder, sent, change.isAutomatic === true),
   ];
   return { facts, result: removed };
 }
@@ -150,7 +157,7 @@ function planSubmissions(
   if (mails.length === 0) return [];
   if (queries.sending.open(mailboxId).length >= limits.openSubmissions)
     throw temporaryProblem('Busy', 'Cannot send the invitations: many earlier ones are waiting. Try again later.');
-  const submissions = mails.map(({ id, bytes, ...envelope }, at): Submission => {
+  const submissions = mails.map(({ id, bytes, sentCopy: _, ...envelope }, at): Submission => {
     const emailId = `M${Buffer.from(identityOf(bytes, bytes.length, crc32(bytes)).emailId).toString('hex')}`;
     const message = { emailId, threadId: '', bodyId: firstBodyId + at, sizeBytes: bytes.length };
     const progress = { sendAtMs: Math.floor(wallMs), undoStatus: 'final', dueMs: 0 } as const;

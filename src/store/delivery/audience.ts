@@ -2,14 +2,15 @@
 
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import { isMailFolder } from '../../mail/collection-names.ts';
+import { isMailFolder, PENDING_FOLDER } from '../../mail/collection-names.ts';
 import { type Delivery, deliveryLimits, maxRecipientsAt } from '../../mail/transit/delivery.ts';
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import type { Fallback } from '../../mail/transit/fallbacks.ts';
 import { addressIn, guidIn, keeperReference } from '../../mail/transit/recipient-reference.ts';
 import type { Fact } from '../facts.ts';
 import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_DELIVERY_REPLIES } from '../limits.ts';
-import type { Mailbox } from '../mail-store.ts';
+import type { Folder, Mailbox } from '../mail-store.ts';
+import { mailboxesServed } from '../messages/delivery-history.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft } from '../messages/quota.ts';
@@ -20,6 +21,7 @@ import type { DeliveryTarget } from './delivery-facts.ts';
 import { withoutRepeats } from './external-repeats.ts';
 import { planHiddenCopies } from './hidden-copies.ts';
 import type { Destination } from './plan-delivery.ts';
+import { splitInvitation } from './private-invitations.ts';
 
 /** What one mailbox gets. */
 export interface Share {
@@ -40,6 +42,8 @@ interface Onward {
   readonly passers: Map<string, string>;
   readonly ruleOwners?: Map<string, string>;
 }
+
+type Filter = (folder: Folder) => boolean;
 
 export class Audience {
   readonly destinations: Destination[] = [];
@@ -114,22 +118,33 @@ export class Audience {
       for (const fact of hidden.facts) facts.push(fact);
       bodyId += hidden.bodyIds;
     }
-    const { targets, removals } = this.#targets(state, bodyId + 1);
-    if (targets.length === 0) return facts;
-    const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
-    facts.push({
-      type: 'MessageDelivered',
-      deliveryId,
-      acceptedMs,
-      sender,
-      trace,
-      targets,
-      internalDateMs: acceptedMs,
-      bodyId,
-      structure,
-      bytes,
-    });
-    return facts.concat(removals);
+    const file = (message: Delivery, takes?: Filter): void => {
+      const { targets, removals } = this.#targets(state, bodyId + 1, takes);
+      if (targets.length === 0) return;
+      const { deliveryId, acceptedMs, sender, trace, structure, bytes } = message;
+      facts.push({
+        type: 'MessageDelivered',
+        deliveryId,
+        acceptedMs,
+        sender,
+        trace,
+        targets,
+        internalDateMs: acceptedMs,
+        bodyId,
+        structure,
+        bytes,
+      });
+      for (const removal of removals) facts.push(removal);
+      bodyId += 1 + targets.length;
+    };
+    const split = splitInvitation(delivery, state.formatLevel);
+    if (split === undefined) file(delivery);
+    else {
+      const served = mailboxesServed(state.queries.delivery(split.details.deliveryId), delivery.acceptedMs);
+      file(split.details, (folder) => folder.name === PENDING_FOLDER && !served.has(folder.mailboxId));
+      file(split.masked, (folder) => folder.name !== PENDING_FOLDER);
+    }
+    return facts;
   }
 
   #leaving(state: PlanContext, delivery: Delivery): { facts: Fact[]; marks: Mark[] } {
@@ -154,13 +169,14 @@ export class Audience {
     this.destinations.push({ address: addressIn(reference), via, kind: 'onward' });
   }
 
-  #targets(state: PlanContext, firstHeadId: number): { targets: DeliveryTarget[]; removals: Fact[] } {
+  #targets(state: PlanContext, firstHeadId: number, takes?: Filter): { targets: DeliveryTarget[]; removals: Fact[] } {
     const removals: Fact[] = [];
     const targets: DeliveryTarget[] = [];
     // By folder. The scripts of several recipients can file into the same shared one.
     const counts = new Map<number, number>();
     for (const { mailbox, fate, recipient, fields } of this.#shares.values()) {
       for (const { folder, flags, keywords, isDeleted } of fate.filed) {
+        if (takes?.(folder) === false) continue;
         const before = counts.get(folder.id) ?? 0;
         counts.set(folder.id, before + 1);
         checkUidsLeft(folder, before + 1);

@@ -27,7 +27,7 @@ import type { MarkedRecipient } from '../quarantine/quarantine-router.ts';
 import { type Reply, refusalOf, replies } from '../replies.ts';
 import type { PrimaryAddresses } from './primary-addresses.ts';
 import { type Arrival, type MatcherOptions, type RuledRecipient, RuleMatcher } from './rule-matcher.ts';
-import { editedVersion, journalCopy, journalMark, withOwnId, withPolicyState } from './versions.ts';
+import { editedVersion, journalCopy, journalMark, withOwnId, withPolicyState, withWarnings } from './versions.ts';
 
 export interface PlannerOptions extends MatcherOptions {
   readonly primaries: Pick<PrimaryAddresses, 'of'>;
@@ -135,7 +135,9 @@ export class RulePlanner {
       const mayBeForwarded = this.#checksOnward && same.some(({ recipient }) => !recipient.isOutgoing);
       const edited = await editedVersion(arrival, { edits, mayBeForwarded }, this.#yieldTurn);
       const acted = [...rules.filter(shapesVersion).map((rule) => actedMark(rule, 'version')), ...copied];
-      const delivery = this.#checksOnward ? withPolicyState(edited, checks, acted) : edited;
+      const warns = (this.#options.formatLevel?.() ?? 0) >= neededLevel.eventWarnings;
+      const warned = warns ? withWarnings(edited, arrival, edits) : edited;
+      const delivery = this.#checksOnward ? withPolicyState(warned, checks, acted) : warned;
       versions.push({ delivery, recipients: same.map(marked), edits });
     }
     trackOutcomes(this.#options.track ?? noTracking, arrival.delivery, all.flatMap(eventsOf));

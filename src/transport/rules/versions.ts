@@ -5,6 +5,7 @@ import { sha256 } from '../../base/checksum.ts';
 import { type Pieces, piecesOf } from '../../base/pieces.ts';
 import { KIB } from '../../base/units.ts';
 import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
+import { findCalendarPart } from '../../mail/message/calendar-part.ts';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
@@ -13,7 +14,7 @@ import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import { hasOutsideAuthor } from '../../mail/transit/origin.ts';
 import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import { printTraceHeader } from '../../mail/transit/trace-header.ts';
-import { editMessage } from '../../mail/transport-rules/edits.ts';
+import { editMessage, warningsOf } from '../../mail/transport-rules/edits.ts';
 import type { TransportRule } from '../../mail/transport-rules/rule.ts';
 import { undoOf } from '../../mail/transport-rules/undo.ts';
 import { deliveryClientLimits } from '../limits.ts';
@@ -31,6 +32,13 @@ export async function editedVersion(
   const isMarked = edits.some(({ actions }) => actions.PrependSubject ?? actions.ApplyHtmlDisclaimerText);
   if (!mayBeForwarded || !(isMarked || delivery.undo) || !hasOutsideAuthor(decodeTrace(delivery.trace))) return version;
   return { ...version, undo: await undoOf(edited, edits, delivery.undo, yieldTurn) };
+}
+
+/** Rules do not edit an invitation's calendar part, so the trace carries their warnings to its event. */
+export function withWarnings(version: Delivery, { parsed }: Arrival, edits: readonly TransportRule[]): Delivery {
+  if (edits.length === 0 || findCalendarPart(parsed) === undefined) return version;
+  const trace = decodeTrace(version.trace);
+  return { ...version, trace: encodeTrace({ ...trace, warnings: warningsOf(edits, trace.warnings) }) };
 }
 
 /** Adds to the trace what the next check needs. */

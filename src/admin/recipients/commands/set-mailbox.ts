@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { formatLevelOf, mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../../copy-api/mailbox-change.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import { limitSettings, mailboxSettings } from '../../../settings/mailbox-settings.ts';
@@ -53,7 +53,7 @@ export const setMailbox = declareCommand({
       Type: z
         .enum(['Regular', 'Shared', 'Room'])
         .describe(
-          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it. A former room loses the age limit of 30 days that rooms get.',
+          'Converts the mailbox. A shared one or a room loses its password and app passwords, and nobody logs in as it. The delegates of a shared one see its private events in full. A former room loses the age limit of 30 days that rooms get.',
         )
         .optional(),
       Password: password.optional(),
@@ -129,6 +129,7 @@ export const setMailbox = declareCommand({
     const ageWarning = await conversionWarning(context, found, given.Type, givenSettings(mailboxSettings, given));
     const changed = await applyChange(context, found, parts);
     if (ageWarning !== undefined) context.reportProgress(ageWarning);
+    if (given.Type === 'Shared') await warnOfPrivateEvents(context, found);
     if (given.Type === 'Regular' && found.mailbox.isShared && role !== 'Server Administrator')
       await endSendAs(context, changed);
     await warnOfNewCustomer(context, address, changed.mailbox.address);
@@ -138,6 +139,14 @@ export const setMailbox = declareCommand({
     else if (forwarding?.to === null) await warnOfRemainingAccess(context, changed, accessAfter.forwardingRemoval);
   },
 });
+
+/** Nobody logs in to a shared mailbox, so its delegates take the owner's place (dav/service/context.ts). */
+async function warnOfPrivateEvents(context: AdminContext, { mailbox: before }: FoundMailbox): Promise<void> {
+  if ((before.isShared && !before.isRoom) || formatLevelOf(await context.register()) < neededLevel.calendars) return;
+  context.reportProgress(
+    `Warning: users with full access to ${before.address} now see its private events in full. To keep them hidden, run Set-Mailbox with -Type ${before.isRoom ? 'Room' : 'Regular -AccountDisabled:true'}.`,
+  );
+}
 
 interface GivenAccount {
   readonly AccountDisabled?: boolean | undefined;

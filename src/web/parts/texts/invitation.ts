@@ -23,6 +23,15 @@ export const t = defineTexts({
       pending: 'Ihr Kalender wird noch aktualisiert. Öffnen Sie diese Nachricht später erneut.',
     },
   ],
+  newOrganiser: [
+    (former: string) => `This update replaces the organiser ${former}. Accept it only if you trust its sender.`,
+    (former: string) =>
+      `Diese Änderung ersetzt den Organisator ${former}. Nehmen Sie sie nur an, wenn Sie dem Absender vertrauen.`,
+  ],
+  newSender: [
+    'This update comes from a new sender. If you accept it, that sender can move and cancel the event.',
+    'Diese Änderung kommt von einem neuen Absender. Wenn Sie sie annehmen, kann er den Termin verschieben und absagen.',
+  ],
   conflicts: ['At the same time in your calendar:', 'Zur selben Zeit in Ihrem Kalender:'],
   yourAnswer: ['Your answer:', 'Ihre Antwort:'],
   inJunk: [

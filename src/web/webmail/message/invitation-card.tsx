@@ -62,7 +62,7 @@ export function InvitationCard({
   if (value === null) return <p class="letter-notice weak">{t.unreadable}</p>;
   if (value === undefined) return status ?? null;
   const { text, invitation } = value;
-  const { method, uid, recurrenceIdMs, time } = invitation;
+  const { method, uid, recurrenceIdMs, time, unconfirmed } = invitation;
   // The server compares with the user's own calendar, which says nothing about another mailbox.
   const { state, answer, canRespond }: Partial<Invitation> = place === 'otherMailbox' ? {} : invitation;
   const kind = new Map(Object.entries(t.methods)).get(method) ?? t.otherMethod;
@@ -85,6 +85,11 @@ export function InvitationCard({
       <Facts invitation={invitation} />
       {state && state !== 'current' && (
         <p class={state === 'cancelled' ? 'letter-notice bad' : 'letter-notice weak'}>{t.states[state]}</p>
+      )}
+      {mayAnswer && unconfirmed && (
+        <p class="letter-notice bad">
+          {unconfirmed.what === 'sender' ? t.newSender : t.newOrganiser(withoutDirectionMarks(unconfirmed.organiser))}
+        </p>
       )}
       {mayAnswer && <Conflicts conflicts={invitation.conflicts} />}
       {canRespond && place === 'junk' && <p class="quiet">{t.inJunk}</p>}
