@@ -288,6 +288,14 @@ export const neededLevel = {
   // A user's [own colour, order and alarms](docs/guide/calendar-sharing.md#personal-settings) of a shared calendar, and
   // properties of homes. Below: the properties are refused, and all users of a calendar share its alarms.
   personalProperties: 9,
+  // [JMAP roles](docs/reference/jmap-mailboxes.md) that IMAP lacks, such as `outbox`. Below: they are refused.
+  furtherRoles: 9,
+  // Notes that keep the [blob ids of a replaced draft](docs/reference/jmap-emails.md#replacing-a-draft) valid. Below:
+  // a JMAP client that uses them again cannot save, and keeps its previous version.
+  lastingParts: 9,
+  // Schema 29: [links between threads](docs/reference/jmap-queries.md#threads). Below: a reply whose References lack
+  // the first message starts a new thread, and stays there.
+  threadLinks: 9,
   // Contacts of more than 1 MB. Below: they are refused, and an import leaves out their photo.
   largeContacts: 9,
   // The [senders of outside organisers](docs/guide/meetings.md#outside-organisers). Below: only mail from the

@@ -14,7 +14,7 @@ import { jmapLimits } from './core/limits.ts';
 import type { AccountContext, JmapMethod, MethodContext } from './core/method.ts';
 import { type Printed, printArray, printedBytes, printResult, printValue, printWith } from './core/printed-json.ts';
 import type { copyMethods, Invocation, PendingCall, Run } from './core/protocol.ts';
-import { referencesIn, resolveReferences } from './core/references.ts';
+import { referencesIn, refersTo, resolveReferences } from './core/references.ts';
 import { sessionMethods } from './core/session-methods.ts';
 import { otherAccounts, retrySupport } from './method-context.ts';
 import { jmapMethods } from './registry.ts';
@@ -28,6 +28,8 @@ interface Outcome {
   readonly createdIds?: readonly (readonly [string, string])[];
   readonly implicit?: readonly (readonly [string, JsonObject])[];
 }
+
+type CallContext = ReturnType<typeof retrySupport> & Pick<MethodContext, 'isReferenced'>;
 
 export class CallRunner {
   hasWritten = false;
@@ -56,7 +58,13 @@ export class CallRunner {
         step,
         call: [, , callId],
       } = next;
-      const { name, result, createdIds = [], implicit = [], json = printValue(result) } = await this.#outcomeOf(next);
+      const {
+        name,
+        result,
+        createdIds = [],
+        implicit = [],
+        json = printValue(result),
+      } = await this.#outcomeOf(next, rest);
       printed.push(printArray([printValue(name), json, printValue(callId)]));
       this.#responses.push([name, result, callId]);
       for (const [creationId, id] of createdIds) this.#createdIds.set(creationId, id);
@@ -73,7 +81,10 @@ export class CallRunner {
     return Buffer.concat(printWith(progress, 'responses', printArray(printed)));
   }
 
-  async #outcomeOf({ call: [name, args], step }: PendingCall): Promise<Outcome & { readonly json?: Printed }> {
+  async #outcomeOf(
+    { call: [name, args, callId], step }: PendingCall,
+    later: readonly PendingCall[],
+  ): Promise<Outcome & { readonly json?: Printed }> {
     const method = methods.get(name);
     const isImplicit = step.includes('.');
     if (method === undefined || !(isImplicit || this.#run.using.includes(method.capability))) {
@@ -84,15 +95,16 @@ export class CallRunner {
     if (isFull() && !isImplicit) return failure(responseTooLarge());
     const { account, store, mailbox } = this.#context;
     const callKey = `${this.#run.key} ${step}`;
+    const isReferenced = later.some(({ call }) => refersTo(call[1], callId));
     const write = (): Promise<Outcome> => {
       this.hasWritten = true;
       liveMailbox(store, mailbox.guid);
       const retry = retrySupport(this.#context, callKey);
-      return retry.remember('outcome', () => this.#invoke(method, args, retry));
+      return retry.remember('outcome', () => this.#invoke(method, args, { ...retry, isReferenced }));
     };
     const outcome = await (method.writes
       ? store.departing.exclusively(mailbox.guid, write)
-      : this.#invoke(method, args, retrySupport(this.#context, callKey)));
+      : this.#invoke(method, args, { ...retrySupport(this.#context, callKey), isReferenced }));
     await account.slice.step();
     const json = printResult(outcome.result);
     this.#responseBytes += printedBytes(json);
@@ -100,14 +112,15 @@ export class CallRunner {
     return isFull() && !method.writes ? failure(responseTooLarge()) : { ...outcome, json };
   }
 
-  async #invoke(method: JmapMethod, given: JsonObject, retry: ReturnType<typeof retrySupport>): Promise<Outcome> {
+  async #invoke(method: JmapMethod, given: JsonObject, call: CallContext): Promise<Outcome> {
     const { accountId, role } = this.#context;
     const implicit: [string, JsonObject][] = [];
     const context: MethodContext = {
       ...this.#context,
-      ...retry,
+      ...call,
       ...otherAccounts(this.#frontEnd, this.#run),
       frontEnd: this.#frontEnd,
+      earlierResponses: this.#responses,
       remoteAddress: this.#run.remoteAddress,
       createdIds: new Map(this.#createdIds),
       callAfter: (name, args) => void implicit.push([name, { accountId, ...args }]),

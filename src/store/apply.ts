@@ -95,6 +95,7 @@ export class Applier {
       UploadRemoved: (fact) => queries.temporary.removed(fact),
       CallResultsChanged: (fact) => queries.temporary.resultsChanged(fact),
       TimePassed: (fact, lsn) => retained.timePassed(fact, lsn),
+      ThreadKeysSet: (fact) => queries.threads.set(fact),
       PurgesSet: (fact) => queries.purges.set(fact),
       MessagesAged: (fact, lsn) => queries.ages.aged(fact, lsn),
       MailboxErased: (fact, lsn) => {

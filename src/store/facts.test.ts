@@ -101,6 +101,7 @@ test('facts: numbers of kinds: never change', () => {
     ['CommandNoted', 80],
     ['MessagesIdentified', 94],
     ['EmailsIndexed', 226],
+    ['ThreadKeysSet', 228],
     ['OutlineSaved', 227],
     ['MessagesSaved', 105],
     ['FolderRestarted', 181],

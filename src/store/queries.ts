@@ -13,13 +13,15 @@ import { Contents, nextBodyId, type StoredBody } from './bodies/contents.ts';
 import { placeOf } from './bodies/pack-entry.ts';
 import { RemovedNames } from './collections/removed-names.ts';
 import type { Database, Prepared, Tally } from './database/database.ts';
+import { FOLDER_COUNT, FOLDER_UID_TOTAL, folderOf, messageOf } from './database/mail-rows.ts';
 import { SCHEMA_VERSION_WITH_RECIPIENT_GUIDS } from './database/migrations.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SCHEMA_VERSION } from './database/schema.ts';
 import { PurgeRows } from './discovery/purge-rows.ts';
 import { EmailRows } from './emails/email-rows.ts';
+import { ThreadRows } from './emails/thread-rows.ts';
 import { ImportedRows } from './imported/imported-rows.ts';
-import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
+import type { Folder, Mailbox, MessageRow } from './mail-store.ts';
 import { SettingRows } from './mailbox-settings/setting-rows.ts';
 import { encodeMailboxes, mailboxesServed } from './messages/delivery-history.ts';
 import { IdentityTable } from './messages/identity-table.ts';
@@ -68,6 +70,12 @@ const SQL = {
   folderById: `SELECT ${FOLDER} FROM folder f WHERE f.id = ?`,
   folderByName: `SELECT ${FOLDER} FROM folder f WHERE f.mailbox = ? AND f.name = ?`,
   folderNames: 'SELECT json_group_array(name) FROM folder WHERE mailbox = ?',
+  folderCount: 'SELECT count(*) FROM folder WHERE mailbox = ?',
+  // '0' follows '/' in ASCII.
+  foldersBelow: `SELECT ${FOLDER} FROM folder f
+        WHERE f.mailbox = ?1 AND f.name > ?2 || '/' AND f.name < ?2 || '0' ORDER BY f.name`,
+  subscription: `SELECT ${wholeRow('subscription')} FROM subscription WHERE mailbox = ? AND name = ?`,
+  subscriptionCount: 'SELECT count(*) FROM subscription WHERE mailbox = ?',
   withMessagesIn: 'SELECT json_group_array(mailbox) FROM folder WHERE name = ? AND message_count > 0',
   subscriptions: `SELECT ${wholeRow('subscription')} FROM subscription WHERE mailbox = ? ORDER BY name`,
   uids: uidList('folder = ?'),
@@ -105,6 +113,7 @@ export class Queries {
   readonly addressChanges: AddressChanges = new AddressChanges(this);
   readonly messageIdentities: IdentityTable;
   readonly emails: EmailRows;
+  readonly threads: ThreadRows;
   readonly saveDates: SaveDates;
   readonly temporary: TemporaryRows;
   readonly ages: MessageAges;
@@ -132,6 +141,7 @@ export class Queries {
     this.sentCounts = new SentCounts(database);
     this.messageIdentities = new IdentityTable(database);
     this.emails = new EmailRows(database);
+    this.threads = new ThreadRows(database);
     this.saveDates = new SaveDates(database);
     this.temporary = new TemporaryRows(database);
     this.ages = new MessageAges(database);
@@ -253,6 +263,15 @@ export class Queries {
     return JSON.parse(names) as string[];
   }
 
+  /** With calendars and address books. */
+  folderCount(mailboxId: number): number {
+    return (this.#sql.folderCount.get(mailboxId) as unknown as readonly [number])[0];
+  }
+
+  foldersBelow(mailboxId: number, name: string): Folder[] {
+    return this.#rows.all('folder', this.#sql.foldersBelow, mailboxId, name).map(folderOf);
+  }
+
   /** The mailboxes whose folder of this name is not empty. It scans all folders. */
   mailboxesWithMessagesIn(name: string): number[] {
     return uidsOf(this.#sql.withMessagesIn.get(name));
@@ -266,6 +285,19 @@ export class Queries {
 
   subscriptions(mailboxId: number): string[] {
     return this.#rows.all('subscription', this.#sql.subscriptions, mailboxId).map((row) => String(row[1]));
+  }
+
+  /** The stored spelling of a subscribed name. Accepts any Unicode normalisation. */
+  subscription(mailboxId: number, name: string): string | undefined {
+    const normal = name.normalize('NFC');
+    if (this.#rows.get('subscription', this.#sql.subscription, mailboxId, normal) !== undefined) return normal;
+    return isAscii(normal)
+      ? undefined
+      : this.subscriptions(mailboxId).find((other) => other.normalize('NFC') === normal);
+  }
+
+  subscriptionCount(mailboxId: number): number {
+    return (this.#sql.subscriptionCount.get(mailboxId) as unknown as readonly [number])[0];
   }
 
   /** Problem('DatabaseDamaged') if the UIDs do not match the folder's counters. */
@@ -450,38 +482,5 @@ function bodyOf(row: Row): StoredBody {
     place: placeOf(row),
     structure: row[BODY_STRUCTURE] as Uint8Array,
     source: { sender: row[7] === null ? null : String(row[7]), trace: row[8] === null ? null : String(row[8]) },
-  };
-}
-
-const FOLDER_COUNT = 6;
-const FOLDER_UID_TOTAL = 9;
-
-function folderOf(row: Row): Folder {
-  return {
-    id: Number(row[0]),
-    mailboxId: Number(row[1]),
-    name: String(row[2]),
-    uidValidity: Number(row[3]),
-    uidNext: Number(row[4]),
-    highestModseq: Number(row[5]),
-    messageCount: Number(row[FOLDER_COUNT]),
-    unseenCount: Number(row[7]),
-    sizeBytes: Number(row[8]),
-    specialUse: row[10] as SpecialUse | null,
-    // This column follows the folder's own columns and its checksum.
-    subscribed: row[14] === 1,
-  };
-}
-
-function messageOf(row: Row): MessageRow {
-  const keywords = row[4] as string | null;
-  return {
-    uid: Number(row[1]),
-    flags: Number(row[3]),
-    keywords: keywords === null ? [] : keywords.split(' '),
-    modseq: Number(row[5]),
-    internalDateMs: Number(row[6]),
-    sizeBytes: Number(row[7]),
-    bodyId: Number(row[2]),
   };
 }

@@ -10,7 +10,7 @@ import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import { findSenders } from '../../src/jmap/submission/senders.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import type { Account } from '../../src/mailbox/account/account.ts';
-import { objectIdOf } from '../../src/mailbox/account/object-ids.ts';
+import { emailIdOf } from '../../src/mailbox/account/object-ids.ts';
 import type { StorageGroup } from '../../src/store/storage-group.ts';
 import { hasReaders, holds, keepsMail, type Model, type Recipient, reachedFrom } from './model.ts';
 import { checkCalendars } from './operations/calendars.ts';
@@ -228,7 +228,7 @@ async function checkJmapReading(scene: Scene, isSuspect: Suspects): Promise<void
 function firstEmailIds({ world }: Scene, { storageGroup, address }: Recipient): string[] {
   const { store } = world.cluster.hosted(storageGroup);
   const inbox = store.folderByName(store.mailboxByAddress(address)?.id ?? 0, 'INBOX');
-  return store.messages(inbox?.id ?? 0, 1, MAX_UID, 1).map(({ bodyId }) => objectIdOf(store, bodyId, 'emailId'));
+  return store.messages(inbox?.id ?? 0, 1, MAX_UID, 1).map(({ bodyId }) => emailIdOf(store, bodyId));
 }
 
 // ── who can send ───────────────────────────────────────────────────────────────────────────────────────────────────

@@ -9,7 +9,7 @@ import { moveMethods } from '../../src/copy-api/move-methods.ts';
 import { cardText } from '../../src/dav/testing/dav-world.ts';
 import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import { DEFAULT_ADDRESS_BOOK, DEFAULT_CALENDAR } from '../../src/mail/collection-names.ts';
-import { objectIdOf } from '../../src/mailbox/account/object-ids.ts';
+import { emailIdOf } from '../../src/mailbox/account/object-ids.ts';
 import { isTrash } from '../../src/store/messages/trash.ts';
 import { ANNA, BEN, CY, EVA, event, LOOK, PROJECTS, startCalendarWorld } from '../life-cycle/calendar-world.ts';
 import { PASSWORD } from '../life-cycle/start-world.ts';
@@ -44,7 +44,7 @@ test('hidden: a sharee, a delegate and the owner: reach no event through mail fo
   const jmap = new JmapAccess(world, world.cluster.finders);
   assert.deepEqual(await world.finish(jmap.accountNames(jmap.userAt(BEN))), [BEN]);
   const accountId = accountIdOf(at(ANNA));
-  const ids = [objectIdOf(store, store.message(folder.id, 1)?.bodyId ?? 0, 'emailId')];
+  const ids = [emailIdOf(store, store.message(folder.id, 1)?.bodyId ?? 0)];
   assert.equal((await jmap.call(jmap.userAt(BEN), 'Email/get', { accountId, ids })).type, 'accountNotFound');
   for (const user of [ANNA, CY].map((each) => jmap.userAt(each))) {
     assert.deepEqual((await jmap.call(user, 'Email/get', { accountId, ids })).notFound, ids);

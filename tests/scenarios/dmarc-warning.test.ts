@@ -11,7 +11,7 @@ import { JmapWorld } from '../../src/jmap/testing/jmap-world.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
 import { encodeStructure } from '../../src/mail/message/structure-codec.ts';
 import { encodeTrace } from '../../src/mail/transit/delivery-trace.ts';
-import { objectIdOf } from '../../src/mailbox/account/object-ids.ts';
+import { emailIdOf } from '../../src/mailbox/account/object-ids.ts';
 import { newDelivery } from '../../src/store/testing/store-world.ts';
 import { dmarcWarning } from '../../src/web/webmail/message/sender-checks.ts';
 
@@ -56,7 +56,7 @@ test('DMARC warning: a forger claims a result or prevents the check: the reader 
     await jo.store.deliver(
       newDelivery(index + 1, [JO], { bytes, structure: encodeStructure(parseMessage(bytes)), trace }),
     );
-    const id = objectIdOf(jo.store, jo.store.message(jo.inbox.id, index + 1)?.bodyId ?? 0, 'emailId');
+    const id = emailIdOf(jo.store, jo.store.message(jo.inbox.id, index + 1)?.bodyId ?? 0);
     const { headers } = await getEmail(jo, id, { properties: ['headers'] });
     assert.equal(dmarcWarning(headers), expected, `case ${index}: ${results}`);
   }

@@ -7,7 +7,7 @@ import { DAY_MS, HOUR_MS, MIB } from '../../src/base/units.ts';
 import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import type { Json } from '../../src/jmap/testing/jmap-world.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
-import { objectIdOf } from '../../src/mailbox/account/object-ids.ts';
+import { emailIdOf } from '../../src/mailbox/account/object-ids.ts';
 import { notActive } from '../../src/replication/active/journal-problems.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';
 import { newMessage } from '../../src/store/testing/store-world.ts';
@@ -60,7 +60,7 @@ async function start(t: TestContext, hub: Partial<HubOptions> = {}) {
     const { uids } = await world.finish(
       store.append(folderId, [newMessage('', { bytes, structure: parseMessage(bytes) })]),
     );
-    const emailId = objectIdOf(store, store.message(folderId, uids[0] ?? 0)?.bodyId ?? 0, 'emailId');
+    const emailId = emailIdOf(store, store.message(folderId, uids[0] ?? 0)?.bodyId ?? 0);
     const accountId = accountIdOf(access.userAt(account));
     const identityId = (await call('Identity/get', { accountId })).list[0].id;
     const envelope = parameters && {

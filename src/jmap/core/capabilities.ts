@@ -25,6 +25,7 @@ export const mailCapability = {
     'size',
     'from',
     'to',
+    'cc',
     'subject',
     'sentAt',
     'hasKeyword',

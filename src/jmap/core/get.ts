@@ -18,6 +18,8 @@ interface GetSource {
   readonly properties: readonly string[];
   /** Accepts further properties. */
   isProperty?(name: string): boolean;
+  /** Properties of other servers that clients request without checking for the extension. They are null. */
+  readonly foreignProperties?: readonly string[];
   /** For `ids: null`. It is read only up to the limit. */
   allIds(): Iterable<string>;
   /** A higher limit for `ids: null`. */
@@ -28,9 +30,8 @@ interface GetSource {
 
 export async function standardGet(args: ArgumentsOf<typeof getArguments>, context: MethodContext, source: GetSource) {
   const properties = [...new Set(['id', ...(args.properties ?? source.properties)])];
-  const unknown = properties.find(
-    (name) => name !== 'id' && !source.properties.includes(name) && !source.isProperty?.(name),
-  );
+  const known = ['id', ...source.properties, ...(source.foreignProperties ?? [])];
+  const unknown = properties.find((name) => !known.includes(name) && !source.isProperty?.(name));
   if (unknown !== undefined) throw invalidArguments(`Cannot get the property ${unknown.slice(0, 100)}: it is unknown.`);
   const maxIds = (args.ids === null && source.maxAllIds) || coreLimits.maxObjectsInGet;
   const ids = Iterator.from(args.ids ?? source.allIds())

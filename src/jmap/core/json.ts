@@ -41,3 +41,10 @@ export function parseUtcDate(value: unknown): number | undefined {
   // Date.parse turns 30 February into a day in March.
   return !Number.isNaN(timeMs) && printUtcDate(timeMs).startsWith(value.slice(0, 19)) ? timeMs : undefined;
 }
+
+/** Like `parseUtcDate`, but it takes any offset from UTC (RFC 3339). */
+export function parseDate(value: unknown): number | undefined {
+  if (typeof value !== 'string') return undefined;
+  const isValid = parseUtcDate(value.replace(/[+-](?:[01]\d|2[0-3]):[0-5]\d$/, 'Z')) !== undefined;
+  return isValid ? parseUtcDate(new Date(value).toJSON()) : undefined;
+}

@@ -13,10 +13,12 @@ export const coreLimits = {
 } as const;
 
 export const jmapLimits = {
-  /** Ids in the response to /changes, and by default to /query, so that a /get can take them by reference. */
+  /** Ids in the response to /changes, and by default to a /query that a later call refers to: a /get can take them. */
   pageIds: coreLimits.maxObjectsInGet,
-  /** The highest `limit` of a /query. Each page reads the results before it, so few large pages are cheaper. */
-  queryIds: 20_000,
+  /** Ids in the response to any other /query, about 9 MB. Some clients never ask for a second page. */
+  queryIds: 250_000,
+  /** Named in one error. */
+  invalidProperties: 100,
   /** The JSON of all responses to one request. */
   responseBytes: 32 * MIB,
   /** A request's JSON. They keep parsing short, and printing within the stack. */

@@ -57,6 +57,10 @@ export interface MethodContext extends AccountContext {
   /** The front end that has the request. */
   readonly frontEnd: Peer;
   readonly remoteAddress: string;
+  /** Those of the calls for this account that directly precede this one in the request. */
+  readonly earlierResponses: readonly (readonly [name: string, result: JsonObject, callId: string])[];
+  /** A later call of the request takes an argument from this one's response. */
+  readonly isReferenced: boolean;
   /** An earlier attempt started this call, and may have made some of its changes. */
   readonly isRetry: boolean;
   /** The key of one change, the same in every attempt. `label` must be unique within the call. */

@@ -8,7 +8,8 @@ import { applyPatch } from './patch.ts';
 /** `entries` lists what a client may set. SetError('invalidProperties'), with every offending property. */
 export function parseProperties<E extends v.ObjectEntries>(entries: E, record: JsonObject): ArgumentsOf<E> {
   const parsed = v.safeParse(v.object(entries), record, { abortEarly: true });
-  const unknown = Object.keys(record).filter((name) => !Object.hasOwn(entries, name));
+  // Some clients send every property of their model, with null for those that they do not use.
+  const unknown = Object.keys(record).filter((name) => !Object.hasOwn(entries, name) && record[name] !== null);
   if (parsed.success && unknown.length === 0) return parsed.output;
   const invalid = Object.entries(entries).flatMap(([name, schema]) => (v.is(schema, record[name]) ? [] : name));
   throw invalidProperties([...invalid, ...unknown]);

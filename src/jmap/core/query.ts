@@ -3,13 +3,17 @@ import * as v from 'valibot';
 import { invalidArguments, MethodError } from './errors.ts';
 import { id, int, isObject, type JsonObject, jsonObject, unsignedInt } from './json.ts';
 import { jmapLimits } from './limits.ts';
-import type { ArgumentsOf } from './method.ts';
+import type { ArgumentsOf, MethodContext } from './method.ts';
 
 const MAX_COMPARATORS = 16;
 const MAX_FILTER_NODES = 128;
 
 const comparator = v.looseObject({
-  property: v.string(),
+  // aerc names only the keyword when it sorts by one.
+  property: v.pipe(
+    v.nullish(v.string(), ''),
+    v.transform((name) => name || 'hasKeyword'),
+  ),
   isAscending: v.nullish(v.boolean(), true),
   collation: v.nullish(v.string()),
 });
@@ -67,17 +71,17 @@ export function matchesFilter<C>(filter: Filter<C>, test: (condition: C) => bool
   return filter.conditions.some(matches) === (filter.operator === 'OR');
 }
 
-export function queryLimit(requested: number | null): number {
-  return Math.min(requested ?? jmapLimits.pageIds, jmapLimits.queryIds);
+export function queryLimit(requested: number | null, { isReferenced }: Pick<MethodContext, 'isReferenced'>): number {
+  return Math.min(requested ?? (isReferenced ? jmapLimits.pageIds : Infinity), jmapLimits.queryIds);
 }
 
 /** Cuts the requested window out of all results. MethodError('anchorNotFound') */
-export function queryWindow(args: ArgumentsOf<typeof queryArguments>, ids: readonly string[]) {
+export function queryWindow(args: ArgumentsOf<typeof queryArguments>, ids: readonly string[], context: MethodContext) {
   const anchorIndex = args.anchor === null ? undefined : ids.indexOf(args.anchor);
   if (anchorIndex === -1) throw new MethodError('anchorNotFound', 'Cannot find the anchor among the results.');
   const absolute = args.position < 0 ? ids.length + args.position : args.position;
   const position = Math.max(0, anchorIndex === undefined ? absolute : anchorIndex + args.anchorOffset);
-  const limit = queryLimit(args.limit);
+  const limit = queryLimit(args.limit, context);
   return {
     position,
     ids: ids.slice(position, position + limit),

@@ -18,6 +18,10 @@ export function referencesIn(args: JsonObject): [string, unknown][] {
     .map((key) => [key.slice(1), args[key]]);
 }
 
+export function refersTo(args: JsonObject, callId: string): boolean {
+  return referencesIn(args).some(([, reference]) => isObject(reference) && reference['resultOf'] === callId);
+}
+
 /** The resolved arguments only. MethodError('invalidResultReference' | 'invalidArguments' | 'requestTooLarge') */
 export function resolveReferences(args: JsonObject, responses: readonly Invocation[]): JsonObject {
   const budget = { steps: jmapLimits.referenceSteps };

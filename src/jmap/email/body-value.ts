@@ -9,8 +9,8 @@ import type { Part } from '../../mail/message/mime.ts';
 import { findParameter } from '../../mail/message/parameters.ts';
 import { decodableLength, decodeTransferEncoding } from '../../mail/message/transfer-encoding.ts';
 import { contentCharset } from '../../mail/search/decoded-text.ts';
+import { canDecodeCharset } from '../mime/read-header.ts';
 import { MAX_BODY_VALUE_BYTES } from './limits.ts';
-import { canDecodeCharset } from './read-header.ts';
 
 export interface BodyValue {
   readonly value: string;

@@ -7,7 +7,7 @@ import { responseTooLarge } from '../core/get.ts';
 import { unsignedInt } from '../core/json.ts';
 import { jmapLimits } from '../core/limits.ts';
 import type { ArgumentsOf } from '../core/method.ts';
-import { NAMED_HEADERS, parseHeaderProperty } from './header-properties.ts';
+import { NAMED_HEADERS, parseHeaderProperty } from '../mime/header-properties.ts';
 import { MAX_BODY_PROPERTIES } from './limits.ts';
 
 export const METADATA_PROPERTIES = ['id', 'blobId', 'threadId', 'mailboxIds', 'keywords', 'size', 'receivedAt'];

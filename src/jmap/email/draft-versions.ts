@@ -4,8 +4,11 @@
  * temporary results. The oldest expire first, and a draft without a mark is retained like other mail.
  */
 import { sha256 } from '../../base/checksum.ts';
+import { folderObjectId } from '../../mailbox/account/object-ids.ts';
 import type { Email } from '../../store/emails/emails.ts';
-import type { AccountContext } from '../core/method.ts';
+import type { Folder } from '../../store/mail-store.ts';
+import { isObject, type JsonObject } from '../core/json.ts';
+import type { AccountContext, MethodContext } from '../core/method.ts';
 import type { EmailWriter } from './email-writer.ts';
 import { MAX_REPLACED_DRAFTS, MAX_VERSION_CANDIDATES } from './limits.ts';
 
@@ -43,6 +46,40 @@ export async function isReplacedDraft(
     const other = destroyedIds.has(id) ? undefined : emails.email(id);
     return other !== undefined && other.bodyId > email.bodyId && markOf(context, composedKey(other)) === draft;
   });
+}
+
+/**
+ * Tells which emails a request must not destroy, because a creation has failed that may have been their new version:
+ * all drafts, and the emails in the folders of that creation, such as templates.
+ */
+export function unreplacedTest(
+  context: MethodContext,
+  records: JsonObject,
+  errors: JsonObject,
+): (email: Email) => boolean {
+  const failedIds = unsavedIds(errors);
+  const hasFailedEarlier = context.earlierResponses.some(
+    ([name, { notCreated }]) => /^Email\/(set|import)$/.test(name) && unsavedIds(notCreated).length > 0,
+  );
+  if (failedIds.length === 0 && !hasFailedEarlier) return () => false;
+  const targetIds = new Set(
+    failedIds.flatMap((creationId) => {
+      const record = records[creationId];
+      return isObject(record) && isObject(record['mailboxIds']) ? Object.keys(record['mailboxIds']) : [];
+    }),
+  );
+  const isTarget = (folder: Folder): boolean => targetIds.has(folderObjectId(context.store, folder));
+  const keptIn = context.folders().filter((folder) => folder.specialUse === '\\Drafts' || isTarget(folder));
+  const folderIds = new Set(keptIn.map(({ id }) => id));
+  return (email) => email.keywords.includes('$draft') || email.folderIds.some((id) => folderIds.has(id));
+}
+
+/** The content of an email that already exists is safe. */
+function unsavedIds(errors: unknown): string[] {
+  const entries = isObject(errors) ? Object.entries(errors) : [];
+  return entries.flatMap(([creationId, error]) =>
+    isObject(error) && error['type'] === 'alreadyExists' ? [] : creationId,
+  );
 }
 
 function markOf({ store, mailbox }: AccountContext, key: string): string | undefined {

@@ -3,19 +3,35 @@
  * message or upload that contains it, an underscore, and its part id.
  */
 import type { Pieces } from '../../base/pieces.ts';
+import { isProblem } from '../../base/problem.ts';
 import { partBytes } from '../../mail/message/part-bytes.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import { openEmails } from '../../mailbox/account/emails.ts';
+import { emailIdOf } from '../../mailbox/account/object-ids.ts';
 import type { Email } from '../../store/emails/emails.ts';
 import { BODY_PIECE_BYTES } from '../../store/limits.ts';
 import type { AccountContext } from '../core/method.ts';
-import { MAX_BLOB_DEPTH } from './limits.ts';
+import { deletedParts, MAX_BLOB_DEPTH, MAX_PART_SUCCESSORS } from './limits.ts';
+import { successorOf } from './part-successors.ts';
+
+type Body = Pick<Email, 'bodyId' | 'sizeBytes'>;
 
 export function blobIdOf(emailId: string): string {
   return `B${emailId.slice(1)}`;
 }
 
+/** The id of a part stays valid in the emails that were made from it, and for a while after its email is destroyed. */
 export async function openEmailBlob(context: AccountContext, blobId: string): Promise<Pieces | undefined> {
+  let id: string | undefined = blobId;
+  for (let step = 0; id !== undefined && step < MAX_PART_SUCCESSORS; step++) {
+    const blob = await openBlob(context, id);
+    if (blob !== undefined || !id.startsWith('B')) return blob;
+    id = successorOf(context, id);
+  }
+  return undefined;
+}
+
+async function openBlob(context: AccountContext, blobId: string): Promise<Pieces | undefined> {
   const { account, mailbox } = context;
   const [outerId = '', ...partIds] = blobId.split('_');
   if (partIds.length > MAX_BLOB_DEPTH || !partIds.every((partId) => /^[1-9]\d*$/.test(partId))) return undefined;
@@ -24,13 +40,30 @@ export async function openEmailBlob(context: AccountContext, blobId: string): Pr
     const upload = path.length === 0 ? undefined : await context.openBlob(outerId);
     return upload && (await partBytes(upload, path, account.slice.step));
   }
-  const email = (await openEmails(account, mailbox.id)).email(`M${outerId.slice(1)}`);
+  const emailId = `M${outerId.slice(1)}`;
+  const current = (await openEmails(account, mailbox.id)).email(emailId);
+  const email = current ?? (path.length === 0 ? undefined : justDeleted(context, emailId));
   if (email === undefined) return undefined;
   return await partBytes(storedBytes(account, email), path, account.slice.step, account.store.structure(email.bodyId));
 }
 
+/** Some clients destroy a draft before they create the next. Only a user who could restore it gets it this way. */
+function justDeleted({ store, mailbox, role, ports }: AccountContext, emailId: string): Body | undefined {
+  if (role !== 'owner') return undefined;
+  const sinceMs = ports.clock.wallMs() - deletedParts.lifetimeMs;
+  return store.deletedItems.list(mailbox.id, deletedParts.items, true).find((item) => {
+    if (item.isHidden || item.removedMs < sinceMs || store.deletedItems.objects.kindOf(item) !== 'mail') return false;
+    try {
+      return emailIdOf(store, item.bodyId) === emailId;
+    } catch (error) {
+      if (isProblem(error, 'BodyDamaged')) return false;
+      throw error;
+    }
+  });
+}
+
 /** Reads throw Problem('BodyDamaged' | 'BodyNotFound'). */
-export function storedBytes({ store, slice }: Account, { bodyId, sizeBytes }: Email): Pieces {
+export function storedBytes({ store, slice }: Account, { bodyId, sizeBytes }: Body): Pieces {
   const read = async (start: number, length: number): Promise<Buffer> => {
     const end = Math.min(start + length, sizeBytes);
     if (sizeBytes > BODY_PIECE_BYTES) await slice.through(store.stored.checkBody(bodyId, { start, end }));

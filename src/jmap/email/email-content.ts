@@ -3,20 +3,20 @@ import { present } from '../../base/assert.ts';
 import { runInTurns, type YieldTurn } from '../../base/async/turns.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
-import { bodyPartsOf, hasAttachment, leavesOf } from '../../mail/message/body-parts.ts';
+import { bodyPartsOf, fileNameOf, hasAttachment, leavesOf } from '../../mail/message/body-parts.ts';
 import type { Charset } from '../../mail/message/charset.ts';
 import { findField, findFieldsInSteps, type HeaderField, headerText } from '../../mail/message/header.ts';
 import type { Part } from '../../mail/message/mime.ts';
-import { decodedParameter, findParameter, parseToken } from '../../mail/message/parameters.ts';
+import { findParameter, parseToken } from '../../mail/message/parameters.ts';
 import { decodedSize } from '../../mail/message/part-bytes.ts';
 import { textCharset } from '../../mail/search/decoded-text.ts';
 import { previewOfPieces } from '../../mail/search/preview.ts';
 import type { JsonObject } from '../core/json.ts';
+import { type HeaderForm, NAMED_HEADERS, parseHeaderProperty } from '../mime/header-properties.ts';
+import { bracketedItems, readHeader } from '../mime/read-header.ts';
 import { type BodyValue, readBodyValue } from './body-value.ts';
 import type { ContentRequest } from './content-request.ts';
-import { type HeaderForm, NAMED_HEADERS, parseHeaderProperty } from './header-properties.ts';
 import { MAX_BODY_VALUE_BYTES } from './limits.ts';
-import { bracketedItems, readHeader } from './read-header.ts';
 
 interface Message {
   readonly blobId: string;
@@ -100,10 +100,7 @@ export class EmailContent {
       case 'size':
         return partId === undefined ? 0 : this.#size(part);
       case 'name':
-        return (
-          decodedParameter(part.disposition?.parameters ?? [], 'filename', this.#charset) ||
-          decodedParameter(part.parameters, 'name', this.#charset)
-        );
+        return fileNameOf(part, this.#charset);
       case 'type':
         return `${part.type}/${part.subtype}`;
       case 'charset':

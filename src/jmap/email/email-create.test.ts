@@ -4,10 +4,10 @@ import fc from 'fast-check';
 import PostalMime from 'postal-mime';
 import { SeededRandom } from '../../base/random.ts';
 import { parseHeader } from '../../mail/message/header.ts';
+import { readHeader } from '../mime/read-header.ts';
+import { writeHeader } from '../mime/write-header.ts';
 import { assertEmail, createEmail, folderOf, getEmail, mailboxIdsOf } from '../testing/emails.ts';
 import { JmapWorld, type Json } from '../testing/jmap-world.ts';
-import { readHeader } from './read-header.ts';
-import { writeHeader } from './write-header.ts';
 
 const start = async (t: test.TestContext) => (await JmapWorld.start(t)).addUser('jo@example.org');
 
@@ -128,12 +128,12 @@ test('Email/set: an invalid draft: is refused with the property at fault', async
     ['mailboxIds', { mailboxIds: {} }],
     ['mailboxIds', { mailboxIds: { '#none': true } }],
     ['keywords', { keywords: { '\\Deleted': true } }],
-    ['keywords', { keywords: { $seen: false } }],
+    ['keywords', { keywords: { $seen: 1 } }],
     ['receivedAt', { receivedAt: '2026-02-30T00:00:00Z' }],
     ['sentAt', { sentAt: 'today' }],
     ['to', { to: [{ email: 'a@x\r\nBcc: b@x' }] }],
     ['subject,header:SUBJECT', { subject: 'a', 'header:SUBJECT': 'b' }],
-    ['header:From:asText', { 'header:From:asText': 'a' }],
+    ['header:From:asText', { 'header:From:asText': 'Jörg <a@x>' }],
     ['header:Content-Type', { 'header:Content-Type': 'text/plain' }],
     ['attachments', { ...part({}), attachments: [] }],
     ['textBody', { textBody: [{ partId: 'a' }, { partId: 'a' }] }],
@@ -143,7 +143,7 @@ test('Email/set: an invalid draft: is refused with the property at fault', async
     ['bodyStructure/subParts', { bodyStructure: { type: 'multipart/mixed', subParts: [] } }],
     ['bodyValues/a/isTruncated', { bodyValues: { a: { value: '', isTruncated: true } } }],
   ];
-  const inPart = { partId: 'constructor', blobId: 'b', charset: 'utf-8', size: 0, headers: [] };
+  const inPart = { partId: 'constructor', charset: 'a b', size: -1, headers: [] };
   for (const [key, value] of Object.entries({ ...inPart, 'header:Content-Transfer-Encoding': '8bit' }))
     cases.push([`bodyStructure/${key}`, part({ [key]: value })]);
   for (const key of ['type', 'cid', 'location', 'disposition'])
@@ -187,4 +187,15 @@ test('Email/import: bare line feeds are repaired, and duplicates and other files
     3: { type: 'invalidEmail' },
     4: { type: 'invalidProperties' },
   });
+});
+
+test('Email/set: a reply that names only its parent: is created in the thread, and stays there after a failover', async (t) => {
+  const world = await JmapWorld.start(t);
+  const jo = await world.addUser('jo@example.org');
+  const { threadId } = await createEmail(jo, { messageId: ['a@x'] });
+  await createEmail(jo, { messageId: ['b@x'], references: ['a@x'] });
+  const reply = await createEmail(jo, { inReplyTo: ['b@x'] });
+  world.failOver();
+  assert.deepEqual([reply.threadId, (await getEmail(jo, reply.id)).threadId], [threadId, threadId]);
+  assert.equal((await jo.call('Thread/get', { ids: [threadId] })).list[0].emailIds.length, 3);
 });

@@ -66,7 +66,7 @@ test('Email/get: header fields: have every form that RFC 8621 allows', async (t)
   });
   const { headers } = await getEmail(jo, id, { properties: ['headers'] });
   assert.deepEqual(headers[3], { name: 'From', value: ' J\ufffdrgen <j@x.test>' });
-  for (const name of ['header:From:asDate', 'header:Received:asText', 'header:X:all:asText', 'header:', '__proto__'])
+  for (const name of ['header:From:asDate', 'header:Received:asDate', 'header:X:all:asText', 'header:', '__proto__'])
     for (const list of ['properties', 'bodyProperties'])
       assert.equal((await jo.call('Email/get', { ids: [], [list]: [name] })).type, 'invalidArguments', name);
 });

@@ -1,15 +1,16 @@
 /** Email/import (RFC 8621 4.8). */
+import * as v from 'valibot';
 import type { Pieces } from '../../base/pieces.ts';
 import { parseMessageDate } from '../../mail/internal-date.ts';
 import { MAX_HEADER_TEXT_BYTES } from '../../mail/limits.ts';
 import { FieldNames } from '../../mail/message/field-names.ts';
 import { findFields, headerText } from '../../mail/message/header.ts';
-import { invalidProperties, SetError } from '../core/errors.ts';
-import { type JsonObject, jsonObject, parseUtcDate } from '../core/json.ts';
+import { checkAll, invalidProperties, SetError } from '../core/errors.ts';
+import { id, type JsonObject, jsonObject, parseUtcDate } from '../core/json.ts';
 import { defineJmapMethod, MAIL } from '../core/method.ts';
 import { createEach, setArguments } from '../core/set.ts';
+import { repairMessage, startsWithHeader } from '../mime/message-chunks.ts';
 import { EmailWriter } from './email-writer.ts';
-import { repairMessage, startsWithHeader } from './message-chunks.ts';
 import { sourceIdOf } from './metadata.ts';
 
 const RECEIVED = new FieldNames(['received']);
@@ -26,11 +27,13 @@ export const emailImport = defineJmapMethod('Email/import', {
 });
 
 async function importEmail(writer: EmailWriter, record: JsonObject, creationId: string) {
-  const blobId = sourceIdOf(record, 'blobId');
-  const metadata = writer.metadata.ofNewEmail(record);
-  const blob = await writer.context.openBlob(blobId);
-  if (blob === undefined)
-    throw invalidProperties(['blobId'], 'Cannot import the email: its blob does not exist. Upload it again.');
+  const { blobId } = record;
+  const found = v.is(id, blobId) ? await writer.context.openBlob(blobId) : undefined;
+  const [, blob, metadata] = checkAll(
+    () => sourceIdOf(record, 'blobId'),
+    () => found ?? refuseMissingBlob(),
+    () => writer.metadata.ofNewEmail(record),
+  );
   if (!(await startsWithHeader(blob)))
     throw new SetError('invalidEmail', 'Cannot import the blob: it does not start with a message header.');
   return await writer.withMemory(blob.sizeBytes, async () => {
@@ -38,6 +41,10 @@ async function importEmail(writer: EmailWriter, record: JsonObject, creationId: 
     const receivedMs = metadata.receivedMs ?? (await lastReceivedMs(message));
     return await writer.add(creationId, message, { ...metadata, receivedMs });
   });
+}
+
+function refuseMissingBlob(): never {
+  throw invalidProperties(['blobId'], 'Cannot import the email: its blob does not exist. Upload it again.');
 }
 
 /** The time in the topmost Received field, if a UTCDate can express it. */

@@ -5,6 +5,7 @@ import { checkObjectCount, getArguments } from '../core/get.ts';
 import { id, type JsonObject, objectOrNull } from '../core/json.ts';
 import { defineJmapMethod, MAIL } from '../core/method.ts';
 import { printAhead } from '../core/printed-json.ts';
+import { startsWithHeader } from '../mime/message-chunks.ts';
 import {
   ContentRequest,
   contentArguments,
@@ -12,7 +13,6 @@ import {
   METADATA_PROPERTIES,
 } from './content-request.ts';
 import { EmailContent } from './email-content.ts';
-import { startsWithHeader } from './message-chunks.ts';
 
 export const emailParse = defineJmapMethod('Email/parse', {
   capability: MAIL,

@@ -1,6 +1,6 @@
 /** Works out the folders and keywords that a PatchObject gives an email (RFC 8620 5.3). */
 import type { Email } from '../../store/emails/emails.ts';
-import { invalidProperties, SetError } from '../core/errors.ts';
+import { checkAll, invalidProperties, SetError } from '../core/errors.ts';
 import { isObject, type JsonObject, ownValue } from '../core/json.ts';
 import { resolveId } from '../core/method.ts';
 import { applyPatch } from '../core/patch.ts';
@@ -36,13 +36,14 @@ export class EmailPatcher {
     const values = applyPatch(current, Object.fromEntries(paths));
     // A client may send a whole record back, with the immutable properties as they are.
     const changed = immutable.filter((name) => !isSameJson(ownValue(current, name), values.get(name) ?? null));
-    if (changed.length > 0)
-      throw invalidProperties(changed, 'Cannot update the email: only its keywords and mailboxIds can change.');
     const { metadata, context } = this.#writer;
-    const keywords = values.has('keywords') ? parseKeywords(values.get('keywords'), email.keywords) : email.keywords;
+    const [, keywords, folders] = checkAll(
+      () => refuseChanged(changed),
+      () => (values.has('keywords') ? parseKeywords(values.get('keywords'), email.keywords) : email.keywords),
+      () => (values.has('mailboxIds') ? metadata.folders(values.get('mailboxIds'), email.folderIds.length) : undefined),
+    );
     if (context.role === 'grantee') this.#expected.set(email.id, keywords);
-    if (!values.has('mailboxIds')) return { keywords };
-    return { keywords, folders: metadata.folders(values.get('mailboxIds'), email.folderIds.length) };
+    return folders === undefined ? { keywords } : { keywords, folders };
   }
 
   /** A move drops the keywords that the user may not set in the target folder (RFC 4314 4). */
@@ -62,6 +63,11 @@ export class EmailPatcher {
     if (path.startsWith('keywords/')) return path.toLowerCase();
     return path.replace(/(?<=^mailboxIds\/)#.+/, (reference) => resolveId(this.#writer.context, reference));
   }
+}
+
+function refuseChanged(names: readonly string[]): void {
+  if (names.length > 0)
+    throw invalidProperties(names, 'Cannot update the email: only its keywords and mailboxIds can change.');
 }
 
 /** The depth of `known`, which is the server's value, bounds the recursion. */

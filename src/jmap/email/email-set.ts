@@ -3,18 +3,20 @@ import { domainToASCII } from 'node:url';
 import { sha256 } from '../../base/checksum.ts';
 import type { Pieces } from '../../base/pieces.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
-import { notFound, SetError } from '../core/errors.ts';
+import type { Email } from '../../store/emails/emails.ts';
+import { checkAll, notFound, SetError } from '../core/errors.ts';
 import { checkObjectCount } from '../core/get.ts';
 import { type JsonObject, objectOrNull } from '../core/json.ts';
 import { defineJmapMethod, MAIL, type MethodContext, resolveId } from '../core/method.ts';
 import { createEach, setArguments } from '../core/set.ts';
-import { parseDraft } from './draft.ts';
-import { isReplacedDraft, markComposed } from './draft-versions.ts';
+import { parseDraft } from '../mime/draft.ts';
+import { checkMessageSize } from '../mime/message-chunks.ts';
+import { writeMessage } from '../mime/write-message.ts';
+import { isReplacedDraft, markComposed, unreplacedTest } from './draft-versions.ts';
 import { EmailEditor } from './email-editor.ts';
 import { EmailPatcher } from './email-patcher.ts';
 import { EmailWriter } from './email-writer.ts';
-import { checkMessageSize } from './message-chunks.ts';
-import { writeMessage } from './write-message.ts';
+import { noteSuccessors } from './part-successors.ts';
 
 export const emailSet = defineJmapMethod('Email/set', {
   capability: MAIL,
@@ -29,15 +31,18 @@ export const emailSet = defineJmapMethod('Email/set', {
       await editor.requireUnchanged([...updates.map(([id]) => id), ...(args.destroy ?? [])]);
     const creation = await createEach(context, creations, (...each) => createEmail(writer, ...each));
     const update = await updateEmails(writer, editor, updates);
-    const destruction = await destroyEmails(writer, editor, args.destroy ?? []);
+    const isNeeded = unreplacedTest(context, args.create ?? {}, creation.notCreated ?? {});
+    const destruction = await destroyEmails(writer, editor, args.destroy ?? [], isNeeded);
     return { ...(await writer.states()), ...creation, ...update, ...destruction };
   },
 });
 
 async function createEmail(writer: EmailWriter, record: JsonObject, creationId: string) {
   const { context } = writer;
-  const metadata = writer.metadata.ofNewEmail(record);
-  const { root, blobIds, textLength } = parseDraft(record);
+  const [metadata, { root, blobIds, textLength }] = checkAll(
+    () => writer.metadata.ofNewEmail(record),
+    () => parseDraft(record),
+  );
   const { blobs, blobBytes } = await openBlobs(context, blobIds);
   // A retry must write the same bytes, because they determine the id.
   const token = sha256(context.once(`token ${creationId}`).id).toString('hex', 0, 16);
@@ -47,6 +52,7 @@ async function createEmail(writer: EmailWriter, record: JsonObject, creationId: 
     const message = await writeMessage(root, { token, domain, nowMs, blobs, yieldTurn: context.account.slice.step });
     return await writer.add(creationId, message, metadata);
   });
+  await noteSuccessors(context, root, created.blobId);
   const messageIdField = root.fields.get('message-id')?.text;
   if (messageIdField) await markComposed(writer, created.id, messageIdField);
   return created;
@@ -81,7 +87,12 @@ async function updateEmails(writer: EmailWriter, editor: EmailEditor, updates: r
   return { updated: objectOrNull(updated), notUpdated: objectOrNull(failed) };
 }
 
-async function destroyEmails(writer: EmailWriter, editor: EmailEditor, given: readonly string[]) {
+async function destroyEmails(
+  writer: EmailWriter,
+  editor: EmailEditor,
+  given: readonly string[],
+  isNeeded: (email: Email) => boolean,
+) {
   const { context, duplicateIds } = writer;
   const ids = new Set(given.map((id) => resolveId(context, id)));
   const { done, failed } = await editor.edit(ids, async (email) => {
@@ -90,6 +101,8 @@ async function destroyEmails(writer: EmailWriter, editor: EmailEditor, given: re
     // A client that replaces a draft with an identical one would lose both.
     if (email !== undefined && duplicateIds.has(email.id))
       throw new SetError('forbidden', 'Cannot destroy the email: this call also asks to create it.');
+    if (email !== undefined && isNeeded(email))
+      throw new SetError('forbidden', 'Cannot destroy the email: its new version was not saved. Save that first.');
     return {
       folders: [],
       keywords: [],

@@ -8,7 +8,7 @@ import { parseMessageInTurns } from '../../mail/message/mime.ts';
 import { asRemoteBytes } from '../../mail/transit/large-delivery.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { openEmails } from '../../mailbox/account/emails.ts';
-import { printObjectId } from '../../mailbox/account/object-ids.ts';
+import { printObjectId, threadIdOf } from '../../mailbox/account/object-ids.ts';
 import type { Email, Emails } from '../../store/emails/emails.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { fitsQuota } from '../../store/messages/quota.ts';
@@ -74,7 +74,7 @@ export class EmailWriter {
     const bytes = await message.read(0, isLarge ? IDENTIFYING_BYTES : sizeBytes);
     const structure = await parseMessageInTurns(isLarge ? message : bytes, account.slice.step);
     const identity = identityOf(bytes, sizeBytes, coming.crc32);
-    const [id, threadId] = [printObjectId(identity, 'emailId'), printObjectId(identity, 'threadId')];
+    const id = printObjectId(identity, 'emailId');
     await this.emails.refresh();
     const once = this.context.once(`append ${creationId}`);
     if (store.responseTo(once) === undefined) this.#check(id, sizeBytes, metadata);
@@ -83,6 +83,9 @@ export class EmailWriter {
     const stored = { ...content, ...toFlags(metadata.keywords), internalDateMs };
     const first = present(metadata.folders[0], 'An email has a folder');
     const { uids } = await account.append(first, [stored], once);
+    // The index decides the thread.
+    await this.emails.refresh();
+    const threadId = threadIdOf(store, this.context.mailbox.id, identity);
     const recovered = uids.length === 0 ? await this.#findRecovered(threadId, bytes, sizeBytes) : undefined;
     const source = recovered?.messages[0] ?? { folderId: first.id, uid: uids[0] ?? 0 };
     // These copies are part of the creation: they need no right to read, and do not train the spam filter.
@@ -119,7 +122,6 @@ export class EmailWriter {
   async #findRecovered(threadId: string, start: Buffer, sizeBytes: number): Promise<Email> {
     const { account } = this.context;
     const offset = start.indexOf('\n');
-    await this.emails.refresh();
     for (const id of await this.emails.thread(threadId)) {
       await account.slice.step();
       const email = this.emails.email(id);

@@ -1,10 +1,6 @@
 /** The bounds of the Email methods. */
-import { KIB, MIB } from '../../base/units.ts';
+import { HOUR_MS, KIB, MIB } from '../../base/units.ts';
 
-/** The part of a structured header field that is parsed, and the size of a field in a new email. */
-export const MAX_FIELD_BYTES = 128 * KIB;
-export const MAX_FIELD_ADDRESSES = 4_000;
-export const MAX_FIELD_CHARSETS = 16;
 /** A longer text is reported as truncated. Its blob has all of it. */
 export const MAX_BODY_VALUE_BYTES = 8 * MIB;
 export const MAX_BODY_PROPERTIES = 64;
@@ -15,17 +11,10 @@ export const MAX_BLOB_DEPTH = 8;
 export const SUMMARY_CACHE_BYTES = 3 * MIB;
 export const MAX_SUMMARY_BYTES = 16 * KIB;
 
-export const draftLimits = {
-  parts: 1_000,
-  depth: 20,
-  /** The header fields of the email and of all its parts. */
-  fields: 5_000,
-  headerBytes: MIB,
-  /** Addresses, ids or URLs in one field. */
-  listItems: 2_000,
-  /** An address, id, URL or parameter, which cannot be folded and must fit a line of 998 bytes. */
-  wordBytes: 900,
-} as const;
+/** The versions of a draft through which an old blob id is followed. Each use of the id shortens the way to one. */
+export const MAX_PART_SUCCESSORS = 64;
+/** The newest deleted items whose parts keep their blob ids, and for how long. */
+export const deletedParts = { items: 32, lifetimeMs: HOUR_MS } as const;
 
 /** A call that destroys more emails is no autosave. */
 export const MAX_REPLACED_DRAFTS = 16;

@@ -5,8 +5,8 @@ import { folderObjectId } from '../../mailbox/account/object-ids.ts';
 import { SYSTEM_FLAGS } from '../../store/emails/email-keywords.ts';
 import type { Folder, MessageRow } from '../../store/mail-store.ts';
 import { mailCapability } from '../core/capabilities.ts';
-import { invalidProperties, SetError } from '../core/errors.ts';
-import { isObject, type JsonObject, parseUtcDate } from '../core/json.ts';
+import { checkAll, invalidProperties, PropertyFaults, SetError } from '../core/errors.ts';
+import { isObject, type JsonObject, parseDate } from '../core/json.ts';
 import { type MethodContext, resolveId } from '../core/method.ts';
 
 export interface Metadata {
@@ -25,9 +25,12 @@ export class MetadataParser {
   }
 
   ofNewEmail({ mailboxIds, keywords, receivedAt = null }: JsonObject): Metadata {
-    const receivedMs = parseUtcDate(receivedAt);
-    if (receivedAt !== null && receivedMs === undefined) refuse('receivedAt', 'is not a date in UTC');
-    return { folders: this.folders(mailboxIds), keywords: parseKeywords(keywords), receivedMs };
+    const [folders, parsedKeywords, receivedMs] = checkAll(
+      () => this.folders(mailboxIds),
+      () => parseKeywords(keywords),
+      () => (receivedAt === null ? undefined : (parseDate(receivedAt) ?? refuse('receivedAt', 'is not a date'))),
+    );
+    return { folders, keywords: parsedKeywords, receivedMs };
   }
 
   /** IMAP has no limit on copies, so an email may stay in as many folders as it is in. */
@@ -72,14 +75,20 @@ export function rightsFor(keywords: Iterable<string>): string {
 /** For the records of Email/import and Email/copy, which name their content by `sourceProperty`. */
 export function sourceIdOf(record: JsonObject, sourceProperty: string): string {
   const allowed = [sourceProperty, 'mailboxIds', 'keywords', 'receivedAt'];
-  const unknown = Object.keys(record).find((name) => !allowed.includes(name));
-  if (unknown !== undefined) refuse(unknown.slice(0, 200), 'cannot be set');
+  const unknown = Object.keys(record).filter((name) => !allowed.includes(name) && record[name] !== null);
   const id = record[sourceProperty];
-  return typeof id === 'string' && id.length <= 256 ? id : refuse(sourceProperty, 'is missing or invalid');
+  const faults = new PropertyFaults();
+  for (const name of unknown) faults.attempt(() => refuse(name.slice(0, 200), 'cannot be set'));
+  if (typeof id !== 'string' || id.length > 256) faults.attempt(() => refuse(sourceProperty, 'is missing or invalid'));
+  faults.throwIfAny();
+  return String(id);
 }
 
+/** Some clients write a set as a list, or remove a member by setting it to false. */
 function keysOf(value: unknown, property: string): string[] {
-  if (isObject(value) && Object.values(value).every((each) => each === true)) return Object.keys(value);
+  if (Array.isArray(value) && value.every((each) => typeof each === 'string')) return value;
+  if (isObject(value) && Object.values(value).every((each) => typeof each === 'boolean'))
+    return Object.keys(value).filter((key) => value[key]);
   return refuse(property, 'must be an object whose values are true');
 }
 

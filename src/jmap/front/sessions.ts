@@ -8,7 +8,6 @@ import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { membershipsOf } from '../../directory/group-membership.ts';
 import { accountCapabilities, serverCapabilities } from '../core/capabilities.ts';
 import { jmapLimits } from '../core/limits.ts';
-import { CORE } from '../core/method.ts';
 import { accountIdOf, copyMethods, type JmapUser, type ListedAccount } from '../core/protocol.ts';
 import type { CopyClient, CopyClientOptions } from './copy-client.ts';
 
@@ -98,7 +97,8 @@ function sessionOf(user: JmapUser, listed: readonly ListedAccount[], nowMs: numb
       { name, isPersonal: role === 'owner', isReadOnly, accountCapabilities: accountCapabilities(role, nowMs) },
     ] as const;
   });
-  const withAccounts = Object.keys(serverCapabilities).filter((capability) => capability !== CORE);
+  // RFC 8620 2 advises against a primary account for the core capability, but mujmap needs one.
+  const withAccounts = Object.keys(serverCapabilities);
   const session = {
     capabilities: serverCapabilities,
     accounts: Object.fromEntries(accounts),

@@ -18,6 +18,7 @@ export const mailboxGet = defineJmapMethod('Mailbox/get', {
     return await standardGet(args, context, {
       state: await emails.mailboxState(outline),
       properties: ['name', 'parentId', 'role', 'sortOrder', ...COUNTS, 'myRights', 'isSubscribed'],
+      foreignProperties: ['namespace', 'rights', 'shareWith'],
       allIds: () => entries.keys(),
       // Clients fetch all Mailboxes in one call, and have no fallback for a refusal.
       maxAllIds: 2 * MAX_FOLDERS_PER_MAILBOX,

@@ -125,3 +125,36 @@ test('Mailbox/queryChanges: a parent is renamed in a sorted tree: the changes le
   assert.equal((await jo.call('Mailbox/query', { filter: { size: 1 } })).type, 'unsupportedFilter');
   assert.equal((await jo.call('Mailbox/query', { sort: [{ property: 'constructor' }] })).type, 'unsupportedSort');
 });
+
+test('Mailbox/set: many changes beside many folders: the rows that it reads are their sum, not their product', async (t) => {
+  const world = await JmapWorld.start(t);
+  const jo = await world.addUser('jo@example.org');
+  const folderCount = 200;
+  const numbered = <T>(count: number, value: (index: number) => T) =>
+    Array.from({ length: count }, (_, at) => value(at));
+  const create = Object.fromEntries(numbered(folderCount, (index) => [index, { name: `Old ${index}` }]));
+  const ids = Object.values<Json>((await jo.call('Mailbox/set', { create })).created).map(({ id }) => id);
+  const reads = t.mock.method(world.groups[0].database.rows, 'all');
+  const response = await jo.call('Mailbox/set', {
+    create: Object.fromEntries(numbered(40, (index) => [index, { name: `New ${index}`, parentId: ids[index] }])),
+    update: Object.fromEntries(numbered(40, (index) => [ids[index], { name: `Renamed ${index}`, totalEmails: 0 }])),
+    destroy: ids.slice(-40),
+  });
+  assert.deepEqual([response.notCreated, response.notUpdated, response.notDestroyed], [null, null, null]);
+  assert.equal(response.created[39].id, idOf(jo, 'Renamed 39/New 39'));
+  const rowCount = reads.mock.calls.reduce((sum, { result }) => sum + (result?.length ?? 0), 0);
+  assert.ok(rowCount > folderCount && rowCount < 20 * folderCount, `${rowCount} rows`);
+});
+
+test('Mailbox/set: a placeholder is replaced, and a child moves, within one call: later changes see it', async (t) => {
+  const jo = await (await JmapWorld.start(t)).addUser('jo@example.org');
+  for (const name of ['A/B', 'C/D']) await jo.store.createFolder(jo.mailbox.id, name);
+  await jo.store.deleteFolder(jo.mailbox.id, 'A');
+  const formerParentId = idOf(jo, 'C');
+  const { destroyed, notDestroyed } = await jo.call('Mailbox/set', {
+    create: { a: { name: 'A' } },
+    update: { [idOf(jo, 'C/D')]: { parentId: null } },
+    destroy: ['#a', formerParentId],
+  });
+  assert.deepEqual([destroyed, errorsOf(notDestroyed)], [[formerParentId], ['mailboxHasChild']]);
+});

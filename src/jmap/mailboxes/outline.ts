@@ -9,6 +9,9 @@ import type { AccountContext } from '../core/method.ts';
 
 /** An IMAP METADATA entry, so that it moves and is deleted with its folder. */
 export const SORT_ORDER_ENTRY = '/private/vendor/holdfast/sortorder';
+/** Likewise for the roles that are no special use in IMAP. The server gives them no meaning. */
+export const ROLE_ENTRY = '/private/vendor/holdfast/role';
+export const FURTHER_ROLES = ['important', 'memos', 'outbox', 'scheduled', 'snoozed', 'templates'];
 export const MAX_SORT_ORDER = 2 ** 31 - 1;
 
 export interface MailboxEntry extends OutlineEntry {
@@ -28,40 +31,66 @@ export interface MailboxEntry extends OutlineEntry {
 
 /** Parents precede their children. */
 export function mailboxOutline(context: AccountContext): MailboxEntry[] {
-  const { account, store, role } = context;
+  const { account } = context;
   const folders = new Map(context.folders().map((folder) => [folder.name, folder]));
   const subscriptions = new Set(account.subscriptions().map((name) => name.normalize()));
   const isSubscribed = (folder: Folder): boolean => subscriptions.has(account.nameOf(folder).normalize());
   const subscribedPaths = folders.values().flatMap((folder) => (isSubscribed(folder) ? withParents(folder.name) : []));
   const aboveSubscribed = new Set(subscribedPaths);
   const entries = new Map<string, MailboxEntry>();
+  const roles = new Set<string | null>();
   for (const path of new Set(folders.keys().flatMap(withParents))) {
     const folder = folders.get(path);
-    const end = path.lastIndexOf(HIERARCHY_SEPARATOR);
-    const rights = folder ? account.rightsIn(folder) : role === 'grantee' ? '' : 'k';
-    const properties = {
-      name: path === INBOX ? 'Inbox' : path.slice(end + 1).normalize(),
-      parentId: entries.get(path.slice(0, Math.max(0, end)))?.id ?? null,
-      role: folder?.name === INBOX ? 'inbox' : (folder?.specialUse?.slice(1).toLowerCase() ?? null),
-      sortOrder: folder ? sortOrderOf(context, folder) : 0,
-      isSubscribed: folder ? isSubscribed(folder) : aboveSubscribed.has(path),
-      myRights: rightsOf(rights, path === INBOX),
-    };
-    const id = folder ? folderObjectId(store, folder) : `N${sha256(Buffer.from(path)).toString('hex', 0, 16)}`;
-    entries.set(path, { id, folderId: folder?.id, path, folder, properties });
+    const parentId = entries.get(path.slice(0, Math.max(0, path.lastIndexOf(HIERARCHY_SEPARATOR))))?.id ?? null;
+    const entry = folder
+      ? folderEntry(context, folder, { parentId, isSubscribed: isSubscribed(folder) })
+      : placeholderEntry(context, path, { parentId, isSubscribed: aboveSubscribed.has(path) });
+    // An IMAP client can store the same role for several folders.
+    const isRepeated = roles.size === roles.add(entry.properties.role).size;
+    entries.set(path, isRepeated ? { ...entry, properties: { ...entry.properties, role: null } } : entry);
   }
   return [...entries.values()];
 }
 
-function withParents(path: string): string[] {
-  return [...parentNames(path), path];
+type Place = Pick<MailboxEntry['properties'], 'parentId' | 'isSubscribed'>;
+
+export function folderEntry(context: AccountContext, folder: Folder, { parentId, isSubscribed }: Place): MailboxEntry {
+  const { account, store } = context;
+  const path = folder.name;
+  const annotations = account.annotations(folder, 'private');
+  const stored = (entry: string): string => annotations.find(({ name }) => name === entry)?.value.toString() ?? '';
+  // An IMAP client can store any value in these entries.
+  const order = Number(stored(SORT_ORDER_ENTRY));
+  const furtherRole = FURTHER_ROLES.find((role) => role === stored(ROLE_ENTRY));
+  const properties = {
+    name: nameOf(path),
+    parentId,
+    role: path === INBOX ? 'inbox' : (folder.specialUse?.slice(1).toLowerCase() ?? furtherRole ?? null),
+    sortOrder: Number.isInteger(order) && order > 0 && order <= MAX_SORT_ORDER ? order : 0,
+    isSubscribed,
+    myRights: rightsOf(account.rightsIn(folder), path === INBOX),
+  };
+  return { id: folderObjectId(store, folder), folderId: folder.id, path, folder, properties };
 }
 
-/** An IMAP client can store any value in the entry. */
-function sortOrderOf({ account }: AccountContext, folder: Folder): number {
-  const entry = account.annotations(folder, 'private').find(({ name }) => name === SORT_ORDER_ENTRY);
-  const value = Number(entry?.value.toString());
-  return Number.isInteger(value) && value > 0 && value <= MAX_SORT_ORDER ? value : 0;
+function placeholderEntry({ role }: AccountContext, path: string, { parentId, isSubscribed }: Place): MailboxEntry {
+  const name = nameOf(path);
+  const myRights = rightsOf(role === 'grantee' ? '' : 'k', path === INBOX);
+  const properties = { name, parentId, role: null, sortOrder: 0, isSubscribed, myRights };
+  return { id: placeholderId(path), folderId: undefined, path, folder: undefined, properties };
+}
+
+export function placeholderId(path: string): string {
+  return `N${sha256(Buffer.from(path)).toString('hex', 0, 16)}`;
+}
+
+/** The name of the Mailbox with this path. */
+function nameOf(path: string): string {
+  return path === INBOX ? 'Inbox' : path.slice(path.lastIndexOf(HIERARCHY_SEPARATOR) + 1).normalize();
+}
+
+function withParents(path: string): string[] {
+  return [...parentNames(path), path];
 }
 
 function rightsOf(letters: string, isInbox: boolean) {

@@ -27,7 +27,7 @@ export const mailboxQuery = defineJmapMethod('Mailbox/query', {
     const outline = mailboxOutline(context);
     // The tree options are no arguments of /queryChanges, so the state carries them.
     const queryState = `${Number(args.sortAsTree)}${Number(args.filterAsTree)}${await emails.mailboxState(outline)}`;
-    return { queryState, canCalculateChanges: true, ...queryWindow(args, select(outline, args)) };
+    return { queryState, canCalculateChanges: true, ...queryWindow(args, select(outline, args), context) };
   },
 });
 

@@ -1,163 +1,231 @@
 /** Mailbox/set (RFC 8621 2.5). */
 import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { HIERARCHY_SEPARATOR, isOthers, normaliseMailboxName, specialUseCalled } from '../../mail/mailbox-name.ts';
 import { openEmails } from '../../mailbox/account/emails.ts';
 import { folderObjectId } from '../../mailbox/account/object-ids.ts';
-import { NO_COUNTS } from '../../store/emails/emails.ts';
+import { type Emails, NO_COUNTS } from '../../store/emails/emails.ts';
 import type { Folder, SpecialUse } from '../../store/mail-store.ts';
 import { nameOfFolder } from '../../store/sharing/other-users.ts';
 import { mailCapability } from '../core/capabilities.ts';
-import { invalidProperties, notFound, SetError } from '../core/errors.ts';
+import { checkAll, invalidProperties, notFound, SetError } from '../core/errors.ts';
 import { id, type JsonObject, unsignedInt } from '../core/json.ts';
 import { type ArgumentsOf, defineJmapMethod, MAIL, type MethodContext, resolveId } from '../core/method.ts';
 import { differingFrom, parsePatch, parseProperties } from '../core/properties.ts';
 import { setArguments, standardSet } from '../core/set.ts';
-import { MAX_SORT_ORDER, type MailboxEntry, mailboxOutline, SORT_ORDER_ENTRY } from './outline.ts';
+import { MailboxTree } from './mailbox-tree.ts';
+import {
+  FURTHER_ROLES,
+  MAX_SORT_ORDER,
+  type MailboxEntry,
+  mailboxOutline,
+  ROLE_ENTRY,
+  SORT_ORDER_ENTRY,
+} from './outline.ts';
 
 const settable = {
   name: v.pipe(v.string(), v.nonEmpty(), v.maxBytes(mailCapability.maxSizeMailboxName)),
   parentId: v.nullish(id, null),
-  role: v.nullish(v.string(), null),
+  role: v.nullish(v.pipe(v.string(), v.transform(registeredRole)), null),
   sortOrder: v.nullish(v.pipe(unsignedInt, v.maxValue(MAX_SORT_ORDER)), 0),
   isSubscribed: v.nullish(v.boolean(), true),
 };
 type Settable = ArgumentsOf<typeof settable>;
+type Call = MethodContext & { readonly tree: MailboxTree; readonly emails: Emails };
 
 export const mailboxSet = defineJmapMethod('Mailbox/set', {
   capability: MAIL,
   writes: true,
   arguments: { ...setArguments, onDestroyRemoveEmails: v.nullish(v.boolean(), false) },
-  run(args, context) {
-    const outline = args.destroy === null ? [] : mailboxOutline(context);
-    // A placeholder disappears with its last child.
-    const isGonePlaceholder = (mailboxId: string): boolean =>
-      outline.some((each) => each.id === mailboxId && each.folder === undefined) &&
-      !mailboxOutline(context).some((each) => each.id === mailboxId);
-    return standardSet({ ...args, destroy: args.destroy && childrenFirst(context, outline, args.destroy) }, context, {
-      state: async () => (await openEmails(context.account, context.mailbox.id)).mailboxState(mailboxOutline(context)),
+  async run(args, context) {
+    const emails = await openEmails(context.account, context.mailbox.id);
+    const tree = new MailboxTree(context);
+    const call = { ...context, tree, emails };
+    const placeholderIds = new Set(tree.outline.flatMap(({ id, folder }) => (folder === undefined ? id : [])));
+    return await standardSet({ ...args, destroy: args.destroy && childrenFirst(call, args.destroy) }, context, {
+      state: async () => {
+        await emails.refresh();
+        return await emails.mailboxState(mailboxOutline(context));
+      },
       parentProperty: 'parentId',
-      create: (record, creationId) => create(context, record, creationId).catch(explainRefusal),
-      update: (mailboxId, patch) => update(context, mailboxId, patch).catch(explainRefusal),
+      create: (record, creationId) => create(call, record, creationId).catch(explainRefusal),
+      update: (mailboxId, patch) => update(call, mailboxId, patch).catch(explainRefusal),
       destroy: async (mailboxId) => {
-        if (!isGonePlaceholder(mailboxId)) await destroy(context, mailboxId, args.onDestroyRemoveEmails);
+        const isGonePlaceholder = placeholderIds.has(mailboxId) && tree.entry(mailboxId) === undefined;
+        if (!isGonePlaceholder) await destroy(call, mailboxId, args.onDestroyRemoveEmails);
       },
     });
   },
 });
 
-async function create(context: MethodContext, record: JsonObject, creationId: string) {
-  const { account, store, mailbox } = context;
+async function create(call: Call, record: JsonObject, creationId: string) {
+  const { account, store, mailbox, tree } = call;
+  const once = call.once(`folder ${creationId}`);
+  const uidValidity = store.responseTo(once)?.uidValidity;
+  const name = uidValidity === undefined ? freeNameOfNew(call, record) : '';
   const wanted = parseProperties(settable, record);
-  const once = context.once(`folder ${creationId}`);
-  let uidValidity = store.responseTo(once)?.uidValidity;
-  if (uidValidity === undefined) {
-    const outline = mailboxOutline(context);
-    const [name, use] = [freeName(context, outline, wanted), freeUse(outline, wanted.role)];
-    ({ uidValidity } = await account.createFolder(name, once, use));
-  }
-  const mailboxId = folderObjectId(store, { mailboxId: mailbox.id, uidValidity });
-  const folder = context.folders().find((each) => each.uidValidity === uidValidity);
-  if (folder !== undefined) await setPreferences(context, folder, wanted);
-  const { properties } = entryOf(mailboxOutline(context), mailboxId);
-  return { id: mailboxId, ...differingFrom(record, properties), ...NO_COUNTS };
+  const folder =
+    uidValidity === undefined
+      ? await account.createFolder(name, once, specialUseOf(wanted.role))
+      : tree.entry(folderObjectId(store, { mailboxId: mailbox.id, uidValidity }))?.folder;
+  if (folder === undefined) throw notFound();
+  await setPreferences(call, folder, wanted);
+  const { id, properties } = tree.put(folder, { ...wanted, parentId: parentOf(call, wanted.parentId)?.id ?? null });
+  return { id, ...differingFrom(record, properties), ...NO_COUNTS };
 }
 
-async function update(context: MethodContext, mailboxId: string, patch: JsonObject): Promise<JsonObject | null> {
-  const { account, store } = context;
+/** Checks every property that has the right type, so that one error names all invalid ones. */
+function freeNameOfNew(call: Call, record: JsonObject): string {
+  const given = <K extends keyof Settable>(key: K) => {
+    const parsed = v.safeParse(settable[key], record[key]);
+    return parsed.success ? (parsed.output as Settable[K]) : undefined;
+  };
+  const [, name] = checkAll(
+    () => parseProperties(settable, record),
+    () => freeName(call, { name: given('name'), parentId: given('parentId') ?? null }),
+    () => checkRole(call, given('role')),
+  );
+  return name;
+}
+
+async function update(call: Call, mailboxId: string, patch: JsonObject): Promise<JsonObject | null> {
+  const { account, store, tree } = call;
   // A patch may repeat the counts.
-  const counts = Object.keys(NO_COUNTS).some((name) => name in patch) && (await countsOf(context, mailboxId));
-  const outline = mailboxOutline(context);
-  const entry = entryOf(outline, mailboxId);
+  const counts = Object.keys(NO_COUNTS).some((name) => name in patch) && (await countsOf(call, mailboxId));
+  const entry = existing(tree, mailboxId);
   const { folder, properties } = entry;
   const changes = parsePatch(settable, { id: mailboxId, ...properties, ...counts }, patch);
   if (Object.keys(changes).length === 0) return null;
   if (folder === undefined) throw forbidden('it only stands above other mailboxes. Create one with its name first');
   const name = (changes.name ?? properties.name).normalize();
-  const { parentId = properties.parentId, role } = changes;
-  const isMoved = name !== properties.name || (parentId && resolveId(context, parentId)) !== properties.parentId;
-  if (properties.role === 'inbox' && (isMoved || role !== undefined)) throw forbidden('it is the inbox');
-  if (role !== undefined && context.role === 'grantee') throw forbidden('only its owner may change its role');
+  const { parentId: givenParentId = properties.parentId, role = properties.role } = changes;
+  const parentId = givenParentId && resolveId(call, givenParentId);
+  const [isMoved, hasNewRole] = [
+    name !== properties.name || parentId !== properties.parentId,
+    role !== properties.role,
+  ];
+  if (properties.role === 'inbox' && (isMoved || hasNewRole)) throw forbidden('it is the inbox');
+  if (hasNewRole && call.role === 'grantee') throw forbidden('only its owner may change its role');
   // Everything is checked before the first change, because an update applies completely or not at all.
-  const use = freeUse(outline, role ?? null);
+  const [newName] = checkAll(
+    () => isMoved && freeName(call, { name, parentId }, entry),
+    () => hasNewRole && checkRole(call, role),
+  );
   if (changes.sortOrder !== undefined) account.demand(folder, 'r');
-  if (isMoved)
-    await account.renameFolder(account.nameOf(folder), freeName(context, outline, { name, parentId }, entry));
-  if (role !== undefined) await store.setSpecialUse(folder.id, use ?? null);
+  if (newName !== false) await account.renameFolder(account.nameOf(folder), newName);
+  if (hasNewRole) await store.setSpecialUse(folder.id, specialUseOf(role) ?? null);
   // A subscription follows a rename only in the owner's mailbox.
-  const { isSubscribed } = properties;
-  await setPreferences(context, store.folderById(folder.id) ?? folder, { isSubscribed, ...changes });
-  return name === (changes.name ?? name) ? null : { name };
+  const wanted = { isSubscribed: properties.isSubscribed, ...changes };
+  const changed = store.folderById(folder.id) ?? folder;
+  await setPreferences(call, changed, wanted);
+  const saved = tree.put(changed, { parentId, isSubscribed: wanted.isSubscribed }).properties;
+  const corrected = (['name', 'role'] as const).filter((key) => key in changes && patch[key] !== saved[key]);
+  return corrected.length === 0 ? null : Object.fromEntries(corrected.map((key) => [key, saved[key]]));
 }
 
-async function destroy(context: MethodContext, mailboxId: string, removesEmails: boolean): Promise<void> {
-  const { account } = context;
-  const { totalEmails } = await countsOf(context, mailboxId);
-  const outline = mailboxOutline(context);
-  const { folder, properties } = entryOf(outline, mailboxId);
+async function destroy({ account, store, tree }: Call, mailboxId: string, removesEmails: boolean): Promise<void> {
+  const { folder, properties } = existing(tree, mailboxId);
   if (properties.role === 'inbox') throw forbidden('it is the inbox');
-  if (folder === undefined || outline.some((each) => each.properties.parentId === mailboxId))
+  if (folder === undefined || tree.hasChildren(mailboxId))
     throw new SetError('mailboxHasChild', 'Cannot delete the mailbox: it has children. Delete or move them first.');
   account.demand(folder, 'x');
-  if (!removesEmails && (properties.myRights.mayReadItems ? totalEmails : folder.messageCount) > 0)
+  // JMAP does not show the messages that have \Deleted.
+  const hiddenCount = (): number => (properties.myRights.mayReadItems ? store.deletedSum(folder.id).messages : 0);
+  if (!removesEmails && folder.messageCount > hiddenCount())
     throw new SetError('mailboxHasEmail', 'Cannot delete the mailbox: it has messages. Delete or move them first.');
   await account.deleteFolder(folder);
+  tree.remove(mailboxId);
   await account.unsubscribe(account.nameOf(folder));
 }
 
-function childrenFirst(context: MethodContext, outline: readonly MailboxEntry[], ids: readonly string[]): string[] {
-  const places = new Map(outline.map((entry, index) => [entry.id, index]));
-  const placeOf = (given: string): number => places.get(resolveId(context, given)) ?? places.size;
+function childrenFirst(call: Call, ids: readonly string[]): string[] {
+  const places = new Map(call.tree.outline.map((entry, index) => [entry.id, index]));
+  const placeOf = (given: string): number => places.get(resolveId(call, given)) ?? places.size;
   return ids.toSorted((one, other) => placeOf(other) - placeOf(one));
 }
 
-function entryOf(outline: readonly MailboxEntry[], mailboxId: string): MailboxEntry {
-  const entry = outline.find((each) => each.id === mailboxId);
+function existing(tree: MailboxTree, mailboxId: string): MailboxEntry {
+  const entry = tree.entry(mailboxId);
   if (entry === undefined) throw notFound();
   return entry;
 }
 
-async function countsOf(context: MethodContext, mailboxId: string) {
-  const emails = await openEmails(context.account, context.mailbox.id);
-  const { folderId } = entryOf(mailboxOutline(context), mailboxId);
+async function countsOf({ tree, emails }: Call, mailboxId: string) {
+  const { folderId } = existing(tree, mailboxId);
   return folderId === undefined ? NO_COUNTS : await emails.counts(folderId);
 }
 
-/** The full name for a new or `moved` folder, as `Account` takes it. */
+function parentOf(call: Call, parentId: string | null): MailboxEntry | undefined {
+  return parentId === null ? undefined : call.tree.entry(resolveId(call, parentId));
+}
+
+/** The full name for a new or `moved` folder, as `Account` takes it. Without `name`, only the parent is checked. */
 function freeName(
-  context: MethodContext,
-  outline: readonly MailboxEntry[],
-  { name, parentId }: Pick<Settable, 'name' | 'parentId'>,
+  call: Call,
+  { name, parentId }: { name: string | undefined; parentId: string | null },
   moved?: MailboxEntry,
 ): string {
-  const parent = outline.find((each) => each.id === resolveId(context, parentId ?? ''));
-  if (parentId !== null && parent === undefined) throw invalid('parentId', 'its parent does not exist');
+  const { store, account, mailbox } = call;
+  const parent = parentOf(call, parentId);
   const prefix = parent === undefined ? '' : parent.path + HIERARCHY_SEPARATOR;
-  if (moved !== undefined && prefix.startsWith(moved.path + HIERARCHY_SEPARATOR))
-    throw invalid('parentId', 'it would be inside itself. Choose another parent');
+  const [, path] = checkAll(
+    () => {
+      if (parentId !== null && parent === undefined) throw invalid('parentId', 'its parent does not exist');
+      if (moved !== undefined && prefix.startsWith(moved.path + HIERARCHY_SEPARATOR))
+        throw invalid('parentId', 'it would be inside itself. Choose another parent');
+    },
+    () => (name === undefined ? undefined : pathOf(prefix, name)),
+  );
+  if (path === undefined) return '';
+  const other = store.folderByName(mailbox.id, path);
+  if (other !== undefined && account.rightsIn(other).includes('l'))
+    throw new SetError('alreadyExists', 'Cannot save the mailbox: its name is in use. Choose another.', {
+      existingId: folderObjectId(store, other),
+    });
+  return nameOfFolder(store, account.mailboxId, { mailboxId: mailbox.id, name: path });
+}
+
+function pathOf(prefix: string, name: string): string {
   if (name.includes(HIERARCHY_SEPARATOR)) throw invalid('name', 'a name cannot contain a slash. Choose another name');
   const path = normaliseMailboxName(prefix + name);
-  if (path === undefined || isOthers(path))
-    throw invalid('name', 'the name is reserved, invalid or nested too deeply. Choose another name or parent');
-  const existingId = outline.find((each) => each.folder?.name.normalize() === path)?.id;
-  if (existingId !== undefined)
-    throw new SetError('alreadyExists', 'Cannot save the mailbox: its name is in use. Choose another.', { existingId });
-  return nameOfFolder(context.store, context.account.mailboxId, { mailboxId: context.mailbox.id, name: path });
+  if (path !== undefined && !isOthers(path)) return path;
+  throw invalid('name', 'the name is reserved, invalid or nested too deeply. Choose another name or parent');
 }
 
-function freeUse(outline: readonly MailboxEntry[], role: string | null): SpecialUse | undefined {
-  if (role === null) return undefined;
-  if (outline.some(({ properties }) => properties.role === role)) throw invalid('role', 'another one has this role');
-  const use = specialUseCalled(`\\${role}`);
-  if (use !== undefined && role === role.toLowerCase()) return use;
-  throw invalid('role', 'the role must be archive, drafts, junk, sent or trash');
+/** Twake Mail calls the junk folder `spam`. */
+function registeredRole(given: string): string {
+  const role = given.toLowerCase();
+  return role === 'spam' ? 'junk' : role;
 }
 
-async function setPreferences({ account }: MethodContext, folder: Folder, wanted: Partial<Settable>): Promise<void> {
-  await (wanted.isSubscribed ? account.subscribe(folder) : account.unsubscribe(account.nameOf(folder)));
-  if (wanted.sortOrder === undefined || !account.rightsIn(folder).includes('r')) return;
-  const value = wanted.sortOrder === 0 ? null : Buffer.from(String(wanted.sortOrder));
-  await account.setAnnotations(folder, [{ scope: 'private', values: [{ name: SORT_ORDER_ENTRY, value }] }]);
+function specialUseOf(role: string | null): SpecialUse | undefined {
+  return role === null ? undefined : specialUseCalled(`\\${role}`);
+}
+
+function checkRole({ tree, store, role: userRole }: Call, role: string | null = null): void {
+  if (role === null) return;
+  if (tree.hasRole(role)) throw invalid('role', 'another one has this role');
+  const isOffered = userRole !== 'grantee' && store.formatLevel >= neededLevel.furtherRoles;
+  const further = isOffered ? FURTHER_ROLES : [];
+  if (specialUseOf(role) === undefined && !further.includes(role))
+    throw invalid(
+      'role',
+      `the role must be one of ${['archive', 'drafts', 'junk', 'sent', 'trash', ...further].join(', ')}`,
+    );
+}
+
+async function setPreferences({ account }: Call, folder: Folder, wanted: Partial<Settable>): Promise<void> {
+  const { isSubscribed, sortOrder, role } = wanted;
+  await (isSubscribed ? account.subscribe(folder) : account.unsubscribe(account.nameOf(folder)));
+  const values = [
+    ...(sortOrder === undefined
+      ? []
+      : [{ name: SORT_ORDER_ENTRY, text: sortOrder === 0 ? undefined : `${sortOrder}` }]),
+    ...(role === undefined ? [] : [{ name: ROLE_ENTRY, text: FURTHER_ROLES.find((each) => each === role) }]),
+  ].map(({ name, text }) => ({ name, value: text === undefined ? null : Buffer.from(text) }));
+  if (values.length > 0 && account.rightsIn(folder).includes('r'))
+    await account.setAnnotations(folder, [{ scope: 'private', values }]);
 }
 
 /** The store also knows folders that the user cannot see, and the names that a move gives to descendants. */

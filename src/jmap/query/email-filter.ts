@@ -1,14 +1,18 @@
 /** Parses the conditions of an Email/query filter, and tests all but their texts (RFC 8621 4.4.1). */
 import * as v from 'valibot';
 import { isKeyword } from '../../mail/flags.ts';
+import { fileNameOf, hasAttachment, leavesOf } from '../../mail/message/body-parts.ts';
+import type { Part } from '../../mail/message/mime.ts';
+import { textCharset } from '../../mail/search/decoded-text.ts';
 import type { SearchKey } from '../../mail/search/search.ts';
+import { foldForSearch } from '../../mail/search/search-fold.ts';
 import { searchTerms } from '../../mail/search/search-terms.ts';
 import { keywordsOf } from '../../store/emails/email-keywords.ts';
 import type { IndexedMessage } from '../../store/emails/email-rows.ts';
 import { wholeSecondMs } from '../../store/emails/email-view.ts';
 import { MAX_FOLDERS_PER_MAILBOX } from '../../store/limits.ts';
 import { MethodError } from '../core/errors.ts';
-import { id, type JsonObject, parseUtcDate, unsignedInt } from '../core/json.ts';
+import { id, type JsonObject, parseDate, unsignedInt } from '../core/json.ts';
 import { parseArguments } from '../core/method.ts';
 import type { Filter } from '../core/query.ts';
 import { queryLimits } from './limits.ts';
@@ -29,7 +33,7 @@ export interface ThreadKeywords {
 export const TEXT_FIELDS = ['from', 'to', 'cc', 'bcc', 'subject', 'body'] as const;
 
 export const keyword = v.pipe(v.string(), v.check(isKeyword), v.toLowerCase());
-const date = v.pipe(v.unknown(), v.transform(parseUtcDate), v.number());
+const date = v.pipe(v.unknown(), v.transform(parseDate), v.number());
 const terms = v.pipe(v.string(), v.maxLength(queryLimits.textCharacters), v.transform(searchTerms));
 const schema = v.partial(
   v.object({
@@ -45,6 +49,8 @@ const schema = v.partial(
     hasKeyword: keyword,
     notKeyword: keyword,
     hasAttachment: v.boolean(),
+    // An extension, with the name that it has in Cyrus.
+    attachmentName: v.pipe(terms, v.mapItems(foldForSearch)),
     text: terms,
     ...v.entriesFromList(TEXT_FIELDS, terms),
     header: v.strictTuple([v.pipe(v.string(), v.maxLength(queryLimits.textCharacters)), v.optional(terms)]),
@@ -89,7 +95,7 @@ function searchKeysOf(properties: Properties): SearchKey[] {
   return [...keys, ...(texts.length === 0 ? [''] : texts).map((text) => ({ key: 'header', name, text }) as const)];
 }
 
-/** Tests what the index knows, which is everything except `searchKeys` and `hasAttachment`. */
+/** Tests what the index knows, which is everything except `searchKeys` and the attachments. */
 export function matchesIndex(condition: Condition, { first, messages, thread }: Candidate): boolean {
   return (
     holds(condition.folderId, (wanted) => messages.some(({ folderId }) => folderId === wanted)) &&
@@ -103,6 +109,18 @@ export function matchesIndex(condition: Condition, { first, messages, thread }: 
     holds(condition.allInThreadHaveKeyword, (name) => thread?.all.has(name) === true) &&
     holds(condition.someInThreadHaveKeyword, (name) => thread?.some.has(name) === true) &&
     holds(condition.noneInThreadHaveKeyword, (name) => thread?.some.has(name) === false)
+  );
+}
+
+export function matchesAttachments(condition: Condition, rootOf: () => Part): boolean {
+  const hasName = (wanted: readonly string[]): boolean => {
+    const root = rootOf();
+    const names = leavesOf(root).flatMap((part) => fileNameOf(part, () => textCharset(root)) || []);
+    return names.map(foldForSearch).some((name) => wanted.every((term) => name.includes(term)));
+  };
+  return (
+    holds(condition.hasAttachment, (wanted) => wanted === hasAttachment(rootOf())) &&
+    holds(condition.attachmentName, hasName)
   );
 }
 

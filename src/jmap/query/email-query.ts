@@ -13,7 +13,7 @@ export const emailQuery = defineJmapMethod('Email/query', {
     const run = new QueryRun(context.account, await openEmails(context.account, context.mailbox.id), plan);
     const { storedTotal } = run;
     const anchor = args.anchor === null ? null : resolveId(context, args.anchor);
-    const limit = queryLimit(args.limit);
+    const limit = queryLimit(args.limit, context);
     const mustCount = args.calculateTotal && storedTotal === undefined;
     let end = anchor === null && args.position >= 0 ? args.position + limit : Infinity;
     const ids: string[] = [];
@@ -27,7 +27,7 @@ export const emailQuery = defineJmapMethod('Email/query', {
       // Results that mix two states get a state from which no changes can be calculated.
       queryState: (await run.isConsistent()) ? run.state : `${run.state}-mixed`,
       canCalculateChanges: true,
-      ...queryWindow({ ...args, anchor }, ids),
+      ...queryWindow({ ...args, anchor }, ids, context),
       ...(args.calculateTotal && { total: storedTotal ?? ids.length }),
     };
   },

@@ -28,6 +28,7 @@ const MESSAGE_KEYS: Readonly<Record<string, SortName>> = {
   size: 'size',
   from: 'displayFrom',
   to: 'displayTo',
+  cc: 'cc',
   subject: 'subject',
   sentAt: 'date',
 };

@@ -27,7 +27,10 @@ export function planQuery(args: Selection, context: MethodContext) {
   const filter = parseFilter(args.filter, (condition) => parseCondition(condition, folderIdOf));
   const comparators = args.sort.map((comparator) => parseComparator(comparator, account.store));
   const conditions = allConditions(filter);
-  if (conditions.flatMap(({ searchKeys }) => searchKeys).length > queryLimits.terms)
+  if (
+    conditions.flatMap(({ searchKeys, attachmentName = [] }) => [...searchKeys, ...attachmentName]).length >
+    queryLimits.terms
+  )
     throw new MethodError('unsupportedFilter', `Cannot search for over ${queryLimits.terms} words. Use fewer.`);
   const parts = requiredParts(filter);
   const required = parts.flatMap((part) => ('condition' in part ? part.condition : []));

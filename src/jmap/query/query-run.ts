@@ -1,13 +1,18 @@
 /** Finds the results of a planned query in order. */
 import type { Steps } from '../../base/async/turns.ts';
 import { isProblem } from '../../base/problem.ts';
-import { hasAttachment } from '../../mail/message/body-parts.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import { keywordsOf } from '../../store/emails/email-keywords.ts';
 import { ALL_FOLDERS, type IndexedMessage } from '../../store/emails/email-rows.ts';
 import { compareDates, type EmailView } from '../../store/emails/email-view.ts';
 import { matchesFilter } from '../core/query.ts';
-import { type Candidate, type Condition, matchesIndex, type ThreadKeywords } from './email-filter.ts';
+import {
+  type Candidate,
+  type Condition,
+  matchesAttachments,
+  matchesIndex,
+  type ThreadKeywords,
+} from './email-filter.ts';
 import { type SortKey, sortedIndexes } from './email-sort.ts';
 import { queryLimits } from './limits.ts';
 import type { QueryPlan } from './query-plan.ts';
@@ -98,8 +103,7 @@ export class QueryRun {
     const hits = this.#hits.get(condition);
     if (hits && email.messages.every(({ folderId, uid }) => hits.get(folderId)?.sequenceOf(uid) === undefined))
       return false;
-    const wanted = condition.hasAttachment;
-    return wanted === undefined || wanted === hasAttachment(this.#account.store.structure(email.first.bodyId).root);
+    return matchesAttachments(condition, () => this.#account.store.structure(email.first.bodyId).root);
   }
 
   *#byDate(visitor: Visitor): Steps<void> {

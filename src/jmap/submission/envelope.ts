@@ -6,15 +6,29 @@ import { readWholeEnvelope } from '../../mail/message/envelope.ts';
 import type { Submission } from '../../store/submissions/submissions.ts';
 import { maxDelayedSend } from '../core/capabilities.ts';
 import { invalidProperties, SetError } from '../core/errors.ts';
-import { parseUtcDate } from '../core/json.ts';
+import { jsonObject, parseDate } from '../core/json.ts';
 import { submissionLimits } from './limits.ts';
 
-const address = v.object({ email: text(1_000), parameters: v.nullish(v.record(text(64), v.nullable(text(64))), null) });
-export const envelopeSchema = v.object({ mailFrom: address, rcptTo: v.array(address) });
+const address = anyCaseObject({
+  email: text(1_000),
+  parameters: v.nullish(v.record(text(64), v.nullable(text(64))), null),
+});
+export const envelopeSchema = anyCaseObject({ mailFrom: address, rcptTo: v.array(address) });
 type Envelope = v.InferOutput<typeof envelopeSchema>;
 
 /** The last three describe the message, which the hub examines itself. */
 const SENDER_PARAMETERS = new Set(['HOLDFOR', 'HOLDUNTIL', 'BODY', 'SMTPUTF8', 'SIZE']);
+
+/** aerc 0.20 writes `mailfrom`. An exact spelling wins over any other. */
+function anyCaseObject<E extends v.ObjectEntries>(entries: E) {
+  const respell = (given: Readonly<Record<string, unknown>>): Record<string, unknown> => {
+    const spellingOf = (name: string) => Object.keys(given).find((key) => key.toLowerCase() === name.toLowerCase());
+    return Object.fromEntries(
+      Object.keys(entries).map((name) => [name, given[name] ?? given[spellingOf(name) ?? name]]),
+    );
+  };
+  return v.pipe(jsonObject, v.transform(respell), v.object(entries));
+}
 
 /** For a submission without an envelope. `isAllowed` tells whether the identity covers an address. */
 export function envelopeOfHeader(
@@ -91,8 +105,8 @@ function releaseTimeMs(parameters: Readonly<Record<string, string | null>>, nowM
 
 /** RFC 3339, with any offset. */
 function parseDateTime(value: string): number {
-  const timeMs = Date.parse(value);
-  if (!Number.isNaN(timeMs) && parseUtcDate(value.replace(/[+-]\d\d:\d\d$/, 'Z')) !== undefined) return timeMs;
+  const timeMs = parseDate(value);
+  if (timeMs !== undefined) return timeMs;
   throw invalid('HOLDUNTIL must be a time such as 2030-01-31T08:00:00Z');
 }
 

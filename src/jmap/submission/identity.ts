@@ -50,6 +50,7 @@ export const identityGet = defineJmapMethod('Identity/get', {
     return await standardGet(args, context, {
       state: list.state(),
       properties: ['email', ...Object.keys(settable), 'mayDelete'],
+      foreignProperties: ['sortOrder'],
       allIds: () => all.keys(),
       read: (id) => all.get(id),
     });

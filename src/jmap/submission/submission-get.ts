@@ -88,7 +88,7 @@ export const submissionQuery = defineJmapMethod('EmailSubmission/query', {
   arguments: queryArguments,
   run(args, context) {
     const list = submissionsOf(context);
-    return { queryState: list.state(), canCalculateChanges: true, ...queryWindow(args, select(list, args)) };
+    return { queryState: list.state(), canCalculateChanges: true, ...queryWindow(args, select(list, args), context) };
   },
 });
 

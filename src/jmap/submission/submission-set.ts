@@ -86,10 +86,15 @@ async function newSubmission(
   const [identityId, emailId] = [resolveId(context, given.identityId), resolveId(context, given.emailId)];
   const identity =
     findVisible(storedIdentities(context), identityId) ?? findVisible(await currentIdentities(context), identityId);
-  if (identity === undefined)
-    throw invalidProperties(['identityId'], 'Cannot send the message: the identity does not exist. Choose another.');
   const email = (await openEmails(account, mailbox.id)).email(emailId);
-  if (email === undefined) throw invalidProperties(['emailId'], 'Cannot send the message: it does not exist.');
+  if (identity === undefined || email === undefined) {
+    const missing = [...(identity ? [] : ['identity']), ...(email ? [] : ['email'])];
+    const description = `Cannot send the message: there is no such ${missing.join(' or ')}. Choose another.`;
+    throw invalidProperties(
+      missing.map((name) => `${name}Id`),
+      description,
+    );
+  }
   const { threadId, bodyId, sizeBytes } = email;
   const readHeader = (): Buffer => {
     const start = store.body(bodyId, 0, Math.min(sizeBytes, MAX_HEADER_BYTES));

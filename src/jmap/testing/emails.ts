@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { present } from '../../base/assert.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
-import { folderObjectId, objectIdOf } from '../../mailbox/account/object-ids.ts';
+import { emailIdOf, folderObjectId } from '../../mailbox/account/object-ids.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import { newMessage } from '../../store/testing/store-world.ts';
 import type { Json, TestUser } from './jmap-world.ts';
@@ -19,7 +19,7 @@ export function mailboxIdsOf(user: TestUser, ...names: string[]): Record<string,
 export async function appendEmail({ store, inbox }: TestUser, message: string | Buffer): Promise<string> {
   const bytes = typeof message === 'string' ? Buffer.from(message.replaceAll('\n', '\r\n'), 'latin1') : message;
   const { uids } = await store.append(inbox.id, [newMessage('', { bytes, structure: parseMessage(bytes) })]);
-  return objectIdOf(store, present(store.message(inbox.id, uids[0] ?? 0), 'It was appended').bodyId, 'emailId');
+  return emailIdOf(store, present(store.message(inbox.id, uids[0] ?? 0), 'It was appended').bodyId);
 }
 
 export async function getEmail(user: TestUser, id: string, args: object = {}): Promise<Json> {

@@ -36,8 +36,8 @@ export function storedFolders(store: MailStore, mailboxId: number): ListedFolder
     messages: store
       .messages(folder.id, 1, MAX_UID, folder.messageCount)
       .map(({ bodyId, sizeBytes, flags, keywords }) => ({
-        emailId: objectIdOf(store, bodyId, 'emailId'),
-        threadId: objectIdOf(store, bodyId, 'threadId'),
+        emailId: objectIdOf(store, mailboxId, bodyId, 'emailId'),
+        threadId: objectIdOf(store, mailboxId, bodyId, 'threadId'),
         size: sizeBytes,
         flags: [...FLAG_BITS.flatMap(([name, bit]) => (flags & bit ? name : [])), ...keywords],
       })),

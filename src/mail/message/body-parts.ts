@@ -1,5 +1,7 @@
 /** Flattens a MIME tree into the parts to show as text, the parts to show as HTML, and attachments (RFC 8621 4.1.4). */
+import type { Charset } from './charset.ts';
 import type { Part } from './mime.ts';
+import { decodedParameter } from './parameters.ts';
 
 export interface BodyParts {
   readonly textBody: Part[];
@@ -25,6 +27,14 @@ export function bodyPartsOf(root: Part): BodyParts {
 /** Embedded pictures and signatures do not count. Other inline parts do: Apple Mail sends documents that way. */
 export function hasAttachment(root: Part): boolean {
   return bodyPartsOf(root).attachments.some((part) => !isEmbedded(part) && !part.subtype.endsWith('-signature'));
+}
+
+/** `charset` applies to raw bytes that are not UTF-8. */
+export function fileNameOf({ disposition, parameters }: Part, charset: Charset): string | undefined {
+  return (
+    decodedParameter(disposition?.parameters ?? [], 'filename', charset) ||
+    decodedParameter(parameters, 'name', charset)
+  );
 }
 
 /** The parts that are not multiparts, in order. An attached message is one part. */

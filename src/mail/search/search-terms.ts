@@ -6,6 +6,11 @@ const TERM = /"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|\S+/gs;
 export function searchTerms(text: string): string[] {
   const terms = text
     .matchAll(TERM)
-    .map(([word, double, single]) => (double ?? single)?.replace(/\\(["'\\])/g, '$1') ?? word);
+    .map(([word, double, single]) => (double ?? single)?.replace(/\\(["'\\])/g, '$1') ?? withoutStars(word));
   return [...new Set(terms)].filter((term) => term.trim() !== '');
+}
+
+/** A word matches within longer ones anyway, so a wildcard at either end adds nothing. */
+function withoutStars(word: string): string {
+  return word.replace(/^\*+|(?<!\*)\*+$/g, '');
 }

@@ -116,6 +116,11 @@ export function contentKeys(key: SearchKey): ContentKey[] {
   return isContentKey(key) ? [key] : [];
 }
 
+export function needsThreads(key: SearchKey): boolean {
+  if ('child' in key) return needsThreads(key.child);
+  return 'children' in key ? key.children.some(needsThreads) : key.key === 'threadId';
+}
+
 /** Undefined: the message is to be looked at. */
 type Known = (key: ContentKey) => boolean | undefined;
 

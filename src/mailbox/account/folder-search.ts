@@ -3,7 +3,7 @@
  * it and the content index cannot decide.
  */
 import { isProblem } from '../../base/problem.ts';
-import { flagTest, matches, needsContent, type SearchKey } from '../../mail/search/search.ts';
+import { flagTest, matches, needsContent, needsThreads, type SearchKey } from '../../mail/search/search.ts';
 import { NOT_THERE } from '../../store/messages/message-blocks.ts';
 import type { Account } from './account.ts';
 import { IndexedSearch } from './indexed-search.ts';
@@ -41,6 +41,7 @@ async function matching(
   onUnreadable?: () => void,
 ): Promise<Uint32Array> {
   const { store, slice } = account;
+  if (needsThreads(key)) await store.emailIndex.decideThreads(view.folder.mailboxId, slice);
   const index = await IndexedSearch.ask(store, view.folder.id, key);
   const uids = index?.candidates(key, named) ?? named;
   slice.begin();

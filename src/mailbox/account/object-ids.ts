@@ -14,8 +14,19 @@ export function folderObjectId(store: MailQueries, { id = 0, mailboxId, uidValid
 }
 
 /** Problem('BodyNotFound' | 'BodyDamaged') */
-export function objectIdOf(store: MailQueries, bodyId: number, key: ObjectKey): string {
-  return printObjectId(store.messageIdentities.of(bodyId), key);
+export function emailIdOf(store: MailQueries, bodyId: number): string {
+  return printObjectId(store.messageIdentities.of(bodyId), 'emailId');
+}
+
+/** A thread id is final only after `EmailIndex.decideThreads` or `catchUp`. Problem('BodyNotFound' | 'BodyDamaged') */
+export function objectIdOf(store: MailQueries, mailboxId: number, bodyId: number, key: ObjectKey): string {
+  return key === 'emailId'
+    ? emailIdOf(store, bodyId)
+    : threadIdOf(store, mailboxId, store.messageIdentities.of(bodyId));
+}
+
+export function threadIdOf({ emailIndex }: MailQueries, mailboxId: number, identity: MessageIdentity): string {
+  return printObjectId({ ...identity, threadId: emailIndex.threads.of(mailboxId, identity.threadId) }, 'threadId');
 }
 
 export function printObjectId(identity: MessageIdentity, key: ObjectKey): string {

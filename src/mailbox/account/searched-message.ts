@@ -72,7 +72,7 @@ export class SearchedMessage implements SearchableMessage {
   }
 
   objectId(key: ObjectKey): string {
-    return objectIdOf(this.#store, this.#row.bodyId, key);
+    return objectIdOf(this.#store, this.#folder.folder.mailboxId, this.#row.bodyId, key);
   }
 
   header(): readonly DecodedField[] {

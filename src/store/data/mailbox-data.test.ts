@@ -106,9 +106,10 @@ const NOT_FILLED: readonly Table[] = [
   'recipient',
   'message_identity',
   'age_mark',
+  'thread_key',
 ];
 /** Columns and tables whose values hold within one storage group. */
-const LOCAL = ['checksum', 'mailbox.id', 'annotation.folder', 'imported_folder.folder', 'folder_right'];
+const LOCAL = ['checksum', 'mailbox.id', 'annotation.folder', 'imported_folder.folder', 'folder_right', 'thread_key'];
 
 function rowsOf({ database }: World, table: Table, condition = 'true'): Record<string, unknown>[] {
   const select = database.connection.prepare(`SELECT * FROM ${table} WHERE ${condition}`);

@@ -18,6 +18,7 @@ import * as mailData from './mail-data.ts';
 import * as scriptData from './script-data.ts';
 import { sendingData } from './sending-data.ts';
 import { signIn } from './sign-in-data.ts';
+import { threadLinks } from './thread-data.ts';
 
 /** Facts are recorded in this order. */
 export const MAILBOX_DATA: readonly DataKind[] = [
@@ -35,6 +36,7 @@ export const MAILBOX_DATA: readonly DataKind[] = [
   mailData.mail,
   mailData.importedFolders,
   mailData.emailIndex,
+  threadLinks,
   mailData.messageAges,
   mailData.deletedItems,
   mailData.purges,

@@ -73,6 +73,7 @@ export const MIGRATED_TABLES = {
   removed_object: table('folder position', 'uid name'),
   policy_part: table('of_domain name', 'value'),
   outgoing_undo: table('folder uid', 'undo'),
+  thread_key: table('mailbox key', 'value'),
   purge: table('mailbox purged_ms', 'value'),
 } as const satisfies Record<string, TableShape>;
 
@@ -365,6 +366,16 @@ ${created('purge', 'mailbox INTEGER, purged_ms INTEGER, value TEXT NOT NULL')}
 ${created('outgoing_undo', 'folder INTEGER, uid INTEGER, undo BLOB NOT NULL')}
 CREATE TRIGGER outgoing_gone AFTER DELETE ON outgoing_state
   BEGIN DELETE FROM outgoing_undo WHERE folder = old.folder AND uid = old.uid; END;
+`,
+  },
+  {
+    version: 29,
+    level: neededLevel.threadLinks,
+    tables: ['thread_key'],
+    // Clients may know the thread ids of the present messages (emails/thread-rows.ts).
+    sql: `
+${created('thread_key', 'mailbox INTEGER, key TEXT, value TEXT NOT NULL')}
+INSERT INTO thread_key SELECT 0, 'state', CAST(id AS TEXT) FROM body ORDER BY id DESC LIMIT 1;
 `,
   },
 ];

@@ -32,6 +32,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'MessagesSaved',
   'EmailsIndexed',
   'OutlineSaved',
+  'ThreadKeysSet',
   'MessagesAged',
   'ObjectNamesKept',
   'MessagesImported',

@@ -30,6 +30,7 @@ const SILENT_TYPES = [
   'MessagesSaved',
   'EmailsIndexed',
   'OutlineSaved',
+  'ThreadKeysSet',
   'MessagesAged',
   'ObjectNamesKept',
   'SentCounted',

@@ -86,6 +86,11 @@ export class Backlog {
     }
   }
 
+  /** The folders that may have new messages. */
+  changedFolderIds(): Set<number> {
+    return new Set(this.#ranges.flatMap(({ kind, folderId }) => (kind === 'changed' ? folderId : [])));
+  }
+
   /** Removals come last, so that a moved email is not destroyed and created again. */
   next(throughLsn: number): PendingRange | undefined {
     const isDue = ({ lsn }: PendingRange): boolean => lsn <= throughLsn;

@@ -38,6 +38,16 @@ export const emailKinds = {
       messages: b.list(message),
     },
   },
+  /** See thread-rows.ts. */
+  ThreadKeysSet: {
+    kind: 228,
+    level: neededLevel.threadLinks,
+    fields: {
+      mailboxId: id,
+      removedKeys: b.list(b.string),
+      rows: b.list(b.struct({ key: b.string, value: b.string })),
+    },
+  },
   /** A list of Mailboxes whose hash a client has received in a state. Only the `keptCount` newest lists stay. */
   OutlineSaved: {
     kind: 227,

@@ -13,12 +13,13 @@ import { isMailFolder } from '../../mail/collection-names.ts';
 import type { MessageIdentity } from '../../mail/message/identity.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
-import type { FolderEvent, MailStore } from '../mail-store.ts';
+import type { FolderEvent } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 import { Backlog, type PendingRange } from './backlog.ts';
 import type { Pacer } from './emails.ts';
 import { emailLimits } from './limits.ts';
 import { planDifferences } from './plan-emails.ts';
+import { type ThreadSource, Threads } from './threads.ts';
 
 const NONCE_BYTES = 6;
 
@@ -27,11 +28,12 @@ interface EmailIndexOptions {
   readonly queries: Queries;
   readonly clock: Clock;
   readonly random: Random;
-  readonly store: Pick<MailStore, 'messageIdentities'> & { migrate(): Promise<void> };
+  readonly store: ThreadSource;
 }
 
 export class EmailIndex {
   readonly queries: Pick<Queries, 'emails' | 'message' | 'folders' | 'tally'>;
+  readonly threads: Threads;
   readonly #options: EmailIndexOptions;
   readonly #byFolder = new Map<number, Backlog>();
   readonly #byMailbox = new BoundedMap<number, Backlog>(emailLimits.trackedFolders, {
@@ -41,6 +43,7 @@ export class EmailIndex {
 
   constructor(options: EmailIndexOptions) {
     this.queries = options.queries;
+    this.threads = new Threads(options.port, options.queries.threads, options.store);
     this.#options = options;
   }
 
@@ -71,6 +74,15 @@ export class EmailIndex {
     }
   }
 
+  /** For IMAP, which needs no index. While the storage group is read-only, new replies show their own thread ids. */
+  async decideThreads(mailboxId: number, pacer: Pacer): Promise<void> {
+    try {
+      await this.threads.catchUp(mailboxId, pacer);
+    } catch (error) {
+      if (!isReadOnly(error)) throw error;
+    }
+  }
+
   /** Returns false if the outline is new and the storage group is read-only. */
   async saveOutline(mailboxId: number, hash: string, entries: string): Promise<boolean> {
     const { port, queries } = this.#options;
@@ -91,6 +103,8 @@ export class EmailIndex {
 
   /** Returns whether later changes are waiting. */
   async #indexThrough(mailboxId: number, lsn: number, pacer: Pacer): Promise<boolean> {
+    const changedIds = this.#backlogOf(mailboxId).changedFolderIds();
+    if (changedIds.size > 0) await this.threads.catchUp(mailboxId, pacer, changedIds);
     while (this.#backlogOf(mailboxId).next(lsn) !== undefined) {
       await pacer.step();
       await this.#options.port.change(() => {
@@ -111,7 +125,7 @@ export class EmailIndex {
     const plan = planDifferences(queries, { mailboxId, folderId, uids }, (bodyId) => {
       const identity = this.#identify(bodyId);
       if (identity === undefined) backlog.noteDamage(folderId, clock.monotonicMs());
-      return identity;
+      return identity && { ...identity, threadId: this.threads.decideNow(mailboxId, bodyId, identity.threadId) };
     });
     const folder = queries.folderById(folderId);
     const known = queries.emails.folder(mailboxId, folderId);

@@ -27,3 +27,14 @@ export const emailLimits = {
   trackedFolders: 200_000,
   mailboxWeight: 100,
 };
+
+export const threadLimits = {
+  messagesPerRecord: 32,
+  removedPerRecord: 512,
+  /** The links of one mailbox. A move carries them in one message. Further replies start their own threads. */
+  links: 20_000,
+  /** The hints that are followed from one key. */
+  hints: 1_000,
+  /** A mailbox may keep the rows of this many deleted messages more than it has messages. */
+  spareMessages: 5_000,
+};

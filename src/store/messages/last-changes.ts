@@ -73,6 +73,7 @@ export class LastChanges {
         return [this.#mailboxOf(fact.sourceFolderId), this.#mailboxOf(fact.targetFolderId)];
       case 'EmailsIndexed':
       case 'OutlineSaved':
+      case 'ThreadKeysSet':
       case 'UploadExtended':
       case 'UploadRemoved':
       case 'CallResultsChanged':

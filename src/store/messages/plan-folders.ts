@@ -131,7 +131,7 @@ interface RenamePlan {
 export function planRename(state: PlanContext, mailboxId: number, fromName: string, toName: string): RenamePlan {
   const from = state.queries.folderByName(mailboxId, validName(fromName));
   const fromPrefix = from?.name ?? spelledLike(state.queries.folderNames(mailboxId), validName(fromName));
-  const subtree = [...(from === undefined ? [] : [from]), ...childrenOf(state, mailboxId, fromPrefix)];
+  const subtree = [...(from === undefined ? [] : [from]), ...state.queries.foldersBelow(mailboxId, fromPrefix)];
   if (subtree.length === 0) throw folderNotFound(fromName);
   const to = nameToKeep(state, mailboxId, toName, new Set(subtree.map(({ name }) => name)));
   const there = state.queries.folderByName(mailboxId, to);
@@ -142,7 +142,7 @@ export function planRename(state: PlanContext, mailboxId: number, fromName: stri
   if (to.startsWith(`${fromPrefix}/`)) throw invalidName(to);
   const renamed = subtree.map(({ id, name }) => ({ id, name: checkedName(to + name.slice(fromPrefix.length)) }));
   // Where the folder `to` was deleted, others may still be below that name.
-  const taken = new Set(childrenOf(state, mailboxId, to).map(({ name }) => normalName(name)));
+  const taken = new Set(state.queries.foldersBelow(mailboxId, to).map(({ name }) => normalName(name)));
   for (const { name } of renamed) if (taken.has(normalName(name))) throw folderExists(name);
   const missing = planParents(state, mailboxId, to);
   const rename: Fact = { type: 'FoldersRenamed', mailboxId, folders: renamed };
@@ -154,7 +154,7 @@ export function planRename(state: PlanContext, mailboxId: number, fromName: stri
 export function planDelete(state: PlanContext, mailboxId: number, wanted: string): FactOf<'FoldersDeleted'> {
   const folder = folderNamed(state, mailboxId, wanted);
   if (folder.name === INBOX) throw invalidName(folder.name);
-  if (state.formatLevel < neededLevel.freeFolders && childrenOf(state, mailboxId, folder.name).length > 0) {
+  if (state.formatLevel < neededLevel.freeFolders && state.queries.foldersBelow(mailboxId, folder.name).length > 0) {
     throw new Problem('FolderNotEmpty', `Cannot delete ${folder.name}: it has children. Delete them first.`);
   }
   return { type: 'FoldersDeleted', folderIds: [folder.id] };
@@ -169,11 +169,11 @@ export function planSubscription(
 ): FactOf<'SubscriptionSet'> | undefined {
   const checked = validName(wanted);
   mailboxOrProblem(state, mailboxId);
-  const names = state.queries.subscriptions(mailboxId);
-  const known = names.find((name) => normalName(name) === normalName(checked));
+  const known = state.queries.subscription(mailboxId, checked);
   if ((known !== undefined) === subscribed) return undefined;
   const name = known ?? state.queries.folderByName(mailboxId, checked)?.name ?? normalName(checked);
-  if (subscribed && names.length >= MAX_SUBSCRIPTIONS_PER_MAILBOX) throw tooMany('subscriptions');
+  if (subscribed && state.queries.subscriptionCount(mailboxId) >= MAX_SUBSCRIPTIONS_PER_MAILBOX)
+    throw tooMany('subscriptions');
   return { type: 'SubscriptionSet', mailboxId, name, subscribed };
 }
 
@@ -222,6 +222,7 @@ export function planFolders(
   const isLimited = missing.some((name) => !isCollectionFolder(name));
   if (
     isLimited &&
+    state.queries.folderCount(mailboxId) + missing.length > MAX_FOLDERS_PER_MAILBOX &&
     state.queries.folders(mailboxId).filter(isMailFolder).length + missing.length > MAX_FOLDERS_PER_MAILBOX
   ) {
     throw tooMany('folders');
@@ -320,11 +321,6 @@ export function folderNamed(state: PlanContext, mailboxId: number, wanted: strin
   const folder = state.queries.folderByName(mailboxId, validName(wanted));
   if (folder === undefined) throw folderNotFound(wanted);
   return folder;
-}
-
-function childrenOf(state: PlanContext, mailboxId: number, name: string): Folder[] {
-  const prefix = `${name}/`;
-  return state.queries.folders(mailboxId).filter((folder) => folder.name.startsWith(prefix));
 }
 
 /**

@@ -371,6 +371,12 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
       }),
     ),
   }),
+  ThreadKeysSet: fc.record({
+    type: type('ThreadKeysSet'),
+    mailboxId: id,
+    removedKeys: fc.array(text),
+    rows: fc.array(fc.record({ key: text, value: text })),
+  }),
   OutlineSaved: fc.record({ type: type('OutlineSaved'), mailboxId: id, hash: text, entries: text, keptCount: id }),
   MessagesSaved: fc.record({
     type: type('MessagesSaved'),

@@ -59,6 +59,8 @@ export async function printMessages(
   items: readonly FetchItem[],
 ): Promise<Record<Outcome, number>> {
   const selected = session.selectedFolder();
+  if (items.some(({ kind }) => kind === 'threadId'))
+    await session.store.emailIndex.decideThreads(selected.folder.mailboxId, session.slice);
   const maySee = (session.account.settableFlags(selected.folder).flags & FLAG_SEEN) !== 0;
   const setsSeen = maySee && !selected.readOnly && items.some((item) => item.kind === 'section' && !item.peek);
   const count = { printed: 0, gone: 0, damaged: 0, undecodable: 0 };
@@ -241,7 +243,7 @@ function printItem(response: ResponseBuffer, selected: SelectedFolder, message: 
       return response.text(printModseq(row));
     case 'emailId':
     case 'threadId':
-      return response.text(`${kind.toUpperCase()} (${message.objectId(kind)})`);
+      return response.text(`${kind.toUpperCase()} (${message.objectId(selected.folder, kind)})`);
     case 'internalDate':
       return response.text(`INTERNALDATE "${formatInternalDate(row.internalDateMs)}"`);
     case 'saveDate':

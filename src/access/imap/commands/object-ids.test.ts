@@ -57,3 +57,17 @@ test('OBJECTID: a CREATE was done by a copy that died: the next one answers with
   await second.session.resume(known, { repeatedBytes: line.length + 2, invited: 0 });
   assert.deepEqual([idsIn(await second.say(line), 'MAILBOXID'), created.length], [created, 1]);
 });
+
+test('OBJECTID: a reply names only its parent: FETCH and SEARCH each put it into the thread of the first message', async () => {
+  const world = await makeWorld({ formatLevel: neededLevel.threadLinks });
+  await world.store.migrate();
+  const client = new Client(world);
+  const append = (id: string, parent: string) =>
+    client.say(`a APPEND INBOX ${literal(`Message-ID: <${id}@x>\r\nIn-Reply-To: <${parent}@x>\r\n\r\nText\r\n`)}`);
+  await append('b', 'a');
+  await append('c', 'b');
+  const [first, second] = idsIn(await client.say('b SELECT INBOX', 'c FETCH 1:2 THREADID'), 'THREADID');
+  assert.equal(second, first);
+  await append('d', 'c');
+  assert.match(await client.say(`d SEARCH THREADID ${first}`), /^\* SEARCH 1 2 3\n/);
+});

@@ -64,8 +64,8 @@ export class FetchedMessage {
   }
 
   /** Problem('BodyDamaged') */
-  objectId(key: ObjectKey): string {
-    return objectIdOf(this.#store, this.row.bodyId, key);
+  objectId({ mailboxId }: Folder, key: ObjectKey): string {
+    return objectIdOf(this.#store, mailboxId, this.row.bodyId, key);
   }
 
   printBodyStructure(response: ResponseBuffer): void {

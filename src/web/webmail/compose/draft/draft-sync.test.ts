@@ -7,7 +7,8 @@ import { type DraftServer, DraftSync } from './draft-sync.ts';
 
 /** A saved draft with an attachment and an inline picture, on the real server. */
 async function start(t: TestContext) {
-  const user = await (await JmapWorld.start(t)).addUser('jo@example.org');
+  const world = await JmapWorld.start(t);
+  const user = await world.addUser('jo@example.org');
   const { accountId } = user;
   const hooks = { afterCall: (_method: string): void => undefined };
   const server: DraftServer = {
@@ -45,7 +46,7 @@ async function start(t: TestContext) {
     return (await Promise.all<string>(list.map(describe))).sort();
   };
   const reload = ({ state }: DraftSync) => new DraftSync(JSON.parse(JSON.stringify(state)), server);
-  return { user, sync, hooks, stored, reload };
+  return { world, user, sync, hooks, stored, reload };
 }
 
 function saveAs(sync: DraftSync, subject: string): Promise<void> {
@@ -79,8 +80,9 @@ test('drafts: a change during the last save: is saved too', async (t) => {
 });
 
 test('drafts: the new version is refused: the old one stays', async (t) => {
-  const { sync, stored } = await start(t);
-  sync.edit({ attachments: sync.state.draft.attachments.map((each) => ({ ...each, type: 'no type' })) });
+  const { user, sync, stored } = await start(t);
+  const blob = { accountId: user.accountId, id: await user.upload('new') };
+  sync.edit({ attachments: sync.state.draft.attachments.map((each) => ({ ...each, blob, type: 'no type' })) });
   await assert.rejects(sync.save(), { type: 'invalidProperties' });
   assert.deepEqual(await stored(), ['first,picture,file']);
   assert.ok(sync.state.isDirty);
@@ -119,8 +121,10 @@ test('drafts: another client has sent it: sending stops to ask, and discarding s
 });
 
 test('drafts: the attachments are gone: the text is saved, and nothing is sent without them', async (t) => {
-  const { sync, stored, reload } = await start(t);
+  const { world, sync, stored, reload } = await start(t);
   await reload(sync).discard();
+  // The server keeps the parts of a destroyed draft for an hour.
+  await world.clock.advance(2 * 3_600_000);
   await saveAs(sync, 'kept');
   assert.deepEqual(await stored(), ['kept']);
   await assert.rejects(sync.send(0), /picture has not been uploaded/);

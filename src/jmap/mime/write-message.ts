@@ -7,9 +7,9 @@ import { KIB } from '../../base/units.ts';
 import { formatMessageDate } from '../../mail/internal-date.ts';
 import { cutText } from '../../mail/message/raw-text.ts';
 import { base64Encoder, quotedPrintableEncoder } from '../../mail/transit/wire-encoders.ts';
-import type { DraftPart } from './draft.ts';
+import type { DraftPart } from '../mime/draft.ts';
+import { writeMimeHeader } from '../mime/write-header.ts';
 import { MessageChunks, repairMessage } from './message-chunks.ts';
-import { writeMimeHeader } from './write-header.ts';
 
 const STEP_BYTES = 64 * KIB;
 /** Anything but short lines of printable ASCII without trailing blanks. */

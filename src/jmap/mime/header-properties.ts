@@ -21,7 +21,8 @@ const PARSED_FORMS = new Map([
   ...allow(['message-id', 'in-reply-to', 'references', 'resent-message-id'], 'MessageIds'),
   ...allow(['date', 'resent-date'], 'Date'),
   ...allow(LIST_FIELDS, 'URLs'),
-  ...allow(['received', 'return-path']),
+  ...allow(['received']),
+  ...allow(['return-path'], 'Addresses'),
 ]);
 
 /** The convenience properties of an Email. */
@@ -44,7 +45,14 @@ export function parseHeaderProperty(property: string): HeaderProperty | undefine
   const [, name, form = 'Raw', all] = SYNTAX.exec(property) ?? [];
   if (name === undefined) return undefined;
   const parsed = field(name, form as HeaderForm, all !== undefined);
-  return form === 'Raw' || (PARSED_FORMS.get(parsed.lowerName)?.includes(parsed.form) ?? true) ? parsed : undefined;
+  // RFC 8621 forbids the text form for structured fields, but Twake Mail lists no mail without it.
+  if (form === 'Raw' || form === 'Text') return parsed;
+  return (PARSED_FORMS.get(parsed.lowerName)?.includes(parsed.form) ?? true) ? parsed : undefined;
+}
+
+/** Whether programs parse the field, so that encoded words cannot stand for its whole value (RFC 2047 5). */
+export function isStructured(lowerName: string): boolean {
+  return PARSED_FORMS.get(lowerName)?.includes('Text') === false || /^content-(?!description$)/.test(lowerName);
 }
 
 function field(name: string, form: HeaderForm, isAll = false): HeaderProperty {

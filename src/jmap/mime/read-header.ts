@@ -8,7 +8,7 @@ import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
 import { type HeaderField, headerText } from '../../mail/message/header.ts';
 import { readQuotedString } from '../../mail/message/quoted-string.ts';
 import { rawText } from '../../mail/message/raw-text.ts';
-import type { HeaderForm } from './header-properties.ts';
+import type { HeaderForm } from '../mime/header-properties.ts';
 import { MAX_FIELD_ADDRESSES, MAX_FIELD_BYTES, MAX_FIELD_CHARSETS } from './limits.ts';
 
 interface AddressGroup {

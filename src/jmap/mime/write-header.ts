@@ -6,13 +6,15 @@ import { MAX_HEADER_TEXT_BYTES, MAX_LINE_BYTES } from '../../mail/limits.ts';
 import { asEncodedWords } from '../../mail/message/encoded-word.ts';
 import type { Parameter } from '../../mail/message/parameters.ts';
 import { parseUtcDate } from '../core/json.ts';
-import type { HeaderForm } from './header-properties.ts';
+import { type HeaderForm, isStructured } from '../mime/header-properties.ts';
+import { quoted, SPECIAL_CHARACTER } from '../mime/read-header.ts';
 import { draftLimits, MAX_FIELD_BYTES } from './limits.ts';
-import { quoted, SPECIAL_CHARACTER } from './read-header.ts';
 
 const LINE_CHARACTERS = 76;
 /** After the backslashes of a quoted string, a word of this length still fits a line. */
 const LONG_WORD = /(?<![^ ])[^ ]{300}| {300}/;
+/** Their base64 may be folded anywhere. */
+const FOLDABLE_FIELDS = ['autocrypt', 'autocrypt-gossip', 'face'];
 
 const word = v.pipe(v.string(), v.maxBytes(draftLimits.wordBytes), v.regex(/^\P{Cc}*$/u));
 const displayName = v.nullish(text(draftLimits.wordBytes));
@@ -21,8 +23,7 @@ const groups = list(v.object({ name: displayName, addresses }), draftLimits.list
 const bracketed = list(v.pipe(word, v.regex(/^[^ <>]+$/)), draftLimits.listItems);
 
 /** Each returns what follows the colon and its blank, or undefined for an invalid value. */
-const WRITERS: Record<Exclude<HeaderForm, 'Raw'>, (value: unknown) => string | undefined> = {
-  Text: writer(text(MAX_HEADER_TEXT_BYTES), writeText),
+const WRITERS: Record<Exclude<HeaderForm, 'Raw' | 'Text'>, (value: unknown) => string | undefined> = {
   Addresses: writer(addresses, writeAddresses),
   GroupedAddresses: writer(groups, (all) => all.map(writeGroup).filter(Boolean).join(', ')),
   MessageIds: writer(bracketed, (ids) => ids.map((id) => `<${id}>`).join(' ')),
@@ -32,9 +33,9 @@ const WRITERS: Record<Exclude<HeaderForm, 'Raw'>, (value: unknown) => string | u
 
 /** The field with its line end. Undefined if the value does not have this form, or is too long. */
 export function writeHeader(name: string, form: HeaderForm, value: unknown): string | undefined {
-  const written = form === 'Raw' ? value : WRITERS[form](value);
+  const written = form === 'Raw' ? value : form === 'Text' ? writeTextField(name, value) : WRITERS[form](value);
   if (typeof written !== 'string' || written.length > MAX_FIELD_BYTES) return undefined;
-  const field = form === 'Raw' ? `${name}:${written}` : fold(`${name}:`, written);
+  const field = form === 'Raw' ? foldLongLines(`${name}:${written}`) : fold(`${name}:`, written);
   return field.split('\r\n').every(isValidLine) ? `${field}\r\n` : undefined;
 }
 
@@ -68,6 +69,31 @@ function fold(start: string, value: string): string {
     line = `${isFull ? '' : line} ${next}`;
   }
   return [...lines, line].join('\r\n');
+}
+
+/** A client may give a raw field as one line of any length. */
+function foldLongLines(field: string): string {
+  const folded = (line: string): string => {
+    const startLength = line.search(/[^ \t] [^ \t]/) + 1;
+    const isKept = line.length <= MAX_LINE_BYTES || startLength === 0;
+    return isKept ? line : fold(line.slice(0, startLength), line.slice(startLength + 1));
+  };
+  return field.split('\r\n').map(folded).join('\r\n');
+}
+
+/** ASCII stays as it is wherever it fits a line: programs that read Autocrypt or List-Unsubscribe decode nothing. */
+function writeTextField(name: string, value: unknown): string | undefined {
+  if (typeof value !== 'string' || value.length > MAX_HEADER_TEXT_BYTES) return undefined;
+  const lowerName = name.toLowerCase();
+  const line = value.replace(/\p{Cc}+/gu, ' ');
+  const isAscii = /^[ -~]*$/.test(line);
+  const trimmed = line.trim();
+  if (lowerName === 'return-path' && isAscii) return trimmed.startsWith('<') ? trimmed : `<${trimmed}>`;
+  if (isStructured(lowerName)) return isAscii ? trimmed : undefined;
+  const fits = (text: string): boolean => fold(`${name}:`, text).split('\r\n').every(isValidLine);
+  if (isAscii && FOLDABLE_FIELDS.includes(lowerName))
+    return fits(trimmed) ? trimmed : trimmed.replace(/[\w+/]{72}(?=[^ ])/g, '$& ');
+  return isAscii && line === trimmed && !/=\?[^? ]*\?[bq]\?/i.test(line) && fits(line) ? line : writeText(line);
 }
 
 function writeText(value: string): string {
