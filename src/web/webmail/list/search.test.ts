@@ -28,18 +28,62 @@ test('webmail search: in: takes a role, a name, a path or anywhere', () => {
   assert.equal(parse('in:anywhere').filter, null);
 });
 
+test('webmail search: OR, NOT and brackets: group terms, and OR binds more closely than AND', () => {
+  const filterOf = (text: string) => parse(`in:anywhere ${text}`).filter;
+  const group = (operator: string, ...conditions: object[]) => ({ operator, conditions });
+  const either = group('OR', { from: 'mara' }, { from: 'tom' });
+  for (const text of ['van from:mara OR from:tom', 'van AND from:(mara ODER tom)', '(van (from:mara | from:tom'])
+    assert.deepEqual(filterOf(text), group('AND', { text: 'van' }, either), text);
+  const neither = group('NOT', group('AND', { text: 'a' }, { text: 'b' }));
+  assert.deepEqual(filterOf('NOT (a b) OR c'), group('OR', neither, { text: 'c' }));
+  assert.deepEqual(parse('in:work OR in:trash').folderId, undefined);
+  assert.deepEqual(parse('Re: this or "OR" 10:30 :) "id:7"').terms, ['Re:', 'this', 'or', 'OR', '10:30', ':)', 'id:7']);
+  assert.deepEqual(parse('OR a'), { invalidTerm: 'OR' });
+});
+
+test('webmail search: file names and sizes: become their conditions', () => {
+  const conditions = [{ attachmentName: '"floor plan"' }, { minSize: 1_500_001 }, { maxSize: 2_000 }, { maxSize: 70 }];
+  const { filter } = parse('in:anywhere filename:"floor plan" larger:1,5 MB smaller:2k smaller:70');
+  assert.deepEqual(filter, { operator: 'AND', conditions });
+});
+
 test('webmail search: a date: means local midnight, without fractions of a second', () => {
   const after = `${new Date(2026, 1, 3).toISOString().slice(0, 19)}Z`;
   for (const date of ['2026-02-03', '3.2.2026']) assert.deepEqual(parse(`in:anywhere after:${date}`).filter, { after });
 });
 
 test('webmail search: an invalid value: is reported, not ignored', () => {
-  for (const invalidTerm of ['before:2026-02-30', 'after:soon', 'is:constructor', 'in:nowhere'])
+  for (const invalidTerm of [
+    'before:2026-02-30',
+    'after:soon',
+    'is:constructor',
+    'in:nowhere',
+    'larger:big',
+    'form:mara',
+    'OR',
+    'from:',
+  ])
     assert.deepEqual(parse(`word ${invalidTerm}`), { invalidTerm });
 });
 
 test('webmail search: any input: gives a filter, or names a part of the input', () => {
-  const unit = fc.constantFrom('"', '-', ' ', 'in:', 'from:', 'after:', 'work', '1.', '2026', '\\');
+  const unit = fc.constantFrom(
+    '"',
+    '-',
+    ' ',
+    'in:',
+    'from:',
+    ' OR ',
+    'NOT ',
+    '(',
+    ')',
+    'larger:',
+    'after:',
+    'work',
+    '1.',
+    '2026',
+    '\\',
+  );
   const holds = (text: string): boolean => {
     const result = parseSearch(text, mailboxes);
     return 'invalidTerm' in result ? text.includes(result.invalidTerm) : !result.terms.includes('');

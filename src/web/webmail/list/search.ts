@@ -2,6 +2,7 @@
 import { folderTree, isTrashOrJunk } from '../client/folder-tree.ts';
 import type { EmailState } from '../client/patches.ts';
 import type { Mailbox } from '../client/types.ts';
+import { InvalidTerm, parseSyntax, type SearchNode, type Term } from './search-syntax.ts';
 
 /** What a list shows. */
 export interface Scope {
@@ -21,7 +22,7 @@ export function isInScope({ folderId, excludedIds }: Scope, { mailboxIds }: Emai
   return Object.keys(mailboxIds).some((id) => (folderId === undefined ? !excludedIds.includes(id) : id === folderId));
 }
 
-const TERM = /(-?)(?:(from|to|cc|bcc|subject|body|has|is|before|after|in):\s*)?("[^"]*"?|\S+)/gi;
+const TEXT_OPERATORS = ['text', 'from', 'to', 'cc', 'bcc', 'subject', 'body'];
 
 const fixedConditions = new Map<string, object>([
   ['has:attachment', { hasAttachment: true }],
@@ -33,23 +34,48 @@ const fixedConditions = new Map<string, object>([
 ]);
 
 export function parseSearch(text: string, mailboxes: readonly Mailbox[]): Scope | { readonly invalidTerm: string } {
-  const conditions: object[] = [];
-  const terms: string[] = [];
-  let folderId: string | undefined;
-  let excludedIds = mailboxes.filter(isTrashOrJunk).map(({ id }) => id);
-  for (const [term, negation, name = 'text', raw = ''] of text.replace(/[„“”]/g, '"').matchAll(TERM)) {
-    const [operator, value] = [name.toLowerCase(), raw.replaceAll('"', '').trim()];
-    if (operator === 'in' && !negation) excludedIds = [];
-    if (value === '' || (operator === 'in' && value.toLowerCase() === 'anywhere')) continue;
-    const condition = conditionOf(operator, value, mailboxes);
-    if (condition === undefined) return { invalidTerm: term };
-    if ('inMailbox' in condition && !negation) folderId = condition.inMailbox as string;
-    if (['text', 'subject', 'body'].includes(operator) && !negation) terms.push(value);
-    conditions.push(negation ? { operator: 'NOT', conditions: [condition] } : condition);
+  try {
+    const root = parseSyntax(text);
+    const conditions = root.children.flatMap((node) => filtersOf(node, mailboxes));
+    const wanted = wantedTerms(root).filter(({ value }) => value !== '');
+    const excludedIds = wanted.some(({ operator }) => operator === 'in')
+      ? []
+      : mailboxes.filter(isTrashOrJunk).map(({ id }) => id);
+    const folderId = conditions.findLast((each) => 'inMailbox' in each)?.inMailbox as string | undefined;
+    if (excludedIds.length > 0) conditions.push({ inMailboxOtherThan: excludedIds });
+    const terms = wanted.flatMap(({ operator, value }) =>
+      ['text', 'subject', 'body'].includes(operator) ? value : [],
+    );
+    return { filter: allOf(conditions) ?? null, folderId, excludedIds, isSearch: true, terms };
+  } catch (error) {
+    if (error instanceof InvalidTerm) return { invalidTerm: error.message };
+    throw error;
   }
-  if (excludedIds.length > 0) conditions.push({ inMailboxOtherThan: excludedIds });
-  const filter = conditions.length > 1 ? { operator: 'AND', conditions } : (conditions[0] ?? null);
-  return { filter, folderId, excludedIds, isSearch: true, terms };
+}
+
+/** The terms that are not negated. */
+function wantedTerms(node: SearchNode): Term[] {
+  if (!('children' in node)) return [node];
+  return node.operator === 'NOT' ? [] : node.children.flatMap(wantedTerms);
+}
+
+/** All of them must match. Throws InvalidTerm. */
+function filtersOf(node: SearchNode, mailboxes: readonly Mailbox[]): object[] {
+  if ('children' in node) {
+    const lists = node.children.map((child) => filtersOf(child, mailboxes));
+    if (node.operator === 'AND') return lists.flat();
+    const conditions = lists.flatMap((list) => allOf(list) ?? []);
+    return conditions.length === 0 ? [] : [{ operator: node.operator, conditions }];
+  }
+  const { source, operator, value } = node;
+  if (operator === 'text' ? value === '' : operator === 'in' && value.toLowerCase() === 'anywhere') return [];
+  const condition = value === '' ? undefined : conditionOf(operator, value, mailboxes);
+  if (condition === undefined) throw new InvalidTerm(source);
+  return [condition];
+}
+
+function allOf(conditions: readonly object[]): object | undefined {
+  return conditions.length > 1 ? { operator: 'AND', conditions } : conditions[0];
 }
 
 function conditionOf(operator: string, value: string, mailboxes: readonly Mailbox[]): object | undefined {
@@ -59,11 +85,29 @@ function conditionOf(operator: string, value: string, mailboxes: readonly Mailbo
     const date = startOfDay(value);
     return date && { [operator]: date.toISOString().replace('.000', '') };
   }
-  if (operator !== 'in') return { [operator]: /\s/.test(value) ? `"${value}"` : value };
+  if (operator === 'larger' || operator === 'smaller') {
+    const sizeBytes = parseSize(lower);
+    return sizeBytes === undefined
+      ? undefined
+      : operator === 'larger'
+        ? { minSize: sizeBytes + 1 }
+        : { maxSize: sizeBytes };
+  }
+  const phrase = /\s/.test(value) ? `"${value}"` : value;
+  if (operator === 'filename') return { attachmentName: phrase };
+  if (operator !== 'in') return TEXT_OPERATORS.includes(operator) ? { [operator]: phrase } : undefined;
   const mailbox =
     folderTree(mailboxes).find(({ path }) => path.toLowerCase() === lower)?.mailbox ??
     mailboxes.find(({ role, name }) => role === lower || name.toLowerCase() === lower);
   return mailbox && { inMailbox: mailbox.id };
+}
+
+/** Reads 500, 200k, 1.5MB and 1,5 MB, in the decimal units in which the sizes of files are shown. */
+function parseSize(text: string): number | undefined {
+  const [, amount, unit = ''] = /^(\d{1,10}(?:[.,]\d\d?)?)\s*([kmg]?)b?$/.exec(text) ?? [];
+  if (amount === undefined) return undefined;
+  const sizeBytes = Math.round(Number(amount.replace(',', '.')) * 1_000 ** ['', 'k', 'm', 'g'].indexOf(unit));
+  return Number.isSafeInteger(sizeBytes + 1) ? sizeBytes : undefined;
 }
 
 /** Reads 2026-12-24 and 24.12.2026, in the browser's time zone. */
