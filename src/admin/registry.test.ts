@@ -85,6 +85,12 @@ test('registry: every row that a command returns has exactly its columns', async
   const owner = { guid, address: 'a@example.test', aliases: [], name: '', type: 'user' };
   const calendar = { kind: 'calendar', name: 'default', owner, properties: {}, access: 'manage', syncToken: '' };
   Object.assign(cluster.copyAnswers, { 'dav-home': { principal: owner, collections: [calendar] }, 'dav-shares': [] });
+  cluster.copyAnswers['dav-publication'] = {
+    calendar: 'default',
+    detail: 'full',
+    secret: '0'.repeat(48),
+    createdMs: 0,
+  };
   cluster.copyAnswers['passkeys'] = [{ id: 'a', name: 'Phone', site: 'example.test', publicKey: 'b', createdMs: 1 }];
   cluster.copyAnswers['get-limits'] = { retentionMs: null, warningBytes: null, storageBytes: null, messages: null };
   cluster.copyAnswers['deleted-items'] = [

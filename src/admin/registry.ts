@@ -2,6 +2,7 @@
  * The one registry of commands. `execute` is the only way in, for the shell as for HTTP: it finds the command, checks
  * the caller's role and domains, validates the parameters by its schema, honours -WhatIf and runs the handler.
  */
+
 import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
@@ -23,6 +24,7 @@ import { parametersOf, trimValues } from './parameters.ts';
 import type { Permission } from './permissions.ts';
 import { isAllowed } from './permissions.ts';
 import * as policyCommands from './policy/commands.ts';
+import * as publishingCommands from './publishing/commands.ts';
 import * as quarantineCommands from './quarantine/commands.ts';
 import * as peopleCommands from './recipients/commands.ts';
 import * as ruleCommands from './rules/commands.ts';
@@ -82,6 +84,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(internetCommands),
   ...Object.values(mailflowCommands),
   ...Object.values<Command>(transportRuleCommands),
+  ...Object.values<Command>(publishingCommands),
   ...Object.values<Command>(quarantineCommands),
   ...Object.values(policyCommands),
   ...Object.values(storageCommands),

@@ -296,6 +296,9 @@ export const neededLevel = {
   // Schema 29: [links between threads](docs/reference/jmap-queries.md#threads). Below: a reply whose References lack
   // the first message starts a new thread, and stays there.
   threadLinks: 9,
+  // [Published calendars](docs/guide/calendar-publishing.md). Below: `-CalendarPublishingEnabled` and
+  // `Set-MailboxCalendarFolder` are refused.
+  publishedCalendars: 9,
   // Contacts of more than 1 MB. Below: they are refused, and an import leaves out their photo.
   largeContacts: 9,
   // The [senders of outside organisers](docs/guide/meetings.md#outside-organisers). Below: only mail from the

@@ -24,8 +24,10 @@ const bareAddress = (address: unknown): string =>
     .toLowerCase()
     .replace(/^mailto:/, '');
 
+export const ownAddressSet = (addresses: readonly string[] = []): Set<string> => new Set(addresses.map(bareAddress));
+
 /** Undefined if the event leaves its time free. */
-function busyTypeOf(event: Jcal, own: ReadonlySet<string>): BusyPeriod['type'] | undefined {
+export function busyTypeOf(event: Jcal, own: ReadonlySet<string>): BusyPeriod['type'] | undefined {
   const status = keywordOf(event, 'status');
   if (status === 'CANCELLED' || keywordOf(event, 'transp') === 'TRANSPARENT') return undefined;
   const attendee = propertiesOf(event, 'attendee').find((property) => own.has(bareAddress(property[3])));
@@ -49,7 +51,7 @@ export function busyPeriods(
 ): BusyPeriod[] {
   if (object.componentType !== 'VEVENT') return [];
   const series = new Series(object, options.floatingZone);
-  const own = new Set(options.ownAddresses?.map(bareAddress));
+  const own = ownAddressSet(options.ownAddresses);
   let bounds: TimeRange | undefined;
   const throughout = (): TimeRange[] => {
     bounds ??= summarise(object);

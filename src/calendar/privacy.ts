@@ -16,7 +16,7 @@ const VISIBLE = new Map<string, RegExp | undefined>([
 ]);
 const RULE_PARTS = /^(freq|until|count|interval|wkst|by(second|minute|hour|day|monthday|yearday|weekno|month|setpos))$/;
 
-function visibleProperties(component: Jcal): JcalProperty[] {
+export function visibleProperties(component: Jcal): JcalProperty[] {
   const visible = component[1].filter(([name, , , value]) => {
     return VISIBLE.has(name) && (VISIBLE.get(name)?.test(String(value)) ?? true);
   });
@@ -31,6 +31,11 @@ function visibleProperties(component: Jcal): JcalProperty[] {
   });
 }
 
+export function visibleZone(zone: Jcal): Jcal {
+  const observances = zone[2].filter(([name]) => name === 'standard' || name === 'daylight');
+  return [zone[0], visibleProperties(zone), observances.map((one) => [one[0], visibleProperties(one), []])];
+}
+
 /** Masks every component, because an override repeats the text of its series. */
 export function maskPrivate(object: CalendarObject): string {
   const label: JcalProperty[] = [
@@ -41,9 +46,6 @@ export function maskPrivate(object: CalendarObject): string {
   const used = new Set(masked.flatMap(([, properties]) => properties.map((one) => parameterOf(one, 'tzid'))));
   const zones = jcalOf(object.root)[2]
     .filter((one) => one[0] === 'vtimezone' && used.has(textOf(one, 'tzid') ?? ''))
-    .map((zone): Jcal => {
-      const observances = zone[2].filter(([name]) => name === 'standard' || name === 'daylight');
-      return [zone[0], visibleProperties(zone), observances.map((one) => [one[0], visibleProperties(one), []])];
-    });
+    .map(visibleZone);
   return printJcal(['vcalendar', [...CALENDAR_HEADER], [...zones, ...masked]]);
 }

@@ -18,7 +18,7 @@ export interface Summary extends TimeRange {
 }
 
 /** An unknown CLASS counts as PRIVATE (RFC 5545 3.8.1.3). */
-export function isPrivate({ components }: CalendarObject): boolean {
+export function isPrivate({ components }: Pick<CalendarObject, 'components'>): boolean {
   const classes = components.flatMap((component) => propertiesOf(jcalOf(component), 'class'));
   return classes.some((property) => !['PUBLIC', ''].includes(String(property[3]).trim().toUpperCase()));
 }

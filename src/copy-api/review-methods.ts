@@ -18,6 +18,7 @@ export const accessTypes = [
   'Session',
   'FullAccess',
   'FolderRight',
+  'PublishedCalendar',
   'SendAs',
   'Forwarding',
   'UserForwarding',
@@ -61,7 +62,7 @@ const entrySchema = v.object({
   /** Whether mail can leave the caller's domains this way. Absent if the entry sends no mail on. */
   isExternal: v.optional(v.boolean()),
   /** Why the entry has no effect at present. */
-  suspendedBy: v.optional(v.picklist(['lock', 'policy', 'absence'])),
+  suspendedBy: v.optional(v.picklist(['lock', 'policy', 'absence', 'publishing'])),
   /** A script of the user that runs because the organisation's script includes it. Deactivation does not stop it. */
   includedScript: v.optional(v.string()),
   /** The identity of the rule that makes a copy. Only commands set it. */

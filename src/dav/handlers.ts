@@ -1,5 +1,6 @@
 /** All handlers of the calendar service. This file and the libraries behind it are loaded for the first request. */
 
+import { publicationHandlers } from './publishing/publication-handlers.ts';
 import { freeBusyHandlers } from './scheduling/busy-time.ts';
 import { invitationHandlers } from './scheduling/invitation-handlers.ts';
 import { addressListHandlers } from './service/address-list-handlers.ts';
@@ -14,6 +15,7 @@ export const handlers: Handlers = {
   ...invitationHandlers,
   ...collectionHandlers,
   ...personalHandlers,
+  ...publicationHandlers,
   ...readHandlers,
   ...writeHandlers,
   ...freeBusyHandlers,

@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { neededLevel } from '../base/format-levels.ts';
 import { commandHosts } from '../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../base/wire/method.ts';
-import { count, list, mailAddress, text } from '../base/wire/schemas.ts';
+import { count, list, mailAddress, matching, text } from '../base/wire/schemas.ts';
 import { calendarFilter, dataRequest, timeRange } from '../calendar/filter-schema.ts';
 import { cardFilter, cardRequest } from '../contacts/filter-schema.ts';
 import { mailboxGuid } from '../copy-api/copy-protocol.ts';
@@ -153,7 +153,23 @@ export type Invitation = Checked<typeof invitation>;
 const importOutcome = v.union([v.picklist(['added', 'updated', 'unchanged']), v.object({ refusal: v.string() })]);
 export type ImportOutcome = Checked<typeof importOutcome>;
 
+export const publishedDetail = v.picklist(['freeBusy', 'full']);
+const secret = matching(/^[0-9a-f]{48}$/);
+const publication = v.nullable(v.object({ calendar: v.string(), detail: publishedDetail, secret, createdMs: count }));
+const publishedState = v.object({
+  /** It changes whenever the file may. */
+  version: v.string(),
+  detail: publishedDetail,
+  name: v.string(),
+  colour: v.optional(v.string()),
+  zoneName: v.optional(v.string()),
+  /** The owner's address, if the user directory decides whether her account is enabled. */
+  directoryUser: v.optional(v.string()),
+});
+export type PublishedState = Checked<typeof publishedState>;
+
 const common = { callers: commandHosts, timeoutMs: davLimits.callTimeoutMs, level: neededLevel.calendars } as const;
+const publishing = { ...common, level: neededLevel.publishedCalendars } as const;
 
 export const davMethods = {
   /** A mailbox or group of the user's customer, by address. Null if there is none in this storage group. */
@@ -200,6 +216,32 @@ export const davMethods = {
   share: defineMethod('dav-share', {
     ...common,
     request: v.object({ ...target, grantee: v.object({ ...share.entries, level: v.nullable(shareLevel) }) }),
+  }),
+  /** For the calendar's owner. Null if it is not published. */
+  publication: defineMethod('dav-publication', { ...publishing, request: v.object(target), response: publication }),
+  /** A null change ends the URL. A calendar that is published keeps its secret, unless the change `renews` it. */
+  publish: defineMethod('dav-publish', {
+    ...publishing,
+    request: v.object({
+      ...target,
+      change: v.nullable(v.object({ detail: publishedDetail, secret, renews: v.boolean() })),
+      source: v.picklist(['administrator', 'self-service']),
+    }),
+    response: publication,
+  }),
+  /** For a subscriber, who has only the secret. Null if that opens nothing. */
+  publishedState: defineMethod('dav-published-state', {
+    ...publishing,
+    request: v.object({ owner: mailboxGuid, secret }),
+    response: v.nullable(publishedState),
+  }),
+  /** One page of events as a subscriber sees them. `after`: 0, or the last `next`. `detail`: that of the state. */
+  publishedPage: defineMethod('dav-published-page', {
+    ...publishing,
+    request: v.object({ owner: mailboxGuid, secret, detail: publishedDetail, after: count }),
+    response: v.nullable(
+      v.object({ events: v.array(v.object({ id: v.string(), text: v.string() })), next: v.nullable(count) }),
+    ),
   }),
   /** One page of the objects that match the filter. `next` is the `after` of the following page. */
   query: defineMethod('dav-query', {

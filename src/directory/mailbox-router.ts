@@ -25,7 +25,7 @@ interface RouterOptions {
 }
 
 /** `address` is a hint: the storage group that lists it is asked first. */
-type Wanted = { readonly guid: string; readonly address: string };
+type Wanted = { readonly guid: string; readonly address?: string };
 
 export class MailboxRouter {
   readonly #options: RouterOptions;

@@ -30,6 +30,13 @@ export const accountPolicySettings = {
     byDefault: false,
     description: 'Whether all users need a second factor on the web page, and app passwords in mail clients.',
   },
+  allowsPublishing: {
+    name: 'CalendarPublishingEnabled',
+    kind: 'truth',
+    level: neededLevel.publishedCalendars,
+    byDefault: false,
+    description: 'Whether calendars may be published at secret URLs. While it is false, no such URL works.',
+  },
 } as const satisfies Settings;
 
 /** Raising `pageGeneration` ends all web sessions for good, also in storage groups that are offline. */

@@ -86,6 +86,19 @@ export const mailboxSettings = {
   },
 } as const satisfies Settings;
 
+/** How much a published calendar shows, and what commands call that. */
+export const PUBLISHED_DETAILS = { freeBusy: 'AvailabilityOnly', full: 'FullDetails' } as const;
+
+/** The secret URL of a calendar. */
+export interface Publication {
+  /** The last part of the calendar's CalDAV URL, which a rename does not change. */
+  readonly calendar: string;
+  readonly detail: keyof typeof PUBLISHED_DETAILS;
+  /** It is not hashed, because the owner needs the URL again for each further subscriber. */
+  readonly secret: string;
+  readonly createdMs: number;
+}
+
 /** Further rows of that table, which no parameter sets. From format level 8 on. */
 export interface InternalSettings {
   /** By domain of its addresses: the domain's id when the mailbox was last removed. */
@@ -106,6 +119,8 @@ export interface InternalSettings {
   readonly senderLists: { readonly blocked: readonly string[]; readonly allowed: readonly string[] };
   /** Canonical and sorted (store/recipients/directory-aliases.ts). From format level 9 on. */
   readonly directoryAliases: readonly string[];
+  /** See store/mailbox-settings/plan-publications.ts. From format level 9 on. */
+  readonly publications: readonly Publication[];
 }
 export type InternalChange = { readonly [K in keyof InternalSettings]?: InternalSettings[K] | null };
 

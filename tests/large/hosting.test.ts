@@ -115,6 +115,7 @@ function ownParameters(command: Command): Row {
     ...(name.includes('Sieve') && { Mailbox: ANNA }),
     ...(name.endsWith('FolderPermission') && { Identity: `${ANNA}:/Calendar` }),
     ...(name === 'Add-MailboxFolderPermission' && { AccessRights: 'Reviewer' }),
+    ...(name === 'Set-MailboxCalendarFolder' && { Identity: `${ANNA}:/Calendar`, PublishEnabled: true }),
     ...(name === 'Set-CASMailbox' && { PopEnabled: false }),
     ...(name.includes('SenderFilter') && { Mailbox: ANNA }),
     ...(name === 'Set-SenderFilterConfig' && { Block: 'spam.test' }),

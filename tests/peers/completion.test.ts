@@ -48,6 +48,7 @@ for (const [shell, ask] of Object.entries(shells)) {
       'Get-Mailbox',
       'Get-MailboxAccess',
       'Get-MailboxAutoReplyConfiguration',
+      'Get-MailboxCalendarFolder',
       'Get-MailboxDatabase',
       'Get-MailboxErasure',
       'Get-MailboxFolderPermission',

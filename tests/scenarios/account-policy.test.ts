@@ -46,7 +46,12 @@ test('minimum password length: every command that takes a clear password: refuse
 
 test("account policy: a domain administrator: reads it, and sets only her own users' protocols", async (t) => {
   const { run } = await start(t);
-  const defaults = { MinPasswordLength: 1, QuotaNotificationSchedule: 'Never', RequireSecondFactor: false };
+  const defaults = {
+    MinPasswordLength: 1,
+    QuotaNotificationSchedule: 'Never',
+    RequireSecondFactor: false,
+    CalendarPublishingEnabled: false,
+  };
   assert.deepEqual(await run('Get-OrganizationConfig', {}, 'a.test'), [defaults]);
   await assert.rejects(run('Set-OrganizationConfig', defaults, 'a.test'), { code: 'PermissionDenied' });
   await assert.rejects(run('Set-CASMailbox', { Identity, ImapEnabled: false }, 'b.test'), { code: 'MailboxNotFound' });

@@ -286,6 +286,8 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['Spam never reaches a calendar', MEETING_TRUST, 'meetings: spam, blocked senders'],
   ['A room accepts no booking', 'tests/scenarios/meeting-rooms.test.ts', 'rooms: requests at once'],
   ['A [share]', 'src/dav/sharing.test.ts', 'sharing: each level:'],
+  ['A [share]', 'src/calendar/files/published-event.test.ts', 'published event: private, or free/busy only:'],
+  ["A published calendar's URL", 'tests/scenarios/calendar-publishing.test.ts', 'publishing: a lock, removal,'],
   ['A created [submission]', SENDING, 'the node, the hub or the front end fails after any record:'],
   ['A created [submission]', SENDING, 'the mailbox moves before the hub has confirmed:'],
   ['A canceled one', SENDING, 'held: outlasts its email, a purge, a failover and a move, unless it is canceled'],

@@ -25,7 +25,7 @@ import { searchMethods } from '../../copy-api/search-methods.ts';
 import { senderMethods } from '../../copy-api/sender-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { signInMethods } from '../../copy-api/sign-in/sign-in-methods.ts';
-import { davMethods } from '../../dav/protocol.ts';
+import { type Access, davMethods } from '../../dav/protocol.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { parsePolicySettingName, policySettingName } from '../../mail/policy/policy-part.ts';
 import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
@@ -201,10 +201,12 @@ const sharedRules: readonly Rule[] = [
 
 /** The commands act as the owner (recipients/access/collection-shares.ts). */
 const shareRules: readonly Rule[] = [
-  rule(davMethods.home, (request, ask, view) => {
-    mustBeOwn(view, request.user.address);
-    return ask(davMethods.home, request);
-  }),
+  ...[davMethods.home, davMethods.publication, davMethods.publish].map((method: Method<Access, unknown>) =>
+    rule(method, (request, ask, view) => {
+      mustBeOwn(view, request.user.address);
+      return ask(method, request);
+    }),
+  ),
   rule(davMethods.shares, async (request, ask, view) => {
     mustBeOwn(view, request.user.address);
     const shares = await ask(davMethods.shares, request);

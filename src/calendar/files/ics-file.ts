@@ -11,7 +11,7 @@ import {
   propertyLine,
   unfoldedLines,
 } from '../content-lines.ts';
-import { parameterOf } from '../jcal.ts';
+import { type JcalProperty, parameterOf } from '../jcal.ts';
 import { calendarLimits } from '../limits.ts';
 import { withOwnAlarms } from '../user-alarms.ts';
 import { ianaNameOf } from '../zones.ts';
@@ -218,8 +218,9 @@ class Exporter {
 export async function* joinCalendar(
   objects: AsyncIterable<string> | Iterable<string>,
   { name, colour }: CalendarDetails = {},
+  furtherHeader: readonly JcalProperty[] = [],
 ): AsyncGenerator<string> {
-  const header = [...CALENDAR_HEADER];
+  const header = [...CALENDAR_HEADER, ...furtherHeader];
   if (name) header.push(['x-wr-calname', {}, 'unknown', name.replace(/[\\;,]/g, '\\$&').replaceAll('\n', '\\n')]);
   if (colour) header.push(['x-apple-calendar-color', {}, 'unknown', colour]);
   yield `BEGIN:VCALENDAR\r\n${printProperties(header)}`;

@@ -82,6 +82,21 @@ export class DavClient {
     return response as ResponseOf<DavMethods[K]>;
   }
 
+  /** For a subscriber, who is no user. Null also if there is no such mailbox. */
+  async published<K extends 'publishedState' | 'publishedPage'>(
+    name: K,
+    request: RequestOf<DavMethods[K]> & { readonly owner: string },
+  ): Promise<ResponseOf<DavMethods[K]> | null> {
+    const ask = async (finder: CopyFinder) =>
+      await call((await this.#router.activeCopy(finder)).rpc, davMethods[name] as Method, request);
+    try {
+      return (await this.#router.run({ guid: request.owner }, ask)) as ResponseOf<DavMethods[K]>;
+    } catch (error) {
+      if (isProblem(error, 'MailboxNotFound')) return null;
+      throw error;
+    }
+  }
+
   /** A caller with many requests to other mailboxes saves a look-up for each. Pass the result for one HTTP request. */
   async withGroups(user: DavUser): Promise<DavUser> {
     if (user.groups?.isComplete) return user;

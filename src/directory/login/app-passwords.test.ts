@@ -107,6 +107,17 @@ test('app passwords: of a person in a directory: good while it has him enabled, 
   assert.deepEqual(directory.tried, []);
 });
 
+test('a secret URL: of a directory user: is checked like an app password', async () => {
+  const { authenticator, directory, store, clock, done } = await storyWithDirectory();
+  const mailbox = store.mailboxByAddress(CY) ?? assert.fail();
+  const isEnabled = (guid = mailbox.guid) =>
+    done(authenticator.isEnabledInDirectory({ address: CY, guid }, '192.0.2.1'));
+  assert.deepEqual([await isEnabled(), await isEnabled('0'.repeat(32))], [true, false]);
+  directory.disabled.add('clind');
+  await clock.advance(65_000);
+  assert.equal(await isEnabled(), false);
+});
+
 test('app passwords: he has left, and a newcomer has his address: they open nothing, and make no mailbox', async () => {
   const { directory, opens, tablet, first, second } = await storyWithDirectory();
   directory.people[0] = { id: 'new', identity: 'another', addresses: [CY], displayName: '' };

@@ -12,7 +12,7 @@ import { SingleFlight } from '../../base/async/single-flight.ts';
 import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem } from '../../base/problem.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { call } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
@@ -221,6 +221,16 @@ export class Authenticator {
     if (person === 'unavailable') return { outcome: 'unavailable' };
     if (!isOpen(person) || person?.access?.guid !== guid) return await this.refuse(remoteAddress);
     return await this.#enter(person, undefined, true);
+  }
+
+  /** For a mailbox that is linked to a directory entry. It is no login, so it delays none. Problem('Busy') */
+  async isEnabledInDirectory(
+    { address, guid }: { address: string; guid: string },
+    remoteAddress: string,
+  ): Promise<boolean> {
+    const person = await this.#askDirectory({ user: address, remoteAddress }, address);
+    if (person === 'unavailable') throw temporaryProblem('Busy', 'Cannot check the account: the directory is silent.');
+    return person?.access?.guid === guid;
   }
 
   /** Refuses a login whose proof the caller found wrong, with the same delay as a wrong password. */

@@ -10,6 +10,7 @@ import { type AccessEntry, reviewMethods } from '../../copy-api/review-methods.t
 import { collectionPath } from '../../mail/collection-names.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { levelOfRights, SHARE_ROLES } from '../../mail/share-levels.ts';
+import { PUBLISHED_DETAILS } from '../../settings/mailbox-settings.ts';
 import type { Collection } from '../../store/collections/collections.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { ANYONE } from '../../store/mailbox-state.ts';
@@ -81,6 +82,7 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
     ...folderRightEntries(store, mailbox, scope),
     ...inactiveRightEntries(store, mailbox),
     ...shareEntries(store, mailbox, scope),
+    ...publicationEntries(store, mailbox),
     ...ruleEntries(store, mailbox, scope),
     ...scriptEntries(store, mailbox),
     ...sendingEntries(store, mailbox, scope),
@@ -125,6 +127,17 @@ function shareEntries(store: CopyStore, mailbox: Mailbox, { domains }: Scope): r
     const address = held[0]?.address ?? '';
     const name = isInDomains(domains, address) ? address : '(outside your domains)';
     return { type: 'FolderRight', mailbox: mailbox.address, name, guid, granteeGuid: guid, details: folderList(held) };
+  });
+}
+
+/** Never with the secret. */
+function publicationEntries({ settings, collections }: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
+  return (settings.of(id).publications ?? []).map(({ calendar, detail, createdMs: sinceMs }) => {
+    const collection = { kind: 'calendar', name: calendar } as const;
+    const folder = collections.find(id, collection)?.folder;
+    const name = collectionPath(collection, folder && collections.properties(folder)['displayName']);
+    const details = PUBLISHED_DETAILS[detail];
+    return { type: 'PublishedCalendar', mailbox: address, name, details, sinceMs, isExternal: true };
   });
 }
 
@@ -220,7 +233,7 @@ async function externalForwardings(store: CopyStore, request: RequestOf<typeof r
     for (const mailbox of mailboxes) {
       if (groupIds.has(mailbox.id) || !isInDomains(domains, mailbox.address)) continue;
       const ways = [...forwardingEntries(store, mailbox, request), ...ruleEntries(store, mailbox, request)];
-      entries.push(...ways.filter(({ isExternal }) => isExternal));
+      entries.push(...ways.filter(({ isExternal }) => isExternal), ...publicationEntries(store, mailbox));
     }
     covered += limits.scriptOwnersATurn;
     if (covered >= limits.scriptOwnersAPage || entries.length >= limits.accessEntriesAPage) return { entries, next };

@@ -86,8 +86,8 @@ export function listed(store: CopyStore, mailbox: Mailbox): ListedMailbox {
   const { lockedMs } = store.recipients.account(mailbox.id);
   const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.recipients.recipients(mailbox.id) ?? {};
   const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
-  // The sender lists can be long, and have their own request.
-  const { senderLists: _, directoryAliases, ...settings } = store.settings.of(mailbox.id);
+  // The sender lists can be long, and publications have secrets. Both have their own request.
+  const { senderLists: _, publications: _secrets, directoryAliases, ...settings } = store.settings.of(mailbox.id);
   const importedScheme = importedSchemeOf(mailbox.credential);
   return {
     ...briefly(store, mailbox),

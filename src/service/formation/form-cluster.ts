@@ -344,6 +344,7 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
   const settings = {
     transport: { sendingLimits: advisedSendingLimits },
     keepsWitnessLogs: true,
+    accountPolicy: { allowsPublishing: true },
     ...(specification.manageSieve !== false && { manageSieve: { isEnabled: true } }),
     ...(specification.selfService !== false && {
       selfService: { isEnabled: true, isJmapEnabled: true, isDavEnabled: true },

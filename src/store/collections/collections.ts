@@ -19,11 +19,17 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { removeFolder } from '../change-folders.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Folder } from '../mail-store.ts';
+import {
+  type PublicationChange,
+  planEndOfPublications,
+  planPublication,
+} from '../mailbox-settings/plan-publications.ts';
 import { SHARED } from '../mailbox-state.ts';
 import type { MailboxStateQueries } from '../mailbox-state-queries.ts';
 import { folderOrProblem, mailboxOrProblem, planFolders } from '../messages/plan-folders.ts';
 import { planAppend } from '../messages/plan-messages.ts';
 import type { StoredMessages } from '../messages/stored-messages.ts';
+import type { ChangeSource } from '../notices/notice-text.ts';
 import { grantsOn } from '../sharing/folder-rights.ts';
 import type { GrantedRight } from '../sharing/granted-rights.ts';
 import { CollectionIndex } from './collection-index.ts';
@@ -99,7 +105,10 @@ export class Collections {
   /** Its objects become deleted items, and so does a record of its properties (retention/deleted-objects.ts). */
   async delete(folder: Folder): Promise<void> {
     const [properties, nowMs] = [this.properties(folder), Math.floor(this.#port.state().wallMs)];
-    const subject = displayNameOf(present(collectionOf(folder.name), 'It is a collection'), properties['displayName']);
+    const name = present(collectionOf(folder.name), 'It is a collection');
+    const subject = displayNameOf(name, properties['displayName']);
+    // It comes first, so that no later calendar of this name can inherit the URL.
+    if (name.kind === 'calendar') await this.unpublish(folder.mailboxId, name.name);
     const record = { uid: '', subject, text: JSON.stringify(properties), isDeleted: true };
     const bytes = printObject(record, COLLECTION_RECORD, nowMs);
     const messages = [{ bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: nowMs }];
@@ -108,6 +117,22 @@ export class Collections {
       return { facts: [planAppend(state, folderOrProblem(state, folder.id), messages, freed)], result: undefined };
     });
     await removeFolder(this.#port, () => ({ type: 'FoldersDeleted', folderIds: [folder.id] }));
+  }
+
+  /** The owner is notified of a new URL. Problem('MailboxNotFound'), and those of `planPublication`. */
+  publish(mailboxId: number, change: PublicationChange, source: ChangeSource): Promise<void> {
+    return this.#port.change((state) => {
+      const facts = planPublication(state, mailboxOrProblem(state, mailboxId).id, change);
+      if (facts.length > 0) this.#port.record(facts, source);
+    });
+  }
+
+  /** Problem('MailboxNotFound') */
+  unpublish(mailboxId: number, calendar: string): Promise<void> {
+    return this.#port.change((state) => {
+      const facts = planEndOfPublications(state, mailboxOrProblem(state, mailboxId).id, calendar);
+      if (facts.length > 0) this.#port.record(facts);
+    });
   }
 
   /** See old-objects.ts. */

@@ -115,8 +115,11 @@ export const settings: DataKind = {
   ...ONLY_MOVED,
   revoke: (state, { id }) => {
     const own = state.queries.settings.of(id);
-    if (own.senderLists === undefined || state.formatLevel < neededLevel.revokedLists) return [];
-    return [{ kind: 'SenderLists', name: '', facts: planMailboxSettings(state, id, { ...own, senderLists: null }) }];
+    if (state.formatLevel < neededLevel.revokedLists) return [];
+    const kinds = [own.senderLists && 'SenderLists', own.publications && 'PublishedCalendars'] as const;
+    const facts = planMailboxSettings(state, id, { ...own, senderLists: null, publications: null });
+    // A record has all settings, so one ends both kinds.
+    return kinds.flatMap((kind) => kind ?? []).map((kind, at) => ({ kind, name: '', facts: at === 0 ? facts : [] }));
   },
 };
 

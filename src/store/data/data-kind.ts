@@ -62,6 +62,7 @@ export interface Revocation {
     | 'Script'
     | 'FolderRight'
     | 'SenderLists'
+    | 'PublishedCalendars'
     | 'Sending';
   /** The name of the app password, passkey, script or folder. */
   readonly name: string;

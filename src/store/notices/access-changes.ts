@@ -1,9 +1,11 @@
-/** Finds the facts that open a new way into or out of a mailbox: credentials, forwardings and redirects. */
+/** Finds the facts that open a new way into or out of a mailbox: credentials, forwardings, redirects and URLs. */
+
 import { canonicalAddress } from '../../mail/address.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { includedActions, mayIncludePersonal, outgoingActions } from '../../mail/sieve/outgoing-actions.ts';
 import type { ScriptSet } from '../../mail/sieve/script-set.ts';
 import { addressIn, guidIn } from '../../mail/transit/recipient-reference.ts';
+import type { Publication } from '../../settings/mailbox-settings.ts';
 import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import type { Queries } from '../queries.ts';
@@ -16,6 +18,7 @@ export interface AccessChange {
     | 'app-password'
     | 'passkey'
     | 'second-factor'
+    | 'publication'
     | 'forwarding'
     | 'notification'
     | 'computed'
@@ -41,6 +44,8 @@ export function accessChangesOf(queries: Queries, fact: Fact, global: ScriptSet)
       return [{ kind: 'second-factor', detail: 'added' }];
     case 'SecondFactorRemoved':
       return [{ kind: 'second-factor', detail: 'removed' }];
+    case 'SettingsSet':
+      return newPublications(queries, fact);
     case 'ScriptsChanged':
       return newRedirects(queries.rules.scriptsOf(fact.mailboxId), fact, global);
     case 'TakersSet':
@@ -56,6 +61,15 @@ function replacesPassword(queries: Queries, { mailboxId, credential }: FactOf<'C
   const before = queries.mailboxById(mailboxId)?.credential ?? null;
   const hadLogin = before !== null || queries.identities.identityOf(mailboxId) !== undefined;
   return hadLogin && credential !== null && credential !== before;
+}
+
+/** A new URL, or more details at an existing one. */
+function newPublications(queries: Queries, { mailboxId, values }: FactOf<'SettingsSet'>): readonly AccessChange[] {
+  const after = JSON.parse(values.find(({ name }) => name === 'publications')?.json ?? '[]') as Publication[];
+  const before = queries.settings.of(mailboxId).publications ?? [];
+  const isKnown = ({ secret, detail }: Publication): boolean =>
+    before.some((each) => each.secret === secret && (each.detail === 'full' || detail === 'freeBusy'));
+  return after.filter((each) => !isKnown(each)).map(({ detail }) => ({ kind: 'publication', detail }));
 }
 
 function newTargets(queries: Queries, fact: FactOf<'TakersSet' | 'AnnotationsSet'>): readonly string[] {

@@ -20,6 +20,7 @@ const SUBJECTS = {
   'app-password': 'An app password was added to your account',
   passkey: 'A passkey was added to your account',
   'second-factor': 'The second factor of your account was changed',
+  publication: 'One of your calendars was published',
   forwarding: 'Your mail is forwarded to a new address',
   notification: 'A new address is notified of your mail',
   computed: 'Your mail is forwarded to a new address',
@@ -63,6 +64,8 @@ function sentenceOf({ kind, detail }: AccessChange): string {
   const text = oneLine(detail);
   if (kind === 'password') return 'A new password was set.';
   if (kind === 'second-factor') return `An authenticator app was ${text} as the second factor.`;
+  if (kind === 'publication')
+    return `A calendar was published. Anyone who has its link sees ${detail === 'full' ? 'its events' : 'its busy times'}.`;
   if (kind === 'forwarding') return `New mail can be forwarded to <${text}>.`;
   if (kind === 'notification') return `Notifications of new mail, which can quote it, can be sent to <${text}>.`;
   if (kind === 'large') return 'Your rules were changed. They can forward mail, and are too large to list the targets.';

@@ -10,6 +10,7 @@ import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { MAILBOXES_PER_TURN } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
+import { planEndOfPublications } from '../mailbox-settings/plan-publications.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { RecentMarks } from '../messages/recent-marks.ts';
 import { allMailboxes } from './all-mailboxes.ts';
@@ -125,9 +126,14 @@ export class StoredIdentities implements Identities {
   }
 
   #unbind(mailboxes: readonly Mailbox[]): Promise<void> {
-    return this.#port.change(({ queries }) => {
-      for (const { id: mailboxId } of mailboxes.filter(({ id }) => queries.identities.identityOf(id) !== undefined))
-        this.#port.record([{ type: 'IdentityBound', mailboxId, identity: null }]);
+    return this.#port.change((state) => {
+      const bound = mailboxes.filter(({ id }) => state.queries.identities.identityOf(id) !== undefined);
+      // Without the link, nothing would stop the URLs of a user whom the directory has disabled.
+      for (const { id: mailboxId } of bound)
+        this.#port.record([
+          ...planEndOfPublications(state, mailboxId),
+          { type: 'IdentityBound', mailboxId, identity: null },
+        ]);
     });
   }
 

@@ -2,7 +2,9 @@
  * Plans several changes to one mailbox before any is recorded, so that a refused one leaves the mailbox as it was.
  * Every planner sees the state before the change. The places where two of them interact are commented.
  */
+
 import type { Fact } from '../facts.ts';
+import { planEndOfPublications } from '../mailbox-settings/plan-publications.ts';
 import { planLimits } from '../mailbox-settings/plan-settings.ts';
 import { planMailboxSettings } from '../mailbox-settings/setting-rows.ts';
 import type { MailboxLimits } from '../mailbox-state.ts';
@@ -42,8 +44,12 @@ export function planChange(state: PlanContext, mailboxId: number, change: Mailbo
     isShared !== undefined && (change.isRoom === true) !== (queries.settings.of(mailboxId).isRoom === true);
   const internal = changesRoom ? { ...owner, isRoom: change.isRoom || null } : owner;
   const settings = internal === undefined ? (change.settings ?? change.senders) : { ...change.settings, ...internal };
-  const facts: Fact[] = [];
   const unbinds = change.unbinds === true && queries.identities.identityOf(mailboxId) !== undefined;
+  const converts = isShared !== undefined && isShared !== queries.access.isShared(mailboxId);
+  // Secret URLs end for good. This comes first, so that no unlock can bring one back.
+  const unpublishes = isLocked === true || converts || unbinds;
+  const facts: Fact[] = unpublishes ? [...planEndOfPublications(state, mailboxId)] : [];
+  const kept = { ...queries.settings.of(mailboxId), ...(unpublishes && { publications: null }) };
   // Another person may be bound next. This and a conversion record the old lock state, so they come first.
   if (unbinds) facts.push(...planEndOfSessions(state, mailboxId));
   if (isShared !== undefined) facts.push(...planType(state, mailboxId, isShared));
@@ -52,8 +58,7 @@ export function planChange(state: PlanContext, mailboxId: number, change: Mailbo
   if (credential !== undefined) facts.push(planCredential(state, mailboxId, credential, isShared));
   if (isLocked === false) facts.push(...planLock(state, mailboxId, null));
   if (limits !== undefined) facts.push(planLimits(state, mailboxId, limits));
-  if (settings !== undefined)
-    facts.push(...planMailboxSettings(state, mailboxId, { ...queries.settings.of(mailboxId), ...settings }));
+  if (settings !== undefined) facts.push(...planMailboxSettings(state, mailboxId, { ...kept, ...settings }));
   if (forwarding !== undefined) facts.push(...planForwarding(state, mailboxId, forwarding));
   if (unbinds) facts.push({ type: 'IdentityBound', mailboxId, identity: null });
   const named = names && planNames(state, mailboxId, names);

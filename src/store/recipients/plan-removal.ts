@@ -1,6 +1,8 @@
 /** Plans taking a mailbox out of use. */
+
 import { Problem } from '../../base/problem.ts';
 import type { Fact } from '../facts.ts';
+import { planEndOfPublications } from '../mailbox-settings/plan-publications.ts';
 import { mailboxOrProblem, type PlanContext } from '../messages/plan-folders.ts';
 import { planEndOfSessions } from './plan-account.ts';
 import { MOVED_TO, recipientAnnotation } from './recipient-annotations.ts';
@@ -18,6 +20,7 @@ export function planMailboxRemoval(state: PlanContext, mailboxId: number): Fact[
     );
   const hasLeft = state.queries.recipients.moveOf(mailboxId).storageGroup !== undefined;
   return [
+    ...planEndOfPublications(state, mailboxId),
     ...planEndOfSessions(state, mailboxId),
     { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
     // One that had left and was connected again would look as if it were on its way.

@@ -9,6 +9,7 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
 import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
+import { planEndOfPublications } from '../mailbox-settings/plan-publications.ts';
 import { mailboxNotFound, mailboxOrProblem, type PlanContext, planRenewal } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import { endSessions } from '../sign-in/plan-sign-in.ts';
@@ -257,14 +258,14 @@ export class StoredRecipients implements Recipients {
     return this.#port.change((state) => {
       const removed = state.queries.removedMailboxes().find(({ id }) => id === mailboxId);
       if (removed === undefined) throw mailboxNotFound(mailboxId);
-      // The source of a move still has web sessions, which may have been ended at the target.
+      // The source of a move still has web sessions and secret URLs, which may have been ended at the target.
       const ended = endSessions(mailboxId, state.queries.signIn.sessionsOf(mailboxId));
       const returned = planReturnOfMailbox(state, removed, address);
       // A sync token from the target of the move must not be taken for one of this copy of the collection.
       if (state.queries.recipients.moveOf(removed.id).storageGroup !== undefined)
         for (const folder of state.queries.folders(removed.id))
           if (!isMailFolder(folder)) this.#port.record([planRenewal(state, folder)]);
-      this.#port.record([...ended, ...returned]);
+      this.#port.record([...ended, ...planEndOfPublications(state, mailboxId), ...returned]);
       return mailboxOrProblem(state, mailboxId);
     });
   }

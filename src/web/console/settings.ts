@@ -120,6 +120,11 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
       'ExternalAudience',
     ],
   },
+  'Set-MailboxCalendarFolder': {
+    command: 'Get-MailboxCalendarFolder',
+    chosenBy,
+    columns: ['PublishEnabled', 'DetailLevel'],
+  },
   'Set-MailboxDatabase': {
     command: 'Get-MailboxDatabase',
     chosenBy,
@@ -136,7 +141,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   },
   'Set-OrganizationConfig': {
     command: 'Get-OrganizationConfig',
-    columns: ['MinPasswordLength', 'QuotaNotificationSchedule', 'RequireSecondFactor'],
+    columns: ['MinPasswordLength', 'QuotaNotificationSchedule', 'RequireSecondFactor', 'CalendarPublishingEnabled'],
   },
   'Set-SelfServiceSettings': {
     command: 'Get-SelfServiceSettings',

@@ -100,7 +100,7 @@ export function useFields<T extends object>(first: T) {
 }
 
 /** The field for the user's password, if the administrator requires it. `take` returns the input and clears it. */
-export function useConfirmation({ confirmsPassword, address }: Mailbox) {
+export function useConfirmation({ confirmsPassword, address }: Pick<Mailbox, 'confirmsPassword' | 'address'>) {
   const [password, setPassword] = useState('');
   const field = confirmsPassword && (
     <>

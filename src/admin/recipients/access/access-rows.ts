@@ -29,6 +29,7 @@ const endings: Readonly<Record<AccessType, Ending>> = {
   Session: (words) => (words.guid ? `Remove-MailboxPermission ${words.mailbox} -User ${words.guid}` : revoke(words)),
   FullAccess: ({ mailbox, name }) => `Remove-MailboxPermission ${mailbox} -User ${name}`,
   FolderRight: revoke,
+  PublishedCalendar: revoke,
   SendAs: ({ mailbox, name }) => `Remove-ADPermission ${mailbox} -User ${name}`,
   Forwarding: ({ mailbox }) => `Set-Mailbox ${mailbox} -ForwardingAddress none`,
   UserForwarding: revoke,
@@ -67,7 +68,7 @@ export const accessEntryColumns: readonly Column[] = [
     name: 'SuspendedBy',
     type: 'text',
     description:
-      "Why it has no effect at present: AccountDisabled, ExternalRedirect, or StorageGroup if the user of a folder right is not in the folder's. Otherwise null.",
+      "Why it has no effect at present: AccountDisabled, ExternalRedirect, CalendarPublishingEnabled, or StorageGroup if the user of a folder right is not in the folder's. Otherwise null.",
   },
   { name: 'Since', type: 'time', description: 'When the credential was created or the session began.' },
   {
@@ -77,7 +78,12 @@ export const accessEntryColumns: readonly Column[] = [
   },
 ];
 
-const settingNames = { lock: 'AccountDisabled', policy: 'ExternalRedirect', absence: 'StorageGroup' };
+const settingNames = {
+  lock: 'AccountDisabled',
+  policy: 'ExternalRedirect',
+  absence: 'StorageGroup',
+  publishing: 'CalendarPublishingEnabled',
+};
 
 /** `user`: the address of the mailbox that was asked about. */
 export function accessEntryRow(entry: AccessEntry, user = entry.mailbox): Row {

@@ -32,7 +32,7 @@ export const shareColumns: readonly Column[] = [
   },
 ];
 
-interface FoundCollection {
+export interface FoundCollection {
   readonly identity: string;
   readonly storageGroup: string;
   readonly target: Target;
@@ -87,7 +87,7 @@ function sharesOf(context: AdminContext, { storageGroup, target }: FoundCollecti
   return context.askActiveCopy(storageGroup, davMethods.shares, target);
 }
 
-async function findCollection(context: AdminContext, identity: string): Promise<FoundCollection> {
+export async function findCollection(context: AdminContext, identity: string): Promise<FoundCollection> {
   const [first, ...others] = await findCollections(context, identity);
   if (first !== undefined && others.length === 0) return first;
   const choices = [first, ...others].map((each) => each?.identity).join(', ');
@@ -95,7 +95,7 @@ async function findCollection(context: AdminContext, identity: string): Promise<
 }
 
 /** A collection is found by its display name, and by the last segment of its URL, which is unique. */
-async function findCollections(context: AdminContext, identity: string): Promise<FoundCollection[]> {
+export async function findCollections(context: AdminContext, identity: string): Promise<FoundCollection[]> {
   mustWriteLevel(await context.register(), neededLevel.calendars, 'Cannot manage shares of calendars');
   const at = identity.search(/:[/\\]/);
   const { group, mailbox } = await findMailbox(context, at === -1 ? identity : identity.slice(0, at));

@@ -7,14 +7,14 @@ import type { AdminContext } from '../../context.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../../objects.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
-import { scopeOf } from './find-access.ts';
+import { scopeOf, underPublishingPolicy } from './find-access.ts';
 import { ruleCopies } from './rule-copies.ts';
 
 /** Returns at most `limit` entries, sorted by mailbox. Each storage group is read only until it has more than that. */
 export async function externalForwardings(context: AdminContext, limit: number): Promise<readonly AccessEntry[]> {
   const groups = storageGroupsOf(await context.register());
   const stored = await listEach(context, groups, (group) => forwardingsIn(context, group, limit));
-  const found = [...stored, ...(await ruleCopies(context))];
+  const found = [...(await underPublishingPolicy(context, stored)), ...(await ruleCopies(context))];
   // Every storage group reports the organisation's script.
   const distinct = [...new Map(found.map((entry) => [JSON.stringify(entry), entry])).values()];
   if (distinct.length > limit)

@@ -36,7 +36,15 @@ export async function storedAccess(context: AdminContext, { group, mailbox }: Fo
     ...answers.flat(),
     ...(await groupAccess(context, mailbox.guid)),
   ];
-  return { ...account, entries: account.isLocked ? all.map(underLock) : all };
+  return { ...account, entries: await underPublishingPolicy(context, account.isLocked ? all.map(underLock) : all) };
+}
+
+/** A copy does not know whether the organisation allows publishing. */
+export async function underPublishingPolicy(context: AdminContext, entries: readonly AccessEntry[]) {
+  if ((await context.register()).accountPolicy?.allowsPublishing) return entries;
+  return entries.map((entry): AccessEntry => {
+    return entry.type === 'PublishedCalendar' ? { ...entry, suspendedBy: 'publishing' } : entry;
+  });
 }
 
 /** A copy does not know which sessions a change in the register has ended. */

@@ -22,6 +22,7 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
   OpenIdLink: (mailbox) => `the linked account at the OpenID provider can still log in to ${mailbox}`,
   FullAccess: (mailbox, names) => `${names} can still open ${mailbox}`,
   FolderRight: (mailbox, names) => `folders of ${mailbox} stay shared with ${names}`,
+  PublishedCalendar: (mailbox, names) => `calendars of ${mailbox} stay published (${names})`,
   SendAs: (mailbox, names) => `${names} can still send as ${mailbox}`,
   Forwarding: (mailbox, names) => `an administrator's forwarding still sends mail for ${mailbox} to ${names}`,
   UserForwarding: (mailbox, names) => `the user's own forwarding still sends mail for ${mailbox} to ${names}`,
@@ -39,6 +40,7 @@ const sentences: Readonly<Partial<Record<AccessType, (mailbox: string, names: st
 const suspensions = {
   absence: ' (not in effect until both mailboxes are in use in one storage group)',
   lock: ', except while the account is locked',
+  publishing: ', except while publishing is forbidden',
   policy: ', except while external redirects are forbidden',
 };
 
@@ -48,6 +50,7 @@ const rules: readonly AccessType[] = [...userForwardings, 'AutoReply'];
 const setByUser: readonly AccessType[] = [
   ...credentials,
   'FolderRight',
+  'PublishedCalendar',
   ...rules,
   'Script',
   'IdentityAddress',

@@ -18,6 +18,7 @@ const typeLabels: Readonly<Record<AccessType, string>> = {
   Session: 'Open session',
   FullAccess: 'Full access for',
   FolderRight: 'Folders shared with',
+  PublishedCalendar: 'Published calendar',
   SendAs: 'Send As for',
   Forwarding: "Administrator's forwarding",
   UserForwarding: "User's forwarding",
@@ -37,7 +38,11 @@ const typeLabels: Readonly<Record<AccessType, string>> = {
   MemberOf: 'Member of',
 };
 
-const suspensionLabels: Readonly<Record<string, string>> = { AccountDisabled: 'Locked', ExternalRedirect: 'Forbidden' };
+const suspensionLabels: Readonly<Record<string, string>> = {
+  AccountDisabled: 'Locked',
+  ExternalRedirect: 'Forbidden',
+  CalendarPublishingEnabled: 'Forbidden',
+};
 
 /** The administrator's setting is shown as "Not set" only if the user forwards nothing either. */
 export function Forwarding({ user }: { user: Row }) {

@@ -140,7 +140,9 @@ export function AccountPolicyPage() {
     <>
       <PageHead title="Account policy" parent={['#mailboxes', 'Users']} about="These settings apply to all domains." />
       <Loaded query={query}>
-        {(policy) => <SettingsPanel title="Passwords and quota warnings" task={editAccountPolicy(policy)} />}
+        {(policy) => (
+          <SettingsPanel title="Passwords, quota warnings and publishing" task={editAccountPolicy(policy)} />
+        )}
       </Loaded>
       <SingleSignOn />
     </>

@@ -157,6 +157,11 @@ export const editAccountPolicy = (current: Row): Task => ({
       label: 'Require a second factor',
       help: 'Users set it up at their next web login. Mail clients stop working until they have an app password.',
     },
+    {
+      name: 'CalendarPublishingEnabled',
+      label: 'Allow published calendars',
+      help: 'Anyone who has the secret link of such a calendar can read it. While this is off, no link works.',
+    },
   ],
   done: 'Account policy saved.',
 });

@@ -17,6 +17,8 @@ const complete: Readonly<Record<string, string>> = {
   RecentLoginNeeded: 'Für diese Änderung müssen Sie sich ab- und wieder anmelden.',
   TooManyEntries: 'Die Absenderlisten sind voll. Entfernen Sie Einträge oder tragen Sie ganze Domains ein.',
   ScriptTooLarge: 'Ihre Regeln sind zu umfangreich. Kürzen oder löschen Sie einige.',
+  PublishingForbidden: 'Ihre Organisation erlaubt das Veröffentlichen von Kalendern nicht.',
+  TooManyPublications: 'Sie haben die Höchstzahl an Kalendern veröffentlicht. Beenden Sie eine Veröffentlichung.',
   ContactEmpty: 'Der Kontakt ist leer. Geben Sie einen Namen, eine Adresse oder eine Nummer an.',
   FormatLevelTooLow: 'Das Upgrade des Servers ist noch nicht abgeschlossen. Wenden Sie sich an Ihren Administrator.',
 };

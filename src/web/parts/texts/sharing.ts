@@ -12,7 +12,7 @@ export const t = defineTexts({
     { freeBusy: 'Nur Frei/Gebucht', read: 'Lesen', write: 'Lesen und schreiben' },
   ],
   sharedWith: ['Shared with', 'Freigegeben für'],
-  notShared: ['It is not shared with anybody.', 'Es besteht keine Freigabe.'],
+  notShared: ['It is not shared with any user or group.', 'Es besteht keine Freigabe für Benutzer oder Gruppen.'],
   endShare: [
     (address: string) => `Stop sharing with ${address}`,
     (address: string) => `Freigabe für ${address} beenden`,

@@ -26,6 +26,8 @@ export const requestKinds = {
   export: { perUser: 4, total: 64, silenceMs: 2 * MINUTE_MS },
   /** CalDAV and CardDAV. */
   dav: { perUser: 32, total: 512, silenceMs: 2 * MINUTE_MS },
+  /** Published calendars. A subscriber has no login, so her IP address counts as the user. */
+  published: { perUser: 32, total: 256, silenceMs: 2 * MINUTE_MS },
   events: { perUser: 32, total: 5_000, silenceMs: MINUTE_MS },
 };
 

@@ -17,6 +17,7 @@ import { absenceSchema, simpleRuleLimits, simpleRulesSchema } from '../../../mai
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { collectionActions } from '../calendar/collection-actions.ts';
 import { eventActions } from '../calendar/event-actions.ts';
+import { publishActions } from '../calendar/publish-actions.ts';
 import { contactActions } from '../contacts/contact-actions.ts';
 import { invitationActions } from '../contacts/invitation-actions.ts';
 import { shareActions } from '../contacts/share-actions.ts';
@@ -202,6 +203,7 @@ export const actions = {
   ...eventActions,
   ...contactActions,
   ...shareActions,
+  ...publishActions,
   ...invitationActions,
 };
 

@@ -17,6 +17,7 @@ import { DavClient } from '../../../dav/front/dav-client.ts';
 import type { LoginProtocol } from '../../../settings/protocol-settings.ts';
 import { davUser } from '../calendar/dav-user.ts';
 import { addDavRoutes } from '../dav/dav-routes.ts';
+import { addPublishedRoutes } from '../dav/published-routes.ts';
 import { addTransferRoutes } from '../dav/transfer-routes.ts';
 import type { Action } from '../declare-action.ts';
 import { bearerTokenOf, openApp, type ServerOptions } from '../http.ts';
@@ -90,6 +91,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
     ...parts,
     authenticate: async (request) => davUser({ ...options, ...(await userOf(request)), place: placeOf(request) }),
   });
+  addPublishedRoutes(app, parts);
   const byHeader = httpLogins(options, sessions);
   const loginsBy =
     (protocol: LoginProtocol) =>

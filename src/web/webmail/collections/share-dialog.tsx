@@ -1,4 +1,5 @@
 /** The dialog that adds, changes and ends the shares of a calendar or an address book. */
+
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
@@ -13,6 +14,7 @@ import { useRequest } from '../ui/dialog-form.tsx';
 import { openDialog } from '../ui/dialogs.tsx';
 import { type Collection, labelOf, refOf } from './collections.ts';
 import { useAddressListMatches } from './people.ts';
+import { PublishSection } from './publish-section.tsx';
 
 type Share = OutputOf<'shares'>[number];
 type Level = Share['level'];
@@ -76,6 +78,7 @@ function Shares({ shown }: { shown: Collection }) {
           </li>
         ))}
       </ul>
+      {isCalendar && shown.isOwn && <PublishSection shown={shown} />}
       {isCalendar && (
         <div class="letter-notice">
           <Icon name="lock" />

@@ -16,10 +16,10 @@ export async function startActionWorld(t: TestContext) {
   const [anna, ben] = [await world.addUser('anna@a.test'), await world.addUser('ben@a.test', 1)];
   const eve = await world.addUser('eve@b.test');
   const disabledProtocols: string[] = [];
-  const run = async <I, O>({ user }: TestUser, action: Action<Visit, I, O>, input: object): Promise<O> => {
+  const run = async <I, O>({ user }: TestUser, action: Action<Visit, I, O>, input: object, more = {}): Promise<O> => {
     const session = { address: user.address, mailbox: { owner: user }, stored: { account: { disabledProtocols } } };
     const parts = { dav: world.client, addressList, clock: world.clock, settings: () => ({ isJmapEnabled: true }) };
-    const visit = { ...session, ...parts, place: {}, log: () => undefined } as unknown as Visit;
+    const visit = { ...session, ...parts, place: {}, log: () => undefined, ...more } as unknown as Visit;
     return await action.run(visit, v.parse(action.input, input) as I);
   };
   return { world, anna, ben, eve, run, disabledProtocols };

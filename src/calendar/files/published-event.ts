@@ -1,0 +1,174 @@
+/**
+ * What the subscribers of a published calendar get of one event. It is built from lists of allowed properties and
+ * parameters, so alarms and whatever else a client or the server has stored stay out.
+ */
+import { hash } from 'node:crypto';
+import type ICAL from 'ical.js';
+import { BoundedMap } from '../../base/bounded-map.ts';
+import { DAY_MS, MIB } from '../../base/units.ts';
+import type { CalendarObject } from '../calendar-object.ts';
+import { CALENDAR_HEADER, printJcal, printProperties, wrap } from '../content-lines.ts';
+import { busyPeriods, busyTypeOf, ownAddressSet } from '../free-busy.ts';
+import { type Jcal, type JcalProperty, jcalOf, parameterOf, propertyOf, textOf } from '../jcal.ts';
+import { visibleProperties, visibleZone } from '../privacy.ts';
+import { Series } from '../series.ts';
+import { isPrivate } from '../summary.ts';
+import { printWall } from '../wall-time.ts';
+import { ianaNameOf, labelledZoneOf, propertyLike, resolveZone, utcProperty, vtimezoneOf } from '../zones.ts';
+
+export interface PublishedView {
+  readonly detail: 'freeBusy' | 'full';
+  /** Those of the calendar's owner, whose answer decides whether a meeting takes time. */
+  readonly ownAddresses: readonly string[];
+  /** It is mixed into the UIDs of hidden events, because a UID can name a meeting's subject or its organiser. */
+  readonly salt: string;
+  /** The DTSTAMP of an event that has none. */
+  readonly modifiedMs: number;
+  readonly nowMs: number;
+  readonly floatingZone?: string | undefined;
+}
+
+const DETAILS = new Set([
+  ...['summary', 'description', 'location', 'geo', 'url', 'conference', 'categories', 'color', 'priority'],
+  ...['organizer', 'attendee', 'attach', 'created', 'last-modified', 'x-microsoft-cdo-busystatus'],
+]);
+const DETAIL_PARAMETERS = /^(cn|role|partstat|cutype|language|label|feature|fmttype|encoding|(x-)?filename)$/;
+const RECURRENCE = ['recurrence-id', 'rrule', 'rdate', 'exdate'];
+const BUSY_LABELS = { BUSY: 'Busy', 'BUSY-TENTATIVE': 'Tentative', 'BUSY-UNAVAILABLE': 'Away' };
+/** For a series that has to be listed occurrence by occurrence. */
+const expansion = { pastMs: 31 * DAY_MS, futureMs: 366 * DAY_MS, periods: 500 };
+/** By TZID. Most events of a calendar have the same one, and it is larger than they are. */
+const printedZones = new BoundedMap<string, string>(MIB, { weightOf: ({ length }) => length });
+
+const text = (name: string, value: string): JcalProperty => [name, {}, 'text', value];
+const without = (properties: readonly JcalProperty[], names: readonly string[]): JcalProperty[] =>
+  properties.filter(([name]) => !names.includes(name));
+
+/** A VCALENDAR with the event and its time zones. Undefined if the subscribers see nothing of it. */
+export function printPublished(object: CalendarObject, view: PublishedView): string | undefined {
+  if (object.componentType !== 'VEVENT') return undefined;
+  const events = new PublishedEvent(object, view).components();
+  if (events.length === 0) return undefined;
+  const tzids = new Set(
+    events.flatMap(([, properties]) => properties.flatMap((one) => parameterOf(one, 'tzid') ?? [])),
+  );
+  const zones = [...tzids].map((tzid) => printZone(tzid, object.root));
+  return wrap('vcalendar', [printProperties(CALENDAR_HEADER), ...zones, ...events.map(printJcal)].join(''));
+}
+
+class PublishedEvent {
+  readonly #object: CalendarObject;
+  readonly #view: PublishedView;
+  readonly #series: Series;
+  readonly #own: ReadonlySet<string>;
+  /** The master, and the overrides that also govern later occurrences. */
+  readonly #governing: readonly ICAL.Component[];
+  /** An override repeats the text of what governs it, so it is private whenever that is. */
+  readonly #isAllHidden: boolean;
+  readonly #uid: string;
+
+  constructor(object: CalendarObject, view: PublishedView) {
+    this.#object = object;
+    this.#view = view;
+    this.#series = new Series(object);
+    this.#own = ownAddressSet(view.ownAddresses);
+    this.#governing = [...this.#series.stretches.keys()];
+    const components = object.master === undefined ? object.components : this.#governing;
+    this.#isAllHidden = view.detail === 'freeBusy' || isPrivate({ components });
+    this.#uid = this.#isAllHidden ? hash('sha256', `${view.salt} ${object.uid}`).slice(0, 32) : object.uid;
+  }
+
+  components(): Jcal[] {
+    const { master, overrides } = this.#object;
+    const isShown = (each: ICAL.Component): boolean =>
+      this.#view.detail === 'full' || busyTypeOf(jcalOf(each), this.#own) !== undefined;
+    if (this.#governing.length > 1 && !this.#governing.every(isShown)) return this.#expanded();
+    const shown = overrides.filter(isShown);
+    // Outlook and Google drop an override whose series they do not have.
+    if (master === undefined || !isShown(master)) return shown.map((each) => this.#standalone(each));
+    const start = propertyOf(jcalOf(master), 'dtstart') as JcalProperty;
+    const excluded = overrides
+      .filter((each) => !isShown(each))
+      .map((each) => this.#resolved(propertyLike(start, this.#object.root, 'exdate', this.#idOf(each))));
+    return [
+      this.#event(this.#uid, [...this.#properties(master), ...excluded]),
+      ...shown.map((each) => this.#event(this.#uid, this.#properties(each))),
+    ];
+  }
+
+  #idOf(override: ICAL.Component): number {
+    return this.#series.overrideIds.get(override) ?? 0;
+  }
+
+  #standalone(override: ICAL.Component): Jcal {
+    return this.#event(`${this.#uid}-${this.#idOf(override)}`, without(this.#properties(override), RECURRENCE));
+  }
+
+  /** No rule can describe a series that is free or declined only from one occurrence on, or only until then. */
+  #expanded(): Jcal[] {
+    const { nowMs } = this.#view;
+    const range = { startMs: nowMs - expansion.pastMs, endMs: nowMs + expansion.futureMs };
+    const periods = busyPeriods(this.#object, range, this.#view).slice(0, expansion.periods);
+    return periods.map(({ startMs, endMs, type }) => {
+      const times = [utcProperty('dtstart', startMs), utcProperty('dtend', endMs)];
+      return this.#event(`${this.#uid}-${startMs}`, [...times, text('summary', BUSY_LABELS[type])]);
+    });
+  }
+
+  #event(uid: string, properties: readonly JcalProperty[]): Jcal {
+    const hasStamp = properties.some(([name]) => name === 'dtstamp');
+    const stamp = hasStamp ? [] : [utcProperty('dtstamp', this.#view.modifiedMs)];
+    return ['vevent', [text('uid', uid), ...stamp, ...properties], []];
+  }
+
+  #properties(component: ICAL.Component): JcalProperty[] {
+    const event = jcalOf(component);
+    const type = busyTypeOf(event, this.#own);
+    const times = without(visibleProperties(event), ['uid', 'transp', 'tzid']).map((each) => this.#resolved(each));
+    const id = times.find(([name]) => name === 'recurrence-id');
+    if (id !== undefined && propertyOf(event, 'dtstart') === undefined) {
+      const { range: _, ...parameters } = id[1];
+      times.push(['dtstart', parameters, id[2], id[3]]);
+    }
+    times.push(text('transp', type === undefined ? 'TRANSPARENT' : 'OPAQUE'));
+    const isHidden = isPrivate({ components: [component] });
+    if (this.#view.detail === 'freeBusy') return [...times, text('summary', BUSY_LABELS[type ?? 'BUSY'])];
+    // CLASS:PRIVATE would make some subscribers hide the time as well.
+    if (this.#isAllHidden || isHidden) return [...times, text('summary', 'Private')];
+    return [...times, ...event[1].filter(([name]) => DETAILS.has(name)).map(withAllowedParameters)];
+  }
+
+  /** A TZID that nothing describes means a floating time here, and a subscriber would refuse it. */
+  #resolved(property: JcalProperty): JcalProperty {
+    const [name, { tzid, ...others }, ...rest] = property;
+    return tzid === undefined || resolveZone(String(tzid), this.#object.root) ? property : [name, others, ...rest];
+  }
+}
+
+function withAllowedParameters([name, parameters, ...rest]: JcalProperty): JcalProperty {
+  const allowed = Object.entries(parameters).filter(([key]) => DETAIL_PARAMETERS.test(key));
+  return [name, Object.fromEntries(allowed), ...rest];
+}
+
+/**
+ * In the order of `resolveZone`. The file has each zone once, and a client's own VTIMEZONE often covers only the years
+ * of one event.
+ */
+function printZone(tzid: string, root: ICAL.Component): string {
+  const own = jcalOf(root)[2].find((each) => each[0] === 'vtimezone' && textOf(each, 'tzid') === tzid);
+  const name = ianaNameOf(tzid);
+  if (own !== undefined && (name === undefined || tzid.length <= 3)) return printJcal(visibleZone(own));
+  const printed = printedZones.get(tzid) ?? printJcal(zoneByName(tzid, name, root));
+  printedZones.set(tzid, printed);
+  return printed;
+}
+
+function zoneByName(tzid: string, name: string | undefined, root: ICAL.Component): Jcal {
+  const known = vtimezoneOf(tzid, name ?? labelledZoneOf(tzid));
+  if (known !== undefined) return jcalOf(known);
+  const offsetMs = resolveZone(tzid, root)?.(0) ?? 0;
+  const offset = `${offsetMs < 0 ? '-' : '+'}${printWall(Math.abs(offsetMs)).slice(11, 16)}`;
+  const offsets = ['tzoffsetfrom', 'tzoffsetto'].map((each): JcalProperty => [each, {}, 'utc-offset', offset]);
+  const standard: Jcal = ['standard', [['dtstart', {}, 'date-time', printWall(0)], ...offsets], []];
+  return ['vtimezone', [text('tzid', tzid)], [standard]];
+}
