@@ -158,3 +158,26 @@ test('Mailbox/set: a placeholder is replaced, and a child moves, within one call
   });
   assert.deepEqual([destroyed, errorsOf(notDestroyed)], [[formerParentId], ['mailboxHasChild']]);
 });
+
+test('Mailbox/changes: empty folders: cost no record, and their first message is reported to owner and grantee', async (t) => {
+  const world = await JmapWorld.start(t);
+  const [jo, kim] = [await world.addUser('jo@example.org'), await world.addUser('kim@example.org')];
+  const { accountId, store, mailbox } = jo;
+  for (let index = 0; index < 30; index++) await store.createFolder(mailbox.id, `F${index}`);
+  await store.settings.setRights(folderOf(jo, 'F1').id, { granteeId: kim.mailbox.id, rights: 'lr' });
+  const { records } = world.groups[0].journal;
+  const recordCount = records.length;
+  const states = await Array.fromAsync(
+    [jo, kim],
+    async (user) => (await user.call('Mailbox/get', { accountId })).state,
+  );
+  assert.ok(records.length - recordCount < 10);
+  for (const name of ['F1', 'F2']) await store.append(folderOf(jo, name).id, [newMessage(name)]);
+  const changes = await Array.fromAsync([jo, kim], (user, at) =>
+    user.call('Mailbox/changes', { accountId, sinceState: states[at] }),
+  );
+  assert.deepEqual(
+    changes.map(({ updated }) => updated),
+    [[idOf(jo, 'F1'), idOf(jo, 'F2')], [idOf(jo, 'F1')]],
+  );
+});

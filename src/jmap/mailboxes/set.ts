@@ -42,11 +42,14 @@ export const mailboxSet = defineJmapMethod('Mailbox/set', {
     const emails = await openEmails(context.account, context.mailbox.id);
     const tree = new MailboxTree(context);
     const call = { ...context, tree, emails };
+    let hasStarted = false;
     const placeholderIds = new Set(tree.outline.flatMap(({ id, folder }) => (folder === undefined ? id : [])));
     return await standardSet({ ...args, destroy: args.destroy && childrenFirst(call, args.destroy) }, context, {
       state: async () => {
         await emails.refresh();
-        return await emails.mailboxState(mailboxOutline(context));
+        const isCurrent = !hasStarted;
+        hasStarted = true;
+        return await emails.mailboxState(isCurrent ? tree.outline : mailboxOutline(context));
       },
       parentProperty: 'parentId',
       create: (record, creationId) => create(call, record, creationId).catch(explainRefusal),

@@ -3,6 +3,7 @@
  * time: without it, every folder whose MODSEQ differs from the index is compared as a whole.
  */
 import { MAX_UID } from '../../mail/limits.ts';
+import { INBOX } from '../../mail/mailbox-name.ts';
 import type { Folder, FolderEvent } from '../mail-store.ts';
 import type { Comparison, IndexedFolder } from './email-rows.ts';
 import { emailLimits } from './limits.ts';
@@ -20,6 +21,8 @@ export class Backlog {
   /** Folders with an unreadable message, and when to compare them again. They are not recorded as complete. */
   readonly #retryTimesMs = new Map<number, number>();
   readonly #invalidated = new Set<number>();
+  /** Empty folders that have no row. A record for each would slow the first use of a mailbox with thousands. */
+  readonly #skippedIds = new Set<number>();
   #ranges: PendingRange[] = [];
 
   /** `folders` carry their own UIDVALIDITY. */
@@ -30,13 +33,26 @@ export class Backlog {
     for (const folderId of folderIds.difference(this.folderIds.difference(this.#invalidated))) {
       const [folder, row] = [current.get(folderId), known.get(folderId)];
       if (folder?.highestModseq === row?.modseq && folder?.uidValidity === row?.validity) continue;
+      // The inbox always gets its row, which starts the change log.
+      if (row === undefined && folder?.messageCount === 0 && folder.name !== INBOX) {
+        this.#skippedIds.add(folderId);
+        continue;
+      }
       const whole = { folderId, first: 1, lsn: 0 };
       if (folder !== undefined) this.#ranges.push({ ...whole, kind: 'changed', last: folder.uidNext });
       if (row !== undefined) this.#ranges.push({ ...whole, kind: 'removed', last: MAX_UID });
     }
     this.folderIds = folderIds;
+    for (const folderId of this.#skippedIds.difference(folderIds)) this.#skippedIds.delete(folderId);
     this.#invalidated.clear();
     this.needsFolders = false;
+  }
+
+  /** The state of a user who may read only these folders is taken from their rows, so each needs one. */
+  include(folderIds: ReadonlySet<number>): void {
+    for (const folderId of folderIds)
+      if (this.#skippedIds.delete(folderId))
+        this.#ranges.push({ kind: 'changed', folderId, first: 1, last: 1, lsn: 0 });
   }
 
   note(event: FolderEvent): void {

@@ -58,13 +58,15 @@ export class EmailIndex {
 
   /**
    * Indexes the changes made before the call. While the storage group is read-only, an existing index stays as it is,
-   * so that users can still read. Throws the journal's other Problems.
+   * so that users can still read. `readableIds` is absent for a user who may read all folders. Throws the journal's
+   * other Problems.
    */
-  async catchUp(mailboxId: number, pacer: Pacer): Promise<void> {
+  async catchUp(mailboxId: number, pacer: Pacer, readableIds?: ReadonlySet<number>): Promise<void> {
     const { queries, clock, store } = this.#options;
     if (!queries.emails.hasTables) await store.migrate();
     assert(queries.emails.hasTables, 'JMAP is offered only at a format level that has the index');
     this.#byMailbox.get(mailboxId)?.retryDamaged(clock.monotonicMs());
+    if (readableIds !== undefined) this.#backlogOf(mailboxId).include(readableIds);
     try {
       // An email that another session moves during a pass cannot be found until the next one.
       for (let pass = 0; pass <= emailLimits.extraPasses; pass++)

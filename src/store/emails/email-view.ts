@@ -42,7 +42,7 @@ export class EmailView implements Emails {
   async refresh(): Promise<void> {
     const { appliedLsn } = this.#index.queries.tally;
     if (appliedLsn === this.#refreshedLsn) return;
-    await this.#index.catchUp(this.mailboxId, this.#scope.pacer);
+    await this.#index.catchUp(this.mailboxId, this.#scope.pacer, this.#scope.folderIds);
     this.#refreshedLsn = appliedLsn;
     this.#scope = this.#currentScope();
     this.#log = new ChangeLog(this.#rows, this.#scope);

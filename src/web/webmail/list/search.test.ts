@@ -42,7 +42,7 @@ test('webmail search: OR, NOT and brackets: group terms, and OR binds more close
 });
 
 test('webmail search: file names and sizes: become their conditions', () => {
-  const conditions = [{ attachmentName: '"floor plan"' }, { minSize: 1_500_001 }, { maxSize: 2_000 }, { maxSize: 70 }];
+  const conditions = [{ attachmentName: '"floor plan"' }, { minSize: 1_572_865 }, { maxSize: 2_048 }, { maxSize: 70 }];
   const { filter } = parse('in:anywhere filename:"floor plan" larger:1,5 MB smaller:2k smaller:70');
   assert.deepEqual(filter, { operator: 'AND', conditions });
 });

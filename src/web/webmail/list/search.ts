@@ -102,11 +102,11 @@ function conditionOf(operator: string, value: string, mailboxes: readonly Mailbo
   return mailbox && { inMailbox: mailbox.id };
 }
 
-/** Reads 500, 200k, 1.5MB and 1,5 MB, in the decimal units in which the sizes of files are shown. */
+/** Reads 500, 200k, 1.5MB and 1,5 MB, in the units in which sizes are shown: 1 KB is 1,024 bytes. */
 function parseSize(text: string): number | undefined {
   const [, amount, unit = ''] = /^(\d{1,10}(?:[.,]\d\d?)?)\s*([kmg]?)b?$/.exec(text) ?? [];
   if (amount === undefined) return undefined;
-  const sizeBytes = Math.round(Number(amount.replace(',', '.')) * 1_000 ** ['', 'k', 'm', 'g'].indexOf(unit));
+  const sizeBytes = Math.round(Number(amount.replace(',', '.')) * 1_024 ** ['', 'k', 'm', 'g'].indexOf(unit));
   return Number.isSafeInteger(sizeBytes + 1) ? sizeBytes : undefined;
 }
 
