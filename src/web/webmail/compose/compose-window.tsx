@@ -11,7 +11,7 @@ import { confirmAction } from '../ui/dialogs.tsx';
 import { AttachmentList } from './attachment-list.tsx';
 import { formatAddress, uniqueAddresses } from './draft/addresses.ts';
 import { type Identity, usedAttachments } from './draft/draft.ts';
-import { textToHtml } from './draft/plain-text.ts';
+import { breakInQuote, textToHtml } from './draft/plain-text.ts';
 import { replaceSignature } from './editor/editor-html.ts';
 import { filesIn, RichEditor } from './editor/rich-editor.tsx';
 import { chooseFiles } from './editor/toolbar.tsx';
@@ -191,9 +191,21 @@ function BodyField({ open }: Props) {
       dir="auto"
       aria-label={t.message}
       value={text}
+      onBeforeInput={(event) => splitPlainQuote(event, open)}
       onInput={(event) => open.edit({ text: event.currentTarget.value })}
     />
   );
+}
+
+function splitPlainQuote(event: InputEvent & { currentTarget: HTMLTextAreaElement }, open: OpenDraft): void {
+  const field = event.currentTarget;
+  const { value, selectionStart, selectionEnd } = field;
+  const inserted = event.inputType === 'insertLineBreak' && breakInQuote(value, selectionStart, selectionEnd);
+  if (!inserted) return;
+  event.preventDefault();
+  field.setRangeText(inserted.text);
+  field.setSelectionRange(selectionStart + inserted.cursor, selectionStart + inserted.cursor);
+  open.edit({ text: field.value });
 }
 
 async function switchFormat(open: OpenDraft): Promise<void> {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseDocument } from 'htmlparser2';
-import { replaceTextSignature, type TextNode, textToHtml, toPlainText } from './plain-text.ts';
+import { breakInQuote, replaceTextSignature, type TextNode, textToHtml, toPlainText } from './plain-text.ts';
 
 function toNode(node: ReturnType<typeof parseDocument>['children'][number]): TextNode {
   return {
@@ -35,4 +35,16 @@ test('signature: another sender: replaces it above the quote, unless it was edit
   const quote = '\n\nAl wrote:\n> Jo';
   assert.equal(replaceTextSignature(`Hi\n\nJo${quote}`, 'Jo', 'Sales'), `Hi\n\nSales${quote}`);
   assert.equal(replaceTextSignature('Hi\n\nJo\nPS', 'Jo', 'Sales'), 'Hi\n\nJo\nPS\n\nSales');
+});
+
+test('plain text: Enter within a quoted line: opens an own line, and the rest stays quoted', () => {
+  const typed = (marked: string): string => {
+    const [before = '', after = ''] = marked.split('|');
+    const { text, cursor } = breakInQuote(before + after, before.length, before.length) ?? { text: '\n', cursor: 1 };
+    return `${before}${text.slice(0, cursor)}Yes${text.slice(cursor)}${after}`;
+  };
+  assert.equal(typed('Hi\n>> Friday?| Or Monday?'), 'Hi\n>> Friday?\nYes\n>> Or Monday?');
+  assert.equal(typed('> Friday? |Or Monday?'), '> Friday? \nYes\n> Or Monday?');
+  assert.equal(typed('> Friday?|\n> Monday?'), '> Friday?\nYes\n> Monday?');
+  assert.equal(typed('> Friday?\nMy| own'), '> Friday?\nMy\nYes own');
 });

@@ -9,6 +9,7 @@ export interface TextNode {
 }
 
 const BLOCK = /^(ADDRESS|BLOCKQUOTE|CAPTION|D[DLT]|DIV|H[1-6R]|LI|[OU]L|P|PRE|TABLE|TR)$/;
+const NO_MARGIN = /margin-bottom: 0(\.0\d*)?[a-z]*(;|$)|margin: 0[a-z]*( [\w.]+( 0(\.0\d*)?[a-z]*( [\w.]+)?)?)?(;|$)/;
 export const QUOTE_STYLE = 'margin: 0 0 0 0.8ex; border-left: 2px solid #9aa7b8; padding-left: 1ex';
 
 export function escapeHtml(text: string): string {
@@ -70,11 +71,14 @@ function rowLines(row: TextNode): string[] {
       ];
 }
 
-function decorate({ nodeName }: TextNode, lines: string[], marker: string): string[] {
+function decorate(node: TextNode, lines: string[], marker: string): string[] {
+  const { nodeName } = node;
   if (nodeName === 'BLOCKQUOTE') return lines.map((line) => (/^(>|$)/.test(line) ? `>${line}` : `> ${line}`));
   if (nodeName === 'LI') return lines.map((line, index) => (index === 0 ? marker : ' '.repeat(marker.length)) + line);
   if (nodeName === 'HR') return ['---'];
-  return nodeName === 'P' && lines.some((line) => line.trim()) ? [...lines, ''] : lines;
+  // Outlook writes each line as a paragraph without margins.
+  const isSpaced = nodeName === 'P' && !NO_MARGIN.test(node.getAttribute?.('style') ?? '');
+  return isSpaced && lines.some((line) => line.trim()) ? [...lines, ''] : lines;
 }
 
 function annotation(node: TextNode, text: string): string {
@@ -90,4 +94,15 @@ export function replaceTextSignature(text: string, old: string, next: string): s
   const [own, quote] = quoteAt < 0 ? [text, ''] : [text.slice(0, quoteAt), text.slice(quoteAt)];
   const kept = old !== '' && own.endsWith(`\n\n${old}`) ? own.slice(0, -old.length - 2) : own;
   return kept + (next && `\n\n${next}`) + quote;
+}
+
+/**
+ * What Enter inserts at the cursor of a plain text, and where the cursor goes within that. In a quoted line it opens an
+ * unquoted one, and the rest of the line stays quoted. Undefined where an ordinary line break does the same.
+ */
+export function breakInQuote(text: string, start: number, end: number): { text: string; cursor: number } | undefined {
+  const lineStart = text.slice(0, start).lastIndexOf('\n') + 1;
+  const marks = /^>[> ]*/.exec(text.slice(lineStart, start))?.[0];
+  if (marks === undefined || /^(\n|$)/.test(text.slice(end, end + 1))) return undefined;
+  return { text: `\n\n${marks.trimEnd()}${text[end] === ' ' ? '' : ' '}`, cursor: 1 };
 }

@@ -35,6 +35,14 @@ test('reply: received mail with an own or no author: never goes to the other rec
   assert.deepEqual(to({ from: null }), []);
 });
 
+test('reply: to all, and Reply-To or From also names the user: omits her', () => {
+  const all = (changes: object) => replyRecipients({ ...email, ...changes }, own, true);
+  assert.deepEqual(all({ replyTo: list('ME@a, al@b, alias+x@a') }), { to: list('al@b'), cc: list('bo@b, cy@b') });
+  assert.deepEqual(all({ from: list('me@a, al@b') }).to, list('al@b'));
+  assert.deepEqual(all({ from: list('me@a') }), { to: list('bo@b, al@b, cy@b'), cc: [] });
+  assert.deepEqual(all({ from: list('me@a'), to: list('me@a'), cc: null }), { to: list('me@a'), cc: [] });
+});
+
 test('quoting: a truncated text: is omitted from a reply, and cannot be forwarded or edited', () => {
   const text = (isTruncated: boolean) => ({ bodyValues: { 1: { value: 'Start', isTruncated } } });
   assert.deepEqual(withoutTruncatedText(text(false), false), text(false));

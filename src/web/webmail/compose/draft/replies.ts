@@ -27,11 +27,13 @@ export function chooseIdentity(all: readonly Identity[], accountId: string, emai
  */
 export function replyRecipients(email: Addressed, own: readonly Identity[], toAll: boolean) {
   const isOther = (address: EmailAddress) => !own.some((identity) => belongsTo(address, identity));
-  const author = (email.replyTo?.some(isOther) ? email.replyTo : email.from) ?? [];
+  const [replyTo, from] = [email.replyTo?.filter(isOther) ?? [], email.from ?? []];
+  const author = replyTo.length > 0 ? replyTo : from.some(isOther) ? from.filter(isOther) : from;
   const addressed = (email.to ?? []).filter(isOther);
   const isOwn = email.from?.some((address) => !isOther(address)) && email.to?.every(isOther);
   const to = uniqueAddresses(isOwn && addressed.length > 0 ? addressed : author);
-  return { to, cc: toAll ? uniqueAddresses([...addressed, ...(email.cc ?? []).filter(isOther)], to) : [] };
+  const cc = toAll ? uniqueAddresses([...addressed, ...(email.cc ?? []).filter(isOther)], to) : [];
+  return cc.length > 0 && to.length > 0 && !to.some(isOther) ? { to: cc, cc: [] } : { to, cc };
 }
 
 /** A truncated text must not pass for the whole. A reply can do without it; otherwise the result is undefined. */

@@ -5,6 +5,7 @@ import type { Squire as Editor } from 'squire-rte/dist/types/Editor.d.ts';
 import { composeLimits } from '../draft/limits.ts';
 import { QUOTE_STYLE } from '../draft/plain-text.ts';
 import { restoreSources, toFragment } from './editor-html.ts';
+import { splitQuotesOnEnter } from './split-quote.ts';
 
 export type { Editor };
 
@@ -12,11 +13,12 @@ export function createEditor(root: HTMLElement, html: string): Editor {
   const editor: Editor = new Squire(root, {
     sanitizeToDOMFragment: toFragment,
     willCutCopy: restoreSources,
-    tagAttributes: { blockquote: { type: 'cite', style: QUOTE_STYLE } },
+    tagAttributes: { blockquote: { style: QUOTE_STYLE } },
     undo: { documentSizeThreshold: 0, undoLimit: composeLimits.undoSteps },
     didError: reportError,
   });
   undoFromClones(editor, root);
+  splitQuotesOnEnter(editor);
   // Squire indents lists with these, which traps keyboard users. Ctrl+] and Ctrl+[ do the same.
   editor.setKeyHandler('Tab', null).setKeyHandler('Shift-Tab', null);
   return editor.setHTML(html);
