@@ -10,7 +10,16 @@
  * and the binary is not, and npm would fall back to the old Node without a word: hence the check of what really runs.
  */
 import { spawn, spawnSync } from 'node:child_process';
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
 import { constants as osConstants } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -80,6 +89,24 @@ function npm(args, shown) {
 }
 
 /**
+ * `npm ci` empties node_modules, and the third-party programs there (scripts/peers.ts) take minutes to fetch again.
+ * @template T
+ * @param {() => T} install
+ */
+function keepingPeers(install) {
+  const [peers, aside] = [join(state, 'peers'), join(root, '.peers-aside')];
+  if (existsSync(peers) && !existsSync(aside)) renameSync(peers, aside);
+  try {
+    return install();
+  } finally {
+    if (existsSync(aside) && !existsSync(peers)) {
+      mkdirSync(state, { recursive: true });
+      renameSync(aside, peers);
+    }
+  }
+}
+
+/**
  * A lockfile that was written where the registry lacks the optional packages of other platforms does not list them,
  * and `npm ci` refuses such a file (EUSAGE). `npm install --no-save` takes the same exact versions from it and writes
  * nothing back; that it did is checked afterwards in both cases.
@@ -92,7 +119,7 @@ function installPackages(options) {
   const installed = () => readLock(join(root, 'node_modules', '.package-lock.json')) ?? {};
   if (outOfStep(lock, installed(), options).length === 0) return;
   console.error('Installing packages (npm ci); this happens once.');
-  const clean = npm(['ci'], false);
+  const clean = keepingPeers(() => npm(['ci'], false));
   if (!clean.ok && !clean.output.includes('code EUSAGE')) {
     throw new Impossible(`${clean.output}\nCannot install packages: npm ci failed, its reason stands above.`);
   }
