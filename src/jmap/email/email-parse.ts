@@ -1,6 +1,7 @@
-/** Email/parse (RFC 8621 4.9). */
+/** Email/parse (RFC 8621 4.9). It also reads the message inside an opaque S/MIME signature. */
 import * as v from 'valibot';
 import { parseMessageInTurns } from '../../mail/message/mime.ts';
+import { signedContent } from '../../mail/message/signed-data.ts';
 import { checkObjectCount, getArguments } from '../core/get.ts';
 import { id, type JsonObject, objectOrNull } from '../core/json.ts';
 import { defineJmapMethod, MAIL } from '../core/method.ts';
@@ -26,7 +27,8 @@ export const emailParse = defineJmapMethod('Email/parse', {
     const [notFound, notParsable]: [string[], string[]] = [[], []];
     for (const blobId of new Set(args.blobIds)) {
       await step();
-      const bytes = await context.openBlob(blobId);
+      const blob = await context.openBlob(blobId);
+      const bytes = blob && ((await signedContent(blob, step)) ?? blob);
       if (bytes === undefined || !(await startsWithHeader(bytes))) {
         (bytes === undefined ? notFound : notParsable).push(blobId);
         continue;
