@@ -1,9 +1,10 @@
 /** Reads and writes the cards of an address book for the webmail. Photos never leave the server. */
 import { Problem } from '../../../base/problem.ts';
 import type { Checked } from '../../../base/wire/method.ts';
-import { parseCard } from '../../../contacts/card.ts';
+import { type Card, parseCard } from '../../../contacts/card.ts';
 import { contactOf, displayName, printCard } from '../../../contacts/contact.ts';
 import type { Contact, contactSchema } from '../../../contacts/contact-schema.ts';
+import { categoriesOf, GROUP_PROPERTIES, type GroupEdit, membersOf, printGroup } from '../../../contacts/group.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { Target } from '../../../dav/protocol.ts';
 import { contactActionLimits as limits } from './limits.ts';
@@ -17,6 +18,11 @@ export interface ContactRow {
   readonly organisation: string;
   readonly emails: readonly string[];
   readonly phones: readonly string[];
+  /** The global address list has none of these. */
+  readonly uid?: string;
+  readonly categories?: readonly string[];
+  /** Only for a group. */
+  readonly members?: readonly string[];
 }
 
 /** The changes since a token. `isReset`: they start from an empty list. */
@@ -29,7 +35,9 @@ export interface ContactPage {
 }
 
 const ROW_DATA = {
-  card: { properties: ['UID', 'FN', 'N', 'NICKNAME', 'ORG', 'EMAIL', 'TEL'].map((name) => ({ name })) },
+  card: {
+    properties: ['UID', 'FN', 'N', 'NICKNAME', 'ORG', 'EMAIL', 'TEL', ...GROUP_PROPERTIES].map((name) => ({ name })),
+  },
 };
 
 /** Problem('SyncTokenInvalid') */
@@ -40,16 +48,20 @@ export async function readPage(dav: DavClient, target: Target, since: string | u
   // An object that was removed meanwhile is reported by the next page.
   for await (const objects of dav.get({ ...target, data: ROW_DATA, names: changed.map(({ name }) => name) }))
     for (const { name, etag, text = '' } of objects.filter((object) => object !== null))
-      rows.push({ name, etag, ...summaryOf(contactOf(parseCard(text))) });
+      rows.push({ name, etag, ...summaryOf(parseCard(text)) });
   return { isReset: since === undefined, rows, removed, token, hasMore };
 }
 
-function summaryOf(contact: Contact): Omit<ContactRow, 'name' | 'etag'> {
+function summaryOf(card: Card): Omit<ContactRow, 'name' | 'etag'> {
+  const contact = contactOf(card);
   const short = (text: string): string => text.slice(0, limits.rowCharacters).toWellFormed();
   const values = (entries: Contact['emails']) => entries.slice(0, limits.rowValues).map(({ value }) => short(value));
   const { organisation, emails, phones } = contact;
   const label = short(displayName(contact));
-  return { label, organisation: short(organisation), emails: values(emails), phones: values(phones) };
+  const categories = categoriesOf(card).slice(0, limits.rowValues).map(short);
+  const members = membersOf(card)?.slice(0, limits.groupMembers);
+  const grouping = { uid: card.uid, categories, ...(members && { members }) };
+  return { label, organisation: short(organisation), emails: values(emails), phones: values(phones), ...grouping };
 }
 
 export async function readContact(dav: DavClient, target: Target, name: string) {
@@ -63,21 +75,37 @@ async function readCard(dav: DavClient, target: Target, name: string) {
   return { etag: object.etag, card: parseCard(object.text) };
 }
 
-interface ContactWrite {
+interface CardWrite {
   readonly name: string;
   /** Null for a new contact, whose UID is the key. */
   readonly etag: string | null;
   readonly key: string;
-  readonly contact: Checked<typeof contactSchema>;
+}
+
+export async function writeContact(
+  dav: DavClient,
+  target: Target,
+  write: CardWrite & { readonly contact: Checked<typeof contactSchema> },
+) {
+  const contact = write.contact as Contact;
+  if (displayName(contact) === '')
+    throw new Problem('ContactEmpty', 'Cannot save the contact: it is empty. Enter a name, an address or a number.');
+  await writeCard(dav, target, write, (uid, previous) => printCard(contact, uid, previous));
+}
+
+export async function writeGroup(dav: DavClient, target: Target, write: CardWrite & GroupEdit) {
+  await writeCard(dav, target, write, (uid, previous) => printGroup(write, uid, previous));
 }
 
 /** The copy compares the ETag, because only it can tell a repeated request from a conflict. */
-export async function writeContact(dav: DavClient, target: Target, write: ContactWrite) {
-  const [{ name, etag, key }, contact] = [write, write.contact as Contact];
-  if (displayName(contact) === '')
-    throw new Problem('ContactEmpty', 'Cannot save the contact: it is empty. Enter a name, an address or a number.');
+async function writeCard(
+  dav: DavClient,
+  target: Target,
+  { name, etag, key }: CardWrite,
+  print: (uid: string, previous: Card | undefined) => string,
+) {
   const previous = etag === null ? undefined : (await readCard(dav, target, name)).card;
-  const text = printCard(contact, previous?.uid ?? key, previous);
+  const text = print(previous?.uid ?? key, previous);
   const condition = etag === null ? { ifNoneMatch: ['*'] } : { ifMatch: [etag] };
   const result = await dav.call('put', { ...target, ...condition, key, name, text });
   if ('conflictsWith' in result)

@@ -162,3 +162,22 @@ test('contact actions: a user without the webmail: is refused', async (t) => {
   ];
   for (const attempt of attempts) await assert.rejects(attempt(), { code: 'PermissionDenied' });
 });
+
+test('contact actions: groups: are read in both forms, and an edit keeps what it does not name', async (t) => {
+  const { world, anna, run, target, collection, put } = await start(t);
+  await put('Board', 'KIND:group', 'MEMBER:urn:uuid:ida', 'MEMBER:mailto:al@c.test', 'NOTE:Since 2020');
+  await put('Ida', 'CATEGORIES:Choir,Lund\\, Sons');
+  const edit = { collection, key: keyOf('a'), label: 'The board', add: ['urn:uuid:bo'], remove: ['urn:uuid:ida'] };
+  const { etag } = await run(anna, actions.contact, { collection, name: 'Board' });
+  await run(anna, actions['save-contact-group'], { ...edit, name: 'Board', etag });
+  await run(anna, actions['save-contact-group'], { ...edit, name: 'New', etag: null, key: keyOf('b'), label: 'A;\nB' });
+  const { rows } = await run(anna, actions.contacts, { collection });
+  assert.deepEqual(Object.fromEntries(rows.map(({ label, members, categories }) => [label, members ?? categories])), {
+    Ida: ['Choir', 'Lund, Sons'],
+    'The board': ['mailto:al@c.test', 'urn:uuid:bo'],
+    'A;\nB': ['urn:uuid:bo'],
+  });
+  const texts = (await readAll(world, target)).map((each) => each?.text).join();
+  assert.match(texts, /NOTE:Since 2020.*\nMEMBER:urn:uuid:bo/s);
+  assert.match(texts, /X-ADDRESSBOOKSERVER-KIND:group.*X-ADDRESSBOOKSERVER-MEMBER:urn:uuid:bo/s);
+});

@@ -1,7 +1,7 @@
 /** The webmail's actions for contacts and the global address list. All can be repeated. */
 import * as v from 'valibot';
 import { isProblem } from '../../../base/problem.ts';
-import { text } from '../../../base/wire/schemas.ts';
+import { list, text } from '../../../base/wire/schemas.ts';
 import { contactSchema } from '../../../contacts/contact-schema.ts';
 import { action, collectionRef, davUser, idempotencyKey, targetOf } from '../calendar/dav-user.ts';
 import type { ContactPage } from './cards.ts';
@@ -13,6 +13,8 @@ const collection = v.object({ ...collectionRef.entries, kind: v.literal('address
 const place = { collection, name: text(1_024) };
 const token = v.optional(text(256));
 const etag = text(256);
+const groupName = v.pipe(text(limits.rowCharacters), v.trim(), v.nonEmpty());
+const members = list(text(1_024), limits.groupMembers);
 
 export const contactActions = {
   contacts: action({ collection, token }, async (visit, given): Promise<ContactPage> => {
@@ -29,6 +31,10 @@ export const contactActions = {
   'save-contact': action(
     { ...place, etag: v.nullable(etag), key: idempotencyKey, contact: contactSchema },
     async (visit, given) => (await cards()).writeContact(visit.dav, targetOf(visit, given.collection), given),
+  ),
+  'save-contact-group': action(
+    { ...place, etag: v.nullable(etag), key: idempotencyKey, label: groupName, add: members, remove: members },
+    async (visit, given) => (await cards()).writeGroup(visit.dav, targetOf(visit, given.collection), given),
   ),
   'delete-contact': action({ ...place, etag }, async (visit, given) => {
     const request = { ...targetOf(visit, given.collection), name: given.name, ifMatch: [given.etag] };
