@@ -135,6 +135,25 @@ const forBrowsers = await build({
   logLevel: 'warning',
 });
 
+/** One classic script, because the viewer's frame can load nothing and starts its worker from the same text. */
+const pdfViewer = await build({
+  ...compilerOptions,
+  absWorkingDir: root,
+  entryPoints: ['src/web/pdf-viewer/pdf-viewer.ts', 'src/web/pdf-viewer/pdf-viewer.css'],
+  entryNames: '[name]',
+  outdir: target,
+  bundle: true,
+  minify: true,
+  format: 'iife',
+  platform: 'browser',
+  target: 'es2024',
+  loader: { '.wasm': 'base64', '.pfb': 'base64' },
+  write: false,
+  // Only the code of PDF.js for Node uses it.
+  logOverride: { 'empty-import-meta': 'silent' },
+  logLevel: 'warning',
+});
+
 /** A command or a thread that runs may still load parts of the program that it was started from. */
 const KEPT_MS = 24 * 60 * 60_000;
 
@@ -151,7 +170,7 @@ const allParts = {
   path: join(target, 'parts.json'),
   contents: JSON.stringify(Object.fromEntries(parts.map(({ path, text }) => [basename(path), text]))),
 };
-for (const { path, contents } of [...forBrowsers.outputFiles, allParts, ...files]) {
+for (const { path, contents } of [...forBrowsers.outputFiles, ...pdfViewer.outputFiles, allParts, ...files]) {
   const unfinished = `${path}.${process.pid}`;
   writeFileSync(unfinished, contents);
   renameSync(unfinished, path);

@@ -4,13 +4,14 @@ import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { silentLogger } from '../../base/logger.ts';
 import { consolePage } from './console-routes.ts';
 import { openApp } from './http.ts';
-import { addMailFrames, addPageFiles, selfServicePage, sendPage } from './pages.ts';
+import { addMailFrames, addPageFiles, addPdfViewer, selfServicePage, sendPage } from './pages.ts';
 
 function serve(script: string) {
   const { app } = openApp({ logger: silentLogger });
   for (const page of [consolePage, selfServicePage]) app.get(`/${page.name}`, (_, reply) => sendPage(reply, page));
   addPageFiles(app, selfServicePage, { script, style: 'p {}' });
   addMailFrames(app);
+  addPdfViewer(app, () => ({ script, style: '' }));
   return (url: string, headers = {}) => app.inject({ url, headers });
 }
 
@@ -35,13 +36,14 @@ test('pages: a cached file: valid at another front end, until that is upgraded',
   assert.equal((await serve('new')('/webmail.js', cached)).body, 'new');
 });
 
-test('pages: policies: the console has no exceptions, frames run no script, and only one loads pictures', async () => {
+test('pages: policies: the console has no exceptions, no frame has both scripts and our origin', async () => {
   const get = serve('');
   for (const [url, forbidden] of [
     ['/console', /unsafe|blob:|http|frame-src|dompurify/],
     ['/webmail', /http|script-src[^;]*(unsafe|blob|data)/],
     ['/frame/local', /http|script|forms|top-navigation/],
     ['/frame/remote', /(?<!img-src[^;]*)http|script|forms|top-navigation/],
+    ['/frame/pdf', /http|same-origin|popups|forms|navigation|connect-src|script-src[^;]*(self|inline)/],
   ] as const) {
     const policy = String((await get(url)).headers['content-security-policy']);
     assert.match(policy, /^default-src 'none'/);

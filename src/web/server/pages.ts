@@ -2,7 +2,9 @@
  * Serves the files of the console and the webmail. They hold no secret and need no login. A page fetches its
  * data with a session in a header, so there is no cookie that a foreign page could exploit.
  */
+import { hash } from 'node:crypto';
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { Problem } from '../../base/problem.ts';
 import { staticFile } from './static-file.ts';
 
 /** What a browser loads; made from a folder of src/web when the program is built. */
@@ -108,6 +110,34 @@ export function addMailFrames(app: FastifyInstance): void {
         .send(EMPTY_FRAME),
     );
   }
+}
+
+/**
+ * The PDF viewer's document. Its sandbox gives it an origin of its own, and its policy no network, so a flaw in the
+ * viewer reaches neither the session nor the outside. The files take 2 MB, and are read at the first request.
+ */
+export function addPdfViewer(app: FastifyInstance, readFiles: () => PageFiles | undefined): void {
+  let viewer: ReturnType<typeof pdfViewer> | undefined;
+  app.get('/frame/pdf', async (request, reply) => {
+    viewer ??= pdfViewer(readFiles());
+    return await viewer.send(request, reply.header('content-security-policy', viewer.policy));
+  });
+}
+
+function pdfViewer(files: PageFiles | undefined) {
+  if (files === undefined) throw new Problem('NotFound', 'Cannot find the PDF viewer: it was not built.');
+  const { script, style } = files;
+  const policy = printPolicy({
+    ...DENY_ALL,
+    'script-src': `'sha256-${hash('sha256', script, 'base64')}' 'wasm-unsafe-eval'`,
+    'worker-src': 'blob:',
+    'style-src': "'unsafe-inline'",
+    'font-src': 'data:',
+    'frame-ancestors': "'self'",
+    sandbox: 'allow-scripts',
+  });
+  const head = `<meta name="viewport" content="width=device-width"><style>${style}</style>`;
+  return { policy, send: staticFile('text/html', `<!doctype html>${head}<body><script>${script}</script>`) };
 }
 
 export const selfServicePage: Page = {

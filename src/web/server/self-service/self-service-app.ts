@@ -25,7 +25,8 @@ import { connectionKey } from '../http-server.ts';
 import { addJmapRoutes, type JmapRouteOptions } from '../jmap/jmap-routes.ts';
 import type { RequestCounts } from '../jmap/user-requests.ts';
 import { foreignRequest, type OwnHost } from '../own-host.ts';
-import { addMailFrames, addPageFiles, type PageFiles, selfServicePage, sendPage } from '../pages.ts';
+import { readPage } from '../page-files.ts';
+import { addMailFrames, addPageFiles, addPdfViewer, type PageFiles, selfServicePage, sendPage } from '../pages.ts';
 import { isPublic } from '../public/public-routes.ts';
 import { placeOf } from '../session-routes.ts';
 import type { ActionParts, Visit } from './action.ts';
@@ -73,6 +74,7 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   for (const path of ['/', '/account']) app.get(path, async (_request, reply) => sendPage(reply, selfServicePage));
   if (files !== undefined) addPageFiles(app, selfServicePage, files);
   addMailFrames(app);
+  addPdfViewer(app, () => readPage('pdf-viewer'));
   for (const [name, entrance] of Object.entries(entrances))
     app.post(`/my/${name}`, (request) => {
       const log: Visit['log'] = (what, fields) =>
