@@ -11,9 +11,15 @@ import { NAMED_HEADERS, parseHeaderProperty } from '../mime/header-properties.ts
 import { MAX_BODY_PROPERTIES } from './limits.ts';
 
 export const METADATA_PROPERTIES = ['id', 'blobId', 'threadId', 'mailboxIds', 'keywords', 'size', 'receivedAt'];
-/** The content that a list of emails shows. */
-export const SUMMARY_PROPERTIES = [...NAMED_HEADERS.keys(), 'hasAttachment', 'preview'];
-export const DEFAULT_CONTENT_PROPERTIES = [...SUMMARY_PROPERTIES, 'bodyValues', 'textBody', 'htmlBody', 'attachments'];
+const DEFAULT_SUMMARY = [...NAMED_HEADERS.keys(), 'hasAttachment', 'preview'];
+/** The content that a list of emails shows. The webmail's list also marks urgent mail. */
+export const SUMMARY_PROPERTIES = [
+  ...DEFAULT_SUMMARY,
+  'header:Importance:asText',
+  'header:X-Priority:asText',
+  'header:Priority:asText',
+];
+export const DEFAULT_CONTENT_PROPERTIES = [...DEFAULT_SUMMARY, 'bodyValues', 'textBody', 'htmlBody', 'attachments'];
 const EMAIL_PROPERTIES = new Set([...METADATA_PROPERTIES, ...DEFAULT_CONTENT_PROPERTIES, 'headers', 'bodyStructure']);
 const DEFAULT_PART_PROPERTIES = 'partId blobId size name type charset disposition cid language location'.split(' ');
 const PART_PROPERTIES = new Set([...DEFAULT_PART_PROPERTIES, 'headers', 'subParts']);

@@ -27,4 +27,8 @@ export interface ConversationProps {
 export type ComposeRequest =
   | { readonly mode: 'new'; readonly accountId: string }
   | { readonly mode: 'mailto'; readonly url: string }
-  | { readonly mode: 'reply' | 'replyAll' | 'forward' | 'draft'; readonly accountId: string; readonly emailId: string };
+  | {
+      readonly mode: 'reply' | 'replyAll' | 'forward' | 'forwardAttached' | 'draft';
+      readonly accountId: string;
+      readonly emailId: string;
+    };

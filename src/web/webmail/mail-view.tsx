@@ -10,6 +10,7 @@ import type { MailCache } from './client/mail-cache.ts';
 import { useObserved } from './client/observable.ts';
 import type { Mailbox } from './client/types.ts';
 import { openComposer } from './compose/composer.tsx';
+import { ScheduledButton } from './compose/scheduled-views.tsx';
 import { AccountFolders } from './folders/account-folders.tsx';
 import { limits } from './limits.ts';
 import { ListController } from './list/list-controller.ts';
@@ -60,6 +61,7 @@ export function MailView({ route }: { route: Route }) {
               onOpen={drawer.close}
             />
           ))}
+          <ScheduledButton accountId={cache.accountId} onOpen={drawer.close} />
         </div>
         <button type="button" class="scrim" aria-label={t.closeFolders} onClick={drawer.close} />
       </nav>

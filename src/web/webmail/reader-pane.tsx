@@ -5,6 +5,7 @@ import { blockSender } from './actions/run.ts';
 import { ownAccountId } from './client/jmap.ts';
 import { hasContent } from './client/mail-cache.ts';
 import type { EmailSummary } from './client/types.ts';
+import { ComposerDock } from './compose/composer.tsx';
 import type { MessageActions } from './contracts.ts';
 import { ActionBar } from './list/action-bar.tsx';
 import { type ListController, onePane, openThread } from './list/list-controller.ts';
@@ -31,6 +32,7 @@ export function ReaderPane({ controller, threadId }: { controller: ListControlle
       ) : (
         <Reader key={threadId} controller={controller} threadId={threadId} />
       )}
+      <ComposerDock />
     </section>
   );
 }

@@ -1,6 +1,6 @@
 /** Writing: what the composer shows is what arrives, and no failure loses text or sends twice. */
 import assert from 'node:assert/strict';
-import type { Locator, Page, Request } from 'playwright-core';
+import type { Page, Request } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
 import { waitFor } from '../../support/wait.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
@@ -9,6 +9,7 @@ import {
   chooseFile,
   composerOf,
   FILE,
+  paste,
   press,
   sendAndLoseResponse,
   startMessage,
@@ -56,13 +57,6 @@ export const walk: Walk = async (page, demo) => {
   for (const request of remote)
     assert.ok(request.frame() !== page.mainFrame() && request.failure()?.errorText === 'csp', request.url());
 };
-
-/** `fill` is a script that adds to the DataTransfer `data`. */
-async function paste(field: Locator, fill: string): Promise<void> {
-  await field.focus();
-  await field.page().evaluate(`{ const data = new DataTransfer(); ${fill};
-    document.activeElement.dispatchEvent(new ClipboardEvent('paste', { clipboardData: data, bubbles: true, cancelable: true })) }`);
-}
 
 async function setSignature(page: Page): Promise<void> {
   const panel = page.getByRole('region', { name: ALIAS });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { HANG_LIMIT_MS } from '../../../src/base/testing/hang-limit.ts';
 import { barriers } from '../console-page.ts';
 import type { Demo } from '../demo.ts';
@@ -17,8 +17,12 @@ export const PHONE = { width: 375, height: 740 };
 const screenshotFolder = process.env['HOLDFAST_SCREENSHOTS'];
 
 /** Fails on a script error. Any failure reports what the page showed. */
-export async function withWebmail(browser: Browser, steps: (page: Page) => Promise<void>): Promise<void> {
-  const context = await browser.newContext({ ignoreHTTPSErrors: true, viewport: DESKTOP, locale: 'en-GB' });
+export async function withWebmail(
+  browser: Browser,
+  steps: (page: Page) => Promise<void>,
+  options: BrowserContextOptions = {},
+): Promise<void> {
+  const context = await browser.newContext({ ignoreHTTPSErrors: true, viewport: DESKTOP, locale: 'en-GB', ...options });
   context.setDefaultTimeout(Number(process.env['HOLDFAST_PAGE_TIMEOUT_MS'] ?? HANG_LIMIT_MS));
   const errors: string[] = [];
   context.on('weberror', (error) => errors.push(String(error.error().stack)));

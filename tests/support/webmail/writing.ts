@@ -118,3 +118,10 @@ export async function submissionCount(page: Page, user: string): Promise<number>
   const { methodResponses } = await (await page.request.post(session.apiUrl, { headers, data })).json();
   return methodResponses[0][1].ids.length;
 }
+
+/** `fill` is a script that adds to the DataTransfer `data`. */
+export async function paste(field: Locator, fill: string): Promise<void> {
+  await field.focus();
+  await field.page().evaluate(`{ const data = new DataTransfer(); ${fill};
+    document.activeElement.dispatchEvent(new ClipboardEvent('paste', { clipboardData: data, bubbles: true, cancelable: true })) }`);
+}

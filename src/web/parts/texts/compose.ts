@@ -28,6 +28,10 @@ export const t = defineTexts({
   ],
   edit: [(name: string) => `Edit ${name}`, (name: string) => `${name} bearbeiten`],
   remove: [(name: string) => `Remove ${name}`, (name: string) => `${name} entfernen`],
+  withoutAddress: [
+    (names: string) => `Not added, because they have no email address: ${names}`,
+    (names: string) => `Nicht hinzugefügt, weil die E-Mail-Adresse fehlt: ${names}`,
+  ],
   noRecipients: ['Add at least one recipient.', 'Geben Sie mindestens einen Empfänger an.'],
   invalidAddress: [
     (text: string) => `“${text}” is not an email address. Correct or remove it.`,
@@ -56,6 +60,12 @@ export const t = defineTexts({
   apply: ['Apply', 'Übernehmen'],
   picture: ['Insert picture', 'Bild einfügen'],
   clearFormat: ['Remove formatting', 'Formatierung entfernen'],
+  font: ['Font', 'Schriftart'],
+  fontSize: ['Font size', 'Schriftgröße'],
+  colours: ['Colours', 'Farben'],
+  textColour: ['Text colour', 'Textfarbe'],
+  highlight: ['Highlight', 'Hervorhebung'],
+  defaultStyle: ['Default', 'Standard'],
   richText: ['Rich text', 'Formatierter Text'],
   plainText: ['Plain text', 'Nur Text'],
   losesFormatting: [
@@ -118,6 +128,30 @@ export const t = defineTexts({
   send: ['Send', 'Senden'],
   sending: ['Sending…', 'Wird gesendet …'],
   sent: ['Message sent', 'Nachricht gesendet'],
+  urgent: ['High importance', 'Hohe Wichtigkeit'],
+  requestReceipt: ['Request a read receipt', 'Lesebestätigung anfordern'],
+  receiptRequested: ['Read receipt', 'Lesebestätigung'],
+  sendLater: ['Send later', 'Später senden'],
+  thisMorning: ['This morning', 'Heute Morgen'],
+  thisAfternoon: ['This afternoon', 'Heute Nachmittag'],
+  tomorrowMorning: ['Tomorrow morning', 'Morgen früh'],
+  tomorrowAfternoon: ['Tomorrow afternoon', 'Morgen Nachmittag'],
+  mondayMorning: ['Monday morning', 'Montagmorgen'],
+  otherTime: ['Another time', 'Anderer Zeitpunkt'],
+  sendLaterHelp: [
+    'The server sends the message, also when this page is closed.',
+    'Der Server sendet die Nachricht, auch wenn diese Seite geschlossen ist.',
+  ],
+  timeHasPassed: [
+    'Nothing was sent: that time has passed. Choose a later one.',
+    'Es wurde nichts gesendet: Der Zeitpunkt ist vorbei. Wählen Sie einen späteren.',
+  ],
+  schedule: ['Schedule', 'Planen'],
+  scheduled: ['Scheduled', 'Geplant'],
+  scheduledFor: [(time: string) => `Will be sent on ${time}`, (time: string) => `Wird am ${time} gesendet`],
+  nothingScheduled: ['No messages are waiting.', 'Es warten keine Nachrichten.'],
+  cancelSending: ['Cancel sending', 'Senden abbrechen'],
+  deletedNotSent: ['The scheduled message will not be sent.', 'Die geplante Nachricht wird nicht gesendet.'],
   noSubjectTitle: ['Send without a subject?', 'Ohne Betreff senden?'],
   noSubjectText: ['The subject of this message is empty.', 'Der Betreff dieser Nachricht ist leer.'],
   checkBeforeSending: [
@@ -134,8 +168,8 @@ export const t = defineTexts({
     (reason: string) => `Die Nachricht wurde möglicherweise nicht angehalten. ${reason}`,
   ],
   textTooLong: [
-    'This text is too long to forward or edit here. Download the message and attach it to a new one.',
-    'Der Text ist zu lang zum Weiterleiten oder Bearbeiten. Laden Sie die Nachricht herunter, und hängen Sie sie an.',
+    'This text is too long to forward or edit here. Forward it as an attachment.',
+    'Der Text ist zu lang zum Weiterleiten oder Bearbeiten. Leiten Sie die Nachricht als Anhang weiter.',
   ],
   noIdentity: [
     'This mailbox has no address to send from. Ask your administrator.',
@@ -158,6 +192,10 @@ export const t = defineTexts({
     'Leer lassen, um Antworten an diese Adresse zu erhalten.',
   ],
   signature: ['Signature', 'Signatur'],
+  signatureTooLong: [
+    'Cannot save the signature: it is too long. Remove a picture or some text.',
+    'Die Signatur ist zu lang zum Speichern. Entfernen Sie ein Bild oder etwas Text.',
+  ],
   save: ['Save', 'Speichern'],
   identitySaved: ['Saved. It applies to new messages.', 'Gespeichert. Die Änderung gilt für neue Nachrichten.'],
   inThisBrowser: ['Writing in this browser', 'Schreiben in diesem Browser'],
@@ -166,6 +204,17 @@ export const t = defineTexts({
   noUndo: ['None: send at once', 'Keine: sofort senden'],
   seconds: [(count: string) => `${count} seconds`, (count: string) => `${count} Sekunden`],
   handleMailto: ['Open email links here', 'E-Mail-Links hier öffnen'],
+});
+
+export const colourNames = defineTexts({
+  black: ['Black', 'Schwarz'],
+  grey: ['Grey', 'Grau'],
+  red: ['Red', 'Rot'],
+  orange: ['Orange', 'Orange'],
+  yellow: ['Yellow', 'Gelb'],
+  green: ['Green', 'Grün'],
+  blue: ['Blue', 'Blau'],
+  purple: ['Purple', 'Violett'],
 });
 
 /** By JMAP error type. */

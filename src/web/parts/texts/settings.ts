@@ -144,8 +144,8 @@ export const t = defineTexts({
   // Blocked and allowed senders
   senders: ['Blocked and allowed senders', 'Blockierte und erlaubte Absender'],
   sendersAbout: [
-    'Mail from blocked senders goes to Junk. Mail from allowed senders stays out of Junk, if the sender can be verified.',
-    'E-Mails blockierter Absender landen im Spam-Ordner. E-Mails erlaubter Absender landen nicht dort, sofern sich der Absender prüfen lässt.',
+    'Mail from blocked senders goes to Junk. Mail from allowed senders stays out of Junk, if the sender can be verified. The remote pictures of an allowed address load at once.',
+    'E-Mails blockierter Absender landen im Spam-Ordner. E-Mails erlaubter Absender landen nicht dort, sofern sich der Absender prüfen lässt. Externe Bilder einer erlaubten Adresse werden sofort geladen.',
   ],
   emptyList: ['The list is empty.', 'Die Liste ist leer.'],
   remove: ['Remove', 'Entfernen'],

@@ -3,6 +3,7 @@
  * has not confirmed are an overlay, so a refused one disappears without a rollback.
  */
 import { limits } from '../limits.ts';
+import { IMPORTANCE_PROPERTIES } from './importance.ts';
 import { Observable } from './observable.ts';
 import { applyPatch, type EmailState, type Patch, STATE_PROPERTIES } from './patches.ts';
 import { isJmapError, type Responses } from './responses.ts';
@@ -34,7 +35,7 @@ const NO_CONTENT = {
   preview: '',
   hasAttachment: false,
 };
-const SUMMARY_PROPERTIES = [...STATE_PROPERTIES, ...Object.keys(NO_CONTENT)];
+const SUMMARY_PROPERTIES = [...STATE_PROPERTIES, ...Object.keys(NO_CONTENT), ...IMPORTANCE_PROPERTIES];
 
 /** False if only its folders and keywords are loaded. */
 export function hasContent(email: EmailSummary | undefined): boolean {

@@ -65,7 +65,7 @@ function searchable(row: Page['rows'][number]): Row {
   return { ...row, searchText: ` ${words.join(' ')}` };
 }
 
-function wordsOf(text: string): string[] {
+export function wordsOf(text: string): string[] {
   const folded = text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
   return folded.match(/[\p{L}\p{N}]+/gu) ?? [];
 }

@@ -1,4 +1,4 @@
-/** The window in which a message is written. It is not modal, so that other mail can be read meanwhile. */
+/** The window in which a message is written. It is not modal, so that mail can be read meanwhile. */
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
@@ -18,6 +18,7 @@ import { chooseFiles } from './editor/toolbar.tsx';
 import { identities } from './identities.ts';
 import { type OpenDraft, shownDraft } from './open-draft.ts';
 import { Recipients } from './recipient-field.tsx';
+import { sendLater } from './send-later.tsx';
 
 interface Props {
   readonly open: OpenDraft;
@@ -28,6 +29,12 @@ export function ComposeWindow({ open, isShown }: Props & { isShown: boolean }) {
   useObserved(open.files);
   const element = useRef<HTMLDivElement>(null);
   const [isLarge, setIsLarge] = useState(false);
+  useLayoutEffect(() => {
+    // A large window would hide the mail that the user has just opened.
+    const shrink = (): void => setIsLarge(false);
+    addEventListener('hashchange', shrink);
+    return () => removeEventListener('hashchange', shrink);
+  }, []);
   useLayoutEffect(() => (isShown ? takeFocus(element.current!, open) : undefined), [isShown]);
   // A removed or inert control drops the focus, and further keys would then be shortcuts of the mail list.
   const hadFocus = element.current?.contains(document.activeElement);
@@ -151,7 +158,31 @@ function HeaderFields({ open }: Props) {
           onInput={(event) => open.edit({ subject: event.currentTarget.value })}
         />
       </div>
+      <ChosenOptions open={open} />
     </>
+  );
+}
+
+function ChosenOptions({ open }: Props) {
+  const options = [
+    ['isUrgent', 'urgent', t.urgent],
+    ['wantsReceipt', 'mailOpen', t.receiptRequested],
+  ] as const;
+  const chosen = options.filter(([name]) => open.draft[name]);
+  return chosen.length === 0 ? null : (
+    <div class="compose-options">
+      {chosen.map(([name, icon, label]) => (
+        <button
+          key={name}
+          type="button"
+          class="small"
+          aria-label={t.remove(label)}
+          onClick={() => open.edit({ [name]: false })}
+        >
+          <Icon name={icon} /> {label} <Icon name="close" />
+        </button>
+      ))}
+    </div>
   );
 }
 
@@ -218,12 +249,14 @@ async function switchFormat(open: OpenDraft): Promise<void> {
 
 function Commands({ open }: Props) {
   const { activity, isLocked, draft, files, sync } = open;
+  const { isUrgent, wantsReceipt } = draft;
   const format = draft.html === null ? t.richText : t.plainText;
   return (
     <div class="compose-commands">
       <BusyButton class="primary" isBusy={activity !== undefined} onClick={() => void open.send()}>
         <Icon name="send" /> {isLocked && !activity ? common.retry : t.send}
       </BusyButton>
+      {!isLocked && <IconButton icon="clock" label={t.sendLater} onClick={() => void sendLater(open)} />}
       {!isLocked && (
         <IconButton icon="attachment" label={t.attach} onClick={() => chooseFiles((chosen) => files.attach(chosen))} />
       )}
@@ -231,6 +264,13 @@ function Commands({ open }: Props) {
         label={t.options}
         items={[
           !isLocked && { icon: 'edit', label: format, onClick: () => void switchFormat(open) },
+          !isLocked && !isUrgent && { icon: 'urgent', label: t.urgent, onClick: () => open.edit({ isUrgent: true }) },
+          !isLocked &&
+            !wantsReceipt && {
+              icon: 'mailOpen',
+              label: t.requestReceipt,
+              onClick: () => open.edit({ wantsReceipt: true }),
+            },
           !isLocked && { icon: 'check', label: t.saveDraft, onClick: () => void open.save() },
         ]}
       />

@@ -1,8 +1,9 @@
 /** Opens composer windows, restores them after a reload, and protects their text when the user leaves. */
-import { useEffect } from 'preact/hooks';
+import { createPortal } from 'preact';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { t } from '../../parts/texts/compose.ts';
 import { beforeLogOut } from '../../self-service/server.ts';
-import { useObserved } from '../client/observable.ts';
+import { useObserved, Value } from '../client/observable.ts';
 import { sleep } from '../client/transport.ts';
 import type { ComposeRequest } from '../contracts.ts';
 import { confirmAction } from '../ui/dialogs.tsx';
@@ -26,19 +27,48 @@ export function openComposer(request: ComposeRequest): void {
   opening.add(key);
   firstState(request)
     .then(openDraft)
+    .then(() => 'emailId' in request && requestAnimationFrame(() => keepInView(request.emailId)))
     .finally(() => opening.delete(key))
     .catch((error: unknown) => showToast({ text: explain(error), isError: true }));
 }
 
+/** The composer takes the lower part of the reading pane, where the answered message may have been. */
+function keepInView(emailId: string): void {
+  const letter = document.querySelector(`[data-email="${CSS.escape(emailId)}"]`);
+  const pane = letter?.closest('.reader-body');
+  if (letter && pane)
+    pane.scrollTop += Math.max(0, letter.getBoundingClientRect().top - pane.getBoundingClientRect().top);
+}
+
+const dock = new Value<HTMLElement | null>(null);
+
+/** The place in the reading pane. In views without one, the windows float above the page. */
+export function ComposerDock() {
+  const element = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const own = element.current;
+    dock.set(own);
+    return () => void (dock.value === own && dock.set(null));
+  }, []);
+  return <div class="composer-dock" ref={element} />;
+}
+
 export function Composers() {
   const shown = useObserved(shownDraft).value;
+  const floating = useRef<HTMLDivElement>(null);
+  // One element moves between the two places, so that each editor keeps its undo history.
+  const [windows] = useState(() => Object.assign(document.createElement('div'), { className: 'composers' }));
+  const place = useObserved(dock).value;
+  useLayoutEffect(() => (place ?? floating.current)?.append(windows), [place]);
   useEffect(start, []);
+  const all = useObserved(openDrafts).value.map((open) => (
+    <ComposeWindow key={open.key} open={open} isShown={open === shown} />
+  ));
   return (
-    <div class="composers">
-      {useObserved(openDrafts).value.map((open) => (
-        <ComposeWindow key={open.key} open={open} isShown={open === shown} />
-      ))}
-    </div>
+    <>
+      <div ref={floating} />
+      {createPortal(all, windows)}
+    </>
   );
 }
 

@@ -1,15 +1,17 @@
 /** Builds the draft that a composer opens with. */
 import { formatDateTime } from '../../parts/texts/catalogue.ts';
 import { t } from '../../parts/texts/compose.ts';
-import { call, ownAccountId } from '../client/jmap.ts';
-import { JmapError } from '../client/responses.ts';
-import type { Email, GetResponse } from '../client/types.ts';
+import { IMPORTANCE_PROPERTIES, isUrgent } from '../client/importance.ts';
+import { ownAccountId } from '../client/jmap.ts';
+import type { Email } from '../client/types.ts';
+import { loadReadable } from '../content/readable.ts';
 import type { ComposeRequest } from '../contracts.ts';
 import { formatAddress } from './draft/addresses.ts';
 import { type Body, type Draft, emptyDraft } from './draft/draft.ts';
 import { DraftError, type DraftState } from './draft/draft-sync.ts';
 import { QUOTE_STYLE, textToHtml } from './draft/plain-text.ts';
 import {
+  asAttachment,
   attachmentsOf,
   chooseIdentity,
   parseMailto,
@@ -20,24 +22,33 @@ import {
 } from './draft/replies.ts';
 import { cleanBody, replaceSignature } from './editor/editor-html.ts';
 import { identities, loadIdentities, preferredFormat } from './identities.ts';
+import { findOriginal } from './original.ts';
+
+const MINUTE_MS = 60_000;
+const RECEIPT_TO = 'header:Disposition-Notification-To:asAddresses';
+const PROPERTIES = [
+  ...'threadId blobId size keywords receivedAt sentAt messageId inReplyTo references'.split(' '),
+  ...'from to cc bcc replyTo subject'.split(' '),
+  ...IMPORTANCE_PROPERTIES,
+  RECEIPT_TO,
+];
 
 export async function firstState(request: ComposeRequest): Promise<DraftState> {
   const accountId = ('accountId' in request && request.accountId) || ownAccountId();
-  const isReply = request.mode === 'reply' || request.mode === 'replyAll';
-  const loading = 'emailId' in request ? loadEmail(accountId, request.emailId, isReply) : Promise.resolve(undefined);
+  const loading =
+    'emailId' in request ? loadEmail(accountId, request.emailId, request.mode) : Promise.resolve(undefined);
   const [email] = await Promise.all([loading, loadIdentities(accountId)]);
   const from = chooseIdentity(identities.value, accountId, email);
   if (from === undefined) throw new DraftError(t.noIdentity);
   const state = { draft: emptyDraft(from), uniqueId: crypto.randomUUID(), isDirty: false, obsolete: [] };
-  if (request.mode === 'draft') return reopened(state, accountId, email!);
+  if (request.mode === 'draft') return await reopened(state, accountId, email!);
   const draft = { ...state.draft, ...contentFor(request, state.draft, email!) };
   return { ...state, draft: { ...draft, ...replaceSignature(draft, undefined, from) } };
 }
 
-async function loadEmail(accountId: string, id: string, isReply: boolean): Promise<Email> {
-  const { list } = await call<GetResponse<Email>>('Email/get', { accountId, ids: [id], fetchHTMLBodyValues: true });
-  if (list[0] === undefined) throw new JmapError({ type: 'notFound' });
-  const email = withoutTruncatedText(list[0], isReply);
+async function loadEmail(accountId: string, emailId: string, mode: ComposeRequest['mode']): Promise<Email> {
+  const loaded = await loadReadable<Email>({ accountId, emailId }, { properties: PROPERTIES });
+  const email = withoutTruncatedText(loaded, mode !== 'forward' && mode !== 'draft');
   if (email === undefined) throw new DraftError(t.textTooLong);
   return email;
 }
@@ -49,10 +60,13 @@ function contentFor(request: ComposeRequest, empty: Draft, email: Email): Partia
     return { ...fields, bcc: [...bcc, ...empty.bcc], ...inPreferredFormat(textToHtml(body)) };
   }
   const { accountId, mode } = request;
-  const isForward = mode === 'forward';
+  const isForward = mode === 'forward' || mode === 'forwardAttached';
   const keyword = isForward ? '$forwarded' : '$answered';
-  const body = inPreferredFormat(quote(email, isForward));
-  const attachments = attachmentsOf(accountId, email, body.html).filter(({ cid }) => isForward || cid !== null);
+  const body = inPreferredFormat(mode === 'forwardAttached' ? textToHtml('') : quote(email, isForward));
+  const attachments =
+    mode === 'forwardAttached'
+      ? [asAttachment(accountId, email)]
+      : attachmentsOf(accountId, email, body.html).filter(({ cid }) => isForward || cid !== null);
   return {
     ...body,
     ...(!isForward && { ...replyRecipients(email, identities.value, mode === 'replyAll'), inReplyTo: email.messageId }),
@@ -88,7 +102,7 @@ function quote(email: Email, isForward: boolean): string {
   return `${attribution}<blockquote type="cite" style="${QUOTE_STYLE}">${content}</blockquote>${textToHtml('')}`;
 }
 
-function reopened(state: DraftState, accountId: string, email: Email): DraftState {
+async function reopened(state: DraftState, accountId: string, email: Email): Promise<DraftState> {
   const { id, to, cc, bcc, replyTo, subject, inReplyTo, references, messageId, keywords } = email;
   const body = bodyOf(email);
   const draft = {
@@ -102,9 +116,19 @@ function reopened(state: DraftState, accountId: string, email: Email): DraftStat
     inReplyTo,
     references,
     attachments: attachmentsOf(accountId, email, body.html),
+    isUrgent: isUrgent(email),
+    wantsReceipt: RECEIPT_TO in email && email[RECEIPT_TO] !== null,
+    original: await findOriginal(accountId, email),
   };
   // Other mail in Drafts, and a draft in a mailbox that the user cannot send from, serve as a template and are kept.
   if (!keywords['$draft'] || draft.from.accountId !== accountId) return { ...state, draft };
   const uniqueId = /^[\w-]{16,64}(?=@)/.exec(messageId?.[0] ?? '')?.[0] ?? state.uniqueId;
-  return { ...state, draft, uniqueId, version: { accountId, id } };
+  // A message that was scheduled has its future date until it is saved again.
+  return {
+    ...state,
+    draft,
+    uniqueId,
+    version: { accountId, id },
+    isDirty: Date.parse(email.receivedAt) > Date.now() + MINUTE_MS,
+  };
 }

@@ -11,8 +11,10 @@ import { checkSet, errorText } from '../client/responses.ts';
 import type { SetResponse } from '../client/types.ts';
 import { formatAddress, isValidAddress, parseAddresses } from './draft/addresses.ts';
 import type { Identity } from './draft/draft.ts';
+import { composeLimits } from './draft/limits.ts';
 import { signatureOf } from './editor/editor-html.ts';
 import { RichEditor } from './editor/rich-editor.tsx';
+import { fitSignature } from './editor/signature-pictures.ts';
 import { identities, identityKey, loadIdentities, preferredFormat, undoSeconds } from './identities.ts';
 
 export function IdentitiesView() {
@@ -40,7 +42,8 @@ function IdentityForm({ identity }: { identity: Identity }) {
     const invalid = replyTo.find((address) => !isValidAddress(address));
     if (invalid) throw new Refusal(400, t.invalidAddress(invalid.email));
     const textSignature = signature.text.trimEnd();
-    const htmlSignature = textSignature || signature.html.includes('<img') ? signature.html : '';
+    const htmlSignature = textSignature || signature.html.includes('<img') ? await fitSignature(signature.html) : '';
+    if (htmlSignature.length > composeLimits.signatureCharacters) throw new Refusal(400, t.signatureTooLong);
     const patch = {
       name: values.name.trim(),
       replyTo: replyTo.length > 0 ? replyTo : null,

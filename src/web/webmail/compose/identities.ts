@@ -48,7 +48,11 @@ function preference<T extends string>(name: string, choices: readonly T[], usual
 export const preferredFormat = preference('compose-format', ['richText', 'plainText'], 'richText');
 export const undoSeconds = preference('undo-send-seconds', ['0', '5', '10', '30', '60'], '10');
 
+/** Zero for an account that the user cannot send from. */
+export function longestHoldSeconds(accountId: string): number {
+  return Number(session().accounts[accountId]?.accountCapabilities[SUBMISSION]?.['maxDelayedSend'] ?? 0);
+}
+
 export function sendDelaySeconds(accountId: string): number {
-  const longest = session().accounts[accountId]?.accountCapabilities[SUBMISSION]?.['maxDelayedSend'];
-  return Math.min(Number(undoSeconds.get()), Number(longest ?? 0));
+  return Math.min(Number(undoSeconds.get()), longestHoldSeconds(accountId));
 }

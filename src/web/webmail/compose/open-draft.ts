@@ -1,6 +1,9 @@
 /** The life of a composer window: backup, autosave, and the commands that end it. */
+
+import { formatDateTime } from '../../parts/texts/catalogue.ts';
 import { sendErrors, t } from '../../parts/texts/compose.ts';
 import { ensureMailbox } from '../client/accounts.ts';
+import { upload } from '../client/blobs.ts';
 import { call } from '../client/jmap.ts';
 import { Observable, Value } from '../client/observable.ts';
 import { errorText, isJmapError, JmapError } from '../client/responses.ts';
@@ -9,7 +12,7 @@ import { confirmAction } from '../ui/dialogs.tsx';
 import { showToast } from '../ui/toasts.tsx';
 import { newBackupKey, removeBackup, writeBackup } from './backups.ts';
 import { type Draft, recipientsOf, saveIntervalMs, sizeOf, unfinishedInput } from './draft/draft.ts';
-import { DraftError, type DraftState, DraftSync } from './draft/draft-sync.ts';
+import { DraftError, type DraftState, DraftSync, scheduledTimeOf } from './draft/draft-sync.ts';
 import { composeLimits } from './draft/limits.ts';
 import { DraftFiles } from './draft-files.ts';
 import { sendDelaySeconds } from './identities.ts';
@@ -51,6 +54,7 @@ export class OpenDraft extends Observable {
     this.sync = new DraftSync(state, {
       call,
       ensureMailbox,
+      upload,
       uploadAgain: (...args) => this.files.uploadAgain(...args),
     });
     this.files = new DraftFiles(this.sync, (text) => this.report(text));
@@ -116,21 +120,25 @@ export class OpenDraft extends Observable {
     if (openDrafts.value.includes(this)) this.#onChange();
   }
 
-  async send(): Promise<void> {
+  /** Why it cannot be sent yet. */
+  get obstacle(): string | undefined {
+    return recipientsOf(this.draft).length === 0 ? t.noRecipients : unfinishedInput(this.draft);
+  }
+
+  /** `sendAt` is a time in UTC. */
+  async send(sendAt = scheduledTimeOf(this.sync.state)): Promise<void> {
     const recipients = recipientsOf(this.draft);
-    const obstacle = recipients.length === 0 ? t.noRecipients : unfinishedInput(this.draft);
-    if (obstacle) return this.report(obstacle);
+    if (this.obstacle) return this.report(this.obstacle);
     const needsQuestion = this.draft.subject.trim() === '' && !this.isLocked;
     if (needsQuestion && !(await confirmAction(t.noSubjectTitle, t.noSubjectText, t.send))) return;
     await this.#finish('sending', async () => {
       const delaySeconds = sendDelaySeconds(this.draft.from.accountId);
-      const id = await this.sync.send(delaySeconds);
-      const canUndo = id !== undefined && delaySeconds > 0;
+      const id = await this.sync.send(sendAt ? { sendAt } : { delaySeconds });
+      const undo = id === undefined ? undefined : () => void this.#unsend(id);
+      if (sendAt) showToast({ text: t.scheduledFor(formatDateTime(sendAt)), undo });
       // The offer ends a second early, so that the cancellation arrives in time.
-      showToast({
-        text: t.sent,
-        ...(canUndo && { undo: () => void this.#unsend(id), durationMs: (delaySeconds - 1) * 1_000 }),
-      });
+      else
+        showToast({ text: t.sent, ...(undo && delaySeconds > 0 && { undo, durationMs: (delaySeconds - 1) * 1_000 }) });
       rememberAddresses(recipients);
     });
   }

@@ -4,18 +4,20 @@ import { useId, useRef, useState } from 'preact/hooks';
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/compose.ts';
 import type { EmailAddress } from '../client/types.ts';
+import type { Group } from '../collections/groups.ts';
 import { Avatar } from '../ui/controls.tsx';
+import { showToast } from '../ui/toasts.tsx';
 import { formatAddress, isValidAddress, parseAddresses, uniqueAddresses } from './draft/addresses.ts';
 import { type RecipientField, recipientsOf } from './draft/draft.ts';
 import { composeLimits } from './draft/limits.ts';
 import type { OpenDraft } from './open-draft.ts';
-import { useSuggestions } from './suggestions.ts';
+import { suggestionKey, useRecipientSuggestions } from './suggestions.ts';
 
 function useRecipients(open: OpenDraft, field: RecipientField) {
   const [list, typed] = [open.draft[field], open.draft.typed[field] ?? ''];
   // Undefined: the list is closed. -1: nothing is highlighted.
   const [highlighted, highlight] = useState<number>();
-  const suggestions = useSuggestions(highlighted === undefined ? '' : typed.trim(), list);
+  const suggestions = useRecipientSuggestions(highlighted === undefined ? '' : typed.trim(), list);
   const set = (entries: readonly EmailAddress[], text: string): void => {
     if (entries.length > Math.max(list.length, composeLimits.recipients))
       open.report(t.tooManyRecipients(composeLimits.recipients));
@@ -25,6 +27,12 @@ function useRecipients(open: OpenDraft, field: RecipientField) {
   };
   const finish = (): void => {
     if (open.draft.typed[field]) set(recipientsOf(open.draft, [field]), '');
+  };
+  const choose = (suggestion: EmailAddress | Group): void => {
+    if ('email' in suggestion) return set([...list, suggestion], '');
+    set([...list, ...suggestion.addresses], '');
+    if (suggestion.unreachable.length > 0)
+      showToast({ text: t.withoutAddress(suggestion.unreachable.join(', ')), isError: true });
   };
   const reopen = (address: EmailAddress): void =>
     set(uniqueAddresses(recipientsOf(open.draft, [field]), [address]), formatAddress(address));
@@ -37,7 +45,7 @@ function useRecipients(open: OpenDraft, field: RecipientField) {
     const { key } = event;
     const [index, count] = [highlighted ?? -1, suggestions.length];
     if (event.isComposing || event.ctrlKey || event.metaKey || event.shiftKey) return;
-    if (suggestions[index] && (key === 'Enter' || key === 'Tab')) set([...list, suggestions[index]], '');
+    if (suggestions[index] && (key === 'Enter' || key === 'Tab')) choose(suggestions[index]);
     else if (key === 'Enter') finish();
     else if (key === 'ArrowDown') highlight((index + 1) % Math.max(1, count));
     else if (key === 'ArrowUp') highlight((index > 0 ? index : count) - 1);
@@ -61,6 +69,7 @@ function useRecipients(open: OpenDraft, field: RecipientField) {
     suggestions,
     highlighted,
     set,
+    choose,
     reopen,
     handlers: { onInput, onKeyDown, onPaste, onBlur: finish },
   };
@@ -68,7 +77,7 @@ function useRecipients(open: OpenDraft, field: RecipientField) {
 
 export function Recipients(props: { open: OpenDraft; field: RecipientField; children?: ComponentChildren }) {
   const { open, field, children } = props;
-  const { list, typed, suggestions, highlighted = -1, set, reopen, handlers } = useRecipients(open, field);
+  const { list, typed, suggestions, highlighted = -1, set, choose, reopen, handlers } = useRecipients(open, field);
   const [id, input] = [useId(), useRef<HTMLInputElement>(null)];
   const change = (address: EmailAddress, isRemoved: boolean): void => {
     if (isRemoved) set(uniqueAddresses(list, [address]), typed);
@@ -114,11 +123,11 @@ export function Recipients(props: { open: OpenDraft; field: RecipientField; chil
       >
         {suggestions.map((address, index) => (
           <Suggestion
-            key={address.email}
+            key={suggestionKey(address)}
             id={`${id}-${index}`}
             address={address}
             isSelected={index === highlighted}
-            onChoose={() => set([...list, address], '')}
+            onChoose={() => choose(address)}
           />
         ))}
       </div>
@@ -126,7 +135,12 @@ export function Recipients(props: { open: OpenDraft; field: RecipientField; chil
   );
 }
 
-export function Suggestion(props: { id: string; address: EmailAddress; isSelected: boolean; onChoose: () => void }) {
+export function Suggestion(props: {
+  id: string;
+  address: EmailAddress | Group;
+  isSelected: boolean;
+  onChoose: () => void;
+}) {
   const { id, address, isSelected, onChoose } = props;
   return (
     <button
@@ -138,8 +152,21 @@ export function Suggestion(props: { id: string; address: EmailAddress; isSelecte
       onMouseDown={(event) => event.preventDefault()}
       onClick={onChoose}
     >
-      <Avatar address={address} />
-      <Named address={address} />
+      {'email' in address ? (
+        <>
+          <Avatar address={address} />
+          <Named address={address} />
+        </>
+      ) : (
+        <>
+          <span class="avatar group-avatar">
+            <Icon name="group" />
+          </span>
+          <span class="named">
+            <bdi>{address.label}</bdi> <span class="quiet">{t.recipientCount(address.addresses.length)}</span>
+          </span>
+        </>
+      )}
     </button>
   );
 }

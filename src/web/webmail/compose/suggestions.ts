@@ -4,7 +4,8 @@ import { cacheOf } from '../client/accounts.ts';
 import { ownAccountId, request } from '../client/jmap.ts';
 import { useObserved, Value } from '../client/observable.ts';
 import type { Email, EmailAddress, GetResponse } from '../client/types.ts';
-import { useAddressListMatches, useContactMatches } from '../collections/people.ts';
+import type { Group } from '../collections/groups.ts';
+import { useAddressListMatches, useContactMatches, useGroupMatches } from '../collections/people.ts';
 import { isValidAddress, matchAddresses, uniqueAddresses } from './draft/addresses.ts';
 import { composeLimits } from './draft/limits.ts';
 
@@ -37,6 +38,18 @@ async function load(text: string): Promise<void> {
 }
 
 /** Results are appended, so the highlighted suggestion never changes just before a key press. */
+export function useRecipientSuggestions(typed: string, chosen: readonly EmailAddress[]): (EmailAddress | Group)[] {
+  const order = useRef<string[]>([]);
+  const groups = useGroupMatches(typed).filter(({ addresses }) => uniqueAddresses(addresses, chosen).length > 0);
+  const found = new Map([...groups, ...useSuggestions(typed, chosen)].map((each) => [suggestionKey(each), each]));
+  order.current = [...new Set([...order.current.filter((key) => found.has(key)), ...found.keys()])];
+  return order.current.map((key) => found.get(key)!);
+}
+
+export function suggestionKey(suggestion: EmailAddress | Group): string {
+  return 'email' in suggestion ? suggestion.email : `${suggestion.label} ${suggestion.addresses[0]?.email}`;
+}
+
 export function useSuggestions(typed: string, chosen: readonly EmailAddress[]): EmailAddress[] {
   const shown = useRef<EmailAddress[]>([]);
   const colleagues = useAddressListMatches(typed).map(({ name, address: email }) => ({

@@ -7,8 +7,10 @@ import { t } from '../../parts/texts/contacts.ts';
 import { actionLabels, t as mail } from '../../parts/texts/mail.ts';
 import { t as sharing } from '../../parts/texts/sharing.ts';
 import { callAction } from '../client/actions.ts';
-import { bookRef, type Row } from '../collections/address-books.ts';
+import type { EmailAddress } from '../client/types.ts';
+import { bookOf, bookRef, type Row } from '../collections/address-books.ts';
 import { type Collection, mayWrite } from '../collections/collections.ts';
+import { resolveGroup } from '../collections/groups.ts';
 import { openComposer } from '../compose/composer.tsx';
 import { formatAddress } from '../compose/draft/addresses.ts';
 import { onePane } from '../list/list-controller.ts';
@@ -17,6 +19,7 @@ import { useShortcuts } from '../ui/shortcuts.ts';
 import { useLoaded } from '../ui/use-loaded.tsx';
 import { type Contact, contactFrom } from './contact.ts';
 import { addToContacts, deleteContact, editContact } from './contact-commands.tsx';
+import { editGroup, GroupMembers } from './group-views.tsx';
 
 interface DetailsProps {
   /** Undefined for the global address list. */
@@ -41,16 +44,17 @@ export function ContactDetails({ collection, row, onClose }: DetailsProps) {
     if (onePane.matches) body.current?.focus();
   }, []);
   const isWritable = collection !== undefined && mayWrite(collection);
-  const edit = isWritable && stored ? () => void editContact({ collection, name, ...stored }) : undefined;
+  const group = collection && row.members && resolveGroup(row, bookOf(collection).rows);
+  const edit =
+    isWritable && stored
+      ? () => void (group ? editGroup(collection, row) : editContact({ collection, name, ...stored }))
+      : undefined;
   const remove = isWritable
     ? () => void deleteContact(collection, row).then((isGone) => isGone && onClose())
     : undefined;
   useShortcuts({ e: edit, '#': remove, Delete: remove });
-  const write = (to: string): void =>
-    openComposer({
-      mode: 'mailto',
-      url: `mailto:${encodeURIComponent(formatAddress({ name: label === to ? null : label, email: to }))}`,
-    });
+  const addressOf = (to: string) => ({ name: label === to ? null : label, email: to });
+  const recipients = group?.addresses ?? (email ? [addressOf(email)] : []);
   const add = (): void => void addToContacts({ name: label, email });
   return (
     <>
@@ -70,18 +74,23 @@ export function ContactDetails({ collection, row, onClose }: DetailsProps) {
               <h2>{label || t.noName}</h2>
               <p class="quiet">{[contact?.title, contact?.department, row.organisation].filter(Boolean).join(' · ')}</p>
             </div>
-            {email && (
-              <button type="button" onClick={() => write(email)}>
+            {recipients.length > 0 && (
+              <button type="button" onClick={() => writeTo(recipients)}>
                 <Icon name="mail" /> {t.write}
               </button>
             )}
           </div>
-          {contact && <Facts contact={contact} onWrite={write} />}
+          {contact && <Facts contact={contact} onWrite={(to) => writeTo([addressOf(to)])} />}
+          {group && <GroupMembers group={group} />}
           {status}
         </article>
       </div>
     </>
   );
+}
+
+function writeTo(recipients: readonly EmailAddress[]): void {
+  openComposer({ mode: 'mailto', url: `mailto:${encodeURIComponent(recipients.map(formatAddress).join(', '))}` });
 }
 
 function Facts({ contact, onWrite }: { contact: Contact; onWrite: (email: string) => void }) {

@@ -2,6 +2,7 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { t as names } from '../../parts/texts/collections.ts';
 import { t } from '../../parts/texts/contacts.ts';
+import { t as groups } from '../../parts/texts/groups.ts';
 import type { Row } from '../collections/address-books.ts';
 import { Avatar } from '../ui/controls.tsx';
 import { navigateTo } from '../ui/routes.ts';
@@ -53,8 +54,10 @@ export function ContactList({
     <div class="rows" ref={scroller}>
       <ul aria-label={names.addressBook} style={{ height: `${rows.length * ROW_PX}px` }} onKeyDown={onKeyDown}>
         {items.map(({ index, start }) => {
-          const { name, label, organisation, emails, phones } = rows[index]!;
-          const detail = [emails[0] ?? phones[0], organisation].filter((text) => text && text !== label);
+          const { name, label, organisation, emails, phones, members } = rows[index]!;
+          const detail = [members ? groups.group : (emails[0] ?? phones[0]), organisation].filter(
+            (text) => text && text !== label,
+          );
           return (
             <li
               key={name}

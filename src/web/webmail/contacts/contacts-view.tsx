@@ -4,6 +4,7 @@ import { Icon, type IconName } from '../../parts/icon.tsx';
 import { t as names } from '../../parts/texts/collections.ts';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/contacts.ts';
+import { t as groups } from '../../parts/texts/groups.ts';
 import { actionLabels, t as mail } from '../../parts/texts/mail.ts';
 import { useObserved } from '../client/observable.ts';
 import { addressList, bookOf } from '../collections/address-books.ts';
@@ -20,6 +21,7 @@ import { EMPTY_CONTACT } from './contact.ts';
 import { createContact } from './contact-commands.tsx';
 import { ContactDetails } from './contact-details.tsx';
 import { ContactList } from './contact-list.tsx';
+import { editGroup } from './group-views.tsx';
 import { ADDRESS_LIST, contactsUrl } from './route.ts';
 
 function showShortcuts(): void {
@@ -153,6 +155,13 @@ function Panes({ collection, bookId, title, search, openName }: PanesProps) {
           <span class="quiet" aria-live="polite">
             {book.isLoaded ? t.count(rows.length) : common.loading}
           </span>
+          {collection && mayWrite(collection) && (
+            <IconButton
+              icon="group"
+              label={groups.newGroup}
+              onClick={() => void editGroup(collection).then((name) => name && navigateTo(contactsUrl(bookId, name)))}
+            />
+          )}
         </div>
         <ContactList key={search} rows={rows} bookId={bookId} openName={openName} />
         {(book.error !== undefined || (!book.isLoaded && rows.length === 0)) && (

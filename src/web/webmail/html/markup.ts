@@ -1,6 +1,7 @@
 /** Adds the reader's own elements to a message: quotes, links and search highlights. It never parses text as HTML. */
 import { t } from '../../parts/texts/message.ts';
 import { htmlLimits } from './limits.ts';
+import { outlookHistory } from './outlook-history.ts';
 import { findLinks, type TextRange, termFinder, textBlocks } from './plain-text.ts';
 
 export function element<Tag extends keyof HTMLElementTagNameMap>(
@@ -64,11 +65,12 @@ const QUOTE = ':is(blockquote[type=cite], blockquote.gmail_quote, .yahoo_quoted,
 
 /** Outlook marks only the headers of the quoted message. Its text follows them. */
 function wrapOutlookQuote(root: Element): void {
-  const headers = root.querySelector('div#divRplyFwdMsg');
-  if (headers === null) return;
-  const quote = element('div', { className: 'outlook-quote' });
-  headers.before(quote);
-  while (quote.nextSibling) quote.append(quote.nextSibling);
+  const history = outlookHistory(root, QUOTE);
+  if (history === undefined) return;
+  // In the page's document, the quote's pictures would start to load.
+  const quote = Object.assign(root.ownerDocument.createElement('div'), { className: 'outlook-quote' });
+  quote.append(history.extractContents());
+  history.insertNode(quote);
 }
 
 /** Folds long quotes, and the one that ends a reply. `details` needs no script, so it works in the frame. */

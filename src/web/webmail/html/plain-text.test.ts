@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { htmlLimits } from './limits.ts';
 import { findLinks, termFinder, textBlocks } from './plain-text.ts';
+import { historyStart } from './quoted-headers.ts';
 import { linkUrl, pictureUrl } from './urls.ts';
 
 const FLOWED = 'text/plain; Format="flowed"';
@@ -55,4 +56,13 @@ test('URLs in mail: relative and active ones: are refused', () => {
   ])
     assert.deepEqual([linkUrl(url), pictureUrl(url)], [undefined, undefined], url);
   assert.equal(pictureUrl('//a.test/x'), 'https://a.test/x');
+});
+
+test("Outlook's history: header lines in several languages: start it, but a timetable does not", () => {
+  const start = (text: string) => historyStart(text.split('\n'));
+  assert.equal(start('Yes.\n\nFrom: Al\nSent: Monday\nTo: Bo;\n Cy\nSubject: Lease\n\nFrom: Bo'), 2);
+  assert.equal(start('Ja.\n-----Ursprüngliche Nachricht-----\nVon: Al\nGesendet: Montag\nAn: Bo\nBetreff: Miete'), 1);
+  assert.equal(start("Oui.\n-----Message d'origine-----\nDe\u00a0: Al\nEnvoyé\u00a0: lundi\nObjet\u00a0: Bail"), 1);
+  assert.equal(start(`Yes.\n${'_'.repeat(32)}\n*From:* Al\n*Date:* Monday\n*Subject:* Lease`), 1);
+  assert.equal(start('Your train\nFrom: Hamburg\nTo: Berlin\nDate: Monday\n\nSubject: to change'), -1);
 });

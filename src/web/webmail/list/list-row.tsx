@@ -2,11 +2,14 @@
 import { Icon, type IconName } from '../../parts/icon.tsx';
 import { formatDateTime, formatShortDate } from '../../parts/texts/catalogue.ts';
 import { t as common } from '../../parts/texts/common.ts';
+import { t as compose } from '../../parts/texts/compose.ts';
 import { t } from '../../parts/texts/mail.ts';
 import { folderName } from '../client/folder-tree.ts';
 import { session } from '../client/jmap.ts';
+import { useScheduled } from '../compose/scheduled.ts';
 import { Avatar } from '../ui/controls.tsx';
 import { startDrag } from '../ui/drag.ts';
+import { Marks } from '../ui/marks.tsx';
 import { type Route, routeUrl } from '../ui/routes.ts';
 import type { ListController } from './list-controller.ts';
 import type { ListWindow, Row } from './list-window.ts';
@@ -71,6 +74,7 @@ export function ListRow({ controller, route, row, index, isSelected, tabIndex }:
 
 function RowText({ list, summary }: { list: ListWindow; summary: Summary }) {
   const { email, count } = summary;
+  const isScheduled = useScheduled(list.cache.accountId).some(({ emailId }) => emailId === email.id);
   const snippet = list.snippets.get(email.id);
   const folder = list.scope.folderId === undefined && list.cache.mailbox(Object.keys(email.mailboxIds)[0]);
   return (
@@ -84,12 +88,14 @@ function RowText({ list, summary }: { list: ListWindow; summary: Summary }) {
           </span>
         )}
         {summary.hasDraft && <span class="row-draft">{t.draft}</span>}
+        {isScheduled && <span class="row-draft">{compose.scheduled}</span>}
         <time dateTime={email.receivedAt} title={formatDateTime(email.receivedAt)}>
           {formatShortDate(email.receivedAt)}
         </time>
       </span>
       <span class="row-line">
         <bdi class="row-subject">{highlighted(snippet?.subject) ?? (email.subject || common.noSubject)}</bdi>
+        <Marks emails={summary.listed} />
         {summary.hasAttachment && <Sign icon="attachment" label={t.hasAttachment} />}
         {summary.isFlagged && <Sign icon="flag" label={t.flagged} />}
       </span>

@@ -64,6 +64,7 @@ export function summarise(emails: readonly EmailSummary[], matchId: string, scop
   const names = people.map(nameOf).join(', ') || t.nobody;
   return {
     email,
+    listed,
     names: isOutgoing ? `${t.to}: ${names}` : names,
     person: (isOutgoing ? email.to : email.from)?.[0],
     count: emails.length,

@@ -5,12 +5,13 @@ import { t } from '../../parts/texts/message.ts';
 import { formatSize } from '../../parts/texts/parts.ts';
 import type { BodyPart } from '../client/types.ts';
 import { IconButton } from '../ui/controls.tsx';
-import { fileName, isMessage, isText, mayBeRaster } from './file-types.ts';
-import { type Pictures, saveFile } from './files.ts';
+import type { Content } from './content.ts';
+import { fileName, isMessage, isPdf, isText, mayBeRaster } from './file-types.ts';
+import { type Pictures, saveAll, saveFile } from './files.ts';
 import { messageLimits } from './limits.ts';
 
 interface AttachmentsProps {
-  readonly accountId: string;
+  readonly content: Content;
   readonly files: readonly BodyPart[];
   readonly pictures: Pictures | undefined;
   readonly onPreview: (file: BodyPart) => void;
@@ -19,25 +20,32 @@ interface AttachmentsProps {
 export function Attachments({ files, ...rest }: AttachmentsProps) {
   const [shown, setShown] = useState<number>(messageLimits.attachments);
   return (
-    <ul class="letter-files" aria-label={t.attachments}>
-      {files.slice(0, shown).map((file) => (
-        <Attachment key={file.partId} file={file} {...rest} />
-      ))}
-      {files.length > shown && (
-        <li>
-          <button type="button" onClick={() => setShown(files.length)}>
-            {t.allAttachments(files.length)}
+    <div>
+      <ul class="letter-files" aria-label={t.attachments}>
+        {files.slice(0, shown).map((file) => (
+          <Attachment key={file.partId} file={file} {...rest} />
+        ))}
+      </ul>
+      {files.length > 1 && (
+        <div class="letter-file-commands">
+          {files.length > shown && (
+            <button type="button" class="small bare" onClick={() => setShown(files.length)}>
+              <Icon name="unfold" /> {t.allAttachments(files.length)}
+            </button>
+          )}
+          <button type="button" class="small bare" onClick={() => void saveAll(rest.content, files)}>
+            <Icon name="download" /> {t.downloadAll}
           </button>
-        </li>
+        </div>
       )}
-    </ul>
+    </div>
   );
 }
 
-function Attachment({ accountId, file, pictures, onPreview }: Omit<AttachmentsProps, 'files'> & { file: BodyPart }) {
+function Attachment({ content, file, pictures, onPreview }: Omit<AttachmentsProps, 'files'> & { file: BodyPart }) {
   const [name, thumbnail] = [fileName(file), pictures?.get(file.blobId)];
-  const save = (): void => void saveFile(accountId, file);
-  const hasPreview = mayBeRaster(file) || isMessage(file) || isText(file);
+  const save = (): void => void saveFile(content.accountId, file);
+  const hasPreview = mayBeRaster(file) || isMessage(file) || isText(file) || isPdf(file);
   return (
     <li>
       <button type="button" onClick={hasPreview ? () => onPreview(file) : save}>

@@ -1,7 +1,6 @@
 /** The text, pictures and attachments of one message. */
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/message.ts';
 import { openComposer } from '../compose/composer.tsx';
 import { createFrame, fillFrame } from '../html/frame.ts';
@@ -12,11 +11,14 @@ import { Attachments } from './attachments.tsx';
 import { type Content, filesOf, isTruncated } from './content.ts';
 import { loadPictures, messageFile, type Pictures, type StoredFile, saveFile } from './files.ts';
 import { SenderWarnings } from './headers.tsx';
+import { DeliveryReport, ProtectionNotice } from './notices.tsx';
+import { RemotePictures } from './remote-pictures.tsx';
 import { remoteAllowed, renderBody } from './render-body.ts';
 
 interface BodyProps {
   readonly content: Content;
   readonly terms: readonly string[];
+  readonly isJunk?: boolean;
   /** Undefined if no more of a long message can be shown. */
   readonly onShowMore?: (() => void) | undefined;
   readonly onPreview: (file: StoredFile) => void;
@@ -24,7 +26,7 @@ interface BodyProps {
   readonly children?: ComponentChildren;
 }
 
-const FORWARDED = /^\s*(fwd?|wg):/i;
+const FORWARDED = /^\s*(\[[^\]]*\]\s*)*(fwd?|wg|tr|rv|i|enc|doorst|vb|vl|pd)\s?:/i;
 
 function renderForScreen(content: Content, pictures: Pictures | undefined, terms: readonly string[]) {
   const rendered = renderBody(content, pictures);
@@ -35,7 +37,7 @@ function renderForScreen(content: Content, pictures: Pictures | undefined, terms
   return rendered;
 }
 
-export function Body({ content, terms, onShowMore, onPreview, children }: BodyProps) {
+export function Body({ content, terms, isJunk = false, onShowMore, onPreview, children }: BodyProps) {
   const { accountId, blobId } = content;
   const [allowsRemote, setAllowsRemote] = useState(remoteAllowed.has(blobId));
   const { value: pictures, status } = useLoaded((signal) => loadPictures(content, signal), [blobId]);
@@ -52,16 +54,13 @@ export function Body({ content, terms, onShowMore, onPreview, children }: BodyPr
   return (
     <>
       <SenderWarnings content={content} />
+      <ProtectionNotice content={content} />
+      <DeliveryReport content={content} />
       {children}
       {!allowsRemote && sections.some(({ html }) => html?.hasRemotePictures) && (
-        <div class="letter-notice">
-          <Icon name="shield" />
-          <p>{t.remoteBlocked}</p>
-          <button type="button" class="small" onClick={allowRemote}>
-            {t.loadPictures}
-          </button>
-        </div>
+        <RemotePictures content={content} isJunk={isJunk} onAllow={allowRemote} />
       )}
+      {files.length > 0 && <Attachments content={content} files={files} pictures={pictures} onPreview={onPreview} />}
       {sections.map(({ root, html }, index) =>
         html ? (
           <Framed key={`${index} ${allowsRemote}`} html={html} allowsRemote={allowsRemote} />
@@ -80,9 +79,6 @@ export function Body({ content, terms, onShowMore, onPreview, children }: BodyPr
             {onShowMore ? t.showMore : t.downloadMessage}
           </button>
         </div>
-      )}
-      {files.length > 0 && (
-        <Attachments accountId={accountId} files={files} pictures={pictures} onPreview={onPreview} />
       )}
       {allFiles.length > 0 && status}
     </>

@@ -49,8 +49,14 @@ export function isMessage({ name, type }: File): boolean {
   return /^message\/(rfc822|global)$/.test(type) || /\.eml$/i.test(name ?? '');
 }
 
+export function isPdf({ name, type }: File): boolean {
+  return /^application\/(x-)?pdf$/.test(type) || /\.pdf$/i.test(name ?? '');
+}
+
 export function isText({ type }: File): boolean {
-  return /^text\/(plain|rfc822-headers)$|^message\/(delivery-status|disposition-notification)$/.test(type);
+  return /^text\/(plain|rfc822-headers)$|^message\/(global-)?(delivery-status|disposition-notification|headers)$/.test(
+    type,
+  );
 }
 
 /** An invitation, a reply or the like (RFC 6047 2.4). A published event asks for no answer. */
@@ -66,7 +72,25 @@ export function collectionKindOf({ name, type }: File): 'calendar' | 'addressBoo
 
 /** Direction marks are replaced, because they can make "fdp.exe" read as "exe.pdf". */
 export function fileName(file: File): string {
-  return file.name?.replace(/[\p{Cc}\p{Bidi_Control}/\\]/gu, '_').trim() || `${t.attachment}${extensionOf(file)}`;
+  return file.name?.replace(/[\p{Cc}\p{Bidi_Control}/\\]/gu, '_').trim() || `${kindOf(file)}${extensionOf(file)}`;
+}
+
+/** Distinct, and valid on Windows, whose file names ignore case. */
+export function namesInArchive(files: readonly File[]): string[] {
+  const taken = new Set<string>();
+  return files.map((file) => {
+    const valid = fileName(file).replace(/[:*?"<>|]|\.$/g, '_');
+    let name = valid;
+    for (let number = 2; taken.has(name.toLowerCase()); number++) name = valid.replace(/(\.[^.]*)?$/, ` (${number})$&`);
+    taken.add(name.toLowerCase());
+    return name;
+  });
+}
+
+function kindOf(file: File): string {
+  if (/delivery-status$|disposition-notification$/.test(file.type)) return t.report;
+  if (file.type.endsWith('-headers')) return t.originalHeaders;
+  return isMessage(file) ? t.message : t.attachment;
 }
 
 function extensionOf(file: File): string {

@@ -2,12 +2,20 @@
  * Saves attachments and loads pictures. An object URL has the page's origin, so the only types that get one are
  * application/octet-stream and the raster formats.
  */
+import { downloadZip } from 'client-zip';
 import { t } from '../../parts/texts/message.ts';
 import { download, saveBlob } from '../client/blobs.ts';
 import type { BodyPart } from '../client/types.ts';
 import { showError, showToast } from '../ui/toasts.tsx';
 import { type Content, filesOf } from './content.ts';
-import { fileName, mayBeInlinePicture, mayBeRaster, rasterType, SIGNATURE_BYTES } from './file-types.ts';
+import {
+  fileName,
+  mayBeInlinePicture,
+  mayBeRaster,
+  namesInArchive,
+  rasterType,
+  SIGNATURE_BYTES,
+} from './file-types.ts';
 import { messageLimits } from './limits.ts';
 
 export type StoredFile = Pick<BodyPart, 'blobId' | 'name' | 'type'> & { readonly charset?: string | null };
@@ -19,9 +27,24 @@ export function messageFile({ blobId, subject }: Content): StoredFile {
 }
 
 export async function saveFile(accountId: string, file: StoredFile): Promise<void> {
-  const closeToast = showToast({ text: t.downloading(fileName(file)), durationMs: Infinity });
+  await save(fileName(file), () => download(accountId, file.blobId ?? ''));
+}
+
+/** As one ZIP file, because browsers block or question a series of downloads. */
+export async function saveAll({ accountId, subject }: Content, files: readonly StoredFile[]): Promise<void> {
+  const names = namesInArchive(files);
+  async function* entries() {
+    for (const [index, { blobId }] of files.entries())
+      yield { name: names[index]!, input: await download(accountId, blobId ?? '') };
+  }
+  const name = fileName({ name: `${subject?.slice(0, 100) || t.attachments}.zip`, type: 'application/zip' });
+  await save(name, async () => new Blob([await downloadZip(entries()).blob()], { type: 'application/octet-stream' }));
+}
+
+async function save(name: string, load: () => Promise<Blob>): Promise<void> {
+  const closeToast = showToast({ text: t.downloading(name), durationMs: Infinity });
   try {
-    saveBlob(await download(accountId, file.blobId ?? ''), fileName(file));
+    saveBlob(await load(), name);
   } catch (error) {
     showError(error);
   } finally {

@@ -13,7 +13,16 @@ export const messageLimits = {
   pictures: 50,
   pictureBytes: 20 * MIB,
   /** Shown before the user asks for all. */
-  attachments: 24,
+  attachments: 6,
+  reportedRecipients: 100,
+  diagnosticCharacters: 1_000,
+  /** Of the subject and text that a list may ask for. The user must be able to read them before they are sent. */
+  unsubscribeCharacters: 1_000,
+  /** The width of A4 or Letter within usual margins, upright and on its side. */
+  paperPixels: { portrait: 680, landscape: 940 },
+  /** A message that would shrink further is printed on its side. */
+  smallestPortraitZoom: 0.6,
+  pdfStartMs: 60_000,
   /** Of a conversation's unread messages, the newest this many start expanded. */
   expandedMessages: 20,
   /** One click reveals or expands at most this many messages. */

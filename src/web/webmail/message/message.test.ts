@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeText, fileName, isSchedulingPart, mayBeInlinePicture, mayBeRaster, rasterType } from './file-types.ts';
+import {
+  decodeText,
+  fileName,
+  isSchedulingPart,
+  mayBeInlinePicture,
+  mayBeRaster,
+  namesInArchive,
+  rasterType,
+} from './file-types.ts';
 import { messageLimits } from './limits.ts';
 import { initiallyExpanded, outline } from './outline.ts';
 import { differingSender } from './sender-checks.ts';
@@ -33,7 +41,20 @@ test('attachments: misleading content and names: are not believed', () => {
   );
   assert.deepEqual(types, ['image/png', 'image/webp', undefined, undefined]);
   assert.equal(fileName({ name: '../a\u202efdp.exe', type: 'application/pdf' }), '.._a_fdp.exe');
-  assert.equal(fileName({ name: null, type: 'message/rfc822' }), 'Attachment.eml');
+  assert.equal(fileName({ name: null, type: 'message/rfc822' }), 'Message.eml');
+});
+
+test('attachments: equal and invalid names: become distinct files of an archive', () => {
+  const names = ['a.pdf', 'A.PDF', 'a (2).pdf', '..', 'C:\\x', 'b', 'b'];
+  assert.deepEqual(namesInArchive(names.map((name) => ({ name, type: 'application/pdf' }))), [
+    'a.pdf',
+    'A (2).PDF',
+    'a (2) (2).pdf',
+    '._',
+    'C__x',
+    'b',
+    'b (2)',
+  ]);
 });
 
 test('attachments: pictures with a wrong or missing type: are loaded, but other files are not', () => {

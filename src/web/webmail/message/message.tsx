@@ -5,20 +5,28 @@ import { formatDateTime, formatShortDate } from '../../parts/texts/catalogue.ts'
 import { actionLabels } from '../../parts/texts/mail.ts';
 import { t } from '../../parts/texts/message.ts';
 import { t as sharing } from '../../parts/texts/sharing.ts';
+import { cacheOf } from '../client/accounts.ts';
+import { useObserved } from '../client/observable.ts';
 import type { EmailSummary } from '../client/types.ts';
 import { openComposer } from '../compose/composer.tsx';
+import { identities } from '../compose/identities.ts';
+import { ScheduledNotice } from '../compose/scheduled-views.tsx';
 import { addToContacts } from '../contacts/contact-commands.tsx';
 import type { MailAction, MessageActions } from '../contracts.ts';
 import { actionIcons } from '../list/action-bar.tsx';
 import { Avatar, type Command, IconButton, MenuButton } from '../ui/controls.tsx';
+import { Marks } from '../ui/marks.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
 import { Body } from './body.tsx';
 import { CollectionParts } from './collection-parts.tsx';
 import { type Content, loadContent } from './content.ts';
 import { messageFile, saveFile } from './files.ts';
 import { HeaderFields, namesOf, withoutDirectionMarks } from './headers.tsx';
+import { maySetKeywords } from './keywords.ts';
 import { openPreview, openSource } from './previews.tsx';
 import { printMessages } from './print.tsx';
+import { ReceiptRequest } from './read-receipt.tsx';
+import { UnsubscribeOffer } from './unsubscribe.tsx';
 
 interface MessageProps {
   readonly accountId: string;
@@ -45,6 +53,7 @@ export function Message(props: MessageProps) {
         <span class="letter-marks quiet">
           {keywords['$draft'] && <span class="badge weak">{t.draft}</span>}
           {!keywords['$seen'] && !keywords['$draft'] && <span class="badge">{t.isUnread}</span>}
+          <Marks emails={[email]} />
           {keywords['$flagged'] && (
             <span class="letter-flag" role="img" aria-label={t.isFlagged}>
               <Icon name="flag" />
@@ -70,6 +79,10 @@ function Expanded(props: MessageProps) {
   );
   const recipients = namesOf([email.to, content?.cc, content?.bcc].flatMap((list) => list ?? []));
   const compose = composeCommands(accountId, email);
+  const isIn = (role: string): boolean => email.mailboxIds[cacheOf(accountId).withRole(role)?.id ?? ''] === true;
+  const canSend = useObserved(identities).value.some((each) => each.accountId === accountId);
+  // An answer to junk would confirm the address.
+  const mayAnswer = canSend && !isIn('junk') && !isIn('sent') && !email.keywords['$draft'];
   return (
     <>
       <div class="letter-tools">
@@ -87,9 +100,13 @@ function Expanded(props: MessageProps) {
           <Body
             content={content}
             terms={terms}
+            isJunk={isIn('junk')}
             onShowMore={isLong ? undefined : () => setIsLong(true)}
             onPreview={(file) => openPreview(accountId, file)}
           >
+            <ScheduledNotice accountId={accountId} emailId={email.id} />
+            {mayAnswer && maySetKeywords(accountId, email) && <ReceiptRequest email={email} content={content} />}
+            {mayAnswer && <UnsubscribeOffer email={email} content={content} />}
             <CollectionParts email={email} content={content} />
           </Body>
         )}
@@ -116,6 +133,11 @@ function otherCommands({ accountId, email, actions }: MessageProps, content: Con
   const author = email.keywords['$draft'] ? undefined : email.from?.[0];
   const isLoaded = content !== undefined;
   return [
+    !email.keywords['$draft'] && {
+      icon: 'attachment',
+      label: t.forwardAttached,
+      onClick: () => openComposer({ mode: 'forwardAttached', accountId, emailId: email.id }),
+    },
     ...(Object.keys(actionIcons) as MailAction[]).map(
       (action) =>
         can(action, [email]) && {

@@ -1,4 +1,4 @@
-/** The dialogs that show a picture, a text file, an attached message, or a message's source. */
+/** The dialogs that show a picture, a PDF, a text file, an attached message, or a message's source. */
 import type { FunctionComponent } from 'preact';
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/message.ts';
@@ -7,10 +7,11 @@ import { openDialog } from '../ui/dialogs.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
 import { Body } from './body.tsx';
 import { type Content, loadContent } from './content.ts';
-import { decodeText, fileName, isMessage, mayBeRaster } from './file-types.ts';
+import { decodeText, fileName, isMessage, isPdf, mayBeRaster } from './file-types.ts';
 import { loadPicture, messageFile, type StoredFile, saveFile } from './files.ts';
 import { HeaderFields } from './headers.tsx';
 import { messageLimits } from './limits.ts';
+import { PdfPreview } from './pdf-preview.tsx';
 
 interface PreviewProps {
   readonly accountId: string;
@@ -18,7 +19,7 @@ interface PreviewProps {
 }
 
 export function openPreview(accountId: string, file: StoredFile): void {
-  const View = isMessage(file) ? AttachedMessage : mayBeRaster(file) ? Picture : TextFile;
+  const View = isMessage(file) ? AttachedMessage : isPdf(file) ? PdfPreview : mayBeRaster(file) ? Picture : TextFile;
   open(fileName(file), View, { accountId, file });
 }
 

@@ -3,6 +3,7 @@ import { render } from 'preact';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/message.ts';
 import type { EmailSummary } from '../client/types.ts';
+import type { Outcome } from '../content/delivery-report.ts';
 import { createFrame } from '../html/frame.ts';
 import { element } from '../html/markup.ts';
 import { DEFAULT_STYLES } from '../html/render-html.ts';
@@ -12,9 +13,10 @@ import { fileName } from './file-types.ts';
 import { loadPictures } from './files.ts';
 import { HeaderFields, SenderWarnings } from './headers.tsx';
 import { messageLimits } from './limits.ts';
+import { loadOutcomes, Outcomes, ProtectionNotice } from './notices.tsx';
 import { remoteAllowed, renderBody } from './render-body.ts';
 
-type Printed = ReturnType<typeof renderBody> & { readonly content: Content };
+type Printed = ReturnType<typeof renderBody> & { readonly content: Content; readonly outcomes: readonly Outcome[] };
 
 const PRINT_STYLES = `${DEFAULT_STYLES}
 h1 { font-size: 20px }
@@ -45,7 +47,8 @@ export async function printMessages(accountId: string, emails: readonly EmailSum
     const messages: Printed[] = [];
     for (const { id } of emails) {
       const content = await loadContent({ accountId, emailId: id }, true, signal);
-      messages.push({ content, ...renderBody(content, await loadPictures(content, signal)) });
+      const outcomes = await loadOutcomes(content, signal);
+      messages.push({ content, outcomes, ...renderBody(content, await loadPictures(content, signal)) });
     }
     signal.throwIfAborted();
     // The messages share one policy, so the consent for one must not load the CSS pictures of another.
@@ -78,14 +81,36 @@ async function print(frame: HTMLIFrameElement, messages: readonly Printed[]): Pr
   const roots = [inner.body, ...messages.flatMap(({ sections }) => sections.map(({ root }) => root))];
   const decoded = roots.flatMap((root) => [...root.querySelectorAll('img')].map((picture) => picture.decode()));
   await Promise.race([Promise.allSettled(decoded), new Promise((done) => setTimeout(done, messageLimits.printWaitMs))]);
+  fitPaper(
+    inner,
+    messages.flatMap(({ sections }) => sections.map(({ root }) => root)),
+  );
   frame.contentWindow?.print();
 }
 
-function Heading({ content, files }: Printed) {
+/** Paper cannot scroll, so the browser would cut off the right part of a wide table. */
+function fitPaper(inner: Document, roots: readonly HTMLElement[]): void {
+  const { paperPixels, smallestPortraitZoom } = messageLimits;
+  for (const root of roots)
+    for (const box of [root, ...root.querySelectorAll<HTMLElement>('body, :has(table, pre), table, pre')])
+      if (box.clientHeight > 0 && box.scrollWidth > box.clientWidth)
+        box.style.setProperty('overflow', 'visible', 'important');
+  const sections = [...inner.querySelectorAll<HTMLElement>('article > section > div')];
+  const isLandscape = sections.some(({ scrollWidth }) => paperPixels.portrait / scrollWidth < smallestPortraitZoom);
+  if (isLandscape) inner.body.append(element('style', { textContent: '@page { size: landscape }' }));
+  const paper = paperPixels[isLandscape ? 'landscape' : 'portrait'];
+  for (const { style, scrollWidth, clientWidth } of sections)
+    if (scrollWidth > Math.max(clientWidth, paper))
+      Object.assign(style, { width: `${clientWidth}px`, zoom: paper / scrollWidth });
+}
+
+function Heading({ content, files, outcomes }: Printed) {
   return (
     <>
       <HeaderFields content={content} />
       <SenderWarnings content={content} />
+      <ProtectionNotice content={content} />
+      <Outcomes outcomes={outcomes} />
       {files.length > 0 && (
         <p>
           {t.attachments}: {files.map(fileName).join(', ')}

@@ -75,7 +75,7 @@ export function MenuButton({ label, icon = 'more', items }: MenuProps) {
   );
 }
 
-function placeMenu({ style, offsetWidth, offsetHeight }: HTMLElement, button: DOMRect): void {
+export function placeMenu({ style, offsetWidth, offsetHeight }: HTMLElement, button: DOMRect): void {
   const fitsBelow = button.bottom + offsetHeight < innerHeight;
   style.left = `${Math.max(8, button.right - offsetWidth)}px`;
   style.top = `${fitsBelow ? button.bottom : Math.max(8, button.top - offsetHeight)}px`;

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { JmapWorld, type Json } from '../../../../jmap/testing/jmap-world.ts';
 import { JmapError } from '../../client/responses.ts';
 import { emptyDraft, type Identity, saveIntervalMs } from './draft.ts';
-import { type DraftServer, DraftSync } from './draft-sync.ts';
+import { type DraftServer, DraftSync, scheduledTimeOf } from './draft-sync.ts';
 
 /** A saved draft with an attachment and an inline picture, on the real server. */
 async function start(t: TestContext) {
@@ -22,6 +22,7 @@ async function start(t: TestContext) {
     },
     ensureMailbox: async (_accountId, role) => (await user.call('Mailbox/query', { filter: { role } })).ids[0],
     uploadAgain: async () => null,
+    upload: async (_accountId, content) => ({ blobId: await user.upload(await content.text()) }),
   };
   const attach = async (name: string, cid: string | null) => {
     return {
@@ -101,22 +102,22 @@ test('drafts: two tabs send one at once: one submits, and the other stops to ask
   const { sync, reload } = await start(t);
   const tabs = [sync, reload(sync)];
   for (const [index, tab] of tabs.entries()) tab.edit({ subject: `tab ${index}` });
-  const results = await Promise.all(tabs.map((tab) => tab.send(0).catch(String)));
+  const results = await Promise.all(tabs.map((tab) => tab.send({ delaySeconds: 0 }).catch(String)));
   assert.match(results.map(String).sort().join(), /Check the Sent folder.*,submitted$/);
 });
 
 test('drafts: a running autosave finds a conflict: the send that waits for it stops to ask', async (t) => {
   const { sync, reload } = await start(t);
   await saveAs(reload(sync), 'left');
-  await Promise.all([saveAs(sync, 'right'), assert.rejects(sync.send(0), /Check the Sent folder/)]);
-  assert.equal(await sync.send(0), 'submitted');
+  await Promise.all([saveAs(sync, 'right'), assert.rejects(sync.send({ delaySeconds: 0 }), /Check the Sent folder/)]);
+  assert.equal(await sync.send({ delaySeconds: 0 }), 'submitted');
 });
 
 test('drafts: another client has sent it: sending stops to ask, and discarding spares the sent copy', async (t) => {
   const { user, sync, stored, reload } = await start(t);
   await user.call('Email/set', { update: { [sync.state.version!.id]: { keywords: {} } } });
   await reload(sync).discard();
-  await assert.rejects(sync.send(0), /Check the Sent folder/);
+  await assert.rejects(sync.send({ delaySeconds: 0 }), /Check the Sent folder/);
   assert.deepEqual(await stored(), ['first,picture,file', 'first,picture,file']);
 });
 
@@ -127,7 +128,7 @@ test('drafts: the attachments are gone: the text is saved, and nothing is sent w
   await world.clock.advance(2 * 3_600_000);
   await saveAs(sync, 'kept');
   assert.deepEqual(await stored(), ['kept']);
-  await assert.rejects(sync.send(0), /picture has not been uploaded/);
+  await assert.rejects(sync.send({ delaySeconds: 0 }), /picture has not been uploaded/);
 });
 
 test('autosave: an hour of typing: writes few versions, and fewer of a large draft', () => {
@@ -137,4 +138,26 @@ test('autosave: an hour of typing: writes few versions, and fewer of a large dra
     return saves;
   };
   assert.deepEqual([2_000, 20_000_000].map(savesInAnHour), [17, 2]);
+});
+
+test('drafts: a picture as a data: URL, twice: is saved as one part, and the others keep their content', async (t) => {
+  const { user, sync, stored } = await start(t);
+  const logo = `<img src="data:image/png;base64,${btoa('logo')}" alt="">`;
+  sync.edit({ html: `${logo}<img src="cid:p@x">${logo}` });
+  await sync.save();
+  await saveAs(sync, 'second');
+  assert.deepEqual(await stored(), ['second,picture,logo,file']);
+  const { list } = await user.call('Email/get', { ids: [sync.state.version!.id], fetchHTMLBodyValues: true });
+  const source = JSON.stringify(list[0].bodyValues);
+  assert.equal(source.split(`cid:${list[0].attachments[1].cid}`).length, 3);
+  assert.doesNotMatch(source, /data:/);
+});
+
+test('drafts: scheduled: the message is dated and held for that time, also after a reload', async (t) => {
+  const { user, sync, reload } = await start(t);
+  const sendAt = '2040-01-31T08:00:00Z';
+  await sync.send({ sendAt });
+  const { list } = await user.call('Email/get', { ids: [sync.state.version!.id] });
+  const times = [list[0].sentAt, list[0].receivedAt, scheduledTimeOf(reload(sync).state)];
+  assert.deepEqual(times.map(Date.parse), Array(3).fill(Date.parse(sendAt)));
 });

@@ -16,13 +16,19 @@ import {
   unfinishedInput,
   usedAttachments,
 } from './draft.ts';
+import { embeddedPictures, replacePictureUrls } from './embedded-pictures.ts';
+import { composeLimits } from './limits.ts';
 
 export interface DraftServer {
   call<T>(method: string, args: object, options?: { idempotencyKey: string }): Promise<T>;
   ensureMailbox(accountId: string, role: 'drafts' | 'sent'): Promise<string>;
   /** Uploads the attachment's content to the account. Null if the content is no longer available. */
   uploadAgain(attachment: Attachment, accountId: string): Promise<Reference | null>;
+  upload(accountId: string, content: Blob): Promise<{ readonly blobId: string }>;
 }
+
+/** The time to undo, or the UTC time at which a scheduled message leaves. */
+export type Release = { readonly delaySeconds: number } | { readonly sendAt: string };
 
 interface Write {
   readonly idempotencyKey: string;
@@ -82,13 +88,11 @@ export class DraftSync extends Observable {
   }
 
   /** Resolves with the submission's id, if the server still has it. After a failure it is safe to call again. */
-  send(delaySeconds: number): Promise<string | undefined> {
+  send(release: Release): Promise<string | undefined> {
     // A save that is still running may find a conflict, which the user has not seen either.
     const { uniqueId } = this.state;
     return this.#inTurn(async () => {
-      const earlier = await (this.state.sending
-        ? this.#findSubmission()
-        : this.#prepareSending(delaySeconds, uniqueId));
+      const earlier = await (this.state.sending ? this.#findSubmission() : this.#prepareSending(release, uniqueId));
       const { id } = earlier ?? (await this.#submit());
       await this.#markOriginal(true);
       return id;
@@ -168,14 +172,14 @@ export class DraftSync extends Observable {
     this.#update({ version, uniqueId: crypto.randomUUID(), hasConflict: true, isDirty: true });
   }
 
-  async #replaceVersion(): Promise<void> {
+  async #replaceVersion(sendAt?: string): Promise<void> {
     const replaced = this.state.version;
     await this.#resolveInterruptedSave();
-    let refusal = await this.#createVersion();
+    let refusal = await this.#createVersion(sendAt);
     if (refusal?.type === 'blobNotFound') {
       const { notFound } = refusal;
       await this.#uploadAgain(({ id }) => notFound?.includes(id) ?? true);
-      refusal = await this.#createVersion();
+      refusal = await this.#createVersion(sendAt);
     }
     if (refusal) throw new JmapError(refusal);
     // Of two clients that replace a version at once, only one can destroy it. The other has a conflict.
@@ -190,23 +194,38 @@ export class DraftSync extends Observable {
         this.#setBlob(each.key, await this.#server.uploadAgain(each, draft.from.accountId));
   }
 
-  async #createVersion(): Promise<Refusal | undefined> {
+  async #createVersion(sendAt: string | undefined): Promise<Refusal | undefined> {
     const { accountId } = this.state.draft.from;
     const mailboxIds = { [await this.#server.ensureMailbox(accountId, 'drafts')]: true };
     await this.#uploadAgain((blob) => blob.accountId !== accountId);
     const { draft, uniqueId } = this.state;
-    if (draft.from.accountId !== accountId) return await this.#createVersion();
-    const args = { accountId, create: { it: { ...toEmail(draft, uniqueId), mailboxIds } } };
+    if (draft.from.accountId !== accountId) return await this.#createVersion(sendAt);
+    const written = await this.#withPicturesAsParts(draft);
+    const args = { accountId, create: { it: { ...toEmail(written, uniqueId, sendAt), mailboxIds } } };
     this.#update({ saving: { idempotencyKey: crypto.randomUUID(), args } });
     const { id, refusal } = await this.#write('Email/set', this.state.saving!);
     this.#setVersion(id === undefined ? this.state.version : { accountId, id });
     if (id === undefined) return refusal;
-    const saved = usedAttachments(draft).filter(({ blob }) => blob !== null);
+    const saved = usedAttachments(written).filter(({ blob }) => blob !== null);
     const parts = saved.length === 0 ? [] : await this.#get({ accountId, id }, 'attachments');
-    this.#update({ isDirty: this.state.draft !== draft });
+    // If the submission is refused or cancelled, the draft must lose its future date.
+    this.#update({ isDirty: this.state.draft !== draft || sendAt !== undefined });
     if (parts?.length === saved.length)
       for (const [index, { key }] of saved.entries()) this.#setBlob(key, { accountId, id: parts[index]!.blobId! });
     return undefined;
+  }
+
+  /** The editor keeps its data: URLs, so that adding a signature is no edit, and needs no server. */
+  async #withPicturesAsParts(draft: Draft): Promise<Draft> {
+    if (draft.html === null) return draft;
+    const [{ accountId }, attachments, urls] = [draft.from, [...draft.attachments], new Map<string, string>()];
+    for (const [url, file] of embeddedPictures(draft.html, composeLimits.attachments - attachments.length)) {
+      const [{ name, type, size }, cid] = [file, `${crypto.randomUUID()}@webmail`];
+      const blob = { accountId, id: (await this.#server.upload(accountId, file)).blobId };
+      attachments.push({ key: cid, name, type, size, cid, blob });
+      urls.set(url, `cid:${cid}`);
+    }
+    return { ...draft, attachments, html: replacePictureUrls(draft.html, urls) };
   }
 
   async #write(method: string, { args, idempotencyKey }: Write) {
@@ -257,14 +276,14 @@ export class DraftSync extends Observable {
   }
 
   /** Always saves, so that the message has the current date. */
-  async #prepareSending(delaySeconds: number, expectedUniqueId: string): Promise<undefined> {
+  async #prepareSending(release: Release, expectedUniqueId: string): Promise<undefined> {
     await this.#detectConflict();
-    await this.#replaceVersion();
+    await this.#replaceVersion('sendAt' in release ? release.sendAt : undefined);
     const { draft, version, uniqueId } = this.state;
     const obstacle = uniqueId === expectedUniqueId ? unfinishedInput(draft) : t.checkBeforeSending;
     if (obstacle) throw new DraftError(obstacle);
     const envelope = {
-      mailFrom: { email: draft.from.email, parameters: delaySeconds > 0 ? { HOLDFOR: String(delaySeconds) } : null },
+      mailFrom: { email: draft.from.email, parameters: holdParameters(release) },
       rcptTo: recipientsOf(draft).map(({ email }) => ({ email })),
     };
     const args = {
@@ -304,6 +323,17 @@ export class DraftSync extends Observable {
     // This must not make a sent message look unsent.
     await this.#server.call('Email/set', { accountId, update }).catch(console.warn);
   }
+}
+
+function holdParameters(release: Release): object | null {
+  if ('sendAt' in release) return { HOLDUNTIL: release.sendAt };
+  return release.delaySeconds > 0 ? { HOLDFOR: String(release.delaySeconds) } : null;
+}
+
+/** The time for which the unconfirmed submission is scheduled, if it is. */
+export function scheduledTimeOf({ sending }: DraftState): string | undefined {
+  type Args = { create?: { it: { envelope: { mailFrom: { parameters: { HOLDUNTIL?: string } | null } } } } };
+  return (sending?.args as Args | undefined)?.create?.it.envelope.mailFrom.parameters?.HOLDUNTIL;
 }
 
 /** If access to a shared mailbox has ended, the draft can still be saved under another identity. */

@@ -52,6 +52,8 @@ export interface Draft extends Body, Readonly<Record<RecipientField, readonly Em
   readonly attachments: readonly Attachment[];
   readonly inReplyTo: readonly string[] | null;
   readonly references: readonly string[] | null;
+  readonly isUrgent?: boolean;
+  readonly wantsReceipt?: boolean;
   /** The email that gets a keyword when this one is sent. */
   readonly original?: (Reference & { readonly keyword: '$answered' | '$forwarded' }) | undefined;
 }
@@ -94,8 +96,8 @@ export function unfinishedInput(draft: Draft): string | undefined {
   return missing && t.notUploaded(missing.name);
 }
 
-/** The properties for Email/set. `uniqueId` is the left half of the Message-ID. */
-export function toEmail(draft: Draft, uniqueId: string) {
+/** The properties for Email/set. `uniqueId` is the left half of the Message-ID. `sendAt` dates a scheduled message. */
+export function toEmail(draft: Draft, uniqueId: string, sendAt?: string) {
   const { from, subject, inReplyTo, references, text, html } = draft;
   const recipients = RECIPIENT_FIELDS.map((field) => [field, recipientsOf(draft, [field]).filter(isValidAddress)]);
   const lists = [...recipients, ...Object.entries({ replyTo: from.replyTo, inReplyTo, references })];
@@ -105,6 +107,9 @@ export function toEmail(draft: Draft, uniqueId: string) {
     messageId: [`${uniqueId}@${URL.parse(`https://${from.email.split('@').at(-1)}`)?.hostname ?? 'invalid'}`],
     from: [{ name: from.name || null, email: from.email }],
     subject: subject.replace(/\p{Cc}+/gu, ' '),
+    ...(sendAt && { sentAt: sendAt, receivedAt: sendAt }),
+    ...(draft.isUrgent && { 'header:Importance:asText': 'high', 'header:X-Priority:asText': '1' }),
+    ...(draft.wantsReceipt && { 'header:Disposition-Notification-To:asAddresses': [{ email: from.email }] }),
     bodyStructure: bodyStructure(draft),
     bodyValues: { text: { value: text }, ...(html !== null && { html: { value: html } }) },
   };

@@ -24,4 +24,16 @@ export const composeLimits = {
   searchedEmails: 20,
   searchDelayMs: 300,
   undoSteps: 100,
+  /** For the style sheets of quoted or pasted HTML: selectors times elements, and properties that are applied. */
+  selectorTests: 20_000_000,
+  inlinedStyles: 500_000,
+  /** The server's limit for a signature, which includes its pictures. */
+  signatureCharacters: 64_000,
+  /** A larger picture in a signature is scaled down. */
+  signaturePicturePixels: 600,
+  /** A shorter hold is the time to undo, and not shown as scheduled. */
+  longestUndoSeconds: 60,
+  /** The page looks this long after a scheduled time whether the message has left, and at least once in an hour. */
+  releaseCheckMs: 5_000,
+  longestWaitMs: 60 * 60_000,
 } as const;

@@ -33,7 +33,7 @@ function linesOf(block: TextNode, isPreformatted: boolean): string[] {
   if (block.nodeName === 'TR') return rowLines(block);
   const lines: string[] = [];
   let pieces: string[] = [];
-  let items = 0;
+  let items = Number(block.getAttribute?.('start') ?? 1) - 1 || 0;
   const endLine = (keepsEmpty: boolean): void => {
     const text = isPreformatted ? pieces.join('') : pieces.join('').replace(/ +/g, ' ').replace(/^ | $/g, '');
     if (text !== '' || keepsEmpty) for (const line of text.split('\n')) lines.push(line);

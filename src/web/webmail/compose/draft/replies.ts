@@ -72,6 +72,17 @@ export function attachmentsOf(accountId: string, email: Email, html: string | nu
   );
 }
 
+/** The whole message, as it is stored. */
+export function asAttachment(accountId: string, { blobId, size, subject }: Email): Attachment {
+  const name = (subject ?? '')
+    .replace(/[\p{Cc}\p{Bidi_Control}/\\:*?"<>|\s]+/gu, ' ')
+    .trim()
+    .slice(0, 100)
+    .toWellFormed();
+  const blob = { accountId, id: blobId };
+  return { key: 'original', name: `${name || t.message}.eml`, type: 'message/rfc822', size, cid: null, blob };
+}
+
 /** RFC 6068. Fields that the composer does not show are ignored. */
 export function parseMailto(url: string) {
   const query = url.replace(/^mailto:/i, 'to=').replace('?', '&');

@@ -6,6 +6,7 @@ import { sanitize } from '../../html/sanitize.ts';
 import { contentIdOf } from '../../html/urls.ts';
 import type { Body, Identity } from '../draft/draft.ts';
 import { replaceTextSignature, textToHtml, toPlainText } from '../draft/plain-text.ts';
+import { inlineStyleSheets } from './inline-styles.ts';
 
 const TAGS =
   /^(a|b|big|blockquote|br|caption|code|col|colgroup|d[dlt]|del|div|em|font|h[1-6r]|i|img|ins|li|[ou]l|p|pre|s|small|span|strike|strong|su[bp]|table|tbody|t[dhrt]|tfoot|thead|u)$/;
@@ -19,8 +20,18 @@ const PLACEHOLDER = 'data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAAL
 /** The URL of each picture moves to `data-source`. */
 export function toFragment(html: string): DocumentFragment {
   const fragment = document.createDocumentFragment();
-  copyChildren(sanitize(html).querySelector('body')!, fragment);
+  const root = sanitize(html);
+  inlineStyleSheets(root);
+  const body = root.querySelector('body')!;
+  copyChildren(body, wrapperFor(body, fragment));
   return fragment;
+}
+
+/** The text inherits the font and colours of `body`, which is not copied. */
+function wrapperFor({ style }: HTMLElement, fragment: DocumentFragment): ParentNode {
+  const wrapper = document.createElement('div');
+  copyStyles(style, wrapper, /^(font-|(background-)?color)/);
+  return wrapper.style.length === 0 ? fragment : fragment.appendChild(wrapper);
 }
 
 function copyChildren(source: Node, target: ParentNode): void {
@@ -39,12 +50,23 @@ function copyElement(source: HTMLElement): HTMLElement {
   const tag = TAGS.test(localName) ? localName : OTHER_BLOCKS.test(localName) ? 'div' : 'span';
   const copy = tag === 'img' ? createPicture(source.getAttribute('src') ?? '') : document.createElement(tag);
   for (const { name, value } of attributes) if (ATTRIBUTES.test(name)) copy.setAttribute(name, value);
-  for (const name of style) {
-    const value = style.getPropertyValue(name);
-    // With a negative margin a quote could cover the reply.
-    if (STYLES.test(name) && !/^-\d|(?<!rgba?)\(/.test(value)) copy.style.setProperty(name, value);
-  }
+  copyStyles(style, copy);
+  if (source.matches('blockquote.gmail_quote')) copy.setAttribute('type', 'cite');
+  // Squire finds the colours that the toolbar replaces by these classes.
+  const onlyStyle = tag === 'span' && copy.style.length === 1 ? copy.style[0] : undefined;
+  if (onlyStyle === 'color' || onlyStyle === 'background-color')
+    copy.className = onlyStyle === 'color' ? 'color' : 'highlight';
   return copy;
+}
+
+function copyStyles(style: CSSStyleDeclaration, target: HTMLElement, wanted = STYLES): void {
+  for (const name of style) {
+    // Office means black by this, but it is white in a dark theme.
+    const value = style.getPropertyValue(name).replace(/^windowtext$/, 'black');
+    // With a negative margin a quote could cover the reply.
+    const isSafe = STYLES.test(name) && !/^-\d|(?<!rgba?)\(/.test(value);
+    if (isSafe && wanted.test(name)) target.style.setProperty(name, value);
+  }
 }
 
 export function createPicture(url: string): HTMLImageElement {
@@ -83,7 +105,12 @@ export function replaceSignature({ text, html }: Body, from: Identity | undefine
   if (html === null) return { html, text: replaceTextSignature(text, old.text, next.text) };
   const fragment = toFragment(html);
   const blocks = [...fragment.children];
-  const found = old.text === '' ? undefined : blocks.findLast((block) => toPlainText(block) === `\n${old.text}`);
+  const logo = toFragment(old.html).querySelector('img')?.dataset['source'];
+  const isOld = (block: Element): boolean =>
+    old.text.trim() === ''
+      ? logo !== undefined && block.textContent.trim() === '' && block.querySelector('img')?.dataset['source'] === logo
+      : toPlainText(block) === `\n${old.text}`;
+  const found = blocks.findLast((block) => block.localName !== 'blockquote' && isOld(block));
   const quoteAt = blocks.findIndex(({ localName }) => localName === 'blockquote');
   const signature = toFragment(next.html && `<div><div><br></div>${next.html}</div>`);
   // An empty line and the attribution precede the quote.

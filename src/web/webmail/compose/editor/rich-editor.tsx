@@ -1,10 +1,16 @@
 /** The rich text editor with its inline pictures. */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { showError } from '../../ui/toasts.tsx';
 import type { Body } from '../draft/draft.ts';
+import { fileOfDataUrl, PICTURE_TYPES } from '../draft/embedded-pictures.ts';
 import { toPlainText } from '../draft/plain-text.ts';
 import { createEditor, type Editor } from './create-editor.ts';
 import { createPicture, restoreSources } from './editor-html.ts';
-import { editLink, PICTURE_TYPES, Toolbar } from './toolbar.tsx';
+import { dataUrlOf } from './signature-pictures.ts';
+import { editLink, Toolbar } from './toolbar.tsx';
+
+/** The initial width of a large picture in a signature. */
+const LOGO_PIXELS = 240;
 
 interface Pictures {
   /** Returns its content id, or null if it is refused. */
@@ -16,7 +22,7 @@ interface Props {
   readonly label: string;
   readonly html: string;
   readonly onChange: (body: Body & { html: string }) => void;
-  /** Without it no pictures can be added. */
+  /** Without it, pictures are embedded as data: URLs. */
   readonly pictures?: Pictures;
 }
 
@@ -49,7 +55,7 @@ export function RichEditor({ label, html, onChange, pictures }: Props) {
     shownHtml.current = html;
     if (editor && pictures) showPictures(editor, pictures);
   }, [html, editor]);
-  const insert = editor && pictures && ((files: readonly File[]) => insertPictures(editor, pictures, files));
+  const insert = editor && ((files: readonly File[]) => void insertPictures(editor, pictures, files).catch(showError));
   /** Other files bubble up, and become attachments. */
   const receive = (event: Event, data: DataTransfer | null): void => {
     const files = filesIn(event, data);
@@ -67,7 +73,7 @@ export function RichEditor({ label, html, onChange, pictures }: Props) {
     >
       {/* biome-ignore lint/a11y/useSemanticElements: a textarea cannot hold formatted text */}
       <div ref={root} class="rich-text" role="textbox" tabIndex={0} aria-multiline="true" aria-label={label} />
-      {editor && <Toolbar editor={editor} onPictures={insert} />}
+      {insert && <Toolbar editor={editor} onPictures={insert} />}
     </div>
   );
 }
@@ -87,25 +93,24 @@ function moveCursor(editor: Editor, { clientX, clientY }: DragEvent): void {
   editor.setSelection(range);
 }
 
-function insertPictures(editor: Editor, pictures: Pictures, files: readonly File[]): void {
+async function insertPictures(editor: Editor, pictures: Pictures | undefined, files: readonly File[]): Promise<void> {
   editor.saveUndoState();
   for (const file of files) {
-    const cid = pictures.addPicture(file);
+    const cid = pictures?.addPicture(file);
     if (cid === null) continue;
-    const picture = createPicture(`cid:${cid}`);
-    picture.alt = file.name;
+    const picture = createPicture(cid === undefined ? await dataUrlOf(file) : `cid:${cid}`);
+    if (pictures) picture.alt = file.name;
+    else picture.width = Math.min(LOGO_PIXELS, (await createImageBitmap(file)).width);
     picture.style.maxWidth = '100%';
     editor.insertElement(picture);
   }
 }
 
-/** Many mail programs do not show data: URLs. */
+/** A pasted picture is uploaded once, and does not fill the browser's backup of the draft. */
 function attachEmbedded(fragment: ParentNode, pictures: Pictures): void {
   for (const { dataset } of fragment.querySelectorAll('img')) {
-    const [, type = '', base64 = ''] = /^data:([\w/]+);base64,([A-Za-z\d+/]+)=*$/.exec(dataset['source'] ?? '') ?? [];
-    if (!PICTURE_TYPES.includes(type) || base64.length % 4 === 1) continue;
-    const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-    const cid = pictures.addPicture(new File([bytes], type.replace('/', '.'), { type }));
+    const file = fileOfDataUrl(dataset['source'] ?? '');
+    const cid = file ? pictures.addPicture(file) : null;
     if (cid !== null) dataset['source'] = `cid:${cid}`;
   }
 }

@@ -4,10 +4,9 @@ import { Icon } from '../../../parts/icon.tsx';
 import { t } from '../../../parts/texts/compose.ts';
 import { openDialog } from '../../ui/dialogs.tsx';
 import { isValidAddress } from '../draft/addresses.ts';
+import { PICTURE_TYPES } from '../draft/embedded-pictures.ts';
 import type { Editor } from './create-editor.ts';
-
-/** SVG can hold scripts, so it is only ever an attachment. */
-export const PICTURE_TYPES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp'];
+import { StyleMenus } from './style-menus.tsx';
 
 /** The name of the icon and the text, the tag, and Squire's methods that add and remove it. */
 const FORMATS = [
@@ -21,7 +20,7 @@ const FORMATS = [
 
 type OnFiles = (files: readonly File[]) => void;
 
-export function Toolbar({ editor, onPictures }: { editor: Editor; onPictures: OnFiles | undefined }) {
+export function Toolbar({ editor, onPictures }: { editor: Editor; onPictures: OnFiles }) {
   const [, render] = useState({});
   useLayoutEffect(() => {
     for (const type of ['pathChange', 'select']) editor.addEventListener(type, () => render({}));
@@ -43,22 +42,25 @@ export function Toolbar({ editor, onPictures }: { editor: Editor; onPictures: On
       <Icon name={name} />
     </button>
   );
+  const toggles = FORMATS.map(([name, tag, add, remove]) =>
+    button(name, () => editor[editor.hasFormat(tag) ? remove : add](), editor.hasFormat(tag)),
+  );
   return (
     <div class="format-bar" role="toolbar" aria-label={t.formatting} onKeyDown={moveSideways}>
-      {FORMATS.map(([name, tag, add, remove]) =>
-        button(name, () => editor[editor.hasFormat(tag) ? remove : add](), editor.hasFormat(tag)),
-      )}
+      {toggles.slice(0, 3)}
+      <StyleMenus editor={editor} />
+      {toggles.slice(3)}
       {button('link', () => void editLink(editor))}
-      {onPictures && button('picture', () => chooseFiles(onPictures, PICTURE_TYPES.join()))}
+      {button('picture', () => chooseFiles(onPictures, PICTURE_TYPES.join()))}
       {button('clearFormat', () => editor.removeAllFormatting())}
     </div>
   );
 }
 
-function moveSideways({ key, target }: KeyboardEvent): void {
-  const { previousElementSibling, nextElementSibling } = target as Element;
-  const next = { ArrowLeft: previousElementSibling, ArrowRight: nextElementSibling }[key];
-  if (next instanceof HTMLElement) next.focus();
+function moveSideways({ key, target, currentTarget }: KeyboardEvent): void {
+  const buttons = [...(currentTarget as Element).querySelectorAll<HTMLElement>(':scope > button')];
+  const [index, step] = [buttons.indexOf(target as HTMLElement), { ArrowLeft: -1, ArrowRight: 1 }[key]];
+  if (index >= 0 && step) buttons[index + step]?.focus();
 }
 
 export function chooseFiles(onFiles: OnFiles, accept = ''): void {

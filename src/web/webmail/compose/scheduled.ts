@@ -1,0 +1,116 @@
+/** The messages that the server holds for a later time. They wait in Sent, and only their submissions mark them. */
+import { t } from '../../parts/texts/compose.ts';
+import { cacheOf, ensureMailbox } from '../client/accounts.ts';
+import { call } from '../client/jmap.ts';
+import type { MailCache } from '../client/mail-cache.ts';
+import { useObserved, Value } from '../client/observable.ts';
+import { checkSet, isJmapError } from '../client/responses.ts';
+import type { Email, GetResponse, SetResponse } from '../client/types.ts';
+import { showToast } from '../ui/toasts.tsx';
+import { composeLimits } from './draft/limits.ts';
+import { longestHoldSeconds } from './identities.ts';
+import { explain } from './open-draft.ts';
+import { findOriginal, LINK_PROPERTIES } from './original.ts';
+
+interface Submission {
+  readonly id: string;
+  readonly emailId: string;
+  readonly sendAt: string;
+  readonly envelope: { readonly mailFrom: { readonly parameters: Readonly<Record<string, string>> | null } };
+}
+
+export interface Scheduled extends Submission {
+  readonly accountId: string;
+  readonly email: Email;
+}
+
+/** Soonest first. */
+class ScheduledMail extends Value<readonly Scheduled[]> {
+  readonly #cache: MailCache;
+  #loadedFor: string | undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #queue = Promise.resolve();
+
+  constructor(cache: MailCache) {
+    super([]);
+    this.#cache = cache;
+    cache.subscribe(() => this.#onChange());
+    this.#onChange();
+  }
+
+  /** Scheduling adds a message to Sent. Only while some are waiting can other changes matter. */
+  #onChange(): void {
+    const { mailboxes, revision, error, accountId } = this.#cache;
+    if (mailboxes === undefined || error !== undefined || longestHoldSeconds(accountId) === 0) return;
+    const state = `${this.#cache.withRole('sent')?.totalEmails} ${this.value.length > 0 && revision}`;
+    if (state !== this.#loadedFor) this.#reload();
+    this.#loadedFor = state;
+  }
+
+  #reload(): void {
+    this.#queue = this.#queue
+      .then(() => this.#load())
+      .catch((error: unknown) => {
+        this.#loadedFor = undefined;
+        console.warn(error);
+      });
+  }
+
+  async #load(): Promise<void> {
+    const all = await loadScheduled(this.#cache);
+    // The server would send a deleted message, which nobody expects who has just deleted it.
+    const trashId = this.#cache.withRole('trash')?.id ?? '';
+    const { deleted = [], kept = [] } = Object.groupBy(all, ({ email }) =>
+      email.mailboxIds[trashId] ? 'deleted' : 'kept',
+    );
+    this.set(kept);
+    clearTimeout(this.#timer);
+    // The release changes no email, so no event announces it.
+    const waitMs = Math.max(0, Date.parse(kept[0]?.sendAt ?? '') - Date.now()) + composeLimits.releaseCheckMs;
+    if (kept.length > 0) this.#timer = setTimeout(() => this.#reload(), Math.min(waitMs, composeLimits.longestWaitMs));
+    for (const each of deleted) if (await cancelScheduled(each, 'trash')) showToast({ text: t.deletedNotSent });
+  }
+}
+
+async function loadScheduled(cache: MailCache): Promise<Scheduled[]> {
+  const responses = await cache.request(
+    ['EmailSubmission/query', { filter: { undoStatus: 'pending' }, sort: [{ property: 'sentAt' }] }, 'ids'],
+    ['EmailSubmission/get', { '#ids': { resultOf: 'ids', name: 'EmailSubmission/query', path: '/ids' } }, 'held'],
+  );
+  const held = responses.get<GetResponse<Submission>>('held').list.filter(({ envelope }) => {
+    return !(Number(envelope.mailFrom.parameters?.['HOLDFOR']) <= composeLimits.longestUndoSeconds);
+  });
+  const ids = held.map(({ emailId }) => emailId);
+  const emails = await cache.getAll<Email>('Email', ids, [...LINK_PROPERTIES, 'subject', 'to']);
+  return held.flatMap((each) => {
+    const email = emails.find(({ id }) => id === each.emailId);
+    return email ? { ...each, email, accountId: cache.accountId } : [];
+  });
+}
+
+const byAccount = new Map<string, ScheduledMail>();
+
+export function useScheduled(accountId: string): readonly Scheduled[] {
+  if (!byAccount.has(accountId)) byAccount.set(accountId, new ScheduledMail(cacheOf(accountId)));
+  return useObserved(byAccount.get(accountId)!).value;
+}
+
+/** Makes the message a draft again. Resolves with false after it has reported a failure. */
+export async function cancelScheduled({ accountId, id, email }: Scheduled, role: 'drafts' | 'trash'): Promise<boolean> {
+  try {
+    const asDraft = { mailboxIds: { [await ensureMailbox(accountId, role)]: true }, 'keywords/$draft': true };
+    const args = { accountId, update: { [id]: { undoStatus: 'canceled' } }, onSuccessUpdateEmail: { [id]: asDraft } };
+    checkSet(await call<SetResponse>('EmailSubmission/set', args));
+  } catch (error) {
+    showToast({ text: isJmapError(error, 'cannotUnsend') ? t.tooLate : t.undoFailed(explain(error)), isError: true });
+    return false;
+  }
+  await unmarkOriginal(accountId, email).catch(console.warn);
+  return true;
+}
+
+async function unmarkOriginal(accountId: string, email: Email): Promise<void> {
+  const original = await findOriginal(accountId, email);
+  if (original)
+    await call('Email/set', { accountId, update: { [original.id]: { [`keywords/${original.keyword}`]: null } } });
+}

@@ -1,0 +1,59 @@
+/** The consent to a message's remote pictures: for this message, or for its author through the user's allow list. */
+import { Icon } from '../../parts/icon.tsx';
+import { t } from '../../parts/texts/message.ts';
+import { callAction } from '../client/actions.ts';
+import { isValidAddress } from '../compose/draft/addresses.ts';
+import { showError, showToast } from '../ui/toasts.tsx';
+import { useLoaded } from '../ui/use-loaded.tsx';
+import type { Content } from './content.ts';
+import { dmarcWarning } from './sender-checks.ts';
+
+/** Undefined if the author may be forged. An attached message has no header that we have checked. */
+function credibleAuthor({ from, headers }: Content): string | undefined {
+  const isCredible = headers !== undefined && dmarcWarning(headers) === undefined && from?.length === 1;
+  return isCredible ? from.find(isValidAddress)?.email.toLowerCase() : undefined;
+}
+
+export function RemotePictures({
+  content,
+  isJunk,
+  onAllow,
+}: {
+  content: Content;
+  isJunk: boolean;
+  onAllow: () => void;
+}) {
+  const author = isJunk ? undefined : credibleAuthor(content);
+  const { value: lists, status } = useLoaded(
+    async (signal) => {
+      // Without the lists, the pictures can still be loaded for this message.
+      const loaded = author ? await callAction('senders', {}, { signal }).catch(() => undefined) : undefined;
+      if (author && loaded?.allowed.includes(author)) onAllow();
+      return loaded;
+    },
+    [author],
+  );
+  const allowAuthor = async (address: string): Promise<void> => {
+    await callAction('add-senders', { list: 'allowed', text: address });
+    onAllow();
+    const undo = () => void callAction('remove-sender', { list: 'allowed', entry: address }).catch(showError);
+    showToast({ text: t.senderAllowed(address), undo });
+  };
+  const isOffered = author !== undefined && (status !== undefined || lists?.blocked.includes(author) === false);
+  return (
+    <div class="letter-notice">
+      <Icon name="shield" />
+      <p>{t.remoteBlocked}</p>
+      <div class="letter-choices">
+        <button type="button" class="small" onClick={onAllow}>
+          {t.loadPictures}
+        </button>
+        {isOffered && (
+          <button type="button" class="small" onClick={() => void allowAuthor(author).catch(showError)}>
+            {t.alwaysLoadPictures}
+          </button>
+        )}
+      </div>
+    </div>
+  );
+}
