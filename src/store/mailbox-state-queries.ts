@@ -59,6 +59,7 @@ const SQL = {
   itemCounts: `SELECT folder, max(folder_name), count(*), sum(flags & ${HIDDEN_ITEM} > 0) FROM retained WHERE mailbox = ?
         GROUP BY folder ORDER BY folder`,
   annotationOwners: 'SELECT DISTINCT owner FROM annotation WHERE mailbox = ? AND folder = ? ORDER BY owner',
+  annotatedFolders: 'SELECT DISTINCT folder FROM annotation WHERE mailbox = ? AND owner = ?',
   annotations: `SELECT ${wholeRow('annotation')} FROM annotation WHERE mailbox = ? AND folder = ? AND owner = ? ORDER BY name`,
   nextWithItems: 'SELECT min(mailbox) FROM retained WHERE mailbox > ?',
   expired: `${DATED} < ?2 UNION ALL ${DATED} > ?3 LIMIT +?4`,
@@ -173,6 +174,10 @@ export class MailboxStateQueries {
   annotations({ mailboxId, folderId, owner }: AnnotationPlace): Annotation[] {
     const rows = this.#rows.all('annotation', this.#sql.annotations, mailboxId, folderId, owner);
     return rows.map((row) => ({ name: String(row[3]), value: Buffer.from(row[4] as Uint8Array) }));
+  }
+
+  annotatedFolderIds(mailboxId: number, owner: number): Set<number> {
+    return new Set((this.#sql.annotatedFolders.all(mailboxId, owner) as unknown as readonly [number][]).flat());
   }
 
   /** The id of the next mailbox behind this one that has deleted items. */

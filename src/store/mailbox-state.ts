@@ -167,6 +167,8 @@ export interface MailboxSettings {
   sharedFolders(mailboxId: number): readonly Folder[];
   /** By name. */
   annotations(place: AnnotationPlace): readonly Annotation[];
+  /** The folders that have any annotation of this owner. */
+  annotatedFolderIds(mailboxId: number, owner: number): ReadonlySet<number>;
   /** Null takes an annotation away. All or none. Problem('TooManyAnnotations' | 'FolderNotFound') */
   setAnnotations(changes: readonly AnnotationChange[]): Promise<void>;
 }

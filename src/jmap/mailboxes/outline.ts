@@ -1,7 +1,7 @@
 /** The folders of an account as JMAP Mailboxes (RFC 8621 2), without their counts. */
 import { sha256 } from '../../base/checksum.ts';
 import { HIERARCHY_SEPARATOR, INBOX, parentNames } from '../../mail/mailbox-name.ts';
-import { folderObjectId } from '../../mailbox/account/object-ids.ts';
+import { folderObjectId, folderObjectIds } from '../../mailbox/account/object-ids.ts';
 import type { OutlineEntry } from '../../store/emails/emails.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import { hasAll } from '../../store/sharing/rights.ts';
@@ -31,19 +31,26 @@ export interface MailboxEntry extends OutlineEntry {
 
 /** Parents precede their children. */
 export function mailboxOutline(context: AccountContext): MailboxEntry[] {
-  const { account } = context;
+  const { account, store, mailbox } = context;
   const folders = new Map(context.folders().map((folder) => [folder.name, folder]));
   const subscriptions = new Set(account.subscriptions().map((name) => name.normalize()));
   const isSubscribed = (folder: Folder): boolean => subscriptions.has(account.nameOf(folder).normalize());
   const subscribedPaths = folders.values().flatMap((folder) => (isSubscribed(folder) ? withParents(folder.name) : []));
   const aboveSubscribed = new Set(subscribedPaths);
   const entries = new Map<string, MailboxEntry>();
+  const ids = folderObjectIds(store, mailbox, [...folders.values()]);
+  const annotatedIds = store.settings.annotatedFolderIds(mailbox.id, account.mailboxId);
   const roles = new Set<string | null>();
   for (const path of new Set(folders.keys().flatMap(withParents))) {
     const folder = folders.get(path);
     const parentId = entries.get(path.slice(0, Math.max(0, path.lastIndexOf(HIERARCHY_SEPARATOR))))?.id ?? null;
     const entry = folder
-      ? folderEntry(context, folder, { parentId, isSubscribed: isSubscribed(folder) })
+      ? folderEntry(
+          context,
+          folder,
+          { parentId, isSubscribed: isSubscribed(folder) },
+          { id: ids.get(folder.id), isAnnotated: annotatedIds.has(folder.id) },
+        )
       : placeholderEntry(context, path, { parentId, isSubscribed: aboveSubscribed.has(path) });
     // An IMAP client can store the same role for several folders.
     const isRepeated = roles.size === roles.add(entry.properties.role).size;
@@ -54,10 +61,16 @@ export function mailboxOutline(context: AccountContext): MailboxEntry[] {
 
 type Place = Pick<MailboxEntry['properties'], 'parentId' | 'isSubscribed'>;
 
-export function folderEntry(context: AccountContext, folder: Folder, { parentId, isSubscribed }: Place): MailboxEntry {
+/** `known` saves the lookups that a caller has made for all folders at once. */
+export function folderEntry(
+  context: AccountContext,
+  folder: Folder,
+  { parentId, isSubscribed }: Place,
+  known?: { readonly id: string | undefined; readonly isAnnotated: boolean },
+): MailboxEntry {
   const { account, store } = context;
   const path = folder.name;
-  const annotations = account.annotations(folder, 'private');
+  const annotations = known?.isAnnotated === false ? [] : account.annotations(folder, 'private');
   const stored = (entry: string): string => annotations.find(({ name }) => name === entry)?.value.toString() ?? '';
   // An IMAP client can store any value in these entries.
   const order = Number(stored(SORT_ORDER_ENTRY));
@@ -70,7 +83,7 @@ export function folderEntry(context: AccountContext, folder: Folder, { parentId,
     isSubscribed,
     myRights: rightsOf(account.rightsIn(folder), path === INBOX),
   };
-  return { id: folderObjectId(store, folder), folderId: folder.id, path, folder, properties };
+  return { id: known?.id ?? folderObjectId(store, folder), folderId: folder.id, path, folder, properties };
 }
 
 function placeholderEntry({ role }: AccountContext, path: string, { parentId, isSubscribed }: Place): MailboxEntry {

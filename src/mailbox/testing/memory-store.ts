@@ -57,6 +57,7 @@ export class MemoryStore implements CopyStore {
     quota: (mailboxId) => this.#quota(mailboxId),
     usedBytes: (mailboxId) => this.#quota(mailboxId).usedBytes,
     annotations: () => [],
+    annotatedFolderIds: () => new Set(),
     rights: () => [],
     inactiveRights: () => [],
     removeRights: async () => undefined,

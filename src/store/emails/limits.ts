@@ -29,7 +29,7 @@ export const emailLimits = {
 };
 
 export const threadLimits = {
-  messagesPerRecord: 32,
+  messagesPerRecord: 64,
   removedPerRecord: 512,
   /** The links of one mailbox. A move carries them in one message. Further replies start their own threads. */
   links: 20_000,

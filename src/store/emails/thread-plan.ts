@@ -10,6 +10,7 @@ export class ThreadPlan {
   readonly #rows: ThreadRows;
   readonly #mailboxId: number;
   readonly #changes = new Map<string, string>();
+  readonly #stored = new Map<string, string | undefined>();
   #state: ThreadState;
 
   constructor(rows: ThreadRows, mailboxId: number) {
@@ -82,6 +83,7 @@ export class ThreadPlan {
   }
 
   #value(key: string): string | undefined {
-    return this.#changes.get(key) ?? this.#rows.value(this.#mailboxId, key);
+    if (!this.#stored.has(key)) this.#stored.set(key, this.#rows.value(this.#mailboxId, key));
+    return this.#changes.get(key) ?? this.#stored.get(key);
   }
 }

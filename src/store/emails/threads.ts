@@ -61,6 +61,7 @@ export class Threads {
   /** Within a step of the port, for a message that may have arrived after `catchUp`. Throws the journal's Problems. */
   decideNow(mailboxId: number, bodyId: number, ownId: Uint8Array): Uint8Array {
     const key = hex(ownId);
+    if (this.#rows.value(mailboxId, key) === '') return ownId;
     if (this.#port.state().formatLevel >= neededLevel.threadLinks && this.#rows.hasTable)
       this.#record(mailboxId, (plan) => {
         if (plan.threadOf(key) !== undefined) return;

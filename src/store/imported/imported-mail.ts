@@ -54,7 +54,7 @@ export class ImportedMail {
     this.#port = port;
   }
 
-  get rows(): Pick<ImportedRows, 'shownBy' | 'ownValidity' | 'message' | 'uidl'> {
+  get rows(): Pick<ImportedRows, 'shownBy' | 'ownValidity' | 'withOwnValidity' | 'message' | 'uidl'> {
     return this.#port.state().queries.imported;
   }
 

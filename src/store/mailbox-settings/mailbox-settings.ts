@@ -117,6 +117,10 @@ export class StoredSettings implements MailboxSettings {
     return this.#port.state().mailboxState.annotations(place);
   }
 
+  annotatedFolderIds(mailboxId: number, owner: number): ReadonlySet<number> {
+    return this.#port.state().mailboxState.annotatedFolderIds(mailboxId, owner);
+  }
+
   setAnnotations(changes: readonly AnnotationChange[]): Promise<void> {
     return this.#port.change((state) => {
       const facts = changes.map((change) => planAnnotations(state, change));
