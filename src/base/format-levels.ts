@@ -310,6 +310,9 @@ export const neededLevel = {
   // [Masked mail](docs/guide/calendar-sharing.md#mail-about-private-meetings) about private meetings. Below: delegates
   // can read the details in the inbox and in Sent.
   privateMail: 9,
+  // The copies of a meeting are [kept in step](docs/guide/meetings.md#all-copies-agree) inside the cluster. Below: only
+  // mail changes them, so they differ after a refused mail, a restore or a removal.
+  meetingChecks: 9,
 };
 
 /** This version of the software writes at any level up to it. The lower levels are released, and never change. */

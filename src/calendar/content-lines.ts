@@ -210,8 +210,9 @@ export function wrap(name: string, body: string): string {
   return `BEGIN:${name.toUpperCase()}\r\n${body}END:${name.toUpperCase()}\r\n`;
 }
 
+export const PRODUCT_ID = '-//Holdfast//Calendar//EN';
 /** What opens a VCALENDAR that we write. */
 export const CALENDAR_HEADER: readonly JcalProperty[] = [
   ['version', {}, 'text', '2.0'],
-  ['prodid', {}, 'text', '-//Holdfast//Calendar//EN'],
+  ['prodid', {}, 'text', PRODUCT_ID],
 ];

@@ -8,7 +8,7 @@ import { present } from '../base/assert.ts';
 import { scaledMs } from '../base/async/timeout-scale.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import type { ResponseOf } from '../base/wire/method.ts';
+import type { Method, ResponseOf } from '../base/wire/method.ts';
 import type { Network } from '../base/wire/network.ts';
 import type { Rpc, RpcHandler } from '../base/wire/rpc.ts';
 import { CopyPeer } from './copy-peer.ts';
@@ -16,6 +16,7 @@ import { type CopyState, copyEndpoint } from './copy-protocol.ts';
 import { type ChannelPace, directoryLimits } from './limits.ts';
 import { MailboxList } from './mailbox-list.ts';
 import { senderGroupsMethod } from './reference-methods.ts';
+import { type MeetingRelay, relayMethods } from './submissions/meeting-methods.ts';
 import { hubMethods, type SubmissionOffer, type SubmissionOutcome } from './submissions/submission-methods.ts';
 
 export interface ActiveCopy {
@@ -54,6 +55,8 @@ export class CopyFinder {
   onSubmission: ((offer: SubmissionOffer) => Promise<SubmissionOutcome>) | undefined;
   /** Set by a hub: the GUID of the mailbox or group that has an address, in any storage group. */
   identify: ((address: string) => Promise<string | undefined>) | undefined;
+  /** Set by a hub, to pass the copy's requests about meetings on to other storage groups. */
+  meetingRelay: MeetingRelay | undefined;
   readonly #options: CopyFinderOptions;
   readonly #peers = new Map<string, CopyPeer>();
   readonly #listeners = new Set<(active: ActiveCopy | undefined) => void>();
@@ -134,7 +137,15 @@ export class CopyFinder {
     const onChange = (): void => this.#reconsider();
     const { name, request, response } = senderGroupsMethod;
     const { isHub, offer, identify } = hubMethods;
+    const relayed = Object.entries(relayMethods).map(([key, method]: [string, Method]): [string, RpcHandler] => [
+      method.name,
+      async (body) => {
+        const relay = present(this.meetingRelay, 'Only a hub is asked to relay')[key as keyof MeetingRelay];
+        return method.response.encode(await relay(method.request.decode(body) as never));
+      },
+    ]);
     const handlers = {
+      ...Object.fromEntries(relayed),
       [isHub.name]: async () => isHub.response.encode(this.onSubmission !== undefined),
       [offer.name]: async (body: Buffer) =>
         offer.response.encode(await present(this.onSubmission, 'Only a hub gets an offer')(offer.request.decode(body))),

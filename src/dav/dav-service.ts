@@ -4,6 +4,7 @@ import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { handler, type Method, type MethodHandler } from '../base/wire/method.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import { type DavMethods, davMethods } from './protocol.ts';
+import { CheckWorker } from './scheduling/check-worker.ts';
 import { PendingWorker } from './scheduling/pending-worker.ts';
 import type { DavPorts, Served } from './service/context.ts';
 
@@ -13,7 +14,7 @@ export class DavService {
   );
   readonly #ports: DavPorts;
   #served: Served | undefined;
-  #worker: PendingWorker | undefined;
+  #workers: readonly (PendingWorker | CheckWorker)[] = [];
 
   constructor(ports: DavPorts) {
     this.#ports = ports;
@@ -22,13 +23,15 @@ export class DavService {
   /** Undefined: the copy has stopped serving. */
   serve(store: MailStore | undefined): void {
     if (this.#served?.store === store) return;
-    this.#worker?.close();
+    for (const worker of this.#workers) worker.close();
     const served = store && { ...this.#ports, store, writers: store.collections.writers };
     this.#served = served;
-    this.#worker = served && new PendingWorker(served);
+    this.#workers = served ? [new PendingWorker(served), new CheckWorker(served)] : [];
     if (served === undefined) return;
     served.store.collections.collides = async (...booking) =>
       (await import('./scheduling/room-bookings.ts')).collides(served, ...booking);
+    served.store.collections.planReturn = async (returning) =>
+      (await import('./scheduling/restored-meetings.ts')).planReturn(served, returning);
     served.store.discovery.withdrawInvitation = async (mail) =>
       (await import('./scheduling/purged-invitation.ts')).withdrawInvitation(served, mail);
   }

@@ -3,6 +3,8 @@
 import { publicationHandlers } from './publishing/publication-handlers.ts';
 import { freeBusyHandlers } from './scheduling/busy-time.ts';
 import { invitationHandlers } from './scheduling/invitation-handlers.ts';
+import { leaverHandlers } from './scheduling/leaver-handlers.ts';
+import { organiserHandlers } from './scheduling/organiser-handlers.ts';
 import { addressListHandlers } from './service/address-list-handlers.ts';
 import { collectionHandlers } from './service/collection-handlers.ts';
 import type { Handlers } from './service/context.ts';
@@ -13,6 +15,8 @@ import { writeHandlers } from './writes/write-handlers.ts';
 
 export const handlers: Handlers = {
   ...invitationHandlers,
+  ...organiserHandlers,
+  ...leaverHandlers,
   ...collectionHandlers,
   ...personalHandlers,
   ...publicationHandlers,

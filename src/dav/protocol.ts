@@ -12,6 +12,7 @@ import { count, list, mailAddress, matching, text } from '../base/wire/schemas.t
 import { calendarFilter, dataRequest, timeRange } from '../calendar/filter-schema.ts';
 import { cardFilter, cardRequest } from '../contacts/filter-schema.ts';
 import { mailboxGuid } from '../copy-api/copy-protocol.ts';
+import { partyMethods } from '../copy-api/submissions/meeting-methods.ts';
 import { COLLECTION_KINDS } from '../mail/collection-names.ts';
 import { davLimits } from './limits.ts';
 
@@ -349,6 +350,21 @@ export const davMethods = {
     request: v.object({ ...access, text: v.string() }),
     response: invitation,
   }),
+  /** The organisers of its meetings learn when the mailbox is gone. Counts its own future meetings, or a room's. */
+  announceRemoval: defineMethod('dav-announce-removal', {
+    ...common,
+    level: neededLevel.meetingChecks,
+    request: v.object(access),
+    response: v.object({ meetings: count }),
+  }),
+  /** Deletes a batch of those. `isDone`: none is left, and their mail is sent. Neither: no hub takes the mail. */
+  cancelMeetings: defineMethod('dav-cancel-meetings', {
+    ...common,
+    level: neededLevel.meetingChecks,
+    request: v.object({ ...access, ...attempt }),
+    response: v.object({ cancelled: count, isDone: v.boolean() }),
+  }),
+  ...partyMethods,
 };
 
 export type DavMethods = typeof davMethods;

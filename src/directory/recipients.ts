@@ -13,6 +13,7 @@ import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
+import type { MeetingRelay } from '../copy-api/submissions/meeting-methods.ts';
 import { type Address, canonicalDomain, parseAddress } from '../mail/address.ts';
 import type { Customers } from '../mail/customers.ts';
 import { maxRecipientsAt } from '../mail/transit/delivery.ts';
@@ -35,6 +36,7 @@ import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { destinationsOfUsers } from './mail-to-directory-users.ts';
 import type { MailboxOfUserParts } from './mailbox-of-user.ts';
+import { meetingRelay } from './meeting-relay.ts';
 import { QuotaCheck } from './quota-check.ts';
 import { decodeDirectory, encodeDirectory } from './recipient-cache.ts';
 import type { DirectoryUser, UserDirectory } from './user-directory.ts';
@@ -171,6 +173,10 @@ export class RecipientDirectory {
     if (response === 'undecided') return { outcome: response };
     if (response.outcome === 'unknown') this.#pauseLookups();
     return response;
+  }
+
+  get meetingRelay(): MeetingRelay {
+    return meetingRelay(this.#groups);
   }
 
   /** Locates references (mail/transit/recipient-reference.ts). One with a GUID is returned unchanged as the address. */

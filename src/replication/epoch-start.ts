@@ -10,6 +10,7 @@ import type { ActivationGrant } from '../cluster/copy-control.ts';
 import type { LossyFailover } from '../cluster/register/register-document.ts';
 import { gapSteps } from '../cluster/register/uid-gaps.ts';
 import { encodeFact } from '../store/facts.ts';
+import { planChecks } from '../store/meeting-checks/meeting-checks.ts';
 import { Queries } from '../store/queries.ts';
 import { planAfterDataLoss } from '../store/submissions/submissions.ts';
 import { publishFirstHint } from './active/hints.ts';
@@ -80,7 +81,7 @@ type Beginning = Omit<EpochStart, 'log'> &
 async function beginEpoch(files: CopyFiles, start: Beginning): Promise<LogWriter | undefined> {
   const { kind, payload } = epochStart({ ...start, log: files.log });
   files.startEpoch(start.epoch, kind, payload);
-  endDoubtfulSubmissions(files, start);
+  recordDataLoss(files, start);
   let writer: LogWriter | undefined;
   try {
     writer = await continueLog(start, { ...start, files });
@@ -100,13 +101,17 @@ async function beginEpoch(files: CopyFiles, start: Beginning): Promise<LogWriter
 }
 
 /** Nothing may be awaited between the epoch's first record and these: a later activation no longer sees the loss. */
-function endDoubtfulSubmissions(files: CopyFiles, { isRestored, loss, clock }: Beginning): void {
+function recordDataLoss(files: CopyFiles, { isRestored, loss, clock, formatLevel }: Beginning): void {
   if (!isRestored && loss === null) return;
   // After a partial restore, a storage group can start empty, with no database yet.
   if (files.appliedLsn === 0) return;
   // A restored cluster and a standby start with a loss that an administrator has accepted.
   const isSetBack = isRestored || loss?.cause === 'administrator';
-  const facts = planAfterDataLoss(new Queries(files.openStore.database), isSetBack, clock.wallMs());
+  const queries = new Queries(files.openStore.database);
+  const facts = [
+    ...planAfterDataLoss(queries, isSetBack, clock.wallMs()),
+    ...planChecks({ queries, formatLevel }, [{ kind: 'loss' }]),
+  ];
   for (const { kind, payload } of facts.map((fact) => encodeFact(fact))) files.log.append(kind, payload);
 }
 

@@ -105,6 +105,7 @@ export class Applier {
       AnnotationsSet: (fact) =>
         isRecipientAnnotation(fact) ? queries.recipients.note(fact) : settings.annotationsSet(fact),
       SendingRowsSet: (fact) => queries.sending.set(fact),
+      MeetingChecksSet: (fact) => queries.sending.setMeetingChecks(fact),
       ObjectNamesKept: (fact) => queries.removedNames.kept(fact),
       SentCounted: (fact) => queries.sentCounts.counted(fact),
       ScriptsChanged: (fact) => queries.rules.scriptsChanged(fact),

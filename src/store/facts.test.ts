@@ -44,6 +44,7 @@ test('facts: numbers of kinds: never change', () => {
     ['FoldersCreated', 4],
     ['SpecialUseSet', 234],
     ['SendingRowsSet', 235],
+    ['MeetingChecksSet', 252],
     ['ObjectNamesKept', 236],
     ['UidValidityRenewed', 131],
     ['FoldersRenamed', 5],

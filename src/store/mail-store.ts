@@ -26,6 +26,7 @@ import type { EmailIndex } from './emails/email-index.ts';
 import type { ImportedMail } from './imported/imported-mail.ts';
 import type { FolderMatches, TextQuery } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-state.ts';
+import type { MeetingChecks } from './meeting-checks/meeting-checks.ts';
 import type { CommandResponse } from './messages/command-facts.ts';
 import type { IdempotencyKey } from './messages/command-history.ts';
 import type { Filing, FlagRights, MessageEdit } from './messages/edit-messages.ts';
@@ -171,6 +172,7 @@ export interface MailStore {
   /** Calendars and address books. */
   readonly collections: Collections;
   readonly pendingMessages: Omit<PendingMessages, 'note'>;
+  readonly meetingChecks: Omit<MeetingChecks, 'note'>;
   readonly changes: FolderChanges;
   /** Cached reads, for commands that cover whole folders. */
   readonly stored: Pick<

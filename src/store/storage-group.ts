@@ -57,6 +57,7 @@ import type {
 import { StoredSettings } from './mailbox-settings/mailbox-settings.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-state.ts';
 import { MailboxStateQueries } from './mailbox-state-queries.ts';
+import { MeetingChecks } from './meeting-checks/meeting-checks.ts';
 import { appendMessages } from './messages/append-messages.ts';
 import { changeFlags } from './messages/change-flags.ts';
 import type { CommandResponse } from './messages/command-facts.ts';
@@ -128,6 +129,7 @@ export class StorageGroup implements MailStore {
   readonly spamQuarantine: SpamQuarantine;
   readonly collections: Collections;
   readonly pendingMessages: PendingMessages;
+  readonly meetingChecks: MeetingChecks;
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
@@ -199,6 +201,7 @@ export class StorageGroup implements MailStore {
     this.deletedItems = new StoredDeletedItems(port, this.#mailboxState, objects);
     this.discovery = new Discovery(port, database, this, objects);
     this.pendingMessages = new PendingMessages(port);
+    this.meetingChecks = new MeetingChecks(port);
     this.outbox = new StoredOutbox(port, (bodyId) => {
       const contents = this.stored.contents(bodyId);
       const read = (start: number, end: number): Buffer => contents.read(packs, start, end);
@@ -444,6 +447,7 @@ export class StorageGroup implements MailStore {
     this.#lastChanges.note(facts, lsn);
     this.submissions.note(facts);
     this.pendingMessages.note(facts);
+    this.meetingChecks.note(facts);
     this.#queries.accounts.note(facts, lsn);
     this.#listeners.notifyOutlines(facts, lsn - facts.length + 1);
   }

@@ -6,6 +6,7 @@ import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { call, type Method } from '../base/wire/method.ts';
+import { davMethods } from '../dav/protocol.ts';
 import { handlersOver } from '../mailbox/testing/handlers.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
@@ -19,6 +20,8 @@ const newStore = (seed: number) =>
   makeWorld({ seed, journal: new MemoryJournal({ formatLevel: HIGHEST_LEVEL }) }).store;
 
 /** The real commands and moves on three stores. Anna, who has the alias INFO, is in the first. */
+const { announceRemoval } = davMethods;
+
 async function story() {
   const { cluster, first, second, hoster, customer } = hostingWorld(HIGHEST_LEVEL);
   cluster.others = { Second: cluster.group, Third: cluster.group };
@@ -30,6 +33,8 @@ async function story() {
     <Q, A>(method: Method<Q, A>, request: Q): Promise<A> => {
       const ask = async (name: string, body: Uint8Array) => {
         await hooks.before(group, name);
+        // These stores have no calendars.
+        if (name === announceRemoval.name) return Buffer.from(announceRemoval.response.encode({ meetings: 0 }));
         return Buffer.from(
           (await handlersOver(stores[group]!)[name]?.(Buffer.from(body), 'node1')) ?? assert.fail(name),
         );

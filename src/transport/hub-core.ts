@@ -293,6 +293,7 @@ export class HubCore {
     for (const finder of finders()) {
       finder.onSubmission = handler && ((offer) => handler(offer, finder, finders()));
       finder.identify = (address) => this.#directory.identify(address);
+      finder.meetingRelay = this.#directory.meetingRelay;
     }
   }
 

@@ -258,18 +258,17 @@ for (const source of ['log', 'database'])
     );
   });
 
-test('meetings: recovered, restored, and changed in a restored copy: nobody gets a message', async (t) => {
-  const { world, run, put, remove, call, settle, targetOf, textOf, respond, answersOf, subjectsOf } =
-    await startMeetings(t);
+test('meetings: restored, and changed in a restored copy: nobody gets a message', async (t) => {
+  const { world, run, put, remove, call, settle, targetOf, respond, answersOf, subjectsOf } = await startMeetings(t);
   await put(ANNA, meetingText('m', ANNA, [CY]));
   await put(ANNA, meetingText('gone', ANNA, [CY]));
   world.cluster.backups.set('/backup', world.cluster.hosted(GROUP).log);
   await remove(ANNA, 'gone');
   const before = subjectsOf(CY);
-  await run('Restore-RecoverableItems', { Identity: ANNA });
+  await run('Restore-Mailbox', { Identity: ANNA, Path: '/backup' });
   await run('Restore-Mailbox', { Identity: ANNA, Path: '/backup', TargetFolder: 'Old' });
   await settle();
-  assert.notEqual(await textOf(ANNA, 'gone'), '');
+  assert.deepEqual(await answersOf(ANNA, 'gone'), ['cancelled']);
   await respond(CY, 'm', 'ACCEPTED');
   assert.match(String(await answersOf(ANNA, 'm')), /cy ACCEPTED/);
   const copy = targetOf(
@@ -317,8 +316,8 @@ test('rooms: a booking returns after its time was given away: it is skipped, and
   const group = world.cluster.hosted('Second');
   const booked = async () =>
     (await objectsOf(ROOM)).map(({ text }) => /^UID:(\w+)/m.exec(text ?? '')?.[1] ?? '').sort();
-  await put(ANNA, meetingText('first', ANNA, [ROOM]));
-  await put(ANNA, meetingText('free', ANNA, [ROOM], 'DTSTART:20270105T090000Z', 'DURATION:PT1H'));
+  await put(ROOM, meetingText('first', ROOM, []));
+  await put(ROOM, meetingText('free', ROOM, [], 'DTSTART:20270105T090000Z', 'DURATION:PT1H'));
   world.cluster.backups.set('/backup', group.log);
   for (const uid of ['first', 'free']) await remove(ROOM, uid);
   await put(BO, meetingText('second', BO, [ROOM]));

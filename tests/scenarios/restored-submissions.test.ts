@@ -59,6 +59,8 @@ for (const restored of ['copy', 'cluster'])
       await assert.rejects(enter({ needsFirstHint: true }), { code: 'CannotActivate' });
       await enter({ epoch: 3 });
       assert.match(String(openSubmissions(new Queries(files.openStore.database), 1)[0]?.replies), /^554 .* restored/);
+      const checks = new Queries(files.openStore.database).sending.meetingChecks().map(({ value }) => value);
+      assert.deepEqual(checks, ['{"kind":"loss"}'], 'and all meetings are compared');
     } finally {
       await files.close();
       await storage.close();

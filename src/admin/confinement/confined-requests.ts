@@ -201,7 +201,13 @@ const sharedRules: readonly Rule[] = [
 
 /** The commands act as the owner (recipients/access/collection-shares.ts). */
 const shareRules: readonly Rule[] = [
-  ...[davMethods.home, davMethods.publication, davMethods.publish].map((method: Method<Access, unknown>) =>
+  ...[
+    davMethods.home,
+    davMethods.publication,
+    davMethods.publish,
+    davMethods.announceRemoval,
+    davMethods.cancelMeetings,
+  ].map((method: Method<Access, unknown>) =>
     rule(method, (request, ask, view) => {
       mustBeOwn(view, request.user.address);
       return ask(method, request);

@@ -33,6 +33,7 @@ const bypasses = new Map([
   bypass(recipientMethods.forwardMailbox, ({ address, to }) => to !== null && address),
   bypass(accessMethods.setDelegate, ({ address, isGranted }) => isGranted && address),
   bypass(davMethods.share, ({ user, grantee }) => grantee.level !== null && user.address),
+  bypass(davMethods.cancelMeetings, ({ user }) => user.address),
   bypass(recipientMethods.setSenders, async ({ address, senders }, ask) => {
     const before = (await ask(recipientMethods.senders, { address })).found?.senders ?? [];
     return senders.some((guid) => !before.includes(guid)) && address;

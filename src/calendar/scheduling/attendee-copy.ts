@@ -4,7 +4,7 @@
  */
 import { Problem } from '../../base/problem.ts';
 import { SECOND_MS } from '../../base/units.ts';
-import { type Jcal, type JcalProperty, parameterOf, propertiesOf, propertyOf } from '../jcal.ts';
+import { type Jcal, type JcalProperty, parameterOf, propertiesOf, propertyOf, textOf } from '../jcal.ts';
 import { printWall } from '../wall-time.ts';
 import { propertyLike, utcProperty } from '../zones.ts';
 import { ClientSeries, idsBetween } from './client-series.ts';
@@ -23,6 +23,7 @@ import {
   outlineOf,
   pick,
   publicPart,
+  sequenceOf,
   setAnswer,
   setParameter,
   setText,
@@ -37,7 +38,9 @@ const WRITABLE = [...PERSONAL, 'class', 'created', 'last-modified'];
 /** An override in which one of these differs from the series is the organiser's. */
 const DESCRIBING = ['summary', 'location', 'description', 'status', 'attendee'];
 /** On a series that she has left: the organiser has it as declined, and her answer holds only for its overrides. */
-const LEFT = `${INTERNAL}left`;
+export const LEFT = `${INTERNAL}left`;
+/** On a series: which of its EXDATEs are hers, each as the occurrence's id and SEQUENCE. */
+export const REMOVED = `${INTERNAL}removed`;
 
 interface AttendeeChange {
   readonly parts: Parts;
@@ -51,8 +54,8 @@ export interface Attendee {
   /** A client may answer under any of these. */
   readonly addresses: readonly string[];
   readonly nowMs: number;
-  /** Whether the format level lets her copy note that she has left the series. */
-  readonly notesLeaving: boolean;
+  /** Whether the format level lets her copy note that she has left the series or single occurrences. */
+  readonly takesNotes: boolean;
 }
 
 /** The stored meeting with what the client may change. Problem('allowed-attendee-scheduling-object-change') */
@@ -85,7 +88,12 @@ export function changeAttendeeCopy(before: Meeting, written: Meeting, attendee: 
     if (isForced || isAnswer) answered.add(part);
   }
   const master = parts.get(MASTER);
-  if (master) exclude(before, master, removed.difference(parts));
+  const excluded = removed.difference(parts);
+  if (master) exclude(before, master, excluded);
+  if (master && attendee.takesNotes && excluded.size > 0) {
+    const all = [...removedIn(master), ...excluded.values().map((id) => [id, sequenceOf(before.at(id))])];
+    setText(master, REMOVED, all.map((each) => each.join(':')).join(' '));
+  }
   if (master && leftMs !== undefined) return leaveSeries(before, { parts, answered, removed }, leftMs, attendee);
   // The organiser would apply the series' answer to the overrides that the reply leaves out.
   if (answered.has(master as Jcal)) for (const part of parts.values()) answered.add(part);
@@ -112,7 +120,13 @@ function plainPart(before: Meeting, id: number, master: Jcal | undefined, self: 
   return part;
 }
 
-function exclude({ object }: Meeting, master: Jcal, ids: Iterable<number>): void {
+/** The occurrences that she has deleted, with the SEQUENCE that each had. */
+export function removedIn(master: Jcal | undefined): Map<number, number> {
+  const entries = (master && textOf(master, REMOVED))?.matchAll(/(-?\d+):(\d+)/g) ?? [];
+  return new Map([...entries].map(([, id, sequence]) => [Number(id), Number(sequence)]));
+}
+
+export function exclude({ object }: Meeting, master: Jcal, ids: Iterable<number>): void {
   const start = propertyOf(master, 'dtstart') ?? propertyOf(master, 'due');
   for (const id of ids) if (start) master[1].push(propertyLike(start, object.root, 'exdate', id));
 }
@@ -125,7 +139,7 @@ function leaveSeries(
   before: Meeting,
   change: { readonly parts: Parts; readonly answered: ReadonlySet<Jcal>; readonly removed: ReadonlySet<number> },
   leftMs: number,
-  { self, nowMs, notesLeaving }: Attendee,
+  { self, nowMs, takesNotes }: Attendee,
 ): AttendeeChange {
   const master = change.parts.get(MASTER) as Jcal;
   const answered = new Set([declined(master, self), ...change.answered, ...change.parts.values()]);
@@ -138,7 +152,7 @@ function leaveSeries(
     answered.add(part);
     change.parts.set(id, part);
   }
-  if (notesLeaving) setText(master, LEFT, 'TRUE');
+  if (takesNotes) setText(master, LEFT, 'TRUE');
   const { isDate = false, zone } = before.series.timing?.start ?? {};
   // UNTIL is in UTC, unless the start is a date or floating (RFC 5545 3.3.10).
   const until = zone ? utcProperty('until', leftMs - SECOND_MS)[3] : printWall(leftMs - SECOND_MS, isDate);

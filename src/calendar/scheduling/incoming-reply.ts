@@ -18,7 +18,7 @@ export interface Replier {
 }
 
 /** Edits `stored`. */
-export function applyReply(stored: Meeting, message: Meeting, replier: Replier): void {
+export function applyReply(stored: Meeting, message: Pick<Meeting, 'parts'>, replier: Replier): void {
   const { written, listed } = replier;
   for (const [id, given] of message.parts) {
     const [line, part] = [attendeeIn(given, written), stored.at(id)];

@@ -25,7 +25,7 @@ export const REPLIED = `${INTERNAL}replied`;
  * On an ATTENDEE: the SEQUENCE at which the organiser last took back her answer. Messages carry it, because a mere
  * NEEDS-ACTION may also be in an update that has crossed her reply.
  */
-const ASKED = 'x-asked-again';
+export const ASKED = 'x-asked-again';
 /** The SEQUENCE at which a part got its present time, if it has risen since. */
 const SCHEDULED = `${INTERNAL}scheduled`;
 
@@ -34,10 +34,18 @@ export function scheduledSequenceOf(part: Jcal): number {
   return Number(textOf(part, SCHEDULED) ?? sequenceOf(part));
 }
 
+export function setScheduledSequence(part: Jcal, sequence: number): void {
+  part[1] = part[1].filter(([name]) => name !== SCHEDULED);
+  if (sequence !== sequenceOf(part)) setText(part, SCHEDULED, String(sequence));
+}
+
+export function askedSequenceOf(line: JcalProperty | undefined): number {
+  return Number(parameterOf(line, ASKED) ?? 0);
+}
+
 /** Whether the organiser has taken back the attendee's answer since the `earlier` version. */
 export function isAskedAgain(part: Jcal, earlier: Jcal, address: string, earlierAddress: string): boolean {
-  const askedAt = (line: JcalProperty | undefined): number => Number(parameterOf(line, ASKED) ?? 0);
-  return askedAt(attendeeIn(part, address)) > askedAt(attendeeIn(earlier, earlierAddress));
+  return askedSequenceOf(attendeeIn(part, address)) > askedSequenceOf(attendeeIn(earlier, earlierAddress));
 }
 
 export function linesByAddress(part: Jcal | undefined): Map<string, JcalProperty> {
@@ -78,9 +86,7 @@ export function completeOrganiserCopy(before: Meeting | undefined, after: Meetin
     setSequence(part, Math.max(sequenceOf(part), inherited, lowestSequence));
     const asking = { partstat: UNANSWERED, rsvp: 'TRUE', 'schedule-force-send': 'REQUEST' };
     for (const line of asked) Object.assign(line[1], asking, { [ASKED]: String(sequenceOf(part)) });
-    part[1] = part[1].filter(([name]) => name !== SCHEDULED);
-    const scheduled = isNew ? sequenceOf(part) : scheduledSequenceOf(earlier);
-    if (scheduled !== sequenceOf(part)) setText(part, SCHEDULED, String(scheduled));
+    setScheduledSequence(part, isNew ? sequenceOf(part) : scheduledSequenceOf(earlier));
   }
   if (before !== undefined) keepAnsweredOccurrences(before, after, own);
 }

@@ -1,5 +1,5 @@
 /** Decides which attendee gets which REQUEST or CANCEL when the organiser changes a meeting (RFC 6638 3.2.1). */
-import { type Jcal, parameterOf, propertyOf, refusal } from '../jcal.ts';
+import { type Jcal, parameterOf, propertiesOf, propertyOf, refusal } from '../jcal.ts';
 import { propertyLike } from '../zones.ts';
 import { meetingLimits as limits } from './limits.ts';
 import { MASTER, type Meeting, type Message } from './meeting.ts';
@@ -21,7 +21,14 @@ import {
 /** Besides the times. A change of anything else, such as the list of attendees, goes out with the next update. */
 const MATTERING = ['summary', 'location', 'description', 'status', 'class', 'url', 'attach', 'conference', 'priority'];
 /** RFC 6638 3.2.9 */
-export const SCHEDULE_STATUS = { sent: '1.1', answered: '2.0', invalidUser: '3.7' };
+export const SCHEDULE_STATUS = {
+  sent: '1.1',
+  delivered: '1.2',
+  answered: '2.0',
+  invalidUser: '3.7',
+  failed: '5.1',
+  rejected: '5.3',
+};
 
 /** The series, or an occurrence that is an exception before or after the change. A cancelled part counts as absent. */
 interface Slot {
@@ -69,7 +76,7 @@ export function organiserMessages(
   }
   for (const group of requests.values()) {
     const { requested = [], isUpdate = false } = group[0] ?? {};
-    const parts = after ? request(after, requested) : [];
+    const parts = after ? requestedParts(after, new Set(requested.map(({ id }) => id))) : [];
     messages.push({ method: 'REQUEST', recipients: group.map(({ address }) => address), parts, isUpdate });
   }
   noteStatus(after, addresses, new Set([...requests.values()].flat().map(({ address }) => address)));
@@ -109,17 +116,20 @@ function needsOf(address: string, slots: readonly Slot[], isForced: boolean) {
   };
 }
 
-/** RFC 6638 7.2: the parameter is never stored. */
+/** RFC 6638 7.2: the parameter is never stored. An attendee whose last message was refused gets one too. */
 function takeForced(after: Meeting | undefined): Set<string> {
   const lines = [...(after?.parts.values() ?? [])].flatMap(attendeesOf);
-  const forced = lines.filter((line) => parameterOf(line, 'schedule-force-send')?.toUpperCase() === 'REQUEST');
+  const forced = lines.filter(
+    (line) =>
+      parameterOf(line, 'schedule-force-send')?.toUpperCase() === 'REQUEST' ||
+      isFailure(parameterOf(line, 'schedule-status')),
+  );
   for (const line of lines) setParameter(line, 'schedule-force-send', undefined);
   return new Set(forced.map(addressOf));
 }
 
 /** The series excludes the occurrences to which the recipients are not invited. */
-function request(after: Meeting, slots: readonly Slot[]): Jcal[] {
-  const ids = new Set(slots.map(({ id }) => id));
+export function requestedParts(after: Meeting, ids: ReadonlySet<number>): Jcal[] {
   const parts = [...after.parts].filter(([id]) => ids.has(id)).map(([, part]) => publicPart(part));
   const [master] = ids.has(MASTER) ? parts : [];
   const start = master && (propertyOf(master, 'dtstart') ?? propertyOf(master, 'due'));
@@ -147,4 +157,29 @@ function noteStatus(after: Meeting | undefined, recipients: ReadonlySet<string>,
     else if (recipients.has(address) && !isMailAddress(address))
       setParameter(line, 'schedule-status', SCHEDULE_STATUS.invalidUser);
   }
+}
+
+export function isFailure(status: string | undefined): boolean {
+  return status === SCHEDULE_STATUS.failed || status === SCHEDULE_STATUS.rejected;
+}
+
+/** Shows what has become of the owner's mail. `replies`: by recipient, such as "550 5.1.1". Edits the meeting. */
+export function noteOutcome(
+  { parts }: Meeting,
+  { isOrganiser }: { readonly isOrganiser: boolean },
+  replies: Readonly<Record<string, string>>,
+): void {
+  const byAddress = new Map(Object.entries(replies));
+  for (const line of parts.values().flatMap((part) => propertiesOf(part, isOrganiser ? 'attendee' : 'organizer'))) {
+    const reply = byAddress.get(addressOf(line));
+    const isAccepted = reply?.startsWith('2');
+    if (reply === undefined || (isAccepted && !isFailure(parameterOf(line, 'schedule-status')))) continue;
+    setParameter(line, 'schedule-status', isAccepted ? SCHEDULE_STATUS.sent : statusOfRefusal(reply));
+  }
+}
+
+/** By the enhanced status code (RFC 3463). */
+function statusOfRefusal(reply: string): string {
+  if (/ 5\.1\.[13]$/.test(reply)) return SCHEDULE_STATUS.invalidUser;
+  return reply.includes(' 5.7.') ? SCHEDULE_STATUS.rejected : SCHEDULE_STATUS.failed;
 }

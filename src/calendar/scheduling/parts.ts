@@ -6,7 +6,8 @@ import { parseWall } from '../wall-time.ts';
 export const UNANSWERED = 'NEEDS-ACTION';
 /** The server's own properties and parameters. No client can set them, and no message carries them. */
 export const INTERNAL = 'x-holdfast-';
-const TIME_PROPERTIES = ['dtstart', 'dtend', 'due', 'duration', 'recurrence-id'];
+export const TIME_PROPERTIES = ['dtstart', 'dtend', 'due', 'duration', 'recurrence-id'];
+export const SERIES_PROPERTIES = ['rrule', 'rdate', 'exdate'];
 
 /** The address of an ORGANIZER, an ATTENDEE or their URI. Anything but a mail address stays a URI, in lower case. */
 export function addressOf(party: JcalProperty | string): string {

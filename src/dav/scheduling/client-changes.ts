@@ -18,7 +18,8 @@ import {
   UNANSWERED,
 } from '../../calendar/scheduling/parts.ts';
 import { DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
-import { etagOf, type NewObject } from '../../store/collections/object-message.ts';
+import { etagOf } from '../../store/collections/object-message.ts';
+import type { PlannedObject } from '../../store/collections/old-objects.ts';
 import type { SchedulingMail } from '../../store/collections/plan-objects.ts';
 import type { MailboxContext, OpenCollection } from '../service/context.ts';
 import { checkedCalendarObject } from '../service/new-objects.ts';
@@ -35,11 +36,6 @@ import {
   readMeeting,
   type StoredMeeting,
 } from './stored-meetings.ts';
-
-export interface Planned {
-  readonly next: NewObject;
-  readonly mails: readonly SchedulingMail[];
-}
 
 /** One request of a client. */
 export interface Write {
@@ -65,7 +61,7 @@ export async function planPut(
   previous: Previous,
   object: CalendarObject,
   text: string,
-): Promise<Planned> {
+): Promise<PlannedObject> {
   const { context, collection } = write;
   const plain = checkedCalendarObject(collection, object, text);
   await checkNotEnded(context, object, previous);
@@ -100,7 +96,7 @@ function hasOrganiser({ components }: CalendarObject): boolean {
   return components.some((each) => each.hasProperty('organizer'));
 }
 
-/** The mails that the deletion causes. `isSilent`: an attendee does not reply. */
+/** The mails that the deletion causes. `isSilent`: an attendee does not reply, unless it is a room. */
 export async function planRemoval(write: Write, previous: Previous, isSilent = false): Promise<SchedulingMail[]> {
   const stored = storedMeeting(write.context, previous);
   if (stored === undefined || previous === undefined) return [];
@@ -124,7 +120,7 @@ async function planMeeting(
   stored: ReturnType<typeof storedMeeting>,
   after: Meeting,
   text: string,
-): Promise<Planned | undefined> {
+): Promise<PlannedObject | undefined> {
   const { context } = write;
   if (after.hasSeveralOrganisers) throw refusal('it has several organisers', 'same-organizer-in-all-components');
   const role = stored?.role ?? roleIn(context, after, new MeetingMemory());
@@ -164,7 +160,8 @@ async function checkUnique(write: Write, { object: { uid } }: Meeting, isStored:
     );
 }
 
-async function asOrganiser(write: Write, { before, after, text, memory }: Versions, lowestSequence: number) {
+/** Edits `after`. */
+export async function asOrganiser(write: Write, { before, after, text, memory }: Versions, lowestSequence: number) {
   const { context } = write;
   const [given, nowMs] = [JSON.stringify([...after.parts]), context.served.clock.wallMs()];
   const [addresses, former = ''] = [ownAddresses(context), memory.self];
@@ -207,7 +204,7 @@ async function asAttendee(write: Write, { before, after, text, memory }: Version
     self,
     addresses: ownAddresses(context),
     nowMs: context.served.clock.wallMs(),
-    notesLeaving: context.store.formatLevel >= neededLevel.leftSeries,
+    takesNotes: context.store.formatLevel >= neededLevel.leftSeries,
   };
   const change = before ? changeAttendeeCopy(before, after, attendee) : { parts: after.parts, answered };
   if (context.owner.type === 'room') makeOpaque(change.parts.values());
@@ -231,7 +228,8 @@ async function endMeeting(write: Write, stored: StoredMeeting & { role: Role }, 
   const { meeting, memory, role } = stored;
   if (meeting.isOver(context.served.clock.wallMs())) return [];
   const parts = [...meeting.parts.values()];
-  const answered = role.isOrganiser || isSilent ? [] : answerParts(parts, role.self, 'DECLINED');
+  const answered =
+    role.isOrganiser || (isSilent && context.owner.type !== 'room') ? [] : answerParts(parts, role.self, 'DECLINED');
   const messages = role.isOrganiser
     ? organiserMessages(meeting, undefined, new Set([...ownAddresses(context), role.self]))
     : replyMessages(meeting, { parts: meeting.parts, answered }, role.self);

@@ -1,6 +1,8 @@
 /** Stores what an organiser's REQUEST or CANCEL changes in an attendee's mailbox. A room also answers it. */
+import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { printCalendar } from '../../calendar/calendar-object.ts';
+import { PRODUCT_ID } from '../../calendar/content-lines.ts';
 import { type Jcal, parameterOf } from '../../calendar/jcal.ts';
 import { replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
 import { applyCancel, applyRequest, type Update } from '../../calendar/scheduling/incoming-request.ts';
@@ -72,6 +74,8 @@ export async function receiveFromOrganiser(context: MailboxContext, incoming: In
     if (stored && !isFromOwnAddress(stored, incoming)) memory.follow(organiser, senderNote(sender));
     else memory.remember(organiser, sender.identity);
     memory.setCandidate(organiser, undefined);
+    if (isFromLocalCalendar(incoming) && !isCancel && context.store.formatLevel >= neededLevel.meetingChecks)
+      memory.invited = listed === undefined ? 'indirectly' : 'by name';
     if (place === undefined) memory.isUntouched = !incoming.isColleague;
     if (context.owner.type === 'room' && !isCancel) askAgain(update, aligned, self);
     if (stored && !isCancel && !incoming.isColleague) reopen(update, aligned, stored, place === undefined);
@@ -106,6 +110,11 @@ function isFromOwnAddress({ meeting: { organiser = '' }, memory }: StoredMeeting
     (message.organiser !== undefined || message.object.method === 'CANCEL') &&
     speaksFor(sender, organiser, memory.identityOf(organiser))
   );
+}
+
+/** A colleague's mail program may send invitations from a calendar that the server does not have. */
+function isFromLocalCalendar({ message, sender }: Incoming): boolean {
+  return isGuid(sender.identity) && message.object.root.getFirstPropertyValue('prodid') === PRODUCT_ID;
 }
 
 function warn({ parts, taken }: Update, self: string, warnings: Warnings): void {

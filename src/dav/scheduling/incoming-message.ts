@@ -81,6 +81,7 @@ async function receiveReply(context: MailboxContext, incoming: Incoming, arrived
   await context.store.collections.change(index, {
     writes: [{ name: previous.name, previous, next }],
     isAutomatic: true,
+    news: 'answers',
   });
 }
 
@@ -108,7 +109,7 @@ async function findReplier(
 }
 
 /** Undefined if there is none so far, but not all storage groups have responded. */
-async function invitedGroupsOf(
+export async function invitedGroupsOf(
   context: MailboxContext,
   sender: Sender,
   attendees: readonly string[],

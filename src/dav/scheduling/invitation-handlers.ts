@@ -52,7 +52,8 @@ export const invitationHandlers = {
       const { uid, answer, recurrenceIdMs, key } = request;
       const [place] = await placesOf(context, uid);
       const collection = context.open(place?.collection ?? DEFAULT_CALENDAR, 'write');
-      if (place !== undefined && isMasked(collection, place.entry)) throw notPermitted();
+      const endsBooking = context.owner.type === 'room' && context.isManager && answer === 'DECLINED' && !request.text;
+      if (place !== undefined && isMasked(collection, place.entry) && !endsBooking) throw notPermitted();
       if (place?.entry.requestKey === key) return;
       const { meeting, memory } = await meetingToAnswer(context, place, request);
       if (answer !== 'DECLINED') memory.followCandidate();
@@ -74,7 +75,7 @@ export const invitationHandlers = {
       const replies = replyMessages(meeting, { parts: meeting.parts, answered }, self);
       const mails = await mailsOf(context, replies, occasionOf({ context, collection, key }, memory, [meeting]));
       const text = meeting.print();
-      checkedCalendarObject(collection, meeting.object, text);
+      if (!endsBooking) checkedCalendarObject(collection, meeting.object, text);
       Object.assign(memory, { tag: etagOf(text), isUntouched: false });
       const next = { ...meetingObject(text, memory), requestKey: key };
       await checkRoom(context, collection, next);

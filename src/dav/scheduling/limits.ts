@@ -38,4 +38,21 @@ export const schedulingLimits = {
   giveUpAfterMs: 6 * HOUR_MS,
   /** How long a reply waits for the storage groups that know whether its sender is in an invited group. */
   membershipWaitMs: HOUR_MS,
+  /** Meeting checks run in rounds, so that several changes of a meeting need only one. */
+  checkRoundMs: SECOND_MS,
+  checksPerRound: 200,
+  maxCheckPauseMs: MINUTE_MS,
+  giveUpCheckAfterMs: 30 * DAY_MS,
+  /** How long a check waits for the mailbox's own mail, and for a removal that was announced. */
+  mailWaitMs: 10 * SECOND_MS,
+  removalWaitMs: 10 * MINUTE_MS,
+  /** Levels of nested groups whose members' copies are checked. Groups may contain each other. */
+  groupDepth: 10,
+  /** After a loss of data, so many mailboxes are checked at once, while no more other checks are open than this. */
+  sweptMailboxes: 20,
+  checksBesideSweep: 2_000,
+  /** The meetings that one request cancels before a removal, and how long the next waits for their mail. */
+  cancelledAtOnce: 25,
+  cancellationWaitMs: 20 * SECOND_MS,
+  cancellationPollMs: 100,
 };

@@ -31,6 +31,8 @@ export class MeetingMemory {
   isUntouched: boolean;
   /** A hash of the place from which a client's PUT has moved it (taken-copies.ts). */
   movedFrom: string | undefined;
+  /** From format level 9 on: how a meeting in a local calendar has invited the owner, 'by name' or 'indirectly'. */
+  invited: string | undefined;
   /** The DTSTAMP of the last message that the owner sent. */
   #stampMs: number;
   /** `Sender.identity` by a hash of the address. */
@@ -46,6 +48,7 @@ export class MeetingMemory {
       self,
       untouched,
       movedFrom,
+      invited,
       stamp,
       parties,
       senders,
@@ -55,6 +58,7 @@ export class MeetingMemory {
     this.self = self;
     this.isUntouched = untouched !== undefined;
     this.movedFrom = movedFrom;
+    this.invited = invited;
     this.#stampMs = Number(stamp ?? 0);
     this.#identities = new Map(parties?.split(' ').map((each) => each.split('=') as [string, string]));
     this.#senders = senders?.split(' ') ?? [];
@@ -105,6 +109,15 @@ export class MeetingMemory {
     this.#senders = [...others, entry].slice(-schedulingLimits.followedSenders);
   }
 
+  get stampMs(): number {
+    return this.#stampMs;
+  }
+
+  /** A message with this DTSTAMP was sent, which a restored copy does not remember. */
+  stampAfter(sentMs: number): void {
+    this.#stampMs = Math.max(this.#stampMs, sentMs);
+  }
+
   /** DTSTAMP counts seconds, and orders the messages of one SEQUENCE, so each gets a later one. */
   nextStampMs(nowMs: number): number {
     this.#stampMs = Math.max(Math.floor(nowMs / SECOND_MS) * SECOND_MS, this.#stampMs + SECOND_MS);
@@ -121,6 +134,7 @@ export class MeetingMemory {
       self: this.self,
       untouched: this.isUntouched && 'true',
       movedFrom: this.movedFrom,
+      invited: this.invited,
       stamp,
       parties: entries.join(' '),
       senders: this.#senders.join(' '),

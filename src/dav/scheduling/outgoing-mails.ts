@@ -44,6 +44,9 @@ export async function mailsOf(
     context.store.formatLevel >= neededLevel.privateMail && versions.some(({ object }) => isPrivate(object));
   const author = { address: sender, name: owner.name };
   const facts = { nowMs, from: author, sentBy, isAutomatic, isPrivate: masks, zoneName };
+  const isChecked = context.store.formatLevel >= neededLevel.meetingChecks;
+  const meeting = isChecked && { meetingUid: versions[0].object.uid };
+  if (!isAutomatic && messages.length > 0) context.store.meetingChecks.checkRoomLeft();
   const mails: SchedulingMail[] = [];
   let [sizeBytes, stampMs] = [0, 0];
   for (const [at, message] of messages.entries()) {
@@ -73,6 +76,7 @@ export async function mailsOf(
         recipients,
         userGuid: user.guid,
         remoteAddress: user.remoteAddress ?? '127.0.0.1',
+        ...meeting,
       });
       await context.slice.step();
     }

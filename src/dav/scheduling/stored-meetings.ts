@@ -6,7 +6,14 @@
 import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import type { Jcal, JcalProperty } from '../../calendar/jcal.ts';
 import { Meeting, printMessage } from '../../calendar/scheduling/meeting.ts';
-import { outlineOf, sequenceOf, stampOf } from '../../calendar/scheduling/parts.ts';
+import {
+  answerOf,
+  attendeesOf,
+  outlineOf,
+  SERIES_PROPERTIES,
+  sequenceOf,
+  stampOf,
+} from '../../calendar/scheduling/parts.ts';
 import { utcProperty } from '../../calendar/zones.ts';
 import { type CollectionName, ENDED_MEETINGS } from '../../mail/collection-names.ts';
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
@@ -17,7 +24,7 @@ import type { MailboxContext, OpenCollection } from '../service/context.ts';
 import { calendarObjectOf } from '../service/new-objects.ts';
 import { calendarsOf } from './busy-time.ts';
 import { schedulingLimits } from './limits.ts';
-import { MeetingMemory } from './meeting-memory.ts';
+import { MeetingMemory, type Role, roleIn } from './meeting-memory.ts';
 
 export interface Place {
   /** As the owner sees it. */
@@ -50,6 +57,39 @@ export function readMeeting({ index, entry }: Pick<Place, 'index' | 'entry'>): S
   return { meeting: Meeting.parse(index.text(entry)), memory: new MeetingMemory(entry) };
 }
 
+export interface FoundMeeting extends StoredMeeting {
+  readonly place: Place;
+  readonly role: Role;
+}
+
+/** Undefined unless a calendar has it, and the owner is its organiser or an attendee. */
+export async function findMeeting(context: MailboxContext, uid: string): Promise<FoundMeeting | undefined> {
+  const [place] = await placesOf(context, uid);
+  if (place === undefined || !/^ORGANIZER/im.test(place.index.text(place.entry))) return undefined;
+  const stored = readMeeting(place);
+  const role = roleIn(context, stored.meeting, stored.memory);
+  return role && { ...stored, place, role };
+}
+
+/** Stores what `edit` changes of answers and their status. The Schedule-Tag stays (RFC 6638 3.2.10). */
+export async function editMeeting(
+  context: MailboxContext,
+  { place: { index, entry: previous }, meeting, memory, role }: FoundMeeting,
+  news: CollectionChange['news'],
+  edit: () => void,
+): Promise<void> {
+  const before = JSON.stringify([...meeting.parts]);
+  edit();
+  const { parties } = memory.print([meeting.organiser ?? '', ...meeting.attendees]);
+  const isEdited = JSON.stringify([...meeting.parts]) !== before;
+  if (!isEdited && parties === previous.scheduling?.['parties']) return;
+  memory.self = role.self;
+  const text = isEdited ? meeting.print() : index.text(previous);
+  const next = { ...meetingObject(text, memory), requestKey: previous.requestKey };
+  const writes = [{ name: previous.name, previous, next }];
+  await context.store.collections.change(index, { writes, isAutomatic: true, news: isEdited ? news : 'nothing' });
+}
+
 /** Parsing it again keeps the server's own changes within the limits of an object. */
 export function meetingObject(text: string, memory: MeetingMemory): NewObject {
   const object = parseCalendarObject(text);
@@ -64,11 +104,20 @@ function endedName({ object, organiser }: Meeting): string {
 
 /** The outline of the meeting with this UID and organiser. A meeting in a calendar takes precedence over it. */
 export async function findEnded(context: MailboxContext, meeting: Meeting): Promise<StoredMeeting | undefined> {
-  const index = await context.index({
-    folder: context.store.collections.find(context.mailbox.id, ENDED_MEETINGS)?.folder,
-  });
+  const index = await endedIndex(context);
   const entry = index?.get(endedName(meeting));
   return index && entry && readMeeting({ index, entry });
+}
+
+/** The outlines of all organisers, the oldest first. */
+export async function endedWithUid(context: MailboxContext, uid: string): Promise<StoredMeeting[]> {
+  const index = await endedIndex(context);
+  const entries = index?.withUid(uid) ? index.entries().filter((entry) => entry.uid === uid) : [];
+  return index ? [...entries].map((entry) => readMeeting({ index, entry })) : [];
+}
+
+export function endedIndex(context: MailboxContext): Promise<CollectionIndex | undefined> {
+  return context.index({ folder: context.store.collections.find(context.mailbox.id, ENDED_MEETINGS)?.folder });
 }
 
 export async function keepEnded(
@@ -77,7 +126,7 @@ export async function keepEnded(
   parts: Iterable<Jcal>,
   { mails = [], others = [] }: { mails?: readonly SchedulingMail[]; others?: readonly Meeting[] } = {},
 ): Promise<void> {
-  const outlines = [...parts].map((part) => outlineOf(part, memory.self ?? '', ['status', 'rrule', 'rdate', 'exdate']));
+  const outlines = [...parts].map((part) => outlineOf(part, memory.self ?? '', ['status', ...SERIES_PROPERTIES]));
   // A cancellation need not have a DTSTART.
   const whole = printMessage('CANCEL', outlines, [meeting, ...others]);
   const text =
@@ -90,7 +139,7 @@ export async function keepEnded(
   await addBounded(context, ENDED_MEETINGS, schedulingLimits.endedMeetings, { name: endedName(meeting), next }, change);
 }
 
-/** The user cannot delete an outline, so of a large one only the newest version stays. */
+/** The user cannot delete an outline, so of a large one only the newest version stays, and that she has declined. */
 function versionOf({ object, organiser = '' }: Meeting, parts: readonly Jcal[]): Jcal {
   const properties: JcalProperty[] = [
     ['uid', {}, 'text', object.uid],
@@ -99,6 +148,9 @@ function versionOf({ object, organiser = '' }: Meeting, parts: readonly Jcal[]):
     ['sequence', {}, 'integer', sequenceOf(parts[0])],
     utcProperty('dtstamp', Math.max(...parts.map(stampOf))),
   ];
+  const answers = parts.flatMap(attendeesOf);
+  if (answers[0] && answers.every((line) => answerOf(line) === 'DECLINED'))
+    properties.push(['attendee', { partstat: 'DECLINED' }, 'cal-address', answers[0][3]]);
   return [object.componentType.toLowerCase(), properties, []];
 }
 

@@ -1,7 +1,7 @@
 /** Handles the requests that list, create, change, share and delete calendars and address books. */
 
 import { Problem } from '../../base/problem.ts';
-import { displayNameOf } from '../../mail/collection-names.ts';
+import { displayNameOf, isScheduled } from '../../mail/collection-names.ts';
 import { levelOfRights, SHARE_RIGHTS } from '../../mail/share-levels.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import { EMPTY_TOKEN } from '../../store/collections/sync-state.ts';
@@ -81,8 +81,11 @@ export const collectionHandlers = {
     await served.writers.run(context.mailbox.id, async () => {
       if (request.isRetry && context.isManager && context.find(request.collection) === undefined) return;
       const { folder } = context.open(request.collection, 'manage');
-      if (folder !== undefined && !isDefault(request.collection)) return await served.store.collections.delete(folder);
-      throw new Problem('default-calendar-needed', 'Cannot delete the collection: it is the default one. Empty it.');
+      if (folder === undefined || isDefault(request.collection))
+        throw new Problem('default-calendar-needed', 'Cannot delete the collection: it is the default one. Empty it.');
+      const index = isScheduled(request.collection) ? await context.index({ folder }) : undefined;
+      await served.store.meetingChecks.addForRemoved(folder, index?.entries() ?? []);
+      await served.store.collections.delete(folder);
     });
   },
 

@@ -97,6 +97,12 @@ export function asWriter<T>(served: Served, access: Access, work: (context: Mail
   return served.writers.run(openMailbox(served, access).mailbox.id, () => work(openMailbox(served, access)));
 }
 
+/** For the server's own work. */
+export function asOwner<T>(served: Served, guid: string, work: (context: MailboxContext) => Promise<T>): Promise<T> {
+  const address = served.store.recipients.withGuid(guid)?.address ?? '';
+  return asWriter(served, { user: { guid, address }, owner: guid }, work);
+}
+
 /** One user's view of one mailbox. */
 export class MailboxContext {
   readonly served: Served;

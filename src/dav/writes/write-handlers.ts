@@ -10,13 +10,13 @@ import { folderNameOf, isScheduled, isUrlName } from '../../mail/collection-name
 import type { CollectionIndex, ObjectEntry } from '../../store/collections/collection-index.ts';
 import { collectionLimits } from '../../store/collections/limits.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
-import type { Conditions, WriteResult } from '../protocol.ts';
+import type { Conditions, ListedObject, WriteResult } from '../protocol.ts';
 import { planPut, planRemoval } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import { copyTakenBy, takeOver, wasMovedFrom } from '../scheduling/taken-copies.ts';
 import { asWriter, type Handlers, notPermitted, type OpenCollection } from '../service/context.ts';
 import { newObject } from '../service/new-objects.ts';
-import { isMasked, textToStore } from '../service/object-view.ts';
+import { isMasked, listedObject, textToStore } from '../service/object-view.ts';
 
 export const writeHandlers = {
   put: (served, request) =>
@@ -54,7 +54,10 @@ export const writeHandlers = {
       const previous = index?.get(name);
       if (index === undefined || previous === undefined)
         return request.isRetry || (await wasMovedFrom(context, collection, name)) ? undefined : objectNotFound();
-      checkWrite(collection, name, previous, request);
+      // A room's manager can end a private booking, which she knows only by its masked ETag.
+      if (context.owner.type === 'room' && context.isManager && isMasked(collection, previous))
+        checkConditions(listedObject(collection, previous), request);
+      else checkWrite(collection, name, previous, request);
       const write = { context, collection, key: request.key };
       const mails = isScheduled(collection)
         ? await planRemoval(write, { index, entry: previous }, request.isSilent)
@@ -96,7 +99,7 @@ function checkWrite(
   collection: OpenCollection,
   name: string,
   previous: ObjectEntry | undefined,
-  { ifMatch, ifNoneMatch, ifScheduleTagMatch }: Conditions,
+  conditions: Conditions,
 ): void {
   if (!isUrlName(name, collectionLimits.objectNameBytes))
     throw new Problem(
@@ -106,10 +109,17 @@ function checkWrite(
   // This comes first, because a condition would confirm a guess of the private text.
   if (previous !== undefined && isMasked(collection, previous))
     throw new Problem('NotPermitted', "Cannot change the event: it is private. Ask the calendar's owner.");
+  checkConditions(previous && { etag: previous.etag, scheduleTag: previous.scheduling?.['tag'] }, conditions);
+}
+
+function checkConditions(
+  previous: Pick<ListedObject, 'etag' | 'scheduleTag'> | undefined,
+  { ifMatch, ifNoneMatch, ifScheduleTagMatch }: Conditions,
+): void {
   const matches = (etags: readonly string[]): boolean =>
     previous !== undefined && (etags.includes('*') || etags.includes(previous.etag));
   const isTagStale =
-    ifScheduleTagMatch !== undefined && ifScheduleTagMatch !== (previous?.scheduling?.['tag'] ?? previous?.etag);
+    ifScheduleTagMatch !== undefined && ifScheduleTagMatch !== (previous?.scheduleTag ?? previous?.etag);
   if ((ifMatch && !matches(ifMatch)) || (ifNoneMatch && matches(ifNoneMatch)) || isTagStale)
     throw new Problem('PreconditionFailed', 'Cannot change the object: another client has changed it. Load it again.');
 }

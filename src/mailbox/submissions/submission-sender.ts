@@ -39,6 +39,7 @@ interface SenderOptions {
   readonly channels: () => readonly Rpc[];
 }
 
+const MAILBOX_FULL = '452 4.2.2';
 const NO_HUB = { retryAfterReply: '451 4.4.0 No hub has confirmed the message' };
 
 export class SubmissionSender implements SubmissionPort {
@@ -104,14 +105,14 @@ export class SubmissionSender implements SubmissionPort {
   }
 
   identify(addresses: readonly string[]): ReturnType<SubmissionPort['identify']> {
-    return this.#askHub(hubMethods.identify, addresses);
+    return this.askHub(hubMethods.identify, addresses);
   }
 
   groupsOf(member: string): ReturnType<SubmissionPort['groupsOf']> {
-    return this.#askHub(senderGroupsMethod, [member]);
+    return this.askHub(senderGroupsMethod, [member]);
   }
 
-  async #askHub<Q, A>(method: Method<Q, A>, request: NoInfer<Q>): Promise<A | undefined> {
+  async askHub<Q, A>(method: Method<Q, A>, request: NoInfer<Q>): Promise<A | undefined> {
     const hub = await firstHub(this.#options.channels());
     try {
       return hub && (await call(hub, method, request));
@@ -227,8 +228,17 @@ export class SubmissionSender implements SubmissionPort {
     const [result] = await store.deliver(failureReport(submission, mailbox, facts), { site });
     const isRefused = result?.outcome === 'refused' && result.code !== REJECTED;
     await store.submissions.advance(mailboxId, submission.id, (open) =>
-      isRefused && this.#ageMs(open) < limits.reportExpiresAfterMs ? this.#postponed(open) : { ...open, dueMs: null },
+      isRefused && this.#ageMs(open) < limits.reportExpiresAfterMs ? this.#postponed(open) : this.#afterReport(open),
     );
+  }
+
+  /** A meeting's mail is offered again to full mailboxes, as another server would do. Its report arrives only once. */
+  #afterReport(reported: Submission): Submission {
+    const { replies = [], ...open } = reported;
+    const recipients = open.recipients.filter((_, at) => replies[at]?.startsWith(MAILBOX_FULL));
+    const isRetried =
+      open.meetingUid !== undefined && recipients.length > 0 && this.#ageMs(open) < limits.expiresAfterMs;
+    return isRetried ? this.#postponed({ ...open, recipients, retriesFull: true }) : { ...reported, dueMs: null };
   }
 
   #headerOf({ bodyId, sizeBytes }: Submission): Buffer {

@@ -35,7 +35,13 @@ import type { GrantedRight } from '../sharing/granted-rights.ts';
 import { CollectionIndex } from './collection-index.ts';
 import { collectionLimits as limits } from './limits.ts';
 import { COLLECTION_RECORD, type NewObject, printObject } from './object-message.ts';
-import { type MergeOutcome, mergeObjects, type ObjectMerge } from './old-objects.ts';
+import {
+  type MergeOutcome,
+  mergeObjects,
+  type ObjectMerge,
+  type PlannedObject,
+  type ReturningObject,
+} from './old-objects.ts';
 import { type CollectionChange, messagesOf, planChange } from './plan-objects.ts';
 import { type Changes, changesSince, type Since, syncTokenOf } from './sync-state.ts';
 
@@ -53,6 +59,8 @@ export class Collections {
   readonly writers = new KeyedSemaphore<number>();
   /** Whether an old event would book a room twice. Set by the copy's calendar service, and called under `writers`. */
   collides: ((roomId: number, calendar: CollectionName, object: NewObject) => Promise<boolean>) | undefined;
+  /** How a deleted meeting returns. Undefined: as it is. 'ended': not at all. Set and called like `collides`. */
+  planReturn: ((returning: ReturningObject) => Promise<PlannedObject | 'ended' | undefined>) | undefined;
   readonly #port: ChangePort;
   readonly #stored: Pick<StoredMessages, 'body'>;
   /** By folder. An evicted index stays correct for the requests that still use it. */

@@ -1,10 +1,10 @@
 /**
  * Puts objects from a backup or from the deleted items back into a collection. Each is written again with its text
- * unchanged, and causes no scheduling message. Nothing is replaced: an object whose UID is in use stays out, and so
- * does a booking for a time at which its room is taken.
+ * unchanged, except for a meeting whose deletion has told the other parties. Nothing is replaced: an object whose UID
+ * is in use stays out, and so does a booking for a time at which its room is taken.
  */
 import { runInTurns } from '../../base/async/turns.ts';
-import { type CollectionName, isRestoredCopy } from '../../mail/collection-names.ts';
+import { type CollectionName, isRestoredCopy, isScheduled } from '../../mail/collection-names.ts';
 import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import type { ChangePort } from '../database/change-port.ts';
@@ -12,7 +12,7 @@ import type { CollectionIndex } from './collection-index.ts';
 import type { CollectionProperties, Collections } from './collections.ts';
 import { collectionLimits as limits } from './limits.ts';
 import { etagOf, type NewObject, parseObjectHeader } from './object-message.ts';
-import type { ObjectWrite } from './plan-objects.ts';
+import type { ObjectWrite, SchedulingMail } from './plan-objects.ts';
 
 export interface CollectionParts {
   readonly port: ChangePort;
@@ -25,11 +25,25 @@ export interface ObjectMerge {
   readonly properties: CollectionProperties;
   /** The objects were another mailbox's, so they forget under which address its owner took part in a meeting. */
   readonly isForeign?: boolean | undefined;
+  /** They were chosen from the deleted items, and do not come from a backup. */
+  readonly isUndeleted?: boolean | undefined;
   /** One batch. `isCopy`: the object may exist in another collection too. Otherwise it counts as moved there. */
   readonly objects: readonly { readonly message: string; readonly isCopy: boolean }[];
 }
 
-/** `exists`: its UID is in use. `collides`: the room is taken. */
+export interface ReturningObject {
+  readonly mailboxId: number;
+  readonly calendar: CollectionName;
+  readonly object: NewObject;
+  readonly isUndeleted: boolean;
+}
+
+export interface PlannedObject {
+  readonly next: NewObject;
+  readonly mails: readonly SchedulingMail[];
+}
+
+/** `exists`: its UID is in use, or it is a booking that has ended. `collides`: the room is taken. */
 export type MergeOutcome = 'written' | 'exists' | 'collides';
 
 /**
@@ -58,12 +72,23 @@ export function mergeObjects(parts: CollectionParts, mailboxId: number, merge: O
     if (writes.size === 0 && outcomes.length > 0) return outcomes;
     const { folder } = await collections.create(mailboxId, merge.collection, merge.properties);
     const index = await runInTurns(collections.index(folder), () => port.yieldTurn());
-    if (isRoom(parts, mailboxId)) {
+    const { collection: calendar, isUndeleted = false } = merge;
+    const together: ObjectWrite[] = [];
+    for (const write of writes.values()) {
+      const returning = { mailboxId, calendar, object: write.next, isUndeleted };
+      const planned = isScheduled(calendar) ? await collections.planReturn?.(returning) : undefined;
+      if (planned === 'ended') {
+        outcomes[write.at] = 'exists';
+        continue;
+      }
+      const { next = write.next, mails } = planned ?? {};
       // Each booking must see the earlier ones.
-      for (const write of writes.values())
-        if (await collections.collides?.(mailboxId, merge.collection, write.next)) outcomes[write.at] = 'collides';
-        else await collections.change(index, { writes: [write] });
-    } else if (writes.size > 0) await collections.change(index, { writes: [...writes.values()] });
+      if (planned === undefined && !isRoom(parts, mailboxId)) together.push(write);
+      else if (isRoom(parts, mailboxId) && (await collections.collides?.(mailboxId, calendar, next)))
+        outcomes[write.at] = 'collides';
+      else await collections.change(index, { writes: [{ ...write, next }], mails, news: 'return' });
+    }
+    if (together.length > 0) await collections.change(index, { writes: together, news: 'return' });
     return outcomes;
   });
 }

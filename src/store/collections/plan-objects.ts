@@ -2,8 +2,8 @@
  * Plans a change of a collection's objects, with the scheduling messages that it causes.
  *
  * The log can end between any two records, so one record decides: it appends the new objects and the messages to the
- * collection's folder. The submissions come before it, and are dropped if their message never appears. A deletion
- * beside other work appends a marker. What follows only tidies up, and the next change does it if it is lost.
+ * collection's folder. The submissions and meeting checks come before it, and do nothing if it never appears. A
+ * deletion beside other work appends a marker. What follows only tidies up, and the next change does it if it is lost.
  */
 import { crc32 } from '../../base/checksum.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
@@ -13,6 +13,7 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { Fact } from '../facts.ts';
 import type { Folder, NewMessage } from '../mail-store.ts';
+import { checksAfter, type MeetingChange, planChecks } from '../meeting-checks/meeting-checks.ts';
 import type { PlanContext } from '../messages/plan-folders.ts';
 import { movePairs, planAppend, planHiddenRemoval, planRemoval } from '../messages/plan-messages.ts';
 import { checkUidsLeft, fitsQuota, quotaOf } from '../messages/quota.ts';
@@ -31,7 +32,8 @@ export interface ObjectWrite {
   readonly next: NewObject | undefined;
 }
 
-export interface SchedulingMail extends Pick<Submission, 'userGuid' | 'remoteAddress' | 'sender' | 'recipients'> {
+export interface SchedulingMail
+  extends Pick<Submission, 'userGuid' | 'remoteAddress' | 'sender' | 'recipients' | 'meetingUid'> {
   /** The delivery id: 32 hex digits that are the same in every attempt of a request. */
   readonly id: string;
   readonly bytes: Buffer;
@@ -39,7 +41,7 @@ export interface SchedulingMail extends Pick<Submission, 'userGuid' | 'remoteAdd
   readonly sentCopy?: Buffer | undefined;
 }
 
-export interface CollectionChange {
+export interface CollectionChange extends Pick<MeetingChange, 'news'> {
   /** Each name may occur once. */
   readonly writes: readonly ObjectWrite[];
   /** They are sent if and only if the writes take effect. The owner finds them in Sent. */
@@ -87,6 +89,7 @@ export function planChange(
   const deleted = writes.flatMap(({ previous, next }) => (previous && !next ? previous.messageUid : []));
   const facts = [
     ...state.queries.removedNames.plan(folder.id, named),
+    ...planChecks(state, checksAfter(state, folder, change)),
     ...planSubmissions(state, folder.mailboxId, mails, state.tally.nextBodyId + firstMail),
     ...(messages.length === 0 ? [] : [planAppend(state, folder, messages, freedBy(change, messages))]),
     ...planOldVersions(state, folder, index, { removed, deleted, markers }, change.isPurge === true),

@@ -28,6 +28,7 @@ const OF_MESSAGES: ReadonlySet<FactType> = new Set([
   'CallResultsChanged',
   'SentCounted',
   'MarksSet',
+  'MeetingChecksSet',
   'MessagesIdentified',
   'MessagesSaved',
   'EmailsIndexed',

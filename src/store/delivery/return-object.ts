@@ -3,12 +3,14 @@
  * revision of the same object. If the object has changed or moved since, or if it would book a room twice, it becomes a
  * deleted item instead.
  */
+
 import { runToEnd } from '../../base/async/turns.ts';
 import type { CollectionName } from '../../mail/collection-names.ts';
 import type { CollectionIndex } from '../collections/collection-index.ts';
 import { type ObjectHeader, parseObjectHeader } from '../collections/object-message.ts';
 import { type CollectionParts, indexesOf, isRoom, objectIn } from '../collections/old-objects.ts';
 import type { ReturnedMessage } from '../mail-store.ts';
+import { checksAfter, planChecks } from '../meeting-checks/meeting-checks.ts';
 import { planFirstCount, rememberedFromMs } from '../messages/delivery-history.ts';
 import { folderOrProblem } from '../messages/plan-folders.ts';
 import { planRemoval } from '../messages/plan-messages.ts';
@@ -38,7 +40,9 @@ export function returnObject(
     await port.bringIn([message], (state) => {
       const now = folderOrProblem(state, folder.id);
       const removal = isCurrent ? [] : [planRemoval(state, now, [{ first: now.uidNext, last: now.uidNext }])];
-      return { facts: planReturn(state, now, message)?.concat(removal) ?? [], result: undefined };
+      const checks = planChecks(state, checksAfter(state, now, { writes: [{ previous: undefined, next: header }] }));
+      const facts = planReturn(state, now, message);
+      return { facts: facts === undefined ? [] : [...checks, ...facts, ...removal], result: undefined };
     });
     // It removes the older revision.
     if (isCurrent) await collections.change(index, { writes: [] });

@@ -35,6 +35,7 @@ const SILENT_TYPES = [
   'ObjectNamesKept',
   'SentCounted',
   'MarksSet',
+  'MeetingChecksSet',
   'UidValidityRenewed',
   'FolderRestarted',
   'FolderImported',

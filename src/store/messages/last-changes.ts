@@ -85,6 +85,7 @@ export class LastChanges {
       case 'CommandNoted':
       case 'SentCounted':
       case 'MarksSet':
+      case 'MeetingChecksSet':
       case 'MessagesIdentified':
       case 'MessagesAged':
         return [];

@@ -10,6 +10,7 @@ import type { FurtherRecipients } from '../delivery/further-recipients.ts';
 import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { planEndOfPublications } from '../mailbox-settings/plan-publications.ts';
+import { planChecks } from '../meeting-checks/meeting-checks.ts';
 import { mailboxNotFound, mailboxOrProblem, type PlanContext, planRenewal } from '../messages/plan-folders.ts';
 import type { ChangeSource } from '../notices/notice-text.ts';
 import { endSessions } from '../sign-in/plan-sign-in.ts';
@@ -265,7 +266,9 @@ export class StoredRecipients implements Recipients {
       if (state.queries.recipients.moveOf(removed.id).storageGroup !== undefined)
         for (const folder of state.queries.folders(removed.id))
           if (!isMailFolder(folder)) this.#port.record([planRenewal(state, folder)]);
-      this.#port.record([...ended, ...planEndOfPublications(state, mailboxId), ...returned]);
+      // Its meetings may have changed while it was away.
+      const checks = planChecks(state, [{ kind: 'mailbox', guid: removed.guid }]);
+      this.#port.record([...ended, ...planEndOfPublications(state, mailboxId), ...checks, ...returned]);
       return mailboxOrProblem(state, mailboxId);
     });
   }

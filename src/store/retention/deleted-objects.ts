@@ -51,7 +51,7 @@ export class DeletedObjects {
     for (const named of runs.values()) {
       const { folderId, folderName } = present(named[0], 'A run has an item');
       const collection = present(collectionOf(folderName), 'An object is in a collection');
-      const place = { collection, properties: this.#propertiesOf(folderId) };
+      const place = { collection, properties: this.#propertiesOf(folderId), isUndeleted: true };
       const records = this.#existing(mailboxId, named).filter((item) => this.kindOf(item) === 'collection');
       for (const batch of batchesOf(this.#withContents(named, records))) {
         const left = this.#existing(mailboxId, batch);

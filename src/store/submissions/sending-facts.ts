@@ -1,4 +1,4 @@
-/** The record about JMAP's identities and submissions (sending-rows.ts). The rules of facts.ts apply. */
+/** The records about identities, submissions and meeting checks (sending-rows.ts). The rules of facts.ts apply. */
 import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { id, optionalString } from '../database/fact-fields.ts';
@@ -10,4 +10,9 @@ export type SendingRow = b.ValueOf<typeof row>;
 
 export const sendingKinds = {
   SendingRowsSet: { kind: 235, level: neededLevel.jmap, fields: { mailboxId: id, rows: b.list(row) } },
+  MeetingChecksSet: {
+    kind: 252,
+    level: neededLevel.meetingChecks,
+    fields: { checks: b.list(b.struct({ id: b.string, value: optionalString })) },
+  },
 };

@@ -1,9 +1,13 @@
-/** The table `sending_object`: a mailbox's identities and submissions as JSON, and the log of their changes. */
+/**
+ * The table `sending_object`: a mailbox's identities and submissions as JSON, and the log of their changes. It also has
+ * the storage group's meeting checks (meeting-checks/meeting-checks.ts).
+ */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import type { Column } from '../database/row-sum.ts';
 import { TableRows } from '../database/table-rows.ts';
 import type { FactOf } from '../facts.ts';
+import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import type { SendingRow } from './sending-facts.ts';
 
 export interface StoredRow extends SendingRow {
@@ -17,6 +21,7 @@ export const logOf = (kind: string): string => `log ${kind}`;
 
 /** The kind of the row that has the LSN of the last epoch that began with a gap. */
 const GAP = 'gap';
+const MEETING_CHECK = 'meeting check';
 const KEY = 'mailbox = ? AND kind = ? AND id = ?';
 /** What a move has left behind is the target's work. */
 const NEXT_DUE = `SELECT mailbox, id, due_ms FROM sending_object s WHERE due_ms IS NOT NULL AND NOT EXISTS (
@@ -39,6 +44,11 @@ export class SendingRows {
     this.#rows = new TableRows(database, 'sending_object');
     this.#nextDue = database.prepareLater(NEXT_DUE);
     this.#bodiesOfSize = database.prepareLater(BODIES_OF_SIZE);
+  }
+
+  /** False before the table's migration. */
+  get exists(): boolean {
+    return this.#database.has('sending_object');
   }
 
   row(mailboxId: number, kind: string, id: string): StoredRow | undefined {
@@ -64,6 +74,14 @@ export class SendingRows {
     return this.#where('mailbox = ? AND kind > ? AND kind < ?', mailboxId, IDENTITY_PREFIX, `${IDENTITY_PREFIX}~`);
   }
 
+  meetingCheck(id: string): string | undefined {
+    return this.row(ALL_MAILBOXES, MEETING_CHECK, id)?.value;
+  }
+
+  meetingChecks(): StoredRow[] {
+    return this.ofKind(ALL_MAILBOXES, MEETING_CHECK);
+  }
+
   /** Changes whenever records of the mailbox may have been lost. */
   lastGap(mailboxId: number): string {
     return this.row(mailboxId, GAP, '')?.value ?? '0';
@@ -81,7 +99,7 @@ export class SendingRows {
 
   /** The open submissions of all mailboxes, the earliest first. */
   nextDue(limit: number): { mailboxId: number; id: string; dueMs: number }[] {
-    if (!this.#database.has('sending_object')) return [];
+    if (!this.exists) return [];
     const rows = this.#nextDue().all(limit) as unknown as readonly [number, string, number][];
     return rows.map(([mailboxId, id, dueMs]) => ({ mailboxId, id, dueMs }));
   }
@@ -91,12 +109,19 @@ export class SendingRows {
     return (this.#bodiesOfSize().all(mailboxId, sizeBytes) as unknown as readonly [number][]).flat();
   }
 
-  /** For apply.ts, the only writer, as are the next two. */
-  set({ mailboxId, rows }: FactOf<'SendingRowsSet'>): void {
+  /** For apply.ts, the only writer, as are the next three. */
+  set({ mailboxId, rows }: Omit<FactOf<'SendingRowsSet'>, 'type'>): void {
     for (const { kind, id, dueMs, value } of rows) {
       if (value === null) this.#rows.remove(KEY, mailboxId, kind, id);
       else this.#rows.put(mailboxId, kind, id, dueMs, value);
     }
+  }
+
+  setMeetingChecks({ checks }: FactOf<'MeetingChecksSet'>): void {
+    this.set({
+      mailboxId: ALL_MAILBOXES,
+      rows: checks.map((check) => ({ ...check, kind: MEETING_CHECK, dueMs: null })),
+    });
   }
 
   epochStarted({ uidJump }: FactOf<'EpochStarted'>, lsn: number): void {
@@ -106,12 +131,11 @@ export class SendingRows {
   /** A delegate's identities are in the mailboxes of others. */
   userErased(guid: string): void {
     const kind = IDENTITY_PREFIX + guid;
-    if (this.#database.has('sending_object'))
-      this.#rows.remove('mailbox IN (SELECT id FROM mailbox) AND kind IN (?, ?)', kind, logOf(kind));
+    if (this.exists) this.#rows.remove('mailbox IN (SELECT id FROM mailbox) AND kind IN (?, ?)', kind, logOf(kind));
   }
 
   #mailboxIds(sql: string): number[] {
-    if (!this.#database.has('sending_object')) return [];
+    if (!this.exists) return [];
     return [...new Set((this.#database.prepare(sql).all() as unknown as readonly [number][]).flat())];
   }
 

@@ -2,10 +2,14 @@
  * The identities and submissions of a mounted storage group's mailboxes (RFC 8621 6, 7). A submission has no copy of
  * its message. While it is open, deleting the message leaves a deleted item that does not expire.
  */
+import type { Method } from '../../base/wire/method.ts';
+import { addressIn } from '../../mail/transit/recipient-reference.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { Fact } from '../facts.ts';
 import { LOSSY_RESEND_MS } from '../limits.ts';
 import type { DeletedItem } from '../mailbox-state.ts';
+import type { MeetingCheck } from '../meeting-checks/check-kinds.ts';
+import { planChecks } from '../meeting-checks/meeting-checks.ts';
 import type { MessageIdentities } from '../messages/message-identities.ts';
 import type { Queries } from '../queries.ts';
 import { ObjectList, objectIn, planObjects, type StoredObject } from './object-list.ts';
@@ -42,6 +46,10 @@ export interface Submission extends StoredObject {
    * sees it, and it is deleted when it is finished.
    */
   readonly isScheduling?: true;
+  /** From format level 9 on: the meeting whose SCHEDULE-STATUS shows the replies. */
+  readonly meetingUid?: string;
+  /** Only the recipients whose mailboxes were full are left, and the sender has her report. */
+  readonly retriesFull?: true;
 }
 
 /** Why no recipient gets the message, or why some would not. `type` and `details` are those of a JMAP SetError. */
@@ -90,6 +98,8 @@ export interface SubmissionPort {
   identify(addresses: readonly string[]): Promise<readonly (string | null)[] | undefined>;
   /** The groups that have this GUID or external address as a member. Undefined if no hub responds. */
   groupsOf(member: string): Promise<{ readonly guids: readonly string[]; readonly isComplete: boolean } | undefined>;
+  /** Undefined if no hub responds. */
+  askHub<Q, A>(method: Method<Q, A>, request: NoInfer<Q>): Promise<A | undefined>;
 }
 
 export class Submissions {
@@ -125,6 +135,14 @@ export class Submissions {
     return openSubmissions(this.#port.state().queries, mailboxId).filter(isHeld);
   }
 
+  /** Whether mail about a meeting is due, and has no replies yet. */
+  isSendingMeetings(mailboxId: number): boolean {
+    const { queries, wallMs } = this.#port.state();
+    const isWaiting = ({ isScheduling, replies, dueMs, retriesFull }: Submission) =>
+      isScheduling && replies === undefined && (!retriesFull || (dueMs ?? 0) <= wallMs);
+    return openSubmissions(queries, mailboxId).some(isWaiting);
+  }
+
   nextDue(limit: number): ReturnType<Queries['sending']['nextDue']> {
     return this.#port.state().queries.sending.nextDue(limit);
   }
@@ -144,14 +162,17 @@ export class Submissions {
    * instead, and one of a mailbox that has moved stays as it is. Returns the submission if work is left to do here.
    */
   advance(mailboxId: number, id: string, next: (open: Submission) => Submission | undefined) {
-    return this.#port.change(({ queries }) => {
+    return this.#port.change((state) => {
+      const { queries } = state;
       const open = this.of(mailboxId).get(id);
-      const isRemoved = queries.mailboxById(mailboxId) === undefined;
+      const mailbox = queries.mailboxById(mailboxId);
+      const isRemoved = mailbox === undefined;
       const hasMoved = isRemoved && queries.recipients.moveOf(mailboxId).storageGroup !== undefined;
       if (open === undefined || open.dueMs === null || hasMoved) return undefined;
       const changed = isRemoved ? { ...failed(open, '550 5.7.1 The mailbox was removed'), dueMs: null } : next(open);
       const isDeleted = changed === undefined || (changed.isScheduling && changed.dueMs === null);
-      const facts = planObjects(queries, mailboxId, SUBMISSION, [isDeleted ? id : changed]);
+      const outcome = mailbox && changed && !open.replies ? planChecks(state, outcomeOf(mailbox.guid, changed)) : [];
+      const facts = [...outcome, ...planObjects(queries, mailboxId, SUBMISSION, [isDeleted ? id : changed])];
       if (facts.length > 0) this.#port.record(facts);
       return changed?.dueMs === null ? undefined : changed;
     });
@@ -161,6 +182,12 @@ export class Submissions {
   note(facts: readonly Fact[]): void {
     if (facts.some(({ type }) => type === 'SendingRowsSet' || type === 'MailboxNamed')) this.sender?.wake();
   }
+}
+
+function outcomeOf(guid: string, { meetingUid: uid, recipients, replies }: Submission): MeetingCheck[] {
+  if (uid === undefined || replies === undefined) return [];
+  const codes = recipients.map((recipient, at) => [addressIn(recipient), replies[at]?.split(' ', 2).join(' ') ?? '']);
+  return [{ kind: 'outcome', guid, uid, replies: Object.fromEntries(codes) }];
 }
 
 /** Whether a revocation stops it. A scheduling message is final from the start, but can wait for hours. */

@@ -81,6 +81,10 @@ export const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } 
     mailboxId: id,
     rows: fc.array(fc.record({ kind: text, id: text, dueMs: fc.option(id), value: fc.option(text) })),
   }),
+  MeetingChecksSet: fc.record({
+    type: type('MeetingChecksSet'),
+    checks: fc.array(fc.record({ id: text, value: fc.option(text) })),
+  }),
   ObjectNamesKept: fc.record({
     type: type('ObjectNamesKept'),
     folderId: id,

@@ -59,6 +59,7 @@ export class World {
   async start(hub: Partial<HubOptions> = {}): Promise<void> {
     // Loading them at their first use would take real time, during which the clock runs on.
     await import('../../../src/dav/handlers.ts');
+    await import('../../../src/dav/scheduling/restored-meetings.ts');
     for (const group of this.groups) await group.start(this.cluster.formatLevel);
     await this.finish(this.frontEnd.start(hub));
     for (const { name } of this.groups)

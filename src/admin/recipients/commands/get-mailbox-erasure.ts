@@ -6,7 +6,7 @@ import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { MAX_LISTED_ERASURES } from '../../../copy-api/retention/retention-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { name } from '../../schemas.ts';
-import { erasureColumns, remainingData } from '../erasure/remaining-data.ts';
+import { erasureColumns, remainingData } from '../removal/remaining-data.ts';
 
 export const getMailboxErasure = declareCommand({
   name: 'Get-MailboxErasure',

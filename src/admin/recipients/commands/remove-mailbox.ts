@@ -1,15 +1,17 @@
 /** Remove-Mailbox: takes a mailbox out of use, so that it can be brought back for a time, or erases it. */
 
 import { z } from 'zod';
+import { isProblem } from '../../../base/problem.ts';
 import { recipientMethods } from '../../../copy-api/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { currentDomainIds } from '../../hosting/domain-owners.ts';
 import { checkRemoval } from '../../policy-storage/named-recipients.ts';
 import { flag, mailboxIdentity } from '../../schemas.ts';
-import { eraseMailbox, guidToErase } from '../erasure/erase-mailbox.ts';
-import { erasureColumns, remainingData } from '../erasure/remaining-data.ts';
 import { findMailbox } from '../mailboxes.ts';
 import { bindPostmaster } from '../postmaster.ts';
+import { eraseMailbox, guidToErase } from '../removal/erase-mailbox.ts';
+import { leaveMeetings } from '../removal/future-meetings.ts';
+import { erasureColumns, remainingData } from '../removal/remaining-data.ts';
 
 export const removeMailbox = declareCommand({
   name: 'Remove-Mailbox',
@@ -21,6 +23,9 @@ export const removeMailbox = declareCommand({
       Identity: mailboxIdentity,
       Permanent: flag(
         'Erases the mailbox, also a removed one, from the files of every copy. Only for a Server Administrator.',
+      ),
+      CancelMeetings: flag(
+        "First cancels the future meetings that the user has organised, which frees their rooms. A room declines its bookings. Without it, the user's meetings stay in the attendees' calendars.",
       ),
     }),
   permission: 'Recipient Administrator',
@@ -38,22 +43,30 @@ export const removeMailbox = declareCommand({
   examples: [
     { line: 'Remove-Mailbox anna@example.test', what: 'Removes the mailbox after confirmation.' },
     { line: 'Remove-Mailbox anna@example.test -Confirm:false', what: 'Skips the confirmation.' },
+    { line: 'Remove-Mailbox anna@example.test -CancelMeetings', what: 'Also cancels her future meetings.' },
     { line: 'Remove-Mailbox anna@example.test -Permanent', what: 'Erases it, and lists what remains.' },
   ],
-  handler: async (context, { Identity: identity, Permanent: erases }) => {
+  handler: async (context, { Identity: identity, Permanent: erases, CancelMeetings: cancels = false }) => {
     if (erases) {
       const guid = await guidToErase(context, identity);
       await checkRemoval(context, { guid, address: identity });
+      const live = await findMailbox(context, guid).catch((error: unknown) => {
+        if (!isProblem(error, 'MailboxNotFound') || cancels) throw error;
+      });
+      const warning = live && (await leaveMeetings(context, live, cancels));
       await eraseMailbox(context, guid);
+      if (warning) context.reportProgress(warning);
       context.reportProgress(`The copies are wiping their files. Get-MailboxErasure ${guid} shows their progress`);
       return await remainingData(context, guid);
     }
     const { group, mailbox } = await findMailbox(context, identity);
     await checkRemoval(context, mailbox);
+    const warning = await leaveMeetings(context, { group, mailbox }, cancels);
     await context.askActiveCopy(group.name, recipientMethods.removeMailbox, {
       address: mailbox.address,
       ...(await currentDomainIds(context)),
     });
+    if (warning) context.reportProgress(warning);
     return [];
   },
 });

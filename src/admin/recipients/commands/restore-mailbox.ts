@@ -15,9 +15,9 @@ import { askEach } from '../../each-storage-group.ts';
 import { formatPosition, hostNamed, isCalled, storageGroupsOf } from '../../objects.ts';
 import { flag, lineOfText, name } from '../../schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
-import { warnOfErasure } from '../erasure/erase-mailbox.ts';
 import { jobTarget } from '../mailbox-requests.ts';
 import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
+import { warnOfErasure } from '../removal/erase-mailbox.ts';
 import { moveSourcesIn } from '../removed-mailboxes.ts';
 
 const PATH_CHARACTERS = 1_000;

@@ -272,6 +272,13 @@ export const deleteUser = (user: Row): Task => ({
   intro: 'The mailbox stops receiving mail. It can be restored from Deleted users for 30 days, or erased there.',
   command: 'Remove-Mailbox',
   ...onObject(user),
+  fields: [
+    {
+      name: 'CancelMeetings',
+      label: 'Cancel future meetings',
+      help: "Otherwise the meetings that this user has organised stay in the attendees' calendars, and keep their rooms.",
+    },
+  ],
   submit: 'Delete',
   isDestructive: true,
   done: 'User deleted.',

@@ -1,0 +1,156 @@
+/**
+ * The attendee's side of comparing two copies of a meeting (shared-state.ts): which answers she reports, and how her
+ * copy takes the organiser's times, cancellations and answers. Her text, her alarms and what she has deleted stay.
+ */
+import { type Jcal, type JcalProperty, parameterOf, propertyOf } from '../jcal.ts';
+import { exclude, LEFT, REMOVED, removedIn } from './attendee-copy.ts';
+import { MASTER, Meeting, type Parts } from './meeting.ts';
+import { ASKED, linesByAddress, scheduledSequenceOf } from './organiser-copy.ts';
+import {
+  addressOf,
+  answerIn,
+  answerOf,
+  attendeeIn,
+  attendeesOf,
+  isCancelled,
+  pick,
+  SERIES_PROPERTIES,
+  sequenceOf,
+  setAnswer,
+  setParameter,
+  setSequence,
+  setText,
+  TIME_PROPERTIES,
+  UNANSWERED,
+} from './parts.ts';
+import type { Answer } from './shared-state.ts';
+
+const SCHEDULE = [...TIME_PROPERTIES, ...SERIES_PROPERTIES, 'sequence'];
+
+export interface Follower {
+  readonly self: string;
+  /** False if her client sends the replies itself, so that the organiser's copy may lag behind. */
+  readonly takesAnswers: boolean;
+}
+
+export interface Followed {
+  readonly meeting: Meeting;
+  /** Her times or her own answers have changed, and not just the answers of others. */
+  readonly isRevised: boolean;
+}
+
+/** Of the outline of a deleted meeting, only her refusals still hold. */
+export function answersOf({ parts, master }: Meeting, self: string, isDeleted: boolean): Answer[] {
+  const answers = [...parts].flatMap(([id, part]) => {
+    const answer = propertyOf(part, LEFT) ? 'DECLINED' : answerIn(part, self);
+    const isValid = isDeleted ? answer === 'DECLINED' : !isCancelled(part);
+    return isValid ? { id: id === MASTER ? null : id, answer, sequence: sequenceOf(part) } : [];
+  });
+  const removed = [...removedIn(master)].filter(([id]) => !parts.has(id));
+  return [...answers, ...removed.map(([id, sequence]) => ({ id, answer: 'DECLINED', sequence }))];
+}
+
+/** `state`: undefined if she is no longer invited to any part. It may edit `hers`. */
+export function follow(hers: Meeting, state: Meeting | undefined, follower: Follower): Followed {
+  const before = outlineKey(hers, follower.self);
+  const meeting = state ? followOccurrences(followSeries(hers, state, follower), state, follower) : hers;
+  if (state === undefined) for (const part of hers.parts.values()) setText(part, 'status', 'CANCELLED');
+  return { meeting, isRevised: outlineKey(meeting, follower.self) !== before };
+}
+
+/** An override that differs from the series only in the answers of others does not count. */
+function outlineKey(meeting: Meeting, self: string): string {
+  const keyOf = (part: Jcal | undefined) =>
+    part && `${meeting.timeKey(part)} ${isCancelled(part)} ${answerIn(part, self)}`;
+  const own = [...meeting.parts].filter(([id, part]) => keyOf(part) !== keyOf(meeting.inSeries(id)));
+  const series = meeting.master?.[1].filter(([name]) => SERIES_PROPERTIES.includes(name));
+  return JSON.stringify([series, own.map(([id, part]) => [id, keyOf(part)])]);
+}
+
+function followSeries(hers: Meeting, state: Meeting, follower: Follower): Meeting {
+  const [held, wanted] = [hers.master, state.master];
+  if (wanted === undefined) {
+    if (held !== undefined) setText(held, 'status', 'CANCELLED');
+    return hers;
+  }
+  const isSameTime = held !== undefined && hers.timeKey(held) === state.timeKey(wanted);
+  const isShorter = state.outlasts(hers);
+  // She has cut the series off, which the organiser has as a refusal of all of it.
+  const hasLeft = isSameTime && isShorter && answerIn(wanted, follower.self) === 'DECLINED';
+  if (isSameTime && !isCancelled(held) && !hers.outlasts(state) && (hasLeft || !isShorter)) {
+    takeAnswersOf(wanted, held, { ...follower, takesAnswers: follower.takesAnswers && !hasLeft });
+    return hers;
+  }
+  const master = withScheduleOf(wanted, held ?? hers.main, !isSameTime || isShorter, follower.self);
+  takeAnswersOf(wanted, master, follower);
+  const overrides = [...hers.parts].filter(
+    ([id]) => id !== MASTER && (state.parts.has(id) || (isSameTime && state.at(id))),
+  );
+  return printed(hers, state, [master, ...overrides.map(([, part]) => part)]);
+}
+
+function followOccurrences(hers: Meeting, state: Meeting, follower: Follower): Meeting {
+  const parts: Parts = new Map(hers.parts);
+  const returned = new Set<number>();
+  const toggled = hers.exclusions.symmetricDifference(state.exclusions);
+  for (const id of new Set([...hers.parts.keys(), ...state.parts.keys(), ...toggled])) {
+    const [held, wanted] = [hers.at(id), state.at(id)];
+    if (id === MASTER || (!wanted && (!held || isCancelled(held)))) continue;
+    const isRemoved = answerIn(wanted, follower.self) === 'DECLINED' || (!follower.takesAnswers && hers.master);
+    if (held === undefined && isRemoved) continue;
+    const before = JSON.stringify(held);
+    const part = followOccurrence({ hers, held }, { state, wanted }, follower);
+    if (JSON.stringify(part) !== before) parts.set(id, part);
+    if (hers.exclusions.has(id)) returned.add(id);
+  }
+  if (hers.master && returned.size > 0) {
+    const excluded = hers.exclusions.difference(returned);
+    hers.master[1] = hers.master[1].filter(([name]) => name !== 'exdate');
+    exclude(hers, hers.master, excluded);
+  }
+  return printed(hers, state, parts.values());
+}
+
+function followOccurrence(
+  { hers, held }: { readonly hers: Meeting; readonly held: Jcal | undefined },
+  { state, wanted }: { readonly state: Meeting; readonly wanted: Jcal | undefined },
+  follower: Follower,
+): Jcal {
+  if (wanted === undefined) {
+    setText(held as Jcal, 'status', 'CANCELLED');
+    return held as Jcal;
+  }
+  const isSameTime = held !== undefined && hers.timeKey(held) === state.timeKey(wanted);
+  const isCurrent = isSameTime && !isCancelled(held);
+  const part = isCurrent ? held : withScheduleOf(wanted, held ?? hers.main, !isSameTime, follower.self);
+  takeAnswersOf(wanted, part, follower);
+  return part;
+}
+
+/** The DTSTAMP stays, so the organiser's mail about this change still brings its text. */
+function withScheduleOf(wanted: Jcal, held: Jcal, isMoved: boolean, self: string): Jcal {
+  const isReplaced = ([name]: JcalProperty): boolean =>
+    [...SCHEDULE, LEFT, REMOVED].includes(name) || (name === 'status' && isCancelled(held));
+  const schedule = pick(wanted, ([name]) => SCHEDULE.includes(name))[1];
+  const part: Jcal = [held[0], [...pick(held, (each) => !isReplaced(each))[1], ...schedule], held[2]];
+  if (isMoved) setAnswer(part, self, UNANSWERED);
+  return part;
+}
+
+/** Edits `part`. New attendees come only by mail. */
+function takeAnswersOf(wanted: Jcal, part: Jcal, { self, takesAnswers }: Follower): void {
+  const given = linesByAddress(wanted);
+  for (const line of attendeesOf(part)) {
+    const source = given.get(addressOf(line));
+    const isTaken = addressOf(line) !== self || (takesAnswers && source?.[1]['partstat'] !== undefined);
+    if (source && isTaken && answerOf(source) !== answerOf(line)) setParameter(line, 'partstat', answerOf(source));
+  }
+  // Her replies count only within this range. A higher SEQUENCE than needed would outdate mail that is under way.
+  if (sequenceOf(part) >= scheduledSequenceOf(wanted) && sequenceOf(part) <= sequenceOf(wanted)) return;
+  setSequence(part, sequenceOf(wanted));
+  setParameter(attendeeIn(part, self), ASKED, parameterOf(attendeeIn(wanted, self), ASKED));
+}
+
+function printed(hers: Meeting, state: Meeting, parts: Iterable<Jcal>): Meeting {
+  return Meeting.parse(hers.print(parts, [state]));
+}

@@ -1,0 +1,80 @@
+/**
+ * The requests by which the copies of a meeting are compared (docs/internals/meetings.md). Storage groups have no
+ * channels to each other, so a copy sends them to a hub, which finds the mailbox and passes them on.
+ */
+import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
+import { type Checked, defineMethod, type RequestOf, type ResponseOf } from '../../base/wire/method.ts';
+import { count, list } from '../../base/wire/schemas.ts';
+import { meetingCheckSchema } from '../../store/meeting-checks/check-kinds.ts';
+import { checkLimits } from '../../store/meeting-checks/limits.ts';
+import { byHubs, mailboxGuid } from '../copy-protocol.ts';
+
+const level = neededLevel.meetingChecks;
+const checks = list(meetingCheckSchema, checkLimits.checksPerRecord);
+
+const question = v.object({
+  /** The attendee. `self` is her address in the meeting. */
+  user: v.object({ guid: mailboxGuid, address: v.string() }),
+  self: v.string(),
+  /** The organiser's mailbox, and her address in the meeting. */
+  owner: mailboxGuid,
+  organiser: v.string(),
+  uid: v.string(),
+  /** The DTSTAMP of the attendee's last reply, and all her answers. A null id is that of the series. */
+  stampMs: count,
+  answers: v.array(v.object({ id: v.nullable(v.number()), answer: v.string(), sequence: count })),
+});
+export type Question = Checked<typeof question>;
+
+const finding = v.variant('state', [
+  /** `text`: her parts of the meeting, with times and answers only. `repliedMs`: the DTSTAMP of her last reply. */
+  v.object({ state: v.literal('invited'), text: v.string(), repliedMs: count }),
+  /** The organiser has deleted the meeting, with this SEQUENCE. */
+  v.object({ state: v.literal('ended'), sequence: count }),
+  /** `cancelled`: all her parts are. `unlisted`: it goes on without her. `foreign`: the server does not invite her. */
+  v.object({ state: v.picklist(['cancelled', 'unlisted', 'foreign']) }),
+  /** `absent`: the mailbox knows no such meeting. `gone`: the mailbox no longer exists. */
+  v.object({ state: v.picklist(['absent', 'gone']) }),
+]);
+export type Finding = Checked<typeof finding>;
+
+/** A hub sends these to an active copy. */
+export const partyMethods = {
+  /** Records the attendee's answers, and returns what her copy must say. Problem('MailboxMoved') */
+  askOrganiser: defineMethod('meeting-state', {
+    ...byHubs,
+    level,
+    timeoutMs: 10_000,
+    request: question,
+    response: finding,
+  }),
+  addChecks: defineMethod('meeting-checks', {
+    ...byHubs,
+    level,
+    timeoutMs: 10_000,
+    request: checks,
+    response: v.literal(true),
+  }),
+};
+
+const viaHub = { callers: ['mailbox'], level, timeoutMs: 20_000 } as const;
+
+/** A copy sends these on the channels that hubs have opened to it. */
+export const relayMethods = {
+  /** Null: the organiser's storage group does not respond. */
+  askOrganiser: defineMethod('relay-meeting-state', { ...viaHub, request: question, response: v.nullable(finding) }),
+  /** For each check: whether its storage group has it now, or its mailbox is gone. */
+  passChecks: defineMethod('relay-meeting-checks', { ...viaHub, request: checks, response: v.array(v.boolean()) }),
+  /** Those that no longer exist. Null while that is unknown of any. */
+  findGone: defineMethod('find-gone-parties', {
+    ...viaHub,
+    request: list(mailboxGuid, checkLimits.checkedParties),
+    response: v.nullable(v.array(mailboxGuid)),
+  }),
+};
+
+type Relay = typeof relayMethods;
+export type MeetingRelay = {
+  readonly [K in keyof Relay]: (request: RequestOf<Relay[K]>) => Promise<ResponseOf<Relay[K]>>;
+};

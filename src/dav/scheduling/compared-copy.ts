@@ -1,0 +1,195 @@
+/**
+ * Brings an attendee's or a room's copy of a meeting in line with its organiser's mailbox in the cluster. Only the
+ * attendee asks, and no lock is held while she waits for the response. See docs/internals/meetings.md.
+ */
+import { temporaryProblem } from '../../base/problem.ts';
+import { printCalendar } from '../../calendar/calendar-object.ts';
+import { parameterOf, propertyOf } from '../../calendar/jcal.ts';
+import { replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
+import { answersOf, follow } from '../../calendar/scheduling/followed-copy.ts';
+import { Meeting } from '../../calendar/scheduling/meeting.ts';
+import { isFailure, SCHEDULE_STATUS } from '../../calendar/scheduling/organiser-messages.ts';
+import {
+  answerIn,
+  isCancelled,
+  isServerScheduled,
+  publicPart,
+  sequenceOf,
+  setAnswer,
+  setParameter,
+  UNANSWERED,
+} from '../../calendar/scheduling/parts.ts';
+import { isGuid } from '../../calendar/scheduling/trust.ts';
+import { type Finding, type Question, relayMethods } from '../../copy-api/submissions/meeting-methods.ts';
+import { DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
+import { etagOf } from '../../store/collections/object-message.ts';
+import type { CheckOf } from '../../store/meeting-checks/check-kinds.ts';
+import { asOwner, isSameCustomer, type MailboxContext, type Served } from '../service/context.ts';
+import { freeName } from './incoming-invitation.ts';
+import { MeetingMemory, roleIn } from './meeting-memory.ts';
+import { organiserHandlers } from './organiser-handlers.ts';
+import { identify, mailsOf } from './outgoing-mails.ts';
+import { decideBooking, heldParts } from './room-bookings.ts';
+import { endedWithUid, keepEnded, meetingObject, type Place, placesOf, readMeeting } from './stored-meetings.ts';
+
+interface Copy {
+  /** Undefined if only an outline is left, or nothing. */
+  readonly place: Place | undefined;
+  readonly meeting: Meeting | undefined;
+  readonly memory: MeetingMemory;
+  readonly question: Question;
+}
+
+/** A temporary Problem asks for another attempt. */
+export async function compareCopy(served: Served, check: CheckOf<'copy'>): Promise<void> {
+  const asked = await asOwner(served, check.guid, (context) => findCopy(context, check));
+  if (asked === undefined) return;
+  await served.store.settled();
+  const finding = await ask(served, asked.question);
+  await asOwner(served, check.guid, async (context) => {
+    const copy = await findCopy(context, check);
+    if (copy === undefined) return;
+    if (JSON.stringify(copy.question) !== JSON.stringify(asked.question) || !isSamePlace(copy, asked))
+      throw temporaryProblem('Busy', 'Cannot compare the meeting: it was changed meanwhile.');
+    if (finding.state === 'invited') copy.memory.stampAfter(finding.repliedMs);
+    const state = finding.state === 'invited' ? Meeting.parse(finding.text) : undefined;
+    if (state !== undefined || isOff(finding, copy, check)) await adopt(context, copy, state);
+  });
+}
+
+function isSamePlace(one: Copy, other: Copy): boolean {
+  return one.place?.entry.bodyId === other.place?.entry.bodyId;
+}
+
+/** Undefined unless the mailbox attends the meeting, and its organiser is in the cluster. */
+async function findCopy(context: MailboxContext, { uid, organiser }: CheckOf<'copy'>): Promise<Copy | undefined> {
+  const { guid, address, type } = context.owner;
+  const [place] = await placesOf(context, uid);
+  const outlines = place ? [] : await endedWithUid(context, uid);
+  const isHers = ({ meeting, memory }: (typeof outlines)[number]) =>
+    organiser === undefined || memory.identityOf(meeting.organiser ?? '') === organiser;
+  const stored = place ? readMeeting(place) : outlines.findLast(isHers);
+  const asking = { user: { guid, address }, uid };
+  if (stored === undefined) {
+    // A room that has lost its booking takes it again.
+    if (type !== 'room' || organiser === undefined || organiser === guid) return undefined;
+    const question = { ...asking, self: address, owner: organiser, organiser: '', stampMs: 0, answers: [] };
+    return { place, meeting: undefined, memory: new MeetingMemory(), question };
+  }
+  const { meeting, memory } = stored;
+  const [role, name = ''] = [roleIn(context, meeting, memory), meeting.organiser];
+  if (role?.isOrganiser !== false || meeting.object.componentType !== 'VEVENT') return undefined;
+  await identify(context, [name], memory);
+  const owner = memory.identityOf(name);
+  if (!isGuid(owner) || owner === guid) return undefined;
+  const answers = takesAnswers(context, meeting) ? answersOf(meeting, role.self, place === undefined) : [];
+  if (place === undefined && type !== 'room' && answers.length === 0) return undefined;
+  const question = { ...asking, self: role.self, owner, organiser: name, stampMs: memory.stampMs, answers };
+  return { place, meeting, memory, question };
+}
+
+function takesAnswers({ owner }: MailboxContext, meeting: Meeting): boolean {
+  return owner.type === 'room' || isServerScheduled(meeting.organiserLine);
+}
+
+async function ask(served: Served, question: Question): Promise<Finding> {
+  const { store } = served;
+  if (store.recipients.withGuid(question.owner) !== undefined) {
+    const finding = await organiserHandlers.askOrganiser(served, question);
+    await store.settled();
+    return finding;
+  }
+  const finding = await store.submissions.sender?.askHub(relayMethods.askOrganiser, question);
+  if (finding) return finding;
+  throw temporaryProblem('Busy', "Cannot compare the meeting: the organiser's storage group does not respond.");
+}
+
+/**
+ * A cancellation needs evidence. A mailbox that merely lacks the meeting may have lost data, or its owner may keep her
+ * calendar in her mail program. Only a copy that was itself away is taken to have missed the cancellation.
+ */
+function isOff(finding: Finding, { meeting, memory, question }: Copy, check: CheckOf<'copy'>): boolean {
+  const wasParty = check.organiser === question.owner;
+  const sequence = Math.max(0, ...(meeting?.parts.values().map(sequenceOf) ?? []));
+  switch (finding.state) {
+    case 'cancelled':
+      return true;
+    case 'ended':
+      return wasParty || sequence < finding.sequence;
+    case 'unlisted':
+      return wasParty || memory.invited === 'by name';
+    case 'absent':
+      return (wasParty && check.isEnded === true) || (check.isReturned === true && memory.invited !== undefined);
+    case 'gone':
+      return wasParty && check.isEnded === true;
+    default:
+      return false;
+  }
+}
+
+/** `state`: undefined if the meeting is off for her. */
+async function adopt(context: MailboxContext, copy: Copy, state: Meeting | undefined): Promise<void> {
+  const { place, meeting: hers, memory, question } = copy;
+  const [nowMs, isRoom] = [context.served.clock.wallMs(), context.owner.type === 'room'];
+  if (place === undefined || hers === undefined)
+    return void (isRoom && state && (await bookAgain(context, copy, state)));
+  if (hers.isOver(nowMs) && state?.isOver(nowMs) !== false) return;
+  const [before, { self }] = [hers.print(), question];
+  const { meeting, isRevised } = follow(hers, state, { self, takesAnswers: takesAnswers(context, hers) });
+  for (const part of state && question.answers.length > 0 ? meeting.parts.values() : []) {
+    const line = propertyOf(part, 'organizer');
+    if (isFailure(parameterOf(line, 'schedule-status')))
+      setParameter(line, 'schedule-status', SCHEDULE_STATUS.delivered);
+  }
+  memory.self = self;
+  const isOpen = heldParts(meeting, self).some((part) => answerIn(part, self) === UNANSWERED);
+  if (isRoom && (isRevised || isOpen || meeting.parts.values().every(isCancelled)))
+    return await storeBooking(context, place, meeting, memory);
+  const text = meeting.print();
+  if (text === before) return;
+  // The answers of others do not change the Schedule-Tag (RFC 6638 3.2.10).
+  if (isRevised) memory.tag = etagOf(text);
+  const { entry: previous, index } = place;
+  const next = { ...meetingObject(text, memory), requestKey: previous.requestKey };
+  const writes = [{ name: previous.name, previous, next }];
+  await context.store.collections.change(index, { writes, isAutomatic: true, news: 'nothing' });
+}
+
+/** A first invitation comes only by mail, so the room must have had one. The booking has no text until the next. */
+async function bookAgain(context: MailboxContext, { meeting: outline, memory, question }: Copy, state: Meeting) {
+  const { self, owner } = question;
+  const held = heldParts(state, self);
+  const isKnown = outline !== undefined || held.some((part) => answerIn(part, self) === 'ACCEPTED');
+  const isColleague = isSameCustomer(context.served, context.owner.address, state.organiser ?? '');
+  if (held.length === 0 || !isKnown || !isColleague || state.isOver(context.served.clock.wallMs())) return;
+  const meeting = Meeting.parse(state.print(state.parts.values().map(publicPart)));
+  for (const part of heldParts(meeting, self)) setAnswer(part, self, UNANSWERED);
+  Object.assign(memory, { self, invited: memory.invited ?? 'by name' });
+  memory.remember(meeting.organiser ?? '', owner);
+  await storeBooking(context, undefined, meeting, memory);
+}
+
+/** The room decides, and its calendar keeps the meeting only while some part of it is booked. */
+async function storeBooking(
+  context: MailboxContext,
+  place: Place | undefined,
+  meeting: Meeting,
+  memory: MeetingMemory,
+) {
+  const [{ collections }, self = ''] = [context.store, memory.self];
+  const collection = place?.collection ?? context.open(DEFAULT_CALENDAR);
+  const answered = await decideBooking(context, collection, meeting, self);
+  const replies = replyMessages(meeting, { parts: meeting.parts, answered }, self, ['comment']);
+  const key = etagOf(`${memory.stampMs} ${printCalendar(meeting.object.root)}`);
+  const occasion = { key, memory, zoneName: collection.properties['zoneName'], isAutomatic: true };
+  const mails = await mailsOf(context, replies, { ...occasion, versions: [meeting] });
+  const [previous, isBooked] = [place?.entry, heldParts(meeting, self).length > 0];
+  if (!isBooked) await keepEnded(context, { meeting, memory }, meeting.parts.values(), { mails });
+  if (!isBooked && place === undefined) return;
+  const index = place?.index ?? (await context.writableIndex(collection));
+  memory.tag = etagOf(meeting.print());
+  const next = isBooked ? { ...meetingObject(meeting.print(), memory), requestKey: previous?.requestKey } : undefined;
+  const writes = [{ name: previous?.name ?? freeName(index, meeting.object.uid), previous, next }];
+  const news = isBooked && mails.length > 0 ? undefined : 'nothing';
+  await collections.change(index, { writes, mails: isBooked ? mails : [], isAutomatic: true, news });
+}

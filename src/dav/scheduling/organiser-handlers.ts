@@ -1,0 +1,55 @@
+/** Handles the requests by which other mailboxes compare their copies of a meeting with the organiser's. */
+import { temporaryProblem } from '../../base/problem.ts';
+import type { Replier } from '../../calendar/scheduling/incoming-reply.ts';
+import { attendeeIn, sequenceOf } from '../../calendar/scheduling/parts.ts';
+import { isInvitedTo, lastReplyMs, sharedState, takeAnswers } from '../../calendar/scheduling/shared-state.ts';
+import type { Finding, Question } from '../../copy-api/submissions/meeting-methods.ts';
+import { asOwner, type Handlers, isSameCustomer, type MailboxContext } from '../service/context.ts';
+import { invitedGroupsOf } from './incoming-message.ts';
+import { identify } from './outgoing-mails.ts';
+import { editMeeting, endedWithUid, findMeeting, type StoredMeeting } from './stored-meetings.ts';
+
+export const organiserHandlers = {
+  askOrganiser: (served, question) => asOwner(served, question.owner, (context) => respondTo(context, question)),
+  async addChecks({ store }, checks) {
+    await store.meetingChecks.add(checks);
+    return true as const;
+  },
+} satisfies Partial<Handlers>;
+
+async function respondTo(context: MailboxContext, question: Question): Promise<Finding> {
+  const { uid, user, self, answers, stampMs } = question;
+  const stored = await findMeeting(context, uid);
+  if (!stored?.role.isOrganiser) {
+    const own = (await endedWithUid(context, uid)).filter(({ meeting, memory }) => memory.self === meeting.organiser);
+    const sequences = own.flatMap(({ meeting }) => [...meeting.parts.values()].map(sequenceOf));
+    return own.length === 0 ? { state: 'absent' } : { state: 'ended', sequence: Math.max(...sequences) };
+  }
+  const { meeting, memory } = stored;
+  const replier = await findParty(context, stored, question);
+  if (!meeting.parts.values().some((part) => isInvitedTo(part, replier)))
+    return { state: [self, replier.listed].some((each) => meeting.attendees.includes(each)) ? 'foreign' : 'unlisted' };
+  await editMeeting(context, stored, 'answers', () => {
+    takeAnswers(meeting, replier, answers, stampMs);
+    memory.remember(replier.listed, user.guid);
+  });
+  const text = sharedState(meeting, replier, isSameCustomer(context.served, context.owner.address, user.address));
+  if (text === undefined) return { state: 'cancelled' };
+  return { state: 'invited', text, repliedMs: lastReplyMs(meeting, replier.listed) };
+}
+
+/** Only her GUID proves who she is. The address of a group's member must not be another attendee's. */
+async function findParty(context: MailboxContext, stored: StoredMeeting, { user, self }: Question): Promise<Replier> {
+  const { meeting, memory } = stored;
+  const { attendees } = meeting;
+  const isHers = (address: string): boolean => memory.identityOf(address) === user.guid;
+  if (!attendees.some(isHers)) await identify(context, attendees, memory);
+  const listed = [self, ...attendees].find((address) => attendees.includes(address) && isHers(address));
+  const isInAll = listed !== undefined && meeting.parts.values().every((part) => attendeeIn(part, listed));
+  const sender = { address: user.address, identity: user.guid };
+  const groups = isInAll ? [] : await invitedGroupsOf(context, sender, attendees, memory);
+  if (groups === undefined)
+    throw temporaryProblem('Busy', "Cannot compare the meeting: a storage group with the user's groups is offline.");
+  const isTaken = listed === undefined && attendees.includes(user.address);
+  return { written: self, listed: listed ?? (isTaken ? '' : user.address), groups: isTaken ? [] : groups };
+}
