@@ -5,9 +5,12 @@
  *   --sequences N   how many (200)        --from SEED   the first seed (HOLDFAST_SEED, or by the clock; printed)
  *   --failures N    stops after so many (1)
  *   --policy        skips the seeds without a mail policy
+ *   --meetings      runs the model of meetings, and not that of accounts
  *   --planted       searches each planted fault instead, and prints its seed and its shortest sequence
  */
 import { parseArgs } from 'node:util';
+import * as meetingFaults from '../tests/life-cycle/meetings/planted-faults.ts';
+import * as meetings from '../tests/life-cycle/meetings/sequence.ts';
 import { findPlanted, plantedFaults } from '../tests/life-cycle/planted-faults.ts';
 import { hasPolicy, printFailure, printSteps, runSeed, shrink } from '../tests/life-cycle/sequence.ts';
 
@@ -17,6 +20,7 @@ const { values } = parseArgs({
     from: { type: 'string', default: process.env['HOLDFAST_SEED'] ?? String(Math.floor(Date.now() / 1_000)) },
     failures: { type: 'string', default: '1' },
     policy: { type: 'boolean', default: false },
+    meetings: { type: 'boolean', default: false },
     planted: { type: 'boolean', default: false },
   },
 });
@@ -27,16 +31,26 @@ function count(name: 'sequences' | 'from' | 'failures'): number {
   process.exit(2);
 }
 
+async function reportOfAccounts(seed: number): Promise<string | undefined> {
+  const failure = await runSeed(seed);
+  return failure && printFailure(seed, await shrink(failure));
+}
+
+async function reportOfMeetings(seed: number): Promise<string | undefined> {
+  const failure = await meetings.runSeed(seed);
+  return failure && meetings.printFailure(seed, await meetings.shrink(failure));
+}
+
 async function runSequences(from: number, sequences: number, maxFailures: number): Promise<boolean> {
   console.log(`Running ${sequences} sequences from seed ${from}`);
   let [done, failures] = [0, 0];
   for (let seed = from; done < sequences && failures < maxFailures; seed++) {
     if (values.policy && !hasPolicy(seed)) continue;
     done += 1;
-    const failure = await runSeed(seed);
-    if (failure === undefined) continue;
+    const report = await (values.meetings ? reportOfMeetings : reportOfAccounts)(seed);
+    if (report === undefined) continue;
     failures += 1;
-    console.log(`${printFailure(seed, await shrink(failure))}\n`);
+    console.log(`${report}\n`);
   }
   const { user, system } = process.cpuUsage();
   console.log(`${done} sequences, ${failures} failed, ${Math.round((user + system) / 1e6)} s of CPU time`);
@@ -54,7 +68,17 @@ async function searchPlanted(): Promise<boolean> {
   return isAllFound;
 }
 
+async function searchPlantedInMeetings(): Promise<boolean> {
+  let isAllFound = true;
+  for (const fault of meetingFaults.plantedFaults) {
+    const found = await meetingFaults.findPlanted(fault, 1);
+    isAllFound &&= found !== undefined;
+    console.log(`${fault.name}: ${found ? `found by seed ${found.seed}: ${found.failure.message}` : 'NOT FOUND'}`);
+  }
+  return isAllFound;
+}
+
 const isOk = await (values.planted
-  ? searchPlanted()
+  ? (values.meetings ? searchPlantedInMeetings : searchPlanted)()
   : runSequences(count('from'), count('sequences'), count('failures')));
 process.exitCode = isOk ? 0 : 1;

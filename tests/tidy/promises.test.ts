@@ -285,6 +285,12 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['Mail changes a meeting only', MEETING_TRUST, 'meetings: a sender who is not that party:'],
   ['Spam never reaches a calendar', MEETING_TRUST, 'meetings: spam, blocked senders'],
   ['A room accepts no booking', 'tests/scenarios/meeting-rooms.test.ts', 'rooms: requests at once'],
+  [
+    'From format level 9 on, the attendees',
+    'tests/scenarios/meeting-agreement.test.ts',
+    'guarantee: Attendees and rooms come to agree:',
+  ],
+  ['From format level 9 on, the attendees', 'tests/simulation/meeting-model.test.ts', 'meetings: generated sequences:'],
   ['A [share]', 'src/dav/sharing.test.ts', 'sharing: each level:'],
   ['A [share]', 'src/calendar/files/published-event.test.ts', 'published event: private, or free/busy only:'],
   ["A published calendar's URL", 'tests/scenarios/calendar-publishing.test.ts', 'publishing: a lock, removal,'],

@@ -1,0 +1,86 @@
+/** Faults that the meeting model must find. Each replaces a part of the product for the time of one sequence. */
+import { handlers } from '../../../src/dav/handlers.ts';
+import { Collections } from '../../../src/store/collections/collections.ts';
+import type { MeetingCheck } from '../../../src/store/meeting-checks/check-kinds.ts';
+import { MeetingChecks } from '../../../src/store/meeting-checks/meeting-checks.ts';
+import type { Plant } from '../sequence.ts';
+import { replace, type Undo } from '../world/replace.ts';
+import type { Rule } from './agreement.ts';
+import { type Failure, runSeed } from './sequence.ts';
+
+export interface PlantedFault {
+  readonly name: string;
+  readonly breaks: Rule;
+  /** The search starts here. `npm run life-cycle -- --meetings --planted` prints the seed that finds it. */
+  readonly seed: number;
+  readonly plant: Plant;
+}
+
+export const SEARCHED_SEEDS = 300;
+
+/** Such checks are finished without being performed. */
+function skipping(isSkipped: (check: MeetingCheck) => boolean): Undo {
+  return replace(
+    MeetingChecks.prototype,
+    'note',
+    (note) =>
+      function (this: MeetingChecks, facts) {
+        const isKept = ({ value }: { value: string | null }) => value === null || !isSkipped(JSON.parse(value));
+        const kept = facts.map((fact) =>
+          fact.type === 'MeetingChecksSet' ? { ...fact, checks: fact.checks.filter(isKept) } : fact,
+        );
+        note.call(this, kept);
+      },
+  );
+}
+
+const fault = (name: string, breaks: Rule, seed: number, plant: () => Undo): PlantedFault => {
+  return { name, breaks, seed, plant: () => [plant()] };
+};
+
+export const plantedFaults: readonly PlantedFault[] = [
+  fault("only mail brings the organiser's changes", 'agreement', 1, () =>
+    skipping((check) => check.kind === 'changed' && !check.isAnswer),
+  ),
+  fault("colleagues do not learn of each other's answers", 'agreement', 1, () =>
+    skipping((check) => check.kind === 'changed' && check.isAnswer),
+  ),
+  fault("a group's members are not checked", 'agreement', 1, () =>
+    skipping((check) => check.kind === 'copy' && check.depth === 9),
+  ),
+  fault('a removed party stays accepted', 'agreement', 1, () => skipping(({ kind }) => kind === 'parties')),
+  fault('a mailbox that is connected again is not checked', 'agreement', 1, () =>
+    skipping(({ kind }) => kind === 'mailbox'),
+  ),
+  fault('nothing is checked after a loss of records', 'agreement', 1, () => skipping(({ kind }) => kind === 'loss')),
+  fault('a refused invitation counts as sent', 'status', 1, () => skipping(({ kind }) => kind === 'outcome')),
+  fault('meetings that are deleted with their calendar stay', 'agreement', 1, () =>
+    replace(MeetingChecks.prototype, 'addForRemoved', () => async () => undefined),
+  ),
+  fault('only mail brings answers', 'answer', 1, () =>
+    replace(
+      handlers as { -readonly [K in 'askOrganiser']: (typeof handlers)[K] },
+      'askOrganiser',
+      (ask) => (served, question) => ask(served, { ...question, answers: [] }),
+    ),
+  ),
+  fault('a restored booking is not compared with the others', 'overlap', 1, () =>
+    replace(
+      Collections.prototype,
+      'change',
+      (change) =>
+        function (this: Collections, index, planned) {
+          this.collides = this.planReturn = undefined;
+          return change.call(this, index, planned.news === 'return' ? { ...planned, news: 'nothing' } : planned);
+        },
+    ),
+  ),
+];
+
+export async function findPlanted({ breaks, plant, seed: first }: PlantedFault, from = first) {
+  for (let seed = from; seed < from + SEARCHED_SEEDS; seed++) {
+    const failure: Failure | undefined = await runSeed(seed, plant);
+    if (failure?.rule === breaks && (await runSeed(seed)) === undefined) return { seed, failure };
+  }
+  return undefined;
+}

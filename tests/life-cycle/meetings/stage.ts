@@ -1,0 +1,103 @@
+/** The product with the mailboxes of the meeting model, and what the model remembers of the steps so far. */
+import { HIGHEST_LEVEL } from '../../../src/base/format-levels.ts';
+import type { DavClient } from '../../../src/dav/front/dav-client.ts';
+import { DEFAULT_CALENDAR } from '../../../src/mail/collection-names.ts';
+import { OPERATOR, STORAGE_GROUPS } from '../world/names.ts';
+import { World } from '../world/world.ts';
+import { EventText } from './calendar-text.ts';
+import { PEOPLE, ROOMS, TEAM } from './steps.ts';
+
+/** Each takes a minute, and a check waits ten for a removal that was undone at once. */
+const MAX_ROUNDS = 15;
+
+export interface Known {
+  readonly organiser: string;
+  /** Series' answers that were given while all was quiet, and that nothing may have taken back since. */
+  readonly answers: Map<string, string>;
+  /** Attendees who may lack the meeting although its organiser was told of no failure. */
+  readonly mayLack: Set<string>;
+  /** The organiser's mailbox may have lost all trace of it. */
+  mayBeLost: boolean;
+  /** Its UID was used again after that, so the new meeting need not know the former attendees. */
+  readonly isReused: boolean;
+}
+
+export class Stage {
+  readonly world = new World(HIGHEST_LEVEL);
+  readonly transcript: string[] = [];
+  readonly meetings = new Map<string, Known>();
+  readonly locked = new Set<string>();
+  /** Mailboxes whose script discards mail, or that filled up unknown to the hub, which then keeps their mail. */
+  readonly missingMail = new Set<string>();
+  /** Rooms whose address has a new mailbox, which earlier meetings do not know. */
+  readonly recreated = new Set<string>();
+  /** By storage group: the records that a lossy failover must keep, because the model relies on them. */
+  readonly keptRecords = new Map<string, number>();
+  hasRule = false;
+  isHubCutOff = false;
+  isQuiet = true;
+  serial = 0;
+
+  async start(): Promise<void> {
+    await this.world.start();
+    for (const [at, Identity] of [...PEOPLE, ...ROOMS].entries()) await this.create(Identity, STORAGE_GROUPS[at % 2]);
+    await this.run('New-DistributionGroup', {
+      Identity: TEAM,
+      Members: PEOPLE.slice(-2),
+      StorageGroup: STORAGE_GROUPS[0],
+    });
+    this.transcript.length = 0;
+  }
+
+  create(Identity: string, StorageGroup: string | undefined) {
+    const kind = ROOMS.includes(Identity) ? { Room: true } : { Password: 'password-1' };
+    return this.run('New-Mailbox', { Identity, StorageGroup, ...kind });
+  }
+
+  async run(command: string, parameters: Record<string, unknown>) {
+    this.transcript.push(`${command} ${JSON.stringify(parameters)}`);
+    const rows = await this.world.execute(OPERATOR, command, parameters);
+    for (const { name, log } of this.world.groups) this.keptRecords.set(name, log.length);
+    return rows;
+  }
+
+  /** Undefined while it is removed. */
+  find(address: string) {
+    return this.world.groups.flatMap((group) => {
+      const mailbox = group.store.mailboxByAddress(address);
+      return mailbox ? { group, guid: mailbox.guid } : [];
+    })[0];
+  }
+
+  target(address: string, collection: { kind: 'calendar'; name: string } = DEFAULT_CALENDAR) {
+    const guid = this.find(address)?.guid ?? '';
+    return { user: { guid, address }, owner: guid, collection };
+  }
+
+  readonly call: DavClient['call'] = (name, request) => this.world.finish(this.world.dav.call(name, request));
+
+  /** By UID, in all calendars. */
+  async eventsOf(address: string) {
+    const events = new Map<string, { name: string; target: ReturnType<Stage['target']>; text: EventText }>();
+    const home = this.find(address) && (await this.call('home', this.target(address)));
+    for (const { kind, name: calendar } of home?.collections ?? []) {
+      if (kind !== 'calendar') continue;
+      const target = this.target(address, { kind, name: calendar });
+      for (const { name, text = '' } of (await this.call('query', { ...target, data: {} })).objects)
+        events.set(/^UID:(\w+)/m.exec(text)?.[1] ?? '', { name, target, text: new EventText(text) });
+    }
+    return events;
+  }
+
+  async settle(): Promise<void> {
+    if (this.isHubCutOff) this.world.frontEnd.cutOffHub(false);
+    this.isHubCutOff = false;
+    await this.world.deliverWaitingMail();
+    // A check that has failed pauses without writing to a log.
+    for (let round = 0; this.world.groups.some(({ store }) => store.meetingChecks.open.size > 0); round++) {
+      if (round === MAX_ROUNDS) throw new Error('Meeting checks are still open');
+      await this.world.deliverWaitingMail();
+    }
+    this.isQuiet = true;
+  }
+}

@@ -1,0 +1,20 @@
+/** The copies of meetings against their model, on fixed seeds (docs/internals/testing.md). */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findPlanted, plantedFaults, SEARCHED_SEEDS } from '../life-cycle/meetings/planted-faults.ts';
+import { printFailure, runSeed, shrink } from '../life-cycle/meetings/sequence.ts';
+
+/** Each has found a fault of the product. */
+const FAILED_SEEDS: readonly number[] = [];
+
+test('meetings: generated sequences: every party agrees with the organiser, and no room has an overlap', async () => {
+  for (const seed of [...Array.from({ length: 20 }, (_, at) => at + 1), ...FAILED_SEEDS]) {
+    const failure = await runSeed(seed);
+    if (failure !== undefined) assert.fail(printFailure(seed, await shrink(failure)));
+  }
+});
+
+for (const fault of plantedFaults)
+  test(`meetings: planted: ${fault.name}: is found, by a sequence that passes without it`, async () => {
+    assert.ok(await findPlanted(fault), `None of ${SEARCHED_SEEDS} seeds has found it`);
+  });
