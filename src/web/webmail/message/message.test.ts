@@ -11,7 +11,7 @@ import {
 } from './file-types.ts';
 import { messageLimits } from './limits.ts';
 import { initiallyExpanded, outline } from './outline.ts';
-import { differingSender } from './sender-checks.ts';
+import { differingSender, isListed, listableAuthor } from './sender-checks.ts';
 
 const thread = (length: number, isSeen: (index: number) => boolean) =>
   Array.from({ length }, (_, index) => ({ id: String(index), keywords: { $seen: isSeen(index) } }));
@@ -33,6 +33,20 @@ test('sender: the author in other letters: is not shown, but another address wit
   const as = (email: string) => [{ name: 'Jo', email }];
   assert.equal(differingSender({ from: as('jo@a.test'), sender: as('JO@a.test') }), undefined);
   assert.equal(differingSender({ from: as('jo@a.test'), sender: as('jo@b.test') })?.email, 'jo@b.test');
+});
+
+test('sender: a pattern, a forgery or an attached message: cannot get on the allow list through its pictures', () => {
+  const from = (email: string) => [{ name: null, email }];
+  assert.equal(listableAuthor({ from: from('News+1@a.test'), headers: [] }), 'news+1@a.test');
+  for (const email of ['*@a.test', "'@a.test", 'b.test|c@a.test'])
+    assert.equal(listableAuthor({ from: from(email), headers: [] }), undefined, email);
+  const headers = ['Return-Path', 'Delivered-To', 'Authentication-Results'].map((name) => ({
+    name,
+    value: 'x; dmarc=fail',
+  }));
+  assert.equal(listableAuthor({ from: from('jo@a.test'), headers }), undefined);
+  assert.equal(listableAuthor({ from: from('jo@a.test') }), undefined);
+  assert.ok(isListed('jo@xn--mller-kva.test', ['jo@müller.test']) && !isListed('jo@a.test', ['a.test', 'al@a.test']));
 });
 
 test('attachments: misleading content and names: are not believed', () => {

@@ -2,17 +2,10 @@
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/message.ts';
 import { callAction } from '../client/actions.ts';
-import { isValidAddress } from '../compose/draft/addresses.ts';
 import { showError, showToast } from '../ui/toasts.tsx';
 import { useLoaded } from '../ui/use-loaded.tsx';
 import type { Content } from './content.ts';
-import { dmarcWarning } from './sender-checks.ts';
-
-/** Undefined if the author may be forged. An attached message has no header that we have checked. */
-function credibleAuthor({ from, headers }: Content): string | undefined {
-  const isCredible = headers !== undefined && dmarcWarning(headers) === undefined && from?.length === 1;
-  return isCredible ? from.find(isValidAddress)?.email.toLowerCase() : undefined;
-}
+import { isListed, listableAuthor } from './sender-checks.ts';
 
 export function RemotePictures({
   content,
@@ -23,12 +16,12 @@ export function RemotePictures({
   isJunk: boolean;
   onAllow: () => void;
 }) {
-  const author = isJunk ? undefined : credibleAuthor(content);
+  const author = isJunk ? undefined : listableAuthor(content);
   const { value: lists, status } = useLoaded(
     async (signal) => {
       // Without the lists, the pictures can still be loaded for this message.
       const loaded = author ? await callAction('senders', {}, { signal }).catch(() => undefined) : undefined;
-      if (author && loaded?.allowed.includes(author)) onAllow();
+      if (author && loaded && isListed(author, loaded.allowed)) onAllow();
       return loaded;
     },
     [author],
@@ -39,7 +32,8 @@ export function RemotePictures({
     const undo = () => void callAction('remove-sender', { list: 'allowed', entry: address }).catch(showError);
     showToast({ text: t.senderAllowed(address), undo });
   };
-  const isOffered = author !== undefined && (status !== undefined || lists?.blocked.includes(author) === false);
+  const isOffered =
+    author !== undefined && (status !== undefined || (lists !== undefined && !isListed(author, lists.blocked)));
   return (
     <div class="letter-notice">
       <Icon name="shield" />

@@ -25,3 +25,20 @@ export function differingSender({ from, sender }: Pick<Email, 'from' | 'sender'>
   const author = from?.[0]?.email.toLowerCase();
   return sender?.find(({ email }) => email.toLowerCase() !== author);
 }
+
+/**
+ * The author's address, if it can be put on the allow list. Undefined if it may be forged, for an attached message,
+ * whose header nobody has checked, and for one such as *@example.org, which the list would read as a whole domain.
+ */
+export function listableAuthor({ from, headers }: Pick<Email, 'from'> & { readonly headers?: readonly Header[] }) {
+  const address = from?.length === 1 ? from[0]!.email.toLowerCase() : '';
+  const isPlain = /^[\p{L}\p{N}_][\p{L}\p{N}_.+=-]*@[\p{L}\p{N}-]+(\.[\p{L}\p{N}-]+)+$/u.test(address);
+  return isPlain && headers !== undefined && dmarcWarning(headers) === undefined ? address : undefined;
+}
+
+/** The lists have an international domain in Unicode, and a header may have it in Punycode. */
+export function isListed(address: string, entries: readonly string[]): boolean {
+  const ascii = (text: string) =>
+    text.replace(/@(.*)/, (_, domain) => `@${URL.parse(`https://${domain}`)?.hostname ?? domain}`);
+  return entries.map(ascii).includes(ascii(address));
+}

@@ -50,6 +50,11 @@ function rulesOf(root: HTMLElement): Rule[] {
 
 /** The cost of `:has` and of sibling selectors can grow with the square of the document. */
 function matching(root: HTMLElement, selector: string): Iterable<HTMLElement> {
-  const isUsable = !/:has|~| of /.test(selector) && CSS.supports(`selector(${selector})`);
-  return isUsable ? root.querySelectorAll<HTMLElement>(selector) : [];
+  try {
+    return /:has|~| of /.test(selector) ? [] : root.querySelectorAll<HTMLElement>(selector);
+  } catch (error) {
+    // A selector with a namespace is valid only in its sheet.
+    if (error instanceof DOMException) return [];
+    throw error;
+  }
 }
