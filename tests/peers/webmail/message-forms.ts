@@ -144,7 +144,7 @@ async function newsletters({ page, other, open, check }: Device, demo: Demo): Pr
   await tab.waitForURL('https://shop.test/leave');
   await tab.close();
   await press(page, 'Always from this sender');
-  await page.getByText('is now an allowed sender').waitFor();
+  await frameOf(page).locator('img[src^="https:"]').waitFor();
   await page.reload();
   await letterOf(page).waitFor();
   await open('Spring offers');
@@ -166,7 +166,7 @@ async function receipts({ page, user, other, open, check }: Device, demo: Demo):
   await check('receipt');
   await press(page, 'Send receipt');
   await question.waitFor({ state: 'detached' });
-  const [{ headers = [], attachments = [] } = {}] = await untilStored(demo, other, 'Read: Please confirm', ['INBOX']);
+  const { headers, attachments } = (await untilStored(demo, other, 'Read: Please confirm', ['INBOX']))[0]!;
   const fields = Object.fromEntries(headers.map(({ key, value }) => [key, value]));
   assert.match(fields['content-type'] ?? '', /^multipart\/report;\s+report-type="?disposition-notification/);
   assert.equal(fields['return-path'], '<>');

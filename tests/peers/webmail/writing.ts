@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import type { Demo } from '../../support/demo.ts';
+import { waitFor } from '../../support/wait.ts';
 import { post } from '../../support/webmail/collections.ts';
 import { type Device, onBothDevices } from '../../support/webmail/devices.ts';
 import { fillMailbox, PICTURE } from '../../support/webmail/sample-mail.ts';
@@ -68,6 +69,8 @@ async function answerBetweenTheLines(device: Device, demo: Demo): Promise<void> 
   await page.keyboard.press('Control+z');
   await check('reply');
   if (!isPhone) {
+    await page.locator('.list-pane').getByText('Draft', { exact: true }).waitFor();
+    assert.equal(await page.getByRole('article').count(), 1, 'the draft is not shown twice');
     // A click fails on an element that something covers.
     await page.frameLocator('.mail-frame').getByText('Can you sign').click();
     await open('The number');
@@ -210,15 +213,16 @@ async function sendLater(device: Device, demo: Demo): Promise<void> {
   await page.getByRole('article').getByText('Will be sent on').waitFor();
   await check('scheduled');
   await press(page.locator('.reader-pane .pane-bar'), 'Delete');
-  await page.getByText('The scheduled message will not be sent.').waitFor();
   const { primaryAccounts } = await page.evaluate<{ primaryAccounts: object }>(
     "fetch('/.well-known/jmap', { headers: { authorization: 'Bearer ' + localStorage['holdfast-own-session'] } }).then((r) => r.json())",
   );
   const query = { accountId: Object.values(primaryAccounts)[0], filter: { undoStatus: 'canceled' } };
   const using = ['core', 'mail', 'submission'].map((name) => `urn:ietf:params:jmap:${name}`);
-  const { methodResponses } = await post(page, '/jmap/api', {
-    using,
-    methodCalls: [['EmailSubmission/query', query, '0']],
+  await waitFor('both submissions are cancelled', async () => {
+    const { methodResponses } = await post(page, '/jmap/api', {
+      using,
+      methodCalls: [['EmailSubmission/query', query, '0']],
+    });
+    return methodResponses[0][1].ids.length === 2 || undefined;
   });
-  assert.equal(methodResponses[0][1].ids.length, 2);
 }

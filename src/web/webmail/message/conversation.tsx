@@ -3,7 +3,9 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Icon } from '../../parts/icon.tsx';
 import { t as common } from '../../parts/texts/common.ts';
 import { t } from '../../parts/texts/message.ts';
+import { useObserved } from '../client/observable.ts';
 import type { EmailSummary } from '../client/types.ts';
+import { shownDraft } from '../compose/open-draft.ts';
 import type { ConversationProps } from '../contracts.ts';
 import { highlight } from '../html/markup.ts';
 import { IconButton } from '../ui/controls.tsx';
@@ -13,7 +15,8 @@ import { composeCommands, Message } from './message.tsx';
 import { initiallyExpanded, outline } from './outline.ts';
 import { discardPrintJob, printMessages } from './print.tsx';
 
-export function Conversation({ accountId, emails, matchId, terms, actions }: ConversationProps) {
+export function Conversation({ accountId, emails: all, matchId, terms, actions }: ConversationProps) {
+  const emails = useWithoutShownDraft(all);
   const { expanded, setExpanded } = useExpansion(emails, matchId);
   const root = useRef<HTMLDivElement>(null);
   const find = (id = '') => root.current?.querySelector(`[data-email="${CSS.escape(id)}"]`);
@@ -65,6 +68,15 @@ export function Conversation({ accountId, emails, matchId, terms, actions }: Con
       </div>
     </div>
   );
+}
+
+/** The saved version of the draft that is being written below would take the room of the mail that it answers. */
+function useWithoutShownDraft(emails: readonly EmailSummary[]): readonly EmailSummary[] {
+  const uniqueId = useObserved(shownDraft).value?.sync.state.uniqueId;
+  const others = emails.filter(
+    ({ keywords, messageId }) => !(keywords['$draft'] && messageId?.[0]?.startsWith(`${uniqueId}@`)),
+  );
+  return others.length > 0 ? others : emails;
 }
 
 /** A message without an entry in `expanded` is collapsed, and may be hidden. New arrivals are expanded. */
