@@ -21,6 +21,8 @@ const question = v.object({
   owner: mailboxGuid,
   organiser: v.string(),
   uid: v.string(),
+  /** The attendees in her copy, if she may have been invited through one of them. */
+  through: v.array(v.string()),
   /** The DTSTAMP of the attendee's last reply, and all her answers. A null id is that of the series. */
   stampMs: count,
   answers: v.array(v.object({ id: v.nullable(v.number()), answer: v.string(), sequence: count })),
@@ -32,7 +34,10 @@ const finding = v.variant('state', [
   v.object({ state: v.literal('invited'), text: v.string(), repliedMs: count }),
   /** The organiser has deleted the meeting, with this SEQUENCE. */
   v.object({ state: v.literal('ended'), sequence: count }),
-  /** `cancelled`: all her parts are. `unlisted`: it goes on without her. `foreign`: the server does not invite her. */
+  /**
+   * `cancelled`: all her parts are, or her group is no longer invited. `unlisted`: it goes on without her. `foreign`:
+   * it names her address, but the server does not invite her.
+   */
   v.object({ state: v.picklist(['cancelled', 'unlisted', 'foreign']) }),
   /** `absent`: the mailbox knows no such meeting. `gone`: the mailbox no longer exists. */
   v.object({ state: v.picklist(['absent', 'gone']) }),

@@ -230,10 +230,12 @@ async function endMeeting(write: Write, stored: StoredMeeting & { role: Role }, 
   const parts = [...meeting.parts.values()];
   const answered =
     role.isOrganiser || (isSilent && context.owner.type !== 'room') ? [] : answerParts(parts, role.self, 'DECLINED');
+  const own = new Set([...ownAddresses(context), role.self]);
   const messages = role.isOrganiser
-    ? organiserMessages(meeting, undefined, new Set([...ownAddresses(context), role.self]))
+    ? organiserMessages(meeting, undefined, own)
     : replyMessages(meeting, { parts: meeting.parts, answered }, role.self);
-  if (role.isOrganiser && messages.length === 0) return [];
+  // A meeting that was cancelled earlier needs no mail, but its outline keeps a restore from reviving it.
+  if (role.isOrganiser && parts.every((part) => recipientsOf(part, own).size === 0)) return [];
   const mails = await mailsOf(context, messages, occasionOf(write, memory, [meeting]));
   for (const part of role.isOrganiser ? parts : []) {
     setSequence(part, sequenceOf(part) + 1);

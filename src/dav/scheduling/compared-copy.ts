@@ -69,7 +69,8 @@ async function findCopy(context: MailboxContext, { uid, organiser }: CheckOf<'co
   const isHers = ({ meeting, memory }: (typeof outlines)[number]) =>
     organiser === undefined || memory.identityOf(meeting.organiser ?? '') === organiser;
   const stored = place ? readMeeting(place) : outlines.findLast(isHers);
-  const asking = { user: { guid, address }, uid };
+  const through = place && stored?.memory.invited === 'indirectly' ? stored.meeting.attendees : [];
+  const asking = { user: { guid, address }, uid, through };
   if (stored === undefined) {
     // A room that has lost its booking takes it again.
     if (type !== 'room' || organiser === undefined || organiser === guid) return undefined;

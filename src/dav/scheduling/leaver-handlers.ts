@@ -48,7 +48,7 @@ export const leaverHandlers = {
         const { collection, index, entry: previous } = found.place;
         const mails = await planRemoval({ context, collection, key }, found.place);
         const writes = [{ name: previous.name, previous, next: undefined }];
-        await store.collections.change(index, { writes, mails, news: 'end' });
+        await store.collections.change(index, { writes, mails });
         if (++cancelled === limits.cancelledAtOnce) break;
       }
       return { cancelled, isDone: cancelled === 0 };

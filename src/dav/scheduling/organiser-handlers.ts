@@ -6,6 +6,7 @@ import { isInvitedTo, lastReplyMs, sharedState, takeAnswers } from '../../calend
 import type { Finding, Question } from '../../copy-api/submissions/meeting-methods.ts';
 import { asOwner, type Handlers, isSameCustomer, type MailboxContext } from '../service/context.ts';
 import { invitedGroupsOf } from './incoming-message.ts';
+import { MeetingMemory } from './meeting-memory.ts';
 import { identify } from './outgoing-mails.ts';
 import { editMeeting, endedWithUid, findMeeting, type StoredMeeting } from './stored-meetings.ts';
 
@@ -27,8 +28,12 @@ async function respondTo(context: MailboxContext, question: Question): Promise<F
   }
   const { meeting, memory } = stored;
   const replier = await findParty(context, stored, question);
-  if (!meeting.parts.values().some((part) => isInvitedTo(part, replier)))
-    return { state: [self, replier.listed].some((each) => meeting.attendees.includes(each)) ? 'foreign' : 'unlisted' };
+  if (!meeting.parts.values().some((part) => isInvitedTo(part, replier))) {
+    if ([self, replier.listed].some((each) => meeting.attendees.includes(each))) return { state: 'foreign' };
+    const former = question.through.filter((each) => !meeting.attendees.includes(each));
+    const groups = await groupsAmong(context, user, former, new MeetingMemory());
+    return { state: groups.length > 0 ? 'cancelled' : 'unlisted' };
+  }
   await editMeeting(context, stored, 'answers', () => {
     takeAnswers(meeting, replier, answers, stampMs);
     memory.remember(replier.listed, user.guid);
@@ -46,10 +51,18 @@ async function findParty(context: MailboxContext, stored: StoredMeeting, { user,
   if (!attendees.some(isHers)) await identify(context, attendees, memory);
   const listed = [self, ...attendees].find((address) => attendees.includes(address) && isHers(address));
   const isInAll = listed !== undefined && meeting.parts.values().every((part) => attendeeIn(part, listed));
-  const sender = { address: user.address, identity: user.guid };
-  const groups = isInAll ? [] : await invitedGroupsOf(context, sender, attendees, memory);
-  if (groups === undefined)
-    throw temporaryProblem('Busy', "Cannot compare the meeting: a storage group with the user's groups is offline.");
+  const groups = isInAll ? [] : await groupsAmong(context, user, attendees, memory);
   const isTaken = listed === undefined && attendees.includes(user.address);
   return { written: self, listed: listed ?? (isTaken ? '' : user.address), groups: isTaken ? [] : groups };
+}
+
+async function groupsAmong(
+  context: MailboxContext,
+  { address, guid }: Question['user'],
+  addresses: readonly string[],
+  memory: MeetingMemory,
+): Promise<readonly string[]> {
+  const groups = await invitedGroupsOf(context, { address, identity: guid }, addresses, memory);
+  if (groups !== undefined) return groups;
+  throw temporaryProblem('Busy', "Cannot compare the meeting: a storage group with the user's groups is offline.");
 }

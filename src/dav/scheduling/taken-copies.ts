@@ -72,7 +72,7 @@ export async function takeOver(
   if (!isHere) await checkRoom(context, collection, next);
   await collections.change(index, { writes: isHere ? [removal, written] : [written], mails: planned.mails });
   // If the log ends here, the old object stays as a spare copy, whose deletion sends nothing.
-  if (!isHere) await collections.change(taken.index, { writes: [removal] });
+  if (!isHere) await collections.change(taken.index, { writes: [removal], news: 'nothing' });
 }
 
 /** A client may write the series first and its overrides afterwards. Their absence must change nothing meanwhile. */

@@ -89,7 +89,8 @@ export const writeHandlers = {
       }
       const entry = present(index.get(to.name), 'It was just written');
       // Before a retry, another client may have written the old name.
-      if (!isRename && moved?.etag === entry.etag) await collections.change(source, { writes: [removal] });
+      if (!isRename && moved?.etag === entry.etag)
+        await collections.change(source, { writes: [removal], news: 'nothing' });
       return resultOf(entry, index.text(entry), replaced === undefined || replaced.requestKey === key);
     }),
 } satisfies Partial<Handlers>;

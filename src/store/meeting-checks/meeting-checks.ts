@@ -56,8 +56,8 @@ type Version = Pick<ObjectHeader, 'uid' | 'summary' | 'scheduling'> | undefined;
 export interface MeetingChange {
   readonly writes: readonly { readonly previous: Version; readonly next: Version }[];
   readonly mails?: readonly { readonly recipients: readonly string[] }[] | undefined;
-  /** What the other parties have to learn. Absent: anything. `end`: no copy is left here. `return`: a restore. */
-  readonly news?: 'nothing' | 'answers' | 'end' | 'return' | undefined;
+  /** What the other parties have to learn. Absent: anything. `return`: a restore. */
+  readonly news?: 'nothing' | 'answers' | 'return' | undefined;
 }
 
 /** The checks for a change of a folder's objects. Only future meetings with a party in the cluster need any. */
@@ -68,6 +68,7 @@ export function checksAfter(state: PlanContext, folder: Folder, change: MeetingC
   const isReply = folder.name === folderNameOf(ENDED_MEETINGS) && mails.length > 0;
   if (!guid || !collection || !(isScheduled(collection) || isReply) || news === 'nothing') return [];
   const recipients = mails.flatMap((mail) => mail.recipients.flatMap((each) => guidIn(each) ?? []));
+  const written = new Set(writes.map(({ next }) => next?.uid));
   return writes.flatMap(({ previous, next }): MeetingCheck[] => {
     const versions = (isReply ? [next] : [next, previous]).filter((each) => each !== undefined);
     const isFuture = ({ summary }: NonNullable<Version>) => isReply || (summary?.endMs ?? 0) > state.wallMs;
@@ -78,7 +79,7 @@ export function checksAfter(state: PlanContext, folder: Folder, change: MeetingC
     if (scheduling?.['invited'] !== undefined || isReply) return [own];
     const isAnswer = news === 'answers';
     if (isAnswer && parties.length > limits.partiesWhoSeeAnswers) return [];
-    const isEnded = next === undefined && (news === 'end' || mails.length > 0);
+    const isEnded = !written.has(uid);
     const changed: MeetingCheck = { kind: 'changed', guid, uid, parties, isEnded, isAnswer };
     // Parties may have been removed while the meeting was away.
     return [
@@ -129,7 +130,7 @@ export class MeetingChecks {
   /** For objects that leave with their calendar. */
   async addForRemoved(folder: Folder, objects: Iterable<NonNullable<Version>>): Promise<void> {
     const writes = [...objects].map((previous) => ({ previous, next: undefined }));
-    await this.add(checksAfter(this.#port.state(), folder, { writes, news: 'end' }));
+    await this.add(checksAfter(this.#port.state(), folder, { writes }));
   }
 
   /** Those that were recorded again meanwhile stay. */

@@ -45,26 +45,26 @@ export const plantedFaults: readonly PlantedFault[] = [
   fault("colleagues do not learn of each other's answers", 'agreement', 1, () =>
     skipping((check) => check.kind === 'changed' && check.isAnswer),
   ),
-  fault("a group's members are not checked", 'agreement', 1, () =>
+  fault("a group's members are not checked", 'agreement', 2, () =>
     skipping((check) => check.kind === 'copy' && check.depth === 9),
   ),
-  fault('a removed party stays accepted', 'agreement', 1, () => skipping(({ kind }) => kind === 'parties')),
-  fault('a mailbox that is connected again is not checked', 'agreement', 1, () =>
+  fault('a removed party stays accepted', 'agreement', 6, () => skipping(({ kind }) => kind === 'parties')),
+  fault('a mailbox that is connected again is not checked', 'agreement', 81, () =>
     skipping(({ kind }) => kind === 'mailbox'),
   ),
-  fault('nothing is checked after a loss of records', 'agreement', 1, () => skipping(({ kind }) => kind === 'loss')),
-  fault('a refused invitation counts as sent', 'status', 1, () => skipping(({ kind }) => kind === 'outcome')),
-  fault('meetings that are deleted with their calendar stay', 'agreement', 1, () =>
+  fault('nothing is checked after a loss of records', 'agreement', 81, () => skipping(({ kind }) => kind === 'loss')),
+  fault('a refused invitation counts as sent', 'status', 12, () => skipping(({ kind }) => kind === 'outcome')),
+  fault('meetings that are deleted with their calendar stay', 'agreement', 2, () =>
     replace(MeetingChecks.prototype, 'addForRemoved', () => async () => undefined),
   ),
-  fault('only mail brings answers', 'answer', 1, () =>
+  fault('only mail brings answers', 'answer', 44, () =>
     replace(
       handlers as { -readonly [K in 'askOrganiser']: (typeof handlers)[K] },
       'askOrganiser',
       (ask) => (served, question) => ask(served, { ...question, answers: [] }),
     ),
   ),
-  fault('a restored booking is not compared with the others', 'overlap', 1, () =>
+  fault('a restored booking is not compared with the others', 'overlap', 8, () =>
     replace(
       Collections.prototype,
       'change',
