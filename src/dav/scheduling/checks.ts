@@ -33,7 +33,9 @@ export async function performCheck(served: Served, check: MeetingCheck): Promise
           await editMeeting(context, stored, news, () => noteOutcome(stored.meeting, stored.role, check.replies));
       });
     case 'mailbox':
-      return await asOwner(served, check.guid, async (context) => meetingChecks.add(await checksOfMailbox(context)));
+      return await asOwner(served, check.guid, async (context) =>
+        meetingChecks.add(await checksOfMailbox(context, check)),
+      );
     case 'all':
       return await checkNextMailboxes(served, check);
     case 'loss': {
@@ -83,12 +85,12 @@ export async function futureEvents(context: MailboxContext): Promise<ObjectEntry
 }
 
 /** The header does not always tell the owner's role. A check for the other role does nothing. */
-async function checksOfMailbox(context: MailboxContext): Promise<MeetingCheck[]> {
-  const { guid } = context.owner;
+async function checksOfMailbox(context: MailboxContext, check: CheckOf<'mailbox'>): Promise<MeetingCheck[]> {
+  const { guid } = check;
   return (await futureEvents(context)).flatMap((entry): MeetingCheck[] => {
     const [{ uid, scheduling }, parties] = [entry, localPartiesOf(entry)];
     if (parties.length === 0) return [];
-    const own: MeetingCheck = { kind: 'copy', guid, uid };
+    const own: MeetingCheck = { ...check, kind: 'copy', uid };
     if (scheduling?.['invited'] !== undefined) return [own];
     return [
       own,

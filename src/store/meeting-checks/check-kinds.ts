@@ -20,7 +20,7 @@ export const meetingCheckSchema = v.variant('kind', [
     ...meeting,
     organiser: v.optional(v.string()),
     isEnded: v.optional(v.boolean()),
-    /** The copy has come back from a backup or from the deleted items. */
+    /** The copy has come back from a backup, from the deleted items, or with its removed mailbox. */
     isReturned: v.optional(v.boolean()),
     /** How many levels of groups are still expanded. */
     depth: v.optional(v.number()),
@@ -30,7 +30,7 @@ export const meetingCheckSchema = v.variant('kind', [
   /** The hub's SMTP replies to the mailbox's mail about the meeting, by recipient. */
   v.object({ kind: v.literal('outcome'), ...meeting, replies: v.record(v.string(), v.string()) }),
   /** All future meetings of the mailbox. */
-  v.object({ kind: v.literal('mailbox'), guid: v.string() }),
+  v.object({ kind: v.literal('mailbox'), guid: v.string(), isReturned: v.optional(v.boolean()) }),
   /** The mailboxes of this storage group, in the order of their ids. */
   v.object({ kind: v.literal('all'), afterId: v.number() }),
   /** This storage group has lost records, so every storage group checks all its mailboxes. */

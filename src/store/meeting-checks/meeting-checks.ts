@@ -33,7 +33,7 @@ function merged(earlier: MeetingCheck | undefined, later: MeetingCheck): Meeting
     return { ...earlier, ...later, depth: Math.max(earlier.depth ?? 0, later.depth ?? 0) };
   if (earlier?.kind === 'outcome' && later.kind === 'outcome')
     return { ...later, replies: { ...earlier.replies, ...later.replies } };
-  return later;
+  return { ...earlier, ...later } as MeetingCheck;
 }
 
 /** An unchanged check is recorded again, because a worker may be about to finish it with what it has read before. */

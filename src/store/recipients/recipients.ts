@@ -267,7 +267,7 @@ export class StoredRecipients implements Recipients {
         for (const folder of state.queries.folders(removed.id))
           if (!isMailFolder(folder)) this.#port.record([planRenewal(state, folder)]);
       // Its meetings may have changed while it was away.
-      const checks = planChecks(state, [{ kind: 'mailbox', guid: removed.guid }]);
+      const checks = planChecks(state, [{ kind: 'mailbox', guid: removed.guid, isReturned: true }]);
       this.#port.record([...ended, ...planEndOfPublications(state, mailboxId), ...checks, ...returned]);
       return mailboxOrProblem(state, mailboxId);
     });
