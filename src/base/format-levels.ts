@@ -286,7 +286,8 @@ export const neededLevel = {
   // Below: the client's DELETE of that place gets 404.
   movedMeetings: 9,
   // A user's [own colour, order and alarms](docs/guide/calendar-sharing.md#personal-settings) of a shared calendar, and
-  // properties of homes. Below: the properties are refused, and all users of a calendar share its alarms.
+  // properties of homes. Below: the properties and the webmail's labels are refused, and all users of a calendar share
+  // its alarms.
   personalProperties: 9,
   // [JMAP roles](docs/reference/jmap-mailboxes.md) that IMAP lacks, such as `outbox`. Below: they are refused.
   furtherRoles: 9,
@@ -299,6 +300,10 @@ export const neededLevel = {
   // [Published calendars](docs/guide/calendar-publishing.md). Below: `-CalendarPublishingEnabled` and
   // `Set-MailboxCalendarFolder` are refused.
   publishedCalendars: 9,
+  // Sieve's `mailboxid`, and [rules that forward or follow their
+  // folder](docs/guide/self-service.md#rules-that-file-and-forward). Below: the extension and forwarding rules are
+  // refused, and a rule creates a renamed folder again.
+  ruleTargets: 9,
   // Contacts of more than 1 MB. Below: they are refused, and an import leaves out their photo.
   largeContacts: 9,
   // The [senders of outside organisers](docs/guide/meetings.md#outside-organisers). Below: only mail from the

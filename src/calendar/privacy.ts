@@ -1,7 +1,7 @@
 /** What other users see of a private object: when it takes place, and nothing else. */
 import type { CalendarObject } from './calendar-object.ts';
 import { CALENDAR_HEADER, printJcal } from './content-lines.ts';
-import { type Jcal, type JcalProperty, jcalOf, parameterOf, textOf } from './jcal.ts';
+import { type Jcal, type JcalProperty, jcalOf, parameterOf, propertiesOf, textOf } from './jcal.ts';
 
 const TIMES = ['dtstart', 'dtend', 'due', 'duration', 'rrule', 'rdate', 'exdate', 'recurrence-id'];
 /** Those with a pattern could otherwise carry any text. */
@@ -36,13 +36,23 @@ export function visibleZone(zone: Jcal): Jcal {
   return [zone[0], visibleProperties(zone), observances.map((one) => [one[0], visibleProperties(one), []])];
 }
 
-/** Masks every component, because an override repeats the text of its series. */
-export function maskPrivate(object: CalendarObject): string {
+/** An occurrence that the room has declined would look like a booking, because its answer is not shown. */
+function asBooked(event: Jcal, room: string | undefined): Jcal {
+  const isDeclined = (line: JcalProperty): boolean =>
+    String(line[3]).toLowerCase() === `mailto:${room}` && parameterOf(line, 'partstat')?.toUpperCase() === 'DECLINED';
+  if (room === undefined || !propertiesOf(event, 'attendee').some(isDeclined)) return event;
+  return [event[0], [...event[1].filter(([name]) => name !== 'status'), ['status', {}, 'text', 'CANCELLED']], []];
+}
+
+/** Masks every component, because an override repeats the text of its series. `room`: the address of its owner. */
+export function maskPrivate(object: CalendarObject, room?: string): string {
   const label: JcalProperty[] = [
     ['summary', {}, 'text', 'Private'],
     ['class', {}, 'text', 'PRIVATE'],
   ];
-  const masked = object.components.map(jcalOf).map((one): Jcal => [one[0], [...visibleProperties(one), ...label], []]);
+  const masked = object.components
+    .map(jcalOf)
+    .map((one): Jcal => [one[0], [...visibleProperties(asBooked(one, room)), ...label], []]);
   const used = new Set(masked.flatMap(([, properties]) => properties.map((one) => parameterOf(one, 'tzid'))));
   const zones = jcalOf(object.root)[2]
     .filter((one) => one[0] === 'vtimezone' && used.has(textOf(one, 'tzid') ?? ''))

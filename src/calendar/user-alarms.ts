@@ -11,6 +11,10 @@ const [ANY_ALARM, MARKED] = [/^BEGIN:VALARM/im, /^X-HOLDFAST-USER[;:]/im];
 
 const isAlarm = ([name]: Jcal): boolean => name === 'valarm';
 
+export function isOwnersAlarm(alarm: Jcal): boolean {
+  return textOf(alarm, USER) === undefined;
+}
+
 function marked([name, properties, children]: Jcal, user: string | undefined): Jcal {
   const others = properties.filter(([key]) => key !== USER);
   return [name, user === undefined ? others : [...others, [USER, {}, 'text', user]], children];

@@ -150,3 +150,8 @@ function decodeShifted(text: string): string {
   const even = Buffer.from(bytes.subarray(0, bytes.length & ~1));
   return even.swap16().toString('utf16le');
 }
+
+/** A folder's MAILBOXID (RFC 8474), from its mailbox's GUID and its own UIDVALIDITY. */
+export function printFolderId(mailboxGuid: string, uidValidity: number): string {
+  return `F${mailboxGuid}-${uidValidity.toString(16)}`;
+}

@@ -7,12 +7,14 @@ import { ALL_TIME } from '../filter-schema.ts';
 import { type Jcal, type JcalProperty, jcalOf, propertiesOf, propertyOf, textOf } from '../jcal.ts';
 import { overrideFor } from '../occurrences.ts';
 import { Series } from '../series.ts';
+import { isOwnersAlarm } from '../user-alarms.ts';
 import { instantOfTime, propertyLike, toWall, UTC, utcProperty } from '../zones.ts';
 import { invalidEvent, knownZone, place, placementOf, replaceProperties } from './event-times.ts';
 import type { EventChanges, Invitee } from './fields.ts';
+import { editingLimits } from './limits.ts';
 import { addressOf, ownTimeOf, remindersOf, standingOf } from './read-event.ts';
 import { type RuleParts, untilValue } from './repeat.ts';
-import { removeComponents, reschedule } from './reschedule.ts';
+import { removeComponents, reschedule, wallOfOccurrence } from './reschedule.ts';
 
 export interface Editor {
   /** The calendar's owner. `addresses` are in lower case, the primary one first. */
@@ -117,6 +119,14 @@ function setOptions(event: Jcal, { isPrivate, isFree, reminderMinutes: minutes }
   if (reminders.length === 0) event[2].push(alarm);
 }
 
+/** As for the user's own new events, an all-day event gets none. Alarms of other users do not count. */
+export function addDefaultReminder(event: Jcal): void {
+  if (propertyOf(event, 'dtstart')?.[2] !== 'date-time' || remindersOf(event).some(isOwnersAlarm)) return;
+  const holder: Jcal = ['vevent', [], []];
+  setOptions(holder, { reminderMinutes: editingLimits.defaultReminderMinutes });
+  event[2].push(...holder[2]);
+}
+
 function person(
   name: string,
   who: Pick<Invitee, 'address' | 'name'>,
@@ -182,11 +192,13 @@ export function deleteOccurrences(
 
 function endBefore(master: Jcal, series: Series, idMs: number): void {
   const { start } = series.timing!;
-  const wallMs = toWall(start.zone ?? UTC, idMs);
+  const wallMs = wallOfOccurrence(series, idMs);
+  // A time in the hour that the clock skips would be read as one after it, so UNTIL must lie before that hour.
+  const untilMs = wallMs - (toWall(start.zone ?? UTC, idMs) - wallMs) - SECOND_MS;
   for (const [at, property] of propertiesOf(master, 'rrule').entries()) {
     if (series.rules[at]!.lastMs < wallMs) continue;
     const { count: _, ...parts } = property[3] as RuleParts;
-    property[3] = { ...parts, until: untilValue(start, wallMs - SECOND_MS) };
+    property[3] = { ...parts, until: untilValue(start, untilMs) };
   }
   master[1] = master[1].flatMap((property): JcalProperty[] => {
     if (property[0] !== 'rdate') return [property];

@@ -58,11 +58,29 @@ export const eventChanges = v.partial(
 );
 export type EventChanges = Checked<typeof eventChanges>;
 
+export const taskChanges = v.partial(
+  v.object({
+    title: line,
+    notes: text(limits.notesCharacters),
+    dueDay: v.nullable(
+      v.pipe(
+        v.string(),
+        v.isoDate(),
+        v.check((day) => day >= '1000' && new Date(day).toJSON()?.startsWith(day) === true),
+      ),
+    ),
+    isDone: v.boolean(),
+  }),
+);
+export type TaskChanges = Checked<typeof taskChanges>;
+
 export interface Attendee extends Invitee {
   /** The PARTSTAT. */
   readonly answer: string;
   /** The SCHEDULE-STATUS says that the invitation has not arrived. */
   readonly isUndelivered: boolean;
+  /** Why, if it says more than that. */
+  readonly failure?: 'unknown' | 'refused';
 }
 
 export interface EventFields {

@@ -7,6 +7,8 @@ export const editingLimits = {
   interval: 999,
   count: 9_999,
   reminderMinutes: 1_000_000,
+  /** Before a meeting that the user accepts in the webmail. */
+  defaultReminderMinutes: 15,
   /** The alarms of one event that are read. */
   alarms: 5,
 } as const;

@@ -28,9 +28,17 @@ export function addressOf(property: JcalProperty): string {
     .toLowerCase();
 }
 
-function attendeeOf(property: JcalProperty): Attendee {
+/** RFC 6638 3.2.9 */
+const FAILURES = new Map<string, Attendee['failure']>([
+  ['3.7', 'unknown'],
+  ['5.3', 'refused'],
+]);
+
+export function attendeeOf(property: JcalProperty): Attendee {
   const keyword = (name: string) => parameterOf(property, name)?.toUpperCase() ?? '';
+  const failure = FAILURES.get(keyword('schedule-status').slice(0, 3));
   return {
+    ...(failure && { failure }),
     address: addressOf(property),
     name: parameterOf(property, 'cn') ?? '',
     isRoom: ['ROOM', 'RESOURCE'].includes(keyword('cutype')),

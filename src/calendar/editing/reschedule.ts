@@ -62,7 +62,7 @@ function wallOf({ zone = UTC }: CalendarTime, instantMs: number, preferredMs: nu
   return toInstant(zone, preferredMs) === instantMs ? preferredMs : toWall(zone, instantMs);
 }
 
-function wallOfOccurrence({ timing }: Series, idMs: number): number {
+export function wallOfOccurrence({ timing }: Series, idMs: number): number {
   const { start } = present(timing, 'An event has a start');
   return wallOf(start, idMs, startOfDay(toWall(start.zone ?? UTC, idMs)) + start.wallMs - startOfDay(start.wallMs));
 }

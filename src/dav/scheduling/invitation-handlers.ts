@@ -1,5 +1,6 @@
 /** Handles the webmail's requests that describe an invitation and answer it. */
 import { Problem } from '../../base/problem.ts';
+import { addDefaultReminder } from '../../calendar/editing/edit-event.ts';
 import { parseMessageObject } from '../../calendar/files/ics-message.ts';
 import type { TimeRange } from '../../calendar/filter-schema.ts';
 import { type Jcal, type JcalProperty, parameterOf, textOf } from '../../calendar/jcal.ts';
@@ -12,6 +13,7 @@ import {
   answerOf,
   attendeesOf,
   compareVersions,
+  hasAccepted,
   isCancelled,
   readdress,
   setAnswer,
@@ -62,6 +64,10 @@ export const invitationHandlers = {
       if (recurrenceIdMs !== undefined && occurrence !== undefined) meeting.parts.set(recurrenceIdMs, occurrence);
       const parts = recurrenceIdMs === undefined ? coveredParts(meeting, self, answer) : occurrence ? [occurrence] : [];
       if (parts.every(isCancelled)) throw invalid(REFUSALS.cancelled);
+      // After her first acceptance, a meeting without a reminder is the user's choice.
+      const isFirst = answer !== 'DECLINED' && !(meeting.master && hasAccepted(meeting.master, self));
+      if (isFirst && context.role === 'owner')
+        for (const part of parts) if (!hasAccepted(part, self)) addDefaultReminder(part);
       const changed = answerParts(parts, self, answer);
       const answered = changed.some((part) => part === meeting.master) ? [...meeting.parts.values()] : changed;
       // No client will send this answer.

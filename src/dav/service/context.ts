@@ -59,6 +59,7 @@ export interface OpenCollection extends CollectionName {
   readonly access: AccessLevel;
   /** Which calendar objects the user sees only as times. */
   readonly masked: 'none' | 'private' | 'all';
+  readonly isRoom: boolean;
   /** Whose alarms she has in a calendar (calendar/user-alarms.ts). Undefined: all users share them. */
   readonly alarms: { readonly user: string | undefined } | undefined;
   /** The size that a contact may have in an address book. */
@@ -157,6 +158,7 @@ export class MailboxContext {
     return {
       kind,
       name,
+      isRoom: this.owner.type === 'room',
       folder,
       properties,
       access,

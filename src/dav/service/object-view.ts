@@ -22,12 +22,13 @@ export function isVisible({ masked }: View, entry: ObjectEntry | undefined): ent
 }
 
 export function visibleText(
-  view: Pick<OpenCollection, 'masked' | 'alarms'>,
+  view: Pick<OpenCollection, 'masked' | 'alarms' | 'isRoom'>,
   index: CollectionIndex,
   entry: ObjectEntry,
 ): string {
   const text = index.text(entry);
-  if (isMasked(view, entry)) return maskPrivate(parseCalendarObject(text));
+  if (isMasked(view, entry))
+    return maskPrivate(parseCalendarObject(text), view.isRoom ? entry.scheduling?.['self'] : undefined);
   return view.alarms ? withOwnAlarms(text, view.alarms.user) : text;
 }
 

@@ -48,6 +48,7 @@ function checkTags({ name, tags }: Call, extensions: ReadonlySet<Extension>): vo
   if (match?.name === 'value' || match?.name === 'count') relationOf(match);
   else if (match !== undefined && match.name !== 'is' && comparatorName === 'i;ascii-numeric')
     throw new ScriptError(`numbers cannot be compared with :${match.name}`);
+  if (tags['mailboxid'] && tags['specialuse']) throw new ScriptError(':mailboxid cannot be combined with :specialuse');
   if (name === 'size' && bound === undefined) throw new ScriptError('size needs :over or :under');
   if (last !== undefined && index === undefined && name !== 'duplicate') throw new ScriptError(':last needs :index');
   if (index?.value[0] === '0') throw new ScriptError(':index counts from 1');

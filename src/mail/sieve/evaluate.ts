@@ -52,6 +52,7 @@ const answers = {
   },
   mailboxexists: (run, { values }) =>
     run.list(values[0]).every((name) => run.execution.specialUseOf(name) !== undefined),
+  mailboxidexists: (run, { values }) => run.list(values[0]).every((id) => run.execution.folderWithId(id) !== undefined),
   specialuse_exists: (run, { values }) => {
     const [folder] = run.list(values[0]);
     return run.list(values[1]).every((use) => {

@@ -113,7 +113,9 @@ const effects = {
   fileinto: (run, command) => {
     const specialUse = run.tagText(command, 'specialuse');
     if (specialUse !== undefined) checkSpecialUse(specialUse);
-    const [folder, creates] = [run.text(command.values[0]), command.tags['create'] !== undefined];
+    const id = run.tagText(command, 'mailboxid');
+    const folder = (id === undefined ? undefined : run.execution.folderWithId(id)) ?? run.text(command.values[0]);
+    const creates = command.tags['create'] !== undefined;
     run.execution.actions.file({ folder, specialUse, creates, flags: flagsFor(run, command) });
     if (command.tags['copy'] === undefined) run.execution.actions.cancelImplicitKeep();
   },

@@ -27,6 +27,8 @@ export interface DeliveryContext {
   /** Undefined: there is none. '' for one without a special use. */
   specialUseOf(folder: string): string | undefined;
   hasSpecialUse(use: string): boolean;
+  /** The name of the mailbox's own folder with this MAILBOXID. */
+  folderWithId(id: string): string | undefined;
   /** Whether the test `duplicate` has met this id in an earlier message, which it remembers for `seconds`. */
   hasSeen(id: string, seconds: number): boolean;
 }

@@ -3,14 +3,13 @@
  * so one record holds a change, whatever the protocol.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { KIB } from '../../base/units.ts';
 import { isScriptName } from './check-arguments.ts';
 import { sieveLimits } from './limits.ts';
 import { parseScript } from './parse.ts';
 import { shown } from './script-error.ts';
-import { extensionsAt, sieveExtensions } from './signatures.ts';
+import { extensionsAt, levelOfExtension, sieveExtensions } from './signatures.ts';
 
 export interface NamedScript {
   readonly name: string;
@@ -32,7 +31,7 @@ export function checkExtensions(text: string, formatLevel: number): void {
   if (available.length === sieveExtensions.length) return;
   const missing = [...parseScript(text).extensions].find((name) => !available.includes(name));
   if (missing === undefined) return;
-  const state = `"${missing}" needs format level ${neededLevel.sieveExtensions}`;
+  const state = `"${missing}" needs format level ${levelOfExtension(missing)}`;
   throw new Problem(
     'FormatLevelTooLow',
     `Cannot store the script: ${state}. An administrator must run Set-ClusterVersion.`,

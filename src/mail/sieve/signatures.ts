@@ -20,6 +20,7 @@ export const sieveExtensions = [
   'include', // RFC 6609
   'index', // RFC 5260
   'mailbox', // RFC 5490
+  'mailboxid', // RFC 9042
   'regex', // draft-ietf-sieve-regex
   'reject', // RFC 5429
   'relational', // RFC 5231
@@ -34,8 +35,12 @@ export type Extension = (typeof sieveExtensions)[number];
 
 /** The extensions that every copy of a cluster at this format level can run. */
 export function extensionsAt(formatLevel: number): readonly Extension[] {
-  if (formatLevel >= neededLevel.sieveExtensions) return sieveExtensions;
-  return sieveExtensions.filter((name) => name !== 'enotify' && name !== 'imapflags');
+  return sieveExtensions.filter((name) => levelOfExtension(name) <= formatLevel);
+}
+
+export function levelOfExtension(name: Extension): number {
+  if (name === 'mailboxid') return neededLevel.ruleTargets;
+  return name === 'enotify' || name === 'imapflags' ? neededLevel.sieveExtensions : 0;
 }
 
 export type ArgumentKind = 'string' | 'list' | 'number';
@@ -89,7 +94,13 @@ export const commandSignatures = {
   discard: {},
   fileinto: {
     needs: 'fileinto',
-    tags: { ...flags, ...copy, create: { needs: 'mailbox' }, specialuse: { takes: 'string', needs: 'special-use' } },
+    tags: {
+      ...flags,
+      ...copy,
+      create: { needs: 'mailbox' },
+      specialuse: { takes: 'string', needs: 'special-use' },
+      mailboxid: { takes: 'string', needs: 'mailboxid' },
+    },
     takes: ['string'],
   },
   redirect: { tags: copy, takes: ['string'] },
@@ -180,6 +191,7 @@ export const testSignatures = {
   valid_notify_method: { needs: 'enotify', takes: ['list'] },
   notify_method_capability: { needs: 'enotify', tags: matching, takes: ['string', 'string', 'list'] },
   mailboxexists: { needs: 'mailbox', takes: ['list'] },
+  mailboxidexists: { needs: 'mailboxid', takes: ['list'] },
   specialuse_exists: { needs: 'special-use', takes: ['string', 'list'], isFirstOptional: true },
 } as const satisfies Record<string, Signature>;
 

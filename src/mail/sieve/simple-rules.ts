@@ -55,6 +55,10 @@ const ruleSchema = v.strictObject({
   folder: v.nullable(text(1_000)),
   marksRead: v.boolean(),
   flags: v.boolean(),
+  /** The MAILBOXID of `folder`. While a folder has it, its present name counts. */
+  folderId: v.optional(text(255)),
+  /** They get a copy. */
+  forwardTo: v.optional(list(line, sieveLimits.redirects)),
 });
 
 export const simpleRulesSchema = v.strictObject({
@@ -68,7 +72,7 @@ const storedSchema = v.strictObject({ ...simpleRulesSchema.entries, alsoRuns: v.
 
 export type Absence = Checked<typeof absenceSchema>;
 export type SimpleRules = Checked<typeof simpleRulesSchema>;
-type Rule = Checked<typeof ruleSchema>;
+export type Rule = Checked<typeof ruleSchema>;
 type Stored = Checked<typeof storedSchema>;
 
 export const NO_RULES: SimpleRules = {
@@ -118,6 +122,21 @@ export function withSimpleRules(scripts: ScriptSet, rules: SimpleRules): ScriptS
   return withActive(written, isAnyOn ? name : alsoRuns);
 }
 
+/** Changes the rules of the generated script, without activating it. Undefined if they stay as they are. */
+export function withEachRule(scripts: ScriptSet, change: (rule: Rule) => Rule): ScriptSet | undefined {
+  const ours = findOurs(scripts);
+  const text = ours && print(v.parse(storedSchema, { ...ours.stored, rules: ours.stored.rules.map(change) }));
+  return ours && text && text !== ours.script.text ? withScript(scripts, ours.script.name, text) : undefined;
+}
+
+/** Those of `rules` that forward mail which none of `before` forwards in the same way. */
+export function newForwardingRules(before: readonly Rule[], rules: readonly Rule[]): readonly Rule[] {
+  const keyOf = ({ isOn, needsAll, conditions, forwardTo }: Rule): string =>
+    JSON.stringify([isOn, needsAll, forwardTo, conditions.map(({ field, test, text }) => [field, test, text])]);
+  const known = new Set(before.map(keyOf));
+  return rules.filter((rule) => rule.isOn && rule.forwardTo?.length && !known.has(keyOf(rule)));
+}
+
 /** Whether the automatic replies ended because all scripts were deactivated, as a revocation does. */
 export function wasAbsenceRevoked(scripts: ScriptSet): boolean {
   return !scripts.some(({ isActive }) => isActive) && findOurs(scripts)?.stored.absence.isOn === true;
@@ -156,7 +175,7 @@ function print(stored: Stored): string {
   const lines = [
     FIRST_LINE,
     `# ${JSON.stringify(stored)}`,
-    `require ${quotedList(REQUIRED)};`,
+    `require ${quotedList(rules.some(({ folderId }) => folderId) ? [...REQUIRED, 'mailboxid'] : REQUIRED)};`,
     ...(absence.isOn ? printAbsence(absence) : []),
     ...(forwarding.isOn ? forwarding.to : []).map(
       (to) => `redirect ${forwarding.keepsCopy ? ':copy ' : ''}${quoted(to)};`,
@@ -197,7 +216,16 @@ const FIELDS = {
   body: 'body :text :contains',
 };
 
-function printRule({ needsAll, conditions, folder, marksRead, flags }: Rule): readonly string[] {
+function printRule({
+  needsAll,
+  conditions,
+  folder,
+  marksRead,
+  flags,
+  folderId,
+  forwardTo = [],
+}: Rule): readonly string[] {
+  const byId = folderId ? `:mailboxid ${quoted(folderId)} ` : '';
   const tests = conditions.map(
     ({ field, test, text }) => `${test === 'lacks' ? 'not ' : ''}${FIELDS[field]} ${quoted(text)}`,
   );
@@ -205,7 +233,8 @@ function printRule({ needsAll, conditions, folder, marksRead, flags }: Rule): re
     `if ${needsAll ? 'allof' : 'anyof'} (${tests.join(', ')}) {`,
     ...(marksRead ? ['  addflag "\\\\Seen";'] : []),
     ...(flags ? ['  addflag "\\\\Flagged";'] : []),
-    ...(folder === null ? [] : [`  fileinto :create ${quoted(folder)};`]),
+    ...(folder === null ? [] : [`  fileinto :create ${byId}${quoted(folder)};`]),
+    ...forwardTo.map((to) => `  redirect :copy ${quoted(to)};`),
     '  stop;',
     '}',
   ];

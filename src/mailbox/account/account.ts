@@ -10,6 +10,7 @@
  * Each session has its own. The open folder (folder-view.ts), the folder list (folder-list.ts), search
  * (folder-search.ts), and sorting and threading (folder-order.ts) build on it.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import { areSeparated, type Customers } from '../../mail/customers.ts';
@@ -41,6 +42,7 @@ import type { MessageEdit } from '../../store/messages/edit-messages.ts';
 import { type FolderPlace, nameOfFolder, placeOfName } from '../../store/sharing/other-users.ts';
 import { hasAll, notPermitted, settableFlags } from '../../store/sharing/rights.ts';
 import type { SearchReader } from './large-message-search.ts';
+import { updateRuleFolders } from './rule-folders.ts';
 import { AccountScripts } from './scripts.ts';
 import type { SessionScheduler } from './session-scheduler.ts';
 import { TimeSlice } from './time-slice.ts';
@@ -258,7 +260,9 @@ export class Account {
       );
     // Renaming INBOX moves its messages away, which only the owner may do.
     if (source.name === INBOX && source.mailboxId !== this.mailboxId) throw notPermitted();
+    await updateRuleFolders(this.#store, source.mailboxId);
     await this.#store.renameFolder(source.mailboxId, source.name, place.name, once);
+    await updateRuleFolders(this.#store, source.mailboxId);
   }
 
   async deleteFolder(folder: Folder, once?: IdempotencyKey): Promise<void> {

@@ -1,4 +1,5 @@
 /** Folder, message and thread ids for all protocols (RFC 8474 1): a letter, then hex, as section 8.1 advises. */
+import { printFolderId } from '../../mail/mailbox-name.ts';
 import type { MessageIdentity } from '../../mail/message/identity.ts';
 import type { Folder, Mailbox } from '../../store/mail-store.ts';
 import type { MailQueries } from './account.ts';
@@ -8,7 +9,10 @@ export type NamedFolder = Pick<Folder, 'mailboxId' | 'uidValidity'> & Partial<Pi
 export type ObjectKey = keyof MessageIdentity;
 
 /** A folder keeps its own UIDVALIDITY when it is renamed and when its mailbox moves, and no other one there has it. */
-export function folderObjectId(store: MailQueries, { id = 0, mailboxId, uidValidity }: NamedFolder): string {
+export function folderObjectId(
+  store: Pick<MailQueries, 'imported' | 'mailboxById'>,
+  { id = 0, mailboxId, uidValidity }: NamedFolder,
+): string {
   const own = store.imported.rows.ownValidity({ id, mailboxId, uidValidity });
   return printFolderId(store.mailboxById(mailboxId)?.guid ?? '', own);
 }
@@ -17,10 +21,6 @@ export function folderObjectId(store: MailQueries, { id = 0, mailboxId, uidValid
 export function folderObjectIds(store: MailQueries, mailbox: Mailbox, folders: readonly Folder[]): Map<number, string> {
   const withOwn = store.imported.rows.withOwnValidity(folders);
   return new Map(withOwn.map(({ id, uidValidity }) => [id, printFolderId(mailbox.guid, uidValidity)]));
-}
-
-function printFolderId(mailboxGuid: string, ownValidity: number): string {
-  return `F${mailboxGuid}-${ownValidity.toString(16)}`;
 }
 
 /** Problem('BodyNotFound' | 'BodyDamaged') */

@@ -1,15 +1,18 @@
 /** Handles the requests about Sieve scripts (copy-api/rule-methods.ts). */
 
+import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { parseAddress } from '../../mail/address.ts';
 import { senderListsPart } from '../../mail/policy/sender-lists.ts';
+import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { shown } from '../../mail/sieve/script-error.ts';
 import { type ScriptSet, scriptCalled, withActive, withoutScript, withScript } from '../../mail/sieve/script-set.ts';
 import {
   type Absence,
   NO_RULES,
+  newForwardingRules,
   readSimpleRules,
   type SimpleRules,
   simpleRuleLimits,
@@ -21,6 +24,7 @@ import { isInSite } from '../../mail/transit/site.ts';
 import type { Mailbox } from '../../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../../store/mailbox-state.ts';
 import type { ChangeSource } from '../../store/notices/notice-text.ts';
+import { folderFollower } from '../account/rule-folders.ts';
 import { type CopyHandler, type CopyStore, committed, given, mailboxAt, noMailbox, type Served } from '../committed.ts';
 
 export const ruleHandlers: readonly CopyHandler[] = [
@@ -45,7 +49,8 @@ export const ruleHandlers: readonly CopyHandler[] = [
   committed(ruleMethods.simpleRules, (store, { address }) => {
     const id = idOf(store, address);
     const { rules, other = null } = readSimpleRules(store.scripts.of(id));
-    return { rules, other, redirectsOutside: store.scripts.redirectsOutside(id) };
+    const followed = rules.rules.map(folderFollower(store, id));
+    return { rules: { ...rules, rules: followed }, other, redirectsOutside: store.scripts.redirectsOutside(id) };
   }),
   committed(ruleMethods.setSimpleRules, (store, { address, absence, ...parts }, served) => {
     const mailbox = personAt(store, address);
@@ -55,7 +60,10 @@ export const ruleHandlers: readonly CopyHandler[] = [
       // A thief may have written the revoked reply, so a new one inherits nothing from it.
       const kept = absence?.internal !== undefined && wasAbsenceRevoked(scripts) ? NO_RULES.absence : before.absence;
       const note = absence && checked({ ...kept, ...given(absence), domains: domainsOf(store, mailbox) });
-      return withSimpleRules(scripts, { ...before, ...given(parts), absence: note ?? before.absence });
+      const rules = parts.rules?.map(folderFollower(store, mailbox.id)) ?? before.rules;
+      const after = { ...before, ...given(parts), rules, absence: note ?? before.absence };
+      checkForwardingRules(served, mailbox, before, after);
+      return withSimpleRules(scripts, after);
     };
     return store.scripts.change(mailbox.id, next, served.source);
   }),
@@ -106,7 +114,25 @@ function checked(absence: Absence): Absence {
   return absence;
 }
 
-function checkForwarding({ store, site }: Served, mailbox: Mailbox, { to }: SimpleRules['forwarding']): void {
+/** A rule that is unchanged passes, so that a later ban on forwarding does not block changes to other rules. */
+function checkForwardingRules(served: Served, mailbox: Mailbox, before: SimpleRules, after: SimpleRules): void {
+  if (served.store.formatLevel < neededLevel.ruleTargets && after.rules.some(({ forwardTo }) => forwardTo))
+    throw new Problem(
+      'FormatLevelTooLow',
+      `Cannot forward by a rule: that needs format level ${neededLevel.ruleTargets}. An administrator must run Set-ClusterVersion.`,
+    );
+  for (const { forwardTo: to = [] } of newForwardingRules(before.rules, after.rules))
+    checkForwarding(served, mailbox, { to });
+  const always = after.forwarding.isOn ? after.forwarding.to : [];
+  const exceeds = (to: readonly string[]) => new Set([...always, ...to]).size > sieveLimits.redirects;
+  if (after.rules.some(({ isOn, forwardTo = [] }) => isOn && exceeds(forwardTo)))
+    throw new Problem(
+      'RuleInvalid',
+      `Cannot forward mail: a rule and the forwarding together have over ${sieveLimits.redirects} addresses. Remove some.`,
+    );
+}
+
+function checkForwarding({ store, site }: Served, mailbox: Mailbox, { to }: { readonly to: readonly string[] }): void {
   const refuse = (why: string): never => {
     throw new Problem('RuleInvalid', `Cannot forward mail: ${why}.`);
   };

@@ -18,7 +18,7 @@ import type { MailSite } from '../../mail/transit/site.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { ALL_MAILBOXES } from '../mailbox-state.ts';
 import { noteOfMark } from './marks.ts';
-import { ScriptFolders } from './script-folders.ts';
+import { folderNamesById, ScriptFolders } from './script-folders.ts';
 import type { StoredScripts } from './scripts.ts';
 
 /** One mailbox that gets the message. */
@@ -135,6 +135,7 @@ export class DeliveryScripts {
       this.#budget.charge(steps);
       return answer();
     };
+    let namesById: ReadonlyMap<string, string> | undefined;
     let uses: ReadonlySet<string | undefined> | undefined;
     return {
       message: this.#message,
@@ -155,6 +156,11 @@ export class DeliveryScripts {
         uses ??= new Set(state.queries.folders(mailboxId).map(({ specialUse }) => specialUse?.toLowerCase()));
         return uses.has(use.toLowerCase());
       },
+      folderWithId: (id) =>
+        asked(STEPS_FOR_A_QUERY + id.length, () => {
+          namesById ??= folderNamesById(state.queries, mailboxId);
+          return namesById.get(id);
+        }),
       hasSeen: (id, seconds) => {
         // In async mode it comes back under another id, and would be a duplicate of itself.
         if (isKeeper) return false;

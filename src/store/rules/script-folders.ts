@@ -4,7 +4,7 @@
  */
 import { neededLevel } from '../../base/format-levels.ts';
 import { areSeparated } from '../../mail/customers.ts';
-import { isOthers, normaliseMailboxName, parentNames } from '../../mail/mailbox-name.ts';
+import { isOthers, normaliseMailboxName, parentNames, printFolderId } from '../../mail/mailbox-name.ts';
 import type { MailSite } from '../../mail/transit/site.ts';
 import type { Folder } from '../mail-store.ts';
 import { ALL_RIGHTS } from '../mailbox-state.ts';
@@ -12,6 +12,13 @@ import type { PlanContext } from '../messages/plan-folders.ts';
 import { rightsOf } from '../sharing/folder-rights.ts';
 import { type FolderPlace, placeOfName } from '../sharing/other-users.ts';
 import { hasAll } from '../sharing/rights.ts';
+
+/** The mailbox's own folders, by their MAILBOXID. */
+export function folderNamesById(queries: PlanContext['queries'], mailboxId: number): ReadonlyMap<string, string> {
+  const guid = queries.mailboxById(mailboxId)?.guid ?? '';
+  const folders = queries.imported.withOwnValidity(queries.folders(mailboxId));
+  return new Map(folders.map(({ uidValidity, name }) => [printFolderId(guid, uidValidity), name]));
+}
 
 export class ScriptFolders {
   readonly #present: PlanContext;

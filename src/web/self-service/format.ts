@@ -18,3 +18,8 @@ export function localText(ms: number | null): string {
 export function msOf(local: string): number | null {
   return local === '' ? null : new Date(local).getTime();
 }
+
+/** The addresses that a user has typed into one field. */
+export function addressesIn(text: string): string[] {
+  return [...new Set(text.split(/[\s,;]+/).filter(Boolean))];
+}

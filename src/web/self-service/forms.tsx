@@ -18,7 +18,7 @@ interface FieldProps<T> {
 }
 
 interface TextProps extends FieldProps<string> {
-  readonly type?: 'text' | 'password' | 'datetime-local';
+  readonly type?: 'text' | 'password' | 'date' | 'datetime-local';
   /** With it, it takes several lines. */
   readonly rows?: number;
   readonly required?: boolean;

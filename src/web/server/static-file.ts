@@ -4,9 +4,12 @@ import { promisify } from 'node:util';
 import { brotliCompress, constants, gzip } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 
+/** Quality 10 saves 7% of a page, and delays only a process's first visitor. For the PDF viewer it is too slow. */
+const qualityFor = (text: string): number => (text.length < 1_000_000 ? 10 : 6);
+
 const compressors = {
-  // The default quality of 11 would delay the first visitor by about a second.
-  br: (text: string) => promisify(brotliCompress)(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } }),
+  br: (text: string) =>
+    promisify(brotliCompress)(text, { params: { [constants.BROTLI_PARAM_QUALITY]: qualityFor(text) } }),
   gzip: (text: string) => promisify(gzip)(text),
 };
 

@@ -26,6 +26,7 @@ export function tryScript(
     budget: new Budget(),
     script: () => undefined,
     specialUseOf: (folder) => ({ INBOX: '', Junk: '\\Junk' })[folder],
+    folderWithId: (id) => (id === 'Fjunk' ? 'Junk' : undefined),
     hasSpecialUse: (use) => use === '\\Junk',
     hasSeen: () => false,
     ...given,

@@ -61,6 +61,7 @@ export const t = defineTexts({
     (rules: string) => `${rules}, dazu ein Skript eines anderen Programms`,
   ],
   toAddresses: [(to: string) => `To ${to}`, (to: string) => `An ${to}`],
+  forwardedByRules: ['Forwarding by rules', 'Weiterleitung durch Regeln'],
   setByAdministrator: ['Set by your administrator', 'Vom Administrator festgelegt'],
   forwardedTo: [(to: string) => `Mail is forwarded to ${to}`, (to: string) => `E-Mails werden an ${to} weitergeleitet`],
   space: ['Space', 'Speicherplatz'],

@@ -1,6 +1,7 @@
 /** Forwarding of all new mail. The server decides which addresses are allowed; the page only says it beforehand. */
 import { PageHead } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/settings.ts';
+import { addressesIn } from '../format.ts';
 import { Answered, CheckField, Form, TextField, useConfirmation, useFields } from '../forms.tsx';
 import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { useAnswer, useChange } from '../state.ts';
@@ -24,7 +25,7 @@ function ForwardingForm({ mailbox, answer }: { mailbox: Mailbox; answer: OutputO
   const { values, field } = useFields({ ...rules.forwarding, to: rules.forwarding.to.join(', ') });
   const change = useChange();
   const save = async (): Promise<string> => {
-    const to = [...new Set(values.to.split(/[\s,;]+/).filter(Boolean))];
+    const to = addressesIn(values.to);
     await ask('set-forwarding', { ...values, to, ...confirmation.take() });
     return values.isOn ? t.forwardingOn(to.join(', ')) : t.forwardingOff;
   };

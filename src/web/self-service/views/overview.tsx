@@ -42,12 +42,14 @@ function NewMail({ answer, forwardedTo }: { answer: OutputOf<'rules'>; forwarded
   const { absence, forwarding, rules } = answer.rules;
   const active = rules.filter(({ isOn }) => isOn).length;
   const own = t.activeRules(active);
+  const byRules = [...new Set(rules.flatMap(({ isOn, forwardTo = [] }) => (isOn ? forwardTo : [])))];
   return (
     <Facts
       facts={{
         [t.replies]: <a href="#replies">{absenceInWords(absence)}</a>,
         [t.rules]: <a href="#rules">{answer.other === null ? own : t.andOtherScript(own)}</a>,
         [t.forwarding]: <a href="#forwarding">{forwarding.isOn ? t.toAddresses(forwarding.to.join(', ')) : t.off}</a>,
+        ...(byRules.length > 0 && { [t.forwardedByRules]: <a href="#rules">{t.toAddresses(byRules.join(', '))}</a> }),
         ...(forwardedTo !== null && { [t.setByAdministrator]: t.forwardedTo(forwardedTo) }),
       }}
     />

@@ -1,9 +1,12 @@
 /** One simple rule: as a form, and as a sentence. */
 import { useState } from 'preact/hooks';
+import { useBackButton } from '../../parts/back-button.ts';
 import { PageHead } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/rules.ts';
-import { CheckField, ChoiceField, Form, TextField, useFields } from '../forms.tsx';
-import type { OutputOf } from '../server.ts';
+import { t as settings } from '../../parts/texts/settings.ts';
+import { addressesIn } from '../format.ts';
+import { CheckField, ChoiceField, Form, TextField, useConfirmation, useFields } from '../forms.tsx';
+import type { Mailbox, OutputOf } from '../server.ts';
 import { type Change, useAnswer } from '../state.ts';
 
 type Answer = OutputOf<'rules'>;
@@ -31,36 +34,53 @@ const fields: Readonly<Record<Condition['field'], string>> = {
 const tests: Readonly<Record<Condition['test'], string>> = { contains: t.contains, lacks: t.lacks };
 const choicesOf = <T extends string>(titles: Readonly<Record<T, string>>) => Object.entries(titles) as [T, string][];
 
-export function ruleInWords({ conditions, needsAll, folder, marksRead, flags }: Rule): string {
+export function ruleInWords({ conditions, needsAll, folder, marksRead, flags, forwardTo }: Rule): string {
   const wanted = conditions.map(({ field, test, text }) => `${fields[field]} ${tests[test]} ${t.quoted(text)}`);
   const done = [folder === null ? t.keepsInInbox : t.movesTo(folder), marksRead && t.marksRead, flags && t.flags];
+  if (forwardTo?.length) done.push(t.forwardsTo(forwardTo.join(', ')));
   return `${wanted.join(needsAll ? t.and : t.or)}: ${done.filter(Boolean).join(', ')}`;
 }
 
 interface RuleFormProps {
   readonly rule: Rule;
-  readonly limits: Answer['limits'];
+  readonly answer: Answer;
+  readonly mailbox: Mailbox;
   readonly change: Change;
-  readonly onSave: (rule: Rule) => Promise<string>;
+  readonly onSave: (rule: Rule, confirmation: { password?: string }) => Promise<string>;
   readonly onCancel: () => void;
 }
 
-export function RuleForm({ rule, limits, change, onSave, onCancel }: RuleFormProps) {
-  const { values, field } = useFields(rule);
+export function RuleForm({ rule, answer, mailbox, change, onSave, onCancel }: RuleFormProps) {
+  const { limits, redirectsOutside } = answer;
+  const { values, field } = useFields({ ...rule, forwardTo: rule.forwardTo?.join(', ') ?? '' });
+  const confirmation = useConfirmation(mailbox);
+  const to = addressesIn(values.forwardTo);
+  const save = (): Promise<string> => {
+    const folderId = values.folder === rule.folder ? rule.folderId : undefined;
+    return onSave({ ...values, folderId, forwardTo: to.length > 0 ? to : undefined }, confirmation.take());
+  };
+  useBackButton(true, onCancel);
   return (
     <>
       <PageHead title={rule === NEW_RULE ? t.newRule : t.editRule} />
       <div class="panel">
-        <Form change={change} button={t.save} onSubmit={() => onSave(values)} onCancel={onCancel}>
+        <Form change={change} button={t.save} onSubmit={save} onCancel={onCancel}>
           <TextField label={t.name} required maxLength={limits.lineCharacters} {...field('name')} />
           <Conditions limits={limits} {...field('conditions')} />
           {values.conditions.length > 1 && (
             <CheckField label={t.needsAll} help={t.needsAllHelp} {...field('needsAll')} />
           )}
           <FolderField {...field('folder')} />
+          <TextField
+            label={t.forwardTo}
+            help={redirectsOutside ? t.forwardHelp : `${t.forwardHelp} ${settings.onlyInternal}`}
+            isLiteral
+            {...field('forwardTo')}
+          />
           <CheckField label={t.markRead} {...field('marksRead')} />
           <CheckField label={t.flag} {...field('flags')} />
           <CheckField label={t.isOn} {...field('isOn')} />
+          {values.isOn && to.length > 0 && confirmation.field}
         </Form>
       </div>
     </>

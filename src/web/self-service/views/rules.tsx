@@ -5,12 +5,12 @@ import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/layout.tsx';
 import { t } from '../../parts/texts/rules.ts';
 import { Answered, Outcome, RemoveButton } from '../forms.tsx';
-import { ask, type OutputOf } from '../server.ts';
+import { ask, type Mailbox, type OutputOf } from '../server.ts';
 import { type Change, useAnswer, useChange } from '../state.ts';
 import { OtherScript } from './other-script.tsx';
 import { NEW_RULE, type Rule, RuleForm, ruleInWords } from './rule-form.tsx';
 
-export function RulesView() {
+export function RulesView({ mailbox }: { mailbox: Mailbox }) {
   const asked = useAnswer('rules');
   const change = useChange(asked.reload);
   // Its place in the list; that of a new one is behind the last.
@@ -22,15 +22,16 @@ export function RulesView() {
   const { answer } = asked;
   if (answer !== undefined && edited !== undefined) {
     const { rules } = answer.rules;
-    const save = async (rule: Rule): Promise<string> => {
-      await ask('set-rules', { rules: rules.toSpliced(edited, 1, rule) });
+    const save = async (rule: Rule, confirmation: { password?: string }): Promise<string> => {
+      await ask('set-rules', { rules: rules.toSpliced(edited, 1, rule), ...confirmation });
       setEdited(undefined);
       return t.saved;
     };
     return (
       <RuleForm
         rule={rules[edited] ?? NEW_RULE}
-        limits={answer.limits}
+        answer={answer}
+        mailbox={mailbox}
         change={change}
         onSave={save}
         onCancel={() => edit()}

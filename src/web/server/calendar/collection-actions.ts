@@ -12,6 +12,7 @@ export interface Collection extends CollectionRef {
   readonly colour: string | null;
   readonly access: AccessLevel;
   readonly isOwn: boolean;
+  readonly isRoom: boolean;
   readonly ownerName: string;
   readonly ownerAddress: string;
   /** It changes whenever an object does. */
@@ -37,8 +38,11 @@ export const collectionActions = {
       ...each,
       properties: { ...each.properties, ...personal[at] },
     }));
-    const collections = [...home.collections, ...coloured].flatMap((each) => shown(each, user.guid));
-    return { collections, isComplete: shared.isComplete };
+    const all = [...home.collections, ...coloured];
+    const collections = all.flatMap((each) => shown(each, user.guid, 'VEVENT'));
+    const calendars = all.filter(({ kind, access }) => kind === 'calendar' && access !== 'freeBusy');
+    const taskLists = calendars.flatMap((each) => (each.owner.type === 'room' ? [] : shown(each, user.guid, 'VTODO')));
+    return { collections, taskLists, isComplete: shared.isComplete };
   }),
   /** The page chooses a random name, so a collection that exists is the result of an earlier attempt. */
   'create-collection': action({ collection: collectionRef, ...appearance }, async (visit, { collection, ...given }) => {
@@ -64,11 +68,20 @@ export const collectionActions = {
   }),
 };
 
-/** The webmail shows no tasks, so it omits a calendar that holds only those. */
-function shown({ kind, name, owner, properties, access, syncToken }: ListedCollection, userGuid: string): Collection[] {
-  const { displayName = name, colour = '', components = 'VEVENT' } = properties;
-  if (kind === 'scheduling' || (kind === 'calendar' && !components.includes('VEVENT'))) return [];
-  const owned = { owner: owner.guid, isOwn: owner.guid === userGuid, ownerAddress: owner.address };
+/** It omits a calendar that cannot hold `component`. */
+function shown(
+  { kind, name, owner, properties, access, syncToken }: ListedCollection,
+  userGuid: string,
+  component: string,
+): Collection[] {
+  const { displayName = name, colour = '', components = component } = properties;
+  if (kind === 'scheduling' || (kind === 'calendar' && !components.includes(component))) return [];
+  const owned = {
+    owner: owner.guid,
+    isOwn: owner.guid === userGuid,
+    isRoom: owner.type === 'room',
+    ownerAddress: owner.address,
+  };
   // Apple's clients append an alpha value.
   const rgb = /^#[\da-f]{6}/i.exec(colour)?.[0].toLowerCase() ?? null;
   return [

@@ -1,12 +1,14 @@
 /** The webmail's actions for events and collections, on two storage groups in memory. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { Problem } from '../../../base/problem.ts';
 import { DAY_MS, HOUR_MS } from '../../../base/units.ts';
 import { eventText, readAll, targetOf } from '../../../dav/testing/dav-world.ts';
 import { DEFAULT_CALENDAR } from '../../../mail/collection-names.ts';
 import { startActionWorld } from '../contacts/testing/action-world.ts';
 import { collectionActions } from './collection-actions.ts';
 import { eventActions as actions } from './event-actions.ts';
+import { labelActions } from './label-actions.ts';
 import { calendarActionLimits as limits } from './limits.ts';
 
 const MONDAY_MS = Date.UTC(2027, 0, 4, 9);
@@ -125,4 +127,74 @@ test('event actions: a meeting names the user with a tagged address: it is an in
   const { put, list } = await start(t);
   await put('m', 'ORGANIZER:mailto:mara@c.test', 'ATTENDEE:mailto:anna+club@a.test');
   assert.partialDeepStrictEqual((await list()).events, [{ isInvitation: true, state: 'unanswered' }]);
+});
+
+test('event actions: this and following, stopped after each write and repeated: leaves two series', async (t) => {
+  for (const writes of [1, 2, 3]) {
+    const { world, anna, run, event, list, save } = await start(t);
+    const { version } = await save('a', null, {
+      changes: { time: hourAt(MONDAY_MS), repeat: { ...repeat, count: 4 } },
+    });
+    const recurrenceIdMs = MONDAY_MS + 14 * DAY_MS;
+    const changes = { time: hourAt(recurrenceIdMs + HOUR_MS) };
+    const request = { ...event, scope: 'following', key: keyOf('b'), version, recurrenceIdMs, changes };
+    let left = writes;
+    const call: typeof world.client.call = async (name, given) => {
+      const response = await world.client.call(name, given);
+      if (name === 'put' && --left === 0) throw new Error('The front end has stopped.');
+      return response;
+    };
+    await assert.rejects(
+      run(anna, actions['save-event'], request, { dav: { call, freeBusy: async () => [] } }),
+      /stopped/,
+    );
+    await run(anna, actions['save-event'], request);
+    const found = (await list()).events.map(({ startMs, state }) => `${(startMs - MONDAY_MS) / HOUR_MS} ${state}`);
+    assert.deepEqual(found.toSorted(), ['0 confirmed', '168 confirmed', '337 confirmed', '505 confirmed']);
+    await assert.rejects(run(anna, actions['save-event'], { ...request, key: keyOf('c') }), { code: 'EventChanged' });
+    assert.equal((await readAll(world, targetOf(anna))).length, 2);
+  }
+});
+
+test('event actions: this and following, and the later part is refused: the series is whole again', async (t) => {
+  const { world, anna, run, event, list, save } = await start(t);
+  const { version } = await save('a', null, { changes: { time: hourAt(MONDAY_MS), repeat } });
+  const following = { scope: 'following', recurrenceIdMs: MONDAY_MS + 7 * DAY_MS, changes: { title: 'New' } };
+  let puts = 0;
+  const call: typeof world.client.call = async (name, given) => {
+    if (name === 'put' && ++puts === 3) throw new Problem('RoomBooked', 'Cannot book the room.');
+    return await world.client.call(name, given);
+  };
+  const [request, dav] = [
+    { ...event, ...following, key: keyOf('b'), version },
+    { call, freeBusy: async () => [] },
+  ];
+  await assert.rejects(run(anna, actions['save-event'], request, { dav }), { code: 'RoomBooked' });
+  assert.deepEqual(
+    (await list()).events.map(({ name, title }) => name + title),
+    ['new.ics', 'new.ics'],
+  );
+});
+
+test('event actions: a listing: names rooms that declined and attendees who were not reached', async (t) => {
+  const { put, list } = await start(t);
+  const attendee = (parameters: string, name: string) =>
+    `ATTENDEE;SCHEDULE-AGENT=CLIENT;${parameters}:mailto:${name}@c.test`;
+  const statuses = ['1.1', '3.7', '5.1', '5.3'].map((status) => attendee(`SCHEDULE-STATUS=${status}`, status));
+  const declined = [attendee('CUTYPE=ROOM;PARTSTAT=DECLINED', 'room'), attendee('PARTSTAT=DECLINED', 'person')];
+  await put('m', 'ORGANIZER:mailto:anna@a.test', ...statuses, ...declined);
+  const absentees = (await list()).events[0]?.absentees.map(({ address, failure }) => [address.split('@')[0], failure]);
+  assert.deepEqual(absentees?.flat(), ['3.7', 'unknown', '5.1', undefined, '5.3', 'refused', 'room', undefined]);
+});
+
+test('label actions: labels: are each kept, renamed and deleted alone, per user and up to their limit', async (t) => {
+  const { anna, ben, run } = await start(t);
+  const save = (keyword: string, name: string) =>
+    run(anna, labelActions['save-label'], { keyword, name, colour: '#000000' });
+  for (let at = 0; at < limits.labels; at++) await save(`k${at}`, 'Name');
+  await assert.rejects(save('more', 'More'), /you have 50 already/);
+  await save('k1', '"Büro"');
+  const [first, ...others] = await run(anna, labelActions['delete-label'], { keyword: 'k0' });
+  assert.deepEqual([first, others.length], [{ keyword: 'k1', name: '"Büro"', colour: '#000000' }, limits.labels - 2]);
+  assert.deepEqual(await run(ben, labelActions.labels, {}), []);
 });

@@ -1,4 +1,4 @@
-/** The webmail's actions for events. All can be repeated. The iCalendar libraries are loaded on first use. */
+/** The webmail's actions for events and tasks. All can be repeated. The iCalendar libraries are loaded on first use. */
 import { list, text } from '../../../base/wire/schemas.ts';
 import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 import { action, davUser } from './dav-user.ts';
@@ -7,13 +7,23 @@ import { calendarActionLimits as limits } from './limits.ts';
 
 const reading = () => import('./read-events.ts');
 const writing = () => import('./write-events.ts');
+const splitting = () => import('./split-event.ts');
+const tasks = () => import('./tasks.ts');
 
 export const eventActions = {
   events: action(requests.list, async (visit, given) => (await reading()).listEvents(visit, given)),
   event: action(requests.read, async (visit, given) => (await reading()).eventDetails(visit, given)),
-  'save-event': action(requests.save, async (visit, given) => (await writing()).saveEvent(visit, given)),
+  'save-event': action(requests.save, async (visit, given) =>
+    given.scope === 'following'
+      ? (await splitting()).saveFollowing(visit, given)
+      : (await writing()).saveEvent(visit, given),
+  ),
   'delete-event': action(requests.remove, async (visit, given) => (await writing()).deleteEvent(visit, given)),
   'answer-event': action(requests.respond, async (visit, given) => (await writing()).answerEvent(visit, given)),
+
+  tasks: action(requests.listTasks, async (visit, given) => (await tasks()).listTasks(visit, given)),
+  'save-task': action(requests.saveTask, async (visit, given) => (await tasks()).saveTask(visit, given)),
+  'delete-task': action(requests.removeTask, async (visit, given) => (await tasks()).deleteTask(visit, given)),
 
   /** In the order of the addresses. */
   availability: action(

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import type { Checked } from '../../../base/wire/method.ts';
 import { text } from '../../../base/wire/schemas.ts';
-import { eventChanges, instant } from '../../../calendar/editing/fields.ts';
+import { eventChanges, instant, taskChanges } from '../../../calendar/editing/fields.ts';
 import { collectionRef, idempotencyKey } from './dav-user.ts';
 import { calendarActionLimits as limits } from './limits.ts';
 
@@ -25,12 +25,16 @@ export const eventRequests = {
     ...change,
     /** Null creates the event. Its name is then a random UID and ".ics". */
     version: v.nullable(change.version),
-    scope: v.picklist(['occurrence', 'series']),
+    /** With 'following' the event is split, and the later part is named after `key`. */
+    scope: v.picklist(['occurrence', 'following', 'series']),
     changes: eventChanges,
     /** The name of another calendar of the same owner. */
     moveTo: v.optional(collectionRef.entries.name),
   },
   remove: { ...change, scope: v.picklist(['occurrence', 'following', 'series']) },
+  listTasks: calendar,
+  saveTask: { ...change, version: v.nullable(change.version), changes: taskChanges },
+  removeTask: change,
   respond: { ...occurrence, key: idempotencyKey, answer: v.picklist(['ACCEPTED', 'TENTATIVE', 'DECLINED']) },
 };
 

@@ -13,6 +13,17 @@ export const calendarActionLimits = {
   shownCharacters: 200,
   /** Replies may rewrite a meeting between the read and the write of a change. */
   writeAttempts: 5,
+  /** After a series is split: how often and at which interval its rooms are asked whether they are free again. */
+  roomPolls: 25,
+  roomPollMs: 200,
+  /** Of one list: the open tasks, the most recently changed of the completed ones, and the length of each text. */
+  openTasks: 1_000,
+  doneTasks: 100,
+  taskCharacters: 5_000,
+  /** The missing attendees that a listing names for one event. */
+  absentees: 5,
   availabilityAddresses: 50,
   rooms: 100,
+  labels: 50,
+  labelCharacters: 40,
 } as const;

@@ -4,15 +4,17 @@ import { isProblem, Problem } from '../../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject } from '../../../calendar/calendar-object.ts';
 import type { Editor } from '../../../calendar/editing/edit-event.ts';
 import { knownZone } from '../../../calendar/editing/event-times.ts';
-import { alarmReader, isPrivate, readEvent, standingOf } from '../../../calendar/editing/read-event.ts';
+import type { Attendee } from '../../../calendar/editing/fields.ts';
+import { alarmReader, attendeeOf, isPrivate, readEvent, standingOf } from '../../../calendar/editing/read-event.ts';
+import { followingPart } from '../../../calendar/editing/split-series.ts';
 import type { TimeRange } from '../../../calendar/filter-schema.ts';
-import { type Jcal, jcalOf, textOf } from '../../../calendar/jcal.ts';
+import { type Jcal, jcalOf, propertiesOf, textOf } from '../../../calendar/jcal.ts';
 import { occurrences } from '../../../calendar/occurrences.ts';
 import type { Zone } from '../../../calendar/zones.ts';
 import type { DavClient } from '../../../dav/front/dav-client.ts';
 import type { ListedObject, Target } from '../../../dav/protocol.ts';
 import type { Visit } from '../self-service/action.ts';
-import { targetOf } from './dav-user.ts';
+import { davUser, targetOf } from './dav-user.ts';
 import type { EventRequest } from './event-requests.ts';
 import { calendarActionLimits as limits } from './limits.ts';
 
@@ -28,9 +30,14 @@ export function versionOf({ etag, scheduleTag }: Pick<ListedObject, 'etag' | 'sc
 
 type StoredEvent = ListedObject & { readonly object: CalendarObject };
 
-export async function findEvent(dav: DavClient, target: Target, name: string): Promise<StoredEvent | undefined> {
+export async function findEvent(
+  dav: DavClient,
+  target: Target,
+  name: string,
+  component = 'VEVENT',
+): Promise<StoredEvent | undefined> {
   const [found] = await dav.call('get', { ...target, names: [name], data: {} });
-  return found?.component === 'VEVENT' ? { ...found, object: parseCalendarObject(found.text ?? '') } : undefined;
+  return found?.component === component ? { ...found, object: parseCalendarObject(found.text ?? '') } : undefined;
 }
 
 export function eventGone(): never {
@@ -39,7 +46,37 @@ export function eventGone(): never {
 
 export async function eventDetails(visit: Visit, { collection, name, recurrenceIdMs, zone }: EventRequest<'read'>) {
   const stored = (await findEvent(visit.dav, targetOf(visit, collection), name)) ?? eventGone();
-  return { version: versionOf(stored), ...readEvent(stored.object, recurrenceIdMs, knownZone(zone)) };
+  const following = recurrenceIdMs === undefined ? null : readFollowing(stored.object, recurrenceIdMs, knownZone(zone));
+  return { version: versionOf(stored), ...readEvent(stored.object, recurrenceIdMs, knownZone(zone)), following };
+}
+
+/** The series from this occurrence on. Null if it cannot be split there. */
+function readFollowing(object: CalendarObject, recurrenceIdMs: number, zone: Zone) {
+  try {
+    return readEvent(followingPart(object, recurrenceIdMs, object.uid, []), undefined, zone).whole;
+  } catch (error) {
+    if (isProblem(error)) return null;
+    throw error;
+  }
+}
+
+/** Tells rooms from people. Many clients do not mark a room with CUTYPE. */
+export async function roomTest(visit: Visit): Promise<(attendee: Attendee) => boolean> {
+  const rooms = await visit.addressList.search(davUser(visit), '', limits.rooms, 'room').catch((error: unknown) => {
+    if (isProblem(error)) return [];
+    throw error;
+  });
+  const addresses = new Set(rooms.map(({ address }) => address.toLowerCase()));
+  return ({ address, isRoom }) => isRoom || addresses.has(address);
+}
+
+/** Leaves the absentees that the organiser must act on: rooms that have declined, and all who were not reached. */
+async function withNotableAbsentees(visit: Visit, events: ReturnType<typeof expand>) {
+  if (events.every(({ absentees }) => absentees.length === 0)) return events;
+  const isRoom = await roomTest(visit);
+  const notable = (absentees: readonly Attendee[]) =>
+    absentees.filter((each) => each.isUndelivered || isRoom(each)).slice(0, limits.absentees);
+  return events.map((event) => ({ ...event, absentees: notable(event.absentees) }));
 }
 
 /** `isComplete` is false if a limit was reached, or a series could not be expanded. */
@@ -50,11 +87,14 @@ export async function listEvents(visit: Visit, { collection, range, zone }: Even
   // By name, because an object that changes during the query comes twice.
   const found = new Map<string, ReturnType<typeof expand>>();
   let [count, failed] = [0, 0];
-  const result = (isComplete: boolean) => ({ events: [...found.values()].flat(), isComplete });
+  const result = async (isComplete: boolean) => ({
+    events: await withNotableAbsentees(visit, [...found.values()].flat()),
+    isComplete,
+  });
   for await (const page of visit.dav.query({ ...target, calendarFilter, zoneName: zone, data: {} })) {
     for (const listed of page) {
       if (found.size >= limits.objects || count >= limits.occurrences || failed >= limits.failedSeries)
-        return result(false);
+        return await result(false);
       await setImmediate();
       try {
         const events = expand(listed, view);
@@ -67,7 +107,7 @@ export async function listEvents(visit: Visit, { collection, range, zone }: Even
       }
     }
   }
-  return result(failed === 0);
+  return await result(failed === 0);
 }
 
 function expand(listed: ListedObject, view: { range: TimeRange; zone: Zone; addresses: readonly string[] }) {
@@ -77,8 +117,14 @@ function expand(listed: ListedObject, view: { range: TimeRange; zone: Zone; addr
   const describe = (event: Jcal) => {
     const shown = (name: string): string => textOf(event, name)?.slice(0, limits.shownCharacters) ?? '';
     const texts = { title: shown('summary'), location: shown('location'), isPrivate: isPrivate(event) };
+    const standing = standingOf(event, addresses);
+    const invited = standing.notifies && standing.state !== 'cancelled' ? propertiesOf(event, 'attendee') : [];
+    const absentees = invited
+      .map(attendeeOf)
+      .filter(({ answer, isUndelivered }) => isUndelivered || answer === 'DECLINED')
+      .map((each) => ({ ...each, name: each.name.slice(0, limits.shownCharacters) }));
     return {
-      common: { ...stored, ...texts, ...standingOf(event, addresses) },
+      common: { ...stored, ...texts, ...standing, absentees },
       alarms: alarmReader(event, view.zone),
     };
   };

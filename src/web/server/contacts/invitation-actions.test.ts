@@ -62,3 +62,35 @@ test('invitation actions: a reply without a time, and one occurrence: are descri
   const { series, recurrenceIdMs, time } = await describe(request('RECURRENCE-ID:20270103T090000Z'));
   assert.deepEqual([series, recurrenceIdMs, time?.startMs], [null, Date.UTC(2027, 0, 3, 9), Date.UTC(2027, 0, 4, 9)]);
 });
+
+test('invitation actions: the first acceptance: adds a reminder, and a later answer does not', async (t) => {
+  const { world, anna, run } = await startActionWorld(t);
+  const answer = async (given: string) => {
+    await run(anna, actions['answer-invitation'], { text: request(), uid: 'm', answer: given, key: given.repeat(2) });
+    return (await readAll(world, targetOf(anna)))[0]!;
+  };
+  assert.doesNotMatch((await answer('DECLINED')).text ?? '', /VALARM/);
+  const { name, text = '' } = await answer('TENTATIVE');
+  assert.match(text, /TRIGGER:-PT15M/);
+  await world.client.call('put', { ...targetOf(anna), name, text: text.replace(/BEGIN:VALARM.*END:VALARM\r\n/s, '') });
+  assert.doesNotMatch((await answer('ACCEPTED')).text ?? '', /VALARM/);
+});
+
+test('invitation actions: a series with exceptions: the card is about the one that changed last', async (t) => {
+  const { anna, run } = await startActionWorld(t);
+  const exception = (day: string, modified: string): string => {
+    const lines = [`RECURRENCE-ID:202701${day}T090000Z`, `DTSTART:202701${day}T140000Z`, `LAST-MODIFIED:${modified}`];
+    return /BEGIN:VEVENT.*END:VEVENT\r\n/s.exec(request(...lines))![0];
+  };
+  const text = request('RRULE:FREQ=WEEKLY', 'LAST-MODIFIED:20261201T000000Z').replace(
+    'END:VCALENDAR',
+    `${exception('18', '20261203T000000Z')}${exception('11', '20261202T000000Z')}$&`,
+  );
+  const movedMs = Date.UTC(2027, 0, 18, 14);
+  const first = await run(anna, actions.invitation, { text, zone });
+  assert.deepEqual([first.recurrenceIdMs, first.changed.map(({ startMs }) => startMs)], [undefined, [movedMs]]);
+  await run(anna, actions['answer-invitation'], { text, uid: 'm', answer: 'ACCEPTED', key: 'a'.repeat(16) });
+  const update = text.replace('ATTENDEE', 'ATTENDEE;PARTSTAT=ACCEPTED');
+  const { time, recurrenceIdMs } = await run(anna, actions.invitation, { text: update, zone });
+  assert.deepEqual([time?.startMs, recurrenceIdMs], [movedMs, Date.UTC(2027, 0, 18, 9)]);
+});

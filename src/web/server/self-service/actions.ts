@@ -13,10 +13,16 @@ import { ownerMethods as methods } from '../../../copy-api/owner-methods.ts';
 import { appToken } from '../../../directory/sign-in/tokens.ts';
 import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 import { listNames } from '../../../mail/policy/sender-lists.ts';
-import { absenceSchema, simpleRuleLimits, simpleRulesSchema } from '../../../mail/sieve/simple-rules.ts';
+import {
+  absenceSchema,
+  newForwardingRules,
+  simpleRuleLimits,
+  simpleRulesSchema,
+} from '../../../mail/sieve/simple-rules.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { collectionActions } from '../calendar/collection-actions.ts';
 import { eventActions } from '../calendar/event-actions.ts';
+import { labelActions } from '../calendar/label-actions.ts';
 import { publishActions } from '../calendar/publish-actions.ts';
 import { contactActions } from '../contacts/contact-actions.ts';
 import { invitationActions } from '../contacts/invitation-actions.ts';
@@ -94,10 +100,18 @@ const mailActions = {
       visit.log('forwarding was set', { ...forwarding, to: forwarding.to.join(', ') });
     },
   ),
-  'set-rules': action({ rules: simpleRulesSchema.entries.rules }, async ({ mailbox, log }, { rules }) => {
-    await mailbox.change(methods.setSimpleRules, { rules });
-    log('rules were set', { rules: rules.length });
-  }),
+  'set-rules': action(
+    { rules: simpleRulesSchema.entries.rules, ...confirmation },
+    async (visit, { rules, password }) => {
+      const { mailbox, log } = visit;
+      const mayForward = rules.some(({ forwardTo }) => forwardTo);
+      const before = mayForward ? (await mailbox.read(methods.simpleRules, {})).rules.rules : [];
+      const to = newForwardingRules(before, rules).flatMap(({ forwardTo = [] }) => forwardTo);
+      if (to.length > 0) await confirm(visit, password);
+      await mailbox.change(methods.setSimpleRules, { rules });
+      log('rules were set', { rules: rules.length, ...(to.length > 0 && { to: to.join(', ') }) });
+    },
+  ),
 
   senders: action({}, ({ mailbox }) => mailbox.read(methods.senderLists, {})),
   'add-senders': action(
@@ -201,6 +215,7 @@ export const actions = {
   ...signInActions,
   ...collectionActions,
   ...eventActions,
+  ...labelActions,
   ...contactActions,
   ...shareActions,
   ...publishActions,

@@ -148,7 +148,7 @@ test("self-service: passkey: an answer counts once, and nobody's question serves
 });
 
 test("self-service: password confirmation: a credential or a forwarding needs the owner's own password", async () => {
-  const { ask, post, enter, isOpen, pageSettings, first, anna, clock, logged } = await pageWorld();
+  const { ask, post, enter, isOpen, pageSettings, first, anna, clock, logged } = await pageWorld(9);
   const session = await enter(ANNA);
   const app = await ask(session, 'add-app-password', { name: 'Phone', password: 'ignored while it is off' });
   pageSettings.confirmsPassword = true;
@@ -169,6 +169,12 @@ test("self-service: password confirmation: a credential or a forwarding needs th
   for (const [name, input] of Object.entries(guarded))
     assert.equal((await post(session, name, { ...input, password: PASSWORD })).statusCode, 200);
   await ask(session, 'set-forwarding', { ...forwarding, isOn: false });
+  const conditions = [{ field: 'from', test: 'contains', text: '@' }] as const;
+  const rule = { name: '', isOn: true, needsAll: true, conditions, folder: null, marksRead: false, flags: false };
+  const rules = [{ ...rule, forwardTo: [BO] }];
+  assert.match((await post(session, 'set-rules', { rules })).body, /PasswordNeeded/);
+  await ask(session, 'set-rules', { rules, password: PASSWORD });
+  await ask(session, 'set-rules', { rules: [...rules, rule] });
   await ask(session, 'remove-app-password', { name: 'Tablet' });
   assert.doesNotMatch(JSON.stringify(logged), new RegExp(`${PASSWORD}|guess`));
 });

@@ -1,0 +1,48 @@
+/**
+ * The webmail's actions for the names and colours of labels. A label itself is a keyword of a message. They are among
+ * the user's personal properties, one for each label, so that two devices do not overwrite each other. All can be
+ * repeated.
+ */
+import * as v from 'valibot';
+import { Problem } from '../../../base/problem.ts';
+import { matching, text } from '../../../base/wire/schemas.ts';
+import { changePersonal, readPersonal } from '../../../dav/front/personal-properties.ts';
+import type { Visit } from '../self-service/action.ts';
+import { action, davUser } from './dav-user.ts';
+import { calendarActionLimits as limits } from './limits.ts';
+
+/** The two exceptions are not valid as keys of an object. */
+const keyword = matching(/^(?!constructor$|prototype$)[a-z\d][a-z\d_]{0,63}$/);
+const name = v.pipe(text(limits.labelCharacters), v.trim(), v.nonEmpty());
+const colour = matching(/^#[\da-f]{6}$/);
+
+const subjectOf = (visit: Visit) => ({ owner: davUser(visit).guid, kind: 'labels' });
+
+async function readLabels(visit: Visit) {
+  const [stored = {}] = await readPersonal(visit.dav, davUser(visit), [subjectOf(visit)]);
+  return Object.entries(stored).map(([key, value]) => ({
+    keyword: key,
+    colour: value.slice(0, 7),
+    name: value.slice(7),
+  }));
+}
+
+async function change(visit: Visit, key: string, value: string | null) {
+  if (await changePersonal(visit.dav, davUser(visit), subjectOf(visit), { [key]: value }))
+    return await readLabels(visit);
+  throw new Problem(
+    'FormatLevelTooLow',
+    'Cannot save the label: that needs format level 9. An administrator must run Set-ClusterVersion.',
+  );
+}
+
+export const labelActions = {
+  labels: action({}, readLabels),
+  'save-label': action({ keyword, name, colour }, async (visit, label) => {
+    const others = (await readLabels(visit)).filter((each) => each.keyword !== label.keyword);
+    if (others.length >= limits.labels)
+      throw new Problem('PropertiesTooLarge', `Cannot add the label: you have ${limits.labels} already. Delete one.`);
+    return await change(visit, label.keyword, label.colour + label.name);
+  }),
+  'delete-label': action({ keyword }, (visit, label) => change(visit, label.keyword, null)),
+};
