@@ -30,6 +30,18 @@ export const limits = {
   queryIds: 20_000,
   pageRows: 30,
   searchCharacters: 500,
+  /** The folders whose order the browser remembers. */
+  sortedFolders: 200,
+  /** The server's bound. */
+  labelCharacters: 40,
+  /** Further labels are in the dialog. */
+  labelsInMenu: 6,
+  rowLabels: 3,
+  /** More messages at once get one notification. An older message is being imported, and gets none. */
+  notifiedEmails: 3,
+  newMailMs: 60 * 60_000,
+  /** How often a visible page asks whether another device has changed labels, automatic replies or the forwarding. */
+  settingsPollMs: 120_000,
   /** Leaving the page needs a confirmation once a change has been unsaved for this long. */
   unsavedWarningMs: 1_000,
   /** How often a visible calendar or address book asks whether it has changed. */

@@ -1,6 +1,6 @@
 /** The mail view: folders, list and conversation, as the URL selects them. */
 
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { Icon } from '../parts/icon.tsx';
 import { t } from '../parts/texts/mail.ts';
 import { cacheOf } from './client/accounts.ts';
@@ -12,11 +12,15 @@ import type { Mailbox } from './client/types.ts';
 import { openComposer } from './compose/composer.tsx';
 import { ScheduledButton } from './compose/scheduled-views.tsx';
 import { AccountFolders } from './folders/account-folders.tsx';
+import { LabelList } from './labels/label-views.tsx';
+import { useLabels } from './labels/labels.ts';
 import { limits } from './limits.ts';
 import { ListController } from './list/list-controller.ts';
 import { ListPane } from './list/list-pane.tsx';
 import { ListWindow } from './list/list-window.ts';
-import { folderScope, parseSearch, type Scope } from './list/search.ts';
+import { folderScope, labelScope, parseSearch, type Scope } from './list/search.ts';
+import { listOptions, sortingOf } from './list/view-menu.tsx';
+import { Banners } from './notices/banners.tsx';
 import { ReaderPane } from './reader-pane.tsx';
 import { showShortcuts } from './shortcut-help.tsx';
 import { SearchBox, TopBar } from './top-bar.tsx';
@@ -33,7 +37,9 @@ export function MailView({ route }: { route: Route }) {
   const accountIds = [...new Set([ownAccountId(), ...mailAccounts])];
   const cache = useObserved(cacheOf(accountIds.find((id) => id === route.account) ?? ownAccountId()));
   const folder = route.folder === undefined ? cache.withRole('inbox') : cache.mailbox(route.folder);
-  const name = route.search ? t.results : folder ? folderName(folder) : t.mail;
+  const label = useLabels().find(({ keyword }) => keyword === route.label);
+  const place = route.label === undefined ? folder && folderName(folder) : (label?.name ?? route.label);
+  const name = route.search ? t.results : (place ?? t.mail);
   const title = cache.accountId === ownAccountId() ? name : `${name} · ${accounts[cache.accountId]?.name}`;
   const drawer = useDrawer();
   const compose = (): void => openComposer({ mode: 'new', accountId: cache.accountId });
@@ -48,6 +54,7 @@ export function MailView({ route }: { route: Route }) {
       <TopBar section="mail" menu={{ label: t.folders, onClick: () => drawer.setIsOpen(!drawer.isOpen) }}>
         <SearchBox route={route} />
       </TopBar>
+      <Banners />
       <nav class="sidebar" aria-label={t.folders} onKeyDown={drawer.onKeyDown}>
         <button type="button" class="primary new-message" onClick={compose}>
           <Icon name="edit" /> {t.compose}
@@ -57,10 +64,11 @@ export function MailView({ route }: { route: Route }) {
             <AccountFolders
               key={id}
               accountId={id}
-              currentId={id === cache.accountId && !route.search ? folder?.id : undefined}
+              currentId={id === cache.accountId && !route.search && !route.label ? folder?.id : undefined}
               onOpen={drawer.close}
             />
           ))}
+          <LabelList route={route} onOpen={drawer.close} />
           <ScheduledButton accountId={cache.accountId} onOpen={drawer.close} />
         </div>
         <button type="button" class="scrim" aria-label={t.closeFolders} onClick={drawer.close} />
@@ -81,9 +89,14 @@ interface PanesProps {
 
 function Content({ folder, ...props }: PanesProps & { folder: Mailbox | undefined }) {
   const { cache, route } = props;
+  useObserved(listOptions);
   if (cache.mailboxes === undefined) return <Pending error={cache.error} onRetry={() => void cache.sync()} />;
   const search = route.search?.slice(0, limits.searchCharacters);
-  const scope = search ? parseSearch(search, cache.mailboxes) : folder && folderScope(folder.id);
+  const scope = search
+    ? parseSearch(search, cache.mailboxes)
+    : route.label
+      ? labelScope(route.label, cache.mailboxes)
+      : folder && folderScope(folder.id);
   if (scope === undefined || (route.account ?? cache.accountId) !== cache.accountId) {
     return (
       <Placeholder icon="folder" title={t.folderGone}>
@@ -100,18 +113,19 @@ function Content({ folder, ...props }: PanesProps & { folder: Mailbox | undefine
 }
 
 function Panes({ cache, scope, route, title }: PanesProps & { scope: Scope }) {
-  const [controller] = useState(() => new ListController(new ListWindow(cache, scope)));
+  const view = { sorting: sortingOf(scope), isThreaded: listOptions.value.isThreaded };
+  const controller = useMemo(() => new ListController(new ListWindow(cache, scope, view)), [JSON.stringify(view)]);
   useObserved(controller);
   useObserved(controller.list);
   useLayoutEffect(() => {
     // Closing a conversation returns the focus to its row.
     if (route.thread === undefined) controller.setCursor(controller.cursorId, true);
     else if (route.thread !== controller.cursorId) controller.setCursor(route.thread);
-  }, [route.thread]);
+  }, [route.thread, controller]);
   return (
     <>
       <ListPane controller={controller} route={route} title={title} />
-      <ReaderPane controller={controller} threadId={route.thread} />
+      <ReaderPane controller={controller} rowKey={route.thread} />
     </>
   );
 }

@@ -7,15 +7,17 @@ import { hasContent } from './client/mail-cache.ts';
 import type { EmailSummary } from './client/types.ts';
 import { ComposerDock } from './compose/composer.tsx';
 import type { MessageActions } from './contracts.ts';
+import { LabelChips } from './labels/label-views.tsx';
 import { ActionBar } from './list/action-bar.tsx';
 import { type ListController, onePane, openThread } from './list/list-controller.ts';
+import { threadIdOf } from './list/row-keys.ts';
 import { NONE } from './list/selection.ts';
 import { visibleEmails } from './list/summary.ts';
 import { Conversation } from './message/conversation.tsx';
 import { IconButton } from './ui/controls.tsx';
 import { Pending, Placeholder } from './ui/placeholder.tsx';
 
-export function ReaderPane({ controller, threadId }: { controller: ListController; threadId: string | undefined }) {
+export function ReaderPane({ controller, rowKey }: { controller: ListController; rowKey: string | undefined }) {
   const { selectedCount } = controller;
   return (
     <section class="reader-pane" aria-label={t.conversation}>
@@ -25,36 +27,36 @@ export function ReaderPane({ controller, threadId }: { controller: ListControlle
             {t.clearSelection}
           </button>
         </Placeholder>
-      ) : threadId === undefined ? (
+      ) : rowKey === undefined ? (
         <Placeholder icon="mailOpen" title={t.nothingOpen}>
           {t.nothingOpenHint}
         </Placeholder>
       ) : (
-        <Reader key={threadId} controller={controller} threadId={threadId} />
+        <Reader key={rowKey} controller={controller} rowKey={rowKey} />
       )}
       <ComposerDock />
     </section>
   );
 }
 
-function Reader({ controller, threadId }: { controller: ListController; threadId: string }) {
+function Reader({ controller, rowKey }: { controller: ListController; rowKey: string }) {
   const { cache, scope, page } = controller.list;
   const body = useRef<HTMLDivElement>(null);
   const [error, setError] = useState<unknown>();
-  const cached = cache.thread(threadId);
+  const cached = controller.list.allOf(rowKey);
   // The list loads only a part of a long conversation. Once it is shown, it stays while further emails load.
   const isShown = useRef(false);
   isShown.current ||= cached?.every(hasContent) ?? false;
   const thread = isShown.current ? cached?.filter(hasContent) : undefined;
   const load = (): void => {
     setError(undefined);
-    cache.loadThreads([threadId]).catch(setError);
+    cache.loadThreads([threadIdOf(rowKey)]).catch(setError);
   };
   useLayoutEffect(load, [cache.revision, cached === undefined]);
   useLayoutEffect(() => {
     if (onePane.matches) body.current?.focus();
   }, []);
-  const matchId = scope.isSearch ? page.rows.find((row) => row.threadId === threadId)?.id : undefined;
+  const matchId = scope.isSearch ? page.rows.find((row) => row.key === rowKey)?.id : undefined;
   const visible = visibleEmails(thread ?? [], scope, cache.mailboxes, matchId);
   // An old link still shows a conversation that is now in the trash.
   const emails = visible.length > 0 ? visible : (thread ?? []);
@@ -73,6 +75,9 @@ function Reader({ controller, threadId }: { controller: ListController; threadId
       <div class="reader-body" ref={body} tabIndex={-1}>
         {thread === undefined && <Pending error={error} onRetry={load} />}
         {thread?.length === 0 && <Placeholder icon="mail" title={t.conversationGone} />}
+        <p class="reader-labels">
+          <LabelChips emails={emails} />
+        </p>
         {emails.length > 0 && (
           <Conversation
             accountId={cache.accountId}

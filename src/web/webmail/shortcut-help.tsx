@@ -1,6 +1,7 @@
 /** The dialog that lists the keyboard shortcuts. */
 import { useState } from 'preact/hooks';
 import { t as common } from '../parts/texts/common.ts';
+import { t as list } from '../parts/texts/list.ts';
 import { actionLabels, t } from '../parts/texts/mail.ts';
 import { CheckField } from '../self-service/forms.tsx';
 import { openDialog } from './ui/dialogs.tsx';
@@ -19,6 +20,7 @@ const mailShortcuts = {
   e: actionLabels.archive,
   '#': actionLabels.delete,
   v: actionLabels.move,
+  l: list.labels,
   '!': actionLabels.junk,
   s: actionLabels.flag,
   m: t.toggleRead,

@@ -17,6 +17,8 @@ import { Composers } from './compose/composer.tsx';
 import { IdentitiesView } from './compose/identities-view.tsx';
 import { ContactsView } from './contacts/contacts-view.tsx';
 import { MailView } from './mail-view.tsx';
+import { announceNewMail } from './notices/new-mail.ts';
+import { ContextMenu } from './ui/context-menu.tsx';
 import { CurrentDialog } from './ui/dialogs.tsx';
 import { Pending } from './ui/placeholder.tsx';
 import { parseRoute, sectionOf } from './ui/routes.ts';
@@ -47,6 +49,7 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
   useLayoutEffect(() => isSignedIn.set(isCurrent), [isCurrent]);
   useLayoutEffect(load, []);
   useLayoutEffect(() => (hasMail ? followChanges() : undefined), [session?.state]);
+  useLayoutEffect(() => (hasMail ? announceNewMail() : undefined), [hasMail]);
   return (
     <>
       {(section === undefined || session === null) && (
@@ -64,6 +67,7 @@ function Page({ mailbox, isCurrent }: { mailbox: Mailbox; isCurrent: boolean }) 
       {hasMail && <Reminders />}
       <Activity />
       <Toasts />
+      <ContextMenu />
       <CurrentDialog />
     </>
   );

@@ -1,6 +1,6 @@
 /** Runs a walk on a small laptop and on a phone, each with its own user. */
 import type { Page } from 'playwright-core';
-import { checkView, PHONE, withWebmail } from './walk.ts';
+import { checkView, LAPTOP, PHONE, withWebmail } from './walk.ts';
 
 export interface Device {
   readonly page: Page;
@@ -15,9 +15,16 @@ export interface Device {
 }
 
 const DEVICES = [
-  ['laptop', 'user1@example.test', 'user2@example.test', { viewport: { width: 1_366, height: 768 } }],
+  ['laptop', 'user1@example.test', 'user2@example.test', { viewport: LAPTOP }],
   ['touch', 'user3@example.test', 'user4@example.test', { viewport: PHONE, isMobile: true, hasTouch: true }],
 ] as const;
+
+/** A phone hides the sidebar behind the header's first button. */
+export async function showSidebar(page: Page): Promise<void> {
+  await page.locator('.top-bar').waitFor();
+  const button = page.locator('[data-drawer=false] .top-bar > button').first();
+  if (page.viewportSize()?.width === PHONE.width && (await button.count()) > 0) await button.click();
+}
 
 export async function onBothDevices(blank: Page, steps: (device: Device) => Promise<void>): Promise<void> {
   for (const [name, user, other, options] of DEVICES) {

@@ -12,6 +12,7 @@ export type Walk = (page: Page, demo: Demo, t: TestContext) => Promise<void>;
 
 export const USER = 'user1@example.test';
 export const DESKTOP = { width: 1_360, height: 850 };
+export const LAPTOP = { width: 1_366, height: 768 };
 export const PHONE = { width: 375, height: 740 };
 
 const screenshotFolder = process.env['HOLDFAST_SCREENSHOTS'];

@@ -32,8 +32,8 @@ export const t = defineTexts({
     'Zurzeit fehlen eventuell freigegebene Kalender.',
   ],
   views: [
-    { day: 'Day', week: 'Week', month: 'Month', agenda: 'Agenda' },
-    { day: 'Tag', week: 'Woche', month: 'Monat', agenda: 'Agenda' },
+    { day: 'Day', week: 'Week', month: 'Month', agenda: 'Agenda', tasks: 'Tasks' },
+    { day: 'Tag', week: 'Woche', month: 'Monat', agenda: 'Agenda', tasks: 'Aufgaben' },
   ],
   today: ['Today', 'Heute'],
   previous: ['Previous', 'Zurück'],
@@ -193,4 +193,34 @@ export const t = defineTexts({
   snooze: [(minutes: number) => `Snooze for ${minutes} minutes`, (minutes: number) => `In ${minutes} Minuten erneut`],
   dismiss: ['Dismiss', 'Schließen'],
   allowNotifications: ['Allow notifications', 'Mitteilungen erlauben'],
+  editFollowing: ['Edit this and following events', 'Diesen und folgende Termine bearbeiten'],
+  failures: [
+    { unknown: 'No such user', refused: 'Refused' },
+    { unknown: 'Unbekannter Empfänger', refused: 'Abgewiesen' },
+  ],
+  roomDeclined: [
+    (name: string) => `${name} has declined and is not booked`,
+    (name: string) => `${name} hat abgelehnt und ist nicht gebucht`,
+  ],
+  notReached: [
+    (name: string) => `The invitation has not reached ${name}`,
+    (name: string) => `Die Einladung hat ${name} nicht erreicht`,
+  ],
+  endsBooking: [
+    'The booking ends, and its organiser is told.',
+    'Die Buchung endet, und der Organisator wird informiert.',
+  ],
+
+  week: [(week: number) => `Week ${week}`, (week: number) => `Kalenderwoche ${week}`],
+  shortWeek: ['W', 'KW'],
+  previousMonth: ['Show the month before', 'Vorherigen Monat zeigen'],
+  nextMonth: ['Show the month after', 'Folgenden Monat zeigen'],
+  print: ['Print', 'Drucken'],
+  others: ['People and rooms', 'Personen und Räume'],
+  addOther: ['Show free/busy times', 'Frei/Gebucht anzeigen'],
+  colleague: ['Colleague', 'Person'],
+  othersUnknown: [
+    (name: string) => `The free/busy times of ${name} are not available.`,
+    (name: string) => `Die Frei/Gebucht-Zeiten von ${name} sind nicht verfügbar.`,
+  ],
 });

@@ -8,6 +8,7 @@ export const t = defineTexts({
   ],
   otherMethod: ['Event', 'Termin'],
   oneOccurrence: ['This concerns one occurrence of a series.', 'Dies betrifft einen Termin einer Serie.'],
+  changed: ['Changed occurrence:', 'Geänderter Termin:'],
   states: [
     {
       cancelled: 'This event has been cancelled.',

@@ -9,6 +9,8 @@ export interface Place {
   readonly folderId: string | undefined;
   /** In the user's own account, a missing Archive, Junk or Trash is created. */
   readonly isOwn: boolean;
+  /** The user has chosen messages, and not conversations. */
+  readonly isPerMessage?: boolean;
 }
 
 export const targetRoles = { archive: 'archive', delete: 'trash', junk: 'junk', notJunk: 'inbox' } as const;
@@ -55,10 +57,15 @@ export function planMark(action: keyof typeof marks, emails: readonly EmailState
   const right = action === 'read' || action === 'unread' ? 'maySetSeen' : 'maySetKeywords';
   const allowed = emails.filter((email) => has(right, place, email));
   const patches = patchesOf(allowed, () => marks[action]);
-  if (action === 'read' || action === 'unflag') return patches;
+  if (action === 'read' || action === 'unflag' || place.isPerMessage) return patches;
   const threads = [...Map.groupBy(allowed, ({ threadId }) => threadId).values()];
   const unmarked = threads.filter((thread) => thread.every(({ id }) => patches.has(id)));
   return new Map(unmarked.map((thread) => [thread.at(-1)!.id, marks[action]]));
+}
+
+export function planLabel(keyword: string, isOn: boolean, emails: readonly EmailState[], place: Place) {
+  const allowed = emails.filter((email) => has('maySetKeywords', place, email));
+  return patchesOf(allowed, () => ({ [`keywords/${keyword}`]: isOn || null }));
 }
 
 /** Moves into and out of Junk also set the keywords of RFC 8621, section 4.1.1. */
@@ -69,7 +76,9 @@ export function planMove(target: Mailbox, emails: readonly EmailState[], place: 
     return isIn('junk', place, email) ? { 'keywords/$junk': null, 'keywords/$notjunk': true } : {};
   };
   const isOutgoing = (email: EmailState): boolean => isIn('sent', place, email) || isIn('drafts', place, email);
-  const received = new Set(emails.filter((email) => !isOutgoing(email)).map(({ threadId }) => threadId));
+  const received = new Set(
+    emails.filter((email) => !place.isPerMessage && !isOutgoing(email)).map(({ threadId }) => threadId),
+  );
   // Filing a search result leaves the user's replies in Sent and Drafts, as filing it from the inbox does.
   const moved = emails.filter(
     (email) => has('mayRemoveItems', place, email) && !(isOutgoing(email) && received.has(email.threadId)),

@@ -1,4 +1,5 @@
 /** Carries out actions on emails: shows the result at once, saves it, and offers undo. */
+import { t as texts } from '../../parts/texts/list.ts';
 import { actionLabels, markedTexts, t } from '../../parts/texts/mail.ts';
 import { ask, errorMessageOf } from '../../self-service/server.ts';
 import { ensureMailbox } from '../client/accounts.ts';
@@ -22,6 +23,7 @@ import {
   leavesNoFolder,
   type Place,
   planDestroy,
+  planLabel,
   planMark,
   planMove,
   targetRoles,
@@ -39,15 +41,22 @@ let closeLastToast: (() => void) | undefined;
 export class Actions {
   readonly #cache: MailCache;
   readonly #folderId: string | undefined;
+  readonly #isPerMessage: boolean;
 
-  constructor(cache: MailCache, folderId: string | undefined) {
+  constructor(cache: MailCache, folderId: string | undefined, isPerMessage = false) {
+    this.#isPerMessage = isPerMessage;
     this.#cache = cache;
     this.#folderId = folderId;
   }
 
   get #place(): Place {
     const { mailboxes = [], accountId } = this.#cache;
-    return { mailboxes, folderId: this.#folderId, isOwn: accountId === ownAccountId() };
+    return {
+      mailboxes,
+      folderId: this.#folderId,
+      isOwn: accountId === ownAccountId(),
+      isPerMessage: this.#isPerMessage,
+    };
   }
 
   can(action: MailAction, emails: readonly EmailState[]): boolean {
@@ -63,6 +72,21 @@ export class Actions {
     if (target === undefined) return false;
     const patches = planMove(target, emails, this.#place);
     return this.#saveWithUndo(patches, t.moved(patches.size, folderName(target)));
+  }
+
+  canLabel(emails: readonly EmailState[]): boolean {
+    return this.can('flag', emails) || this.can('unflag', emails);
+  }
+
+  setLabel({ keyword, name }: { keyword: string; name: string }, isOn: boolean, emails: readonly EmailState[]): void {
+    const text = isOn ? texts.labelAdded(name) : texts.labelRemoved(name);
+    this.#saveWithUndo(planLabel(keyword, isOn, emails, this.#place), text);
+  }
+
+  /** From every message, and without undo. */
+  async clearLabel(keyword: string): Promise<void> {
+    closeLastToast?.();
+    await save(this.#cache, planLabel(keyword, false, await this.collect({ hasKeyword: keyword }), this.#place));
   }
 
   /** For a conversation that was opened: there is no toast. */

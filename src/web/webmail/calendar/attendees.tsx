@@ -28,18 +28,15 @@ export function Person({ name, address, isOptional }: { name: string; address: s
   );
 }
 
-export function AnswerBadge({
-  attendee: { answer, isUndelivered },
-}: {
-  attendee: { answer: string; isUndelivered?: boolean };
-}) {
+type Answer = Pick<Attendee, 'answer'> & Partial<Pick<Attendee, 'isUndelivered' | 'failure'>>;
+
+/** An attendee may have answered an earlier version, and not have got the latest. */
+export function AnswerBadge({ attendee: { answer, isUndelivered, failure } }: { attendee: Answer }) {
   const known = (['ACCEPTED', 'TENTATIVE', 'DECLINED'] as const).find((each) => each === answer);
-  if (known)
-    return (
-      <span class={`badge ${{ ACCEPTED: 'good', TENTATIVE: 'weak', DECLINED: 'bad' }[known]}`}>{t.answers[known]}</span>
-    );
+  if (isUndelivered) return <span class="badge bad">{failure ? t.failures[failure] : t.undelivered}</span>;
+  if (known === undefined) return <span class="badge">{t.states.unanswered}</span>;
   return (
-    <span class={isUndelivered ? 'badge bad' : 'badge'}>{isUndelivered ? t.undelivered : t.states.unanswered}</span>
+    <span class={`badge ${{ ACCEPTED: 'good', TENTATIVE: 'weak', DECLINED: 'bad' }[known]}`}>{t.answers[known]}</span>
   );
 }
 
@@ -126,10 +123,12 @@ export function Attendees({ draft, before, update, calendar, event }: Props) {
   );
 }
 
-function AddAttendee({
+export function AddAttendee({
+  label = t.invite,
   chosen,
   add,
 }: {
+  label?: string;
   chosen: readonly EmailAddress[];
   add: (people: readonly EmailAddress[]) => void;
 }) {
@@ -153,7 +152,7 @@ function AddAttendee({
   };
   return (
     <div class="field add-attendee">
-      <label for={id}>{t.invite}</label>
+      <label for={id}>{label}</label>
       <input
         id={id}
         // Text that is no address blocks the form, so that nobody is left out unnoticed.

@@ -8,8 +8,10 @@ import { type Collection, collections, colourOf, idOf, labelOf } from '../collec
 import { IconButton, MenuButton } from '../ui/controls.tsx';
 import { isShown, setShown, shownCalendars } from './preferences.ts';
 
-export function CalendarList() {
-  const { own = [], shared = [] } = Object.groupBy(collections.ofKind('calendar'), ({ isOwn }) =>
+export function CalendarList({ hasTasks }: { hasTasks: boolean }) {
+  const calendars = collections.ofKind('calendar');
+  const tasksOnly = collections.taskLists.filter((list) => !calendars.some((each) => idOf(each) === idOf(list)));
+  const { own = [], shared = [] } = Object.groupBy([...calendars, ...(hasTasks ? tasksOnly : [])], ({ isOwn }) =>
     isOwn ? 'own' : 'shared',
   );
   useObserved(shownCalendars);

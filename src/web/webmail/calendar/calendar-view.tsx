@@ -2,6 +2,7 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { t } from '../../parts/texts/calendar.ts';
 import { t as common } from '../../parts/texts/common.ts';
+import { t as tasks } from '../../parts/texts/tasks.ts';
 import { useObserved } from '../client/observable.ts';
 import { errorText } from '../client/responses.ts';
 import { collections, idOf, labelOf, useCollections } from '../collections/collections.ts';
@@ -11,6 +12,7 @@ import { IconButton } from '../ui/controls.tsx';
 import { Pending } from '../ui/placeholder.tsx';
 import { navigateTo } from '../ui/routes.ts';
 import { useShortcuts } from '../ui/shortcuts.ts';
+import { Stored } from '../ui/stored.ts';
 import { undo } from '../ui/toasts.tsx';
 import { CalendarList } from './calendar-list.tsx';
 import { dayOf, isDay, minutesOf, timeOn } from './dates.ts';
@@ -18,19 +20,25 @@ import { createEvent } from './editor.tsx';
 import { useEvents, useNow } from './events.ts';
 import { firstWeekday, formats, spanText } from './format.ts';
 import { newSpanAt, preview } from './gestures.ts';
-import { isShown, Stored, shownCalendars } from './preferences.ts';
+import { OthersList, useSchedules } from './others.tsx';
+import { isShown, shownCalendars } from './preferences.ts';
 import { NotificationSwitch } from './reminders.tsx';
 import { calendarUrl, daysOf, pageFrom, parseCalendarRoute, VIEWS, type View } from './route.ts';
+import { SmallMonth } from './small-month.tsx';
+import { editTask } from './task-commands.tsx';
+import { TaskList } from './task-list.tsx';
 import { AgendaView, HoursView, MonthView, type ViewProps } from './views.tsx';
 
-const lastView = new Stored<View>('view', innerWidth < 600 ? 'agenda' : 'week');
+const lastView = new Stored<View>('calendar-view', innerWidth < 600 ? 'agenda' : 'week');
+
+const DATED_VIEWS = VIEWS.filter((view) => view !== 'tasks');
 
 const showHelp = (): void =>
   listShortcuts({
     c: t.newEvent,
     t: t.today,
     'j k': t.nextPrevious,
-    'd w m a': VIEWS.map((view) => t.views[view]).join(', '),
+    'd w m a': DATED_VIEWS.map((view) => t.views[view]).join(', '),
     'Shift+↑↓←→': t.moveByKeys,
     'Alt+Shift+↑↓←→': t.resizeByKeys,
     Del: t.deleteEvent,
@@ -38,6 +46,7 @@ const showHelp = (): void =>
   });
 
 function headingOf(view: View, date: string, days: readonly string[]): string {
+  if (view === 'tasks') return t.views.tasks;
   if (view === 'day' || view === 'month') return formats[view === 'day' ? 'date' : 'month'].format(timeOn(date));
   return formats.days.formatRange(timeOn(days[0]!), timeOn(days.at(-1)!));
 }
@@ -53,51 +62,78 @@ export function CalendarView({ address }: { address: string }) {
   const today = (): void => go({ date: undefined });
   const create = (): void =>
     createEvent(newSpanAt(date, date === dayOf(nowMs) ? Math.ceil(minutesOf(Date.now()) / 30) * 30 : 9 * 60));
-  const viewKeys = Object.fromEntries(VIEWS.map((each) => [each[0]!, () => go({ view: each })]));
-  useShortcuts({ ...viewKeys, c: create, t: today, j: turn(1), k: turn(-1), z: () => undo(), '?': showHelp });
-  useLayoutEffect(() => lastView.set(view), [view]);
+  const viewKeys = Object.fromEntries(DATED_VIEWS.map((each) => [each[0]!, () => go({ view: each })]));
+  const isTasks = view === 'tasks';
+  const primary = isTasks
+    ? { label: tasks.newTask, onClick: () => editTask() }
+    : { label: t.newEvent, onClick: create };
+  useShortcuts({ ...viewKeys, c: primary.onClick, t: today, j: turn(1), k: turn(-1), z: () => undo(), '?': showHelp });
+  useLayoutEffect(() => void (isTasks || lastView.set(view)), [view]);
   useCollections();
-  const sidebar = () => (
-    <>
-      <GoToDate date={date} onChange={(day) => go({ date: day })} />
-      <CalendarList />
-      <NotificationSwitch />
-    </>
-  );
-  const primary = { icon: 'plus', label: t.newEvent, onClick: create } as const;
+  const sidebar = (close: () => void) => {
+    const show = (to: typeof route): void => {
+      go({ view: isTasks ? lastView.value : view, ...to });
+      close();
+    };
+    return (
+      <>
+        <SmallMonth
+          date={date}
+          today={dayOf(nowMs)}
+          shown={view === 'week' ? days : [date]}
+          onChoose={(day) => show({ date: day })}
+        />
+        <GoToDate date={date} onChange={(day) => go({ view: isTasks ? lastView.value : view, date: day })} />
+        <CalendarList hasTasks={isTasks} />
+        <OthersList onAdded={() => show({ view: view === 'week' ? view : 'day' })} />
+        <NotificationSwitch />
+      </>
+    );
+  };
   return (
     <SectionFrame
       section="calendar"
       title={heading}
-      primary={primary}
+      primary={{ icon: 'plus', ...primary }}
       sidebarLabel={t.calendars}
       sidebar={sidebar}
       onShortcuts={showHelp}
     >
-      <main class="calendar">
+      <main class="calendar" data-view={view}>
         <div class="calendar-bar">
-          <button type="button" onClick={today}>
-            {t.today}
-          </button>
-          <IconButton icon="chevron" label={t.previous} onClick={turn(-1)} />
-          <IconButton icon="chevron" label={t.next} onClick={turn(1)} />
+          {!isTasks && <Paging today={today} turn={turn} />}
           <h1 aria-live="polite">{heading}</h1>
-          <div class="view-switch">
-            {VIEWS.map((each) => (
-              <a
-                key={each}
-                href={calendarUrl({ ...route, view: each })}
-                aria-current={each === view ? 'true' : undefined}
-              >
-                {t.views[each]}
-              </a>
-            ))}
-          </div>
+          <IconButton icon="print" label={t.print} onClick={() => print()} />
+          <ViewSwitch date={route.date} view={view} />
         </div>
-        <Content view={view} date={date} days={days} nowMs={nowMs} />
+        {isTasks ? <TaskList today={dayOf(nowMs)} /> : <Content view={view} date={date} days={days} nowMs={nowMs} />}
         <KeyboardHint />
       </main>
     </SectionFrame>
+  );
+}
+
+function Paging({ today, turn }: { today: () => void; turn: (step: number) => () => void }) {
+  return (
+    <>
+      <button type="button" onClick={today}>
+        {t.today}
+      </button>
+      <IconButton icon="chevron" label={t.previous} onClick={turn(-1)} />
+      <IconButton icon="chevron" label={t.next} onClick={turn(1)} />
+    </>
+  );
+}
+
+function ViewSwitch({ date, view }: { date: string | undefined; view: View }) {
+  return (
+    <div class="view-switch">
+      {VIEWS.map((each) => (
+        <a key={each} href={calendarUrl({ date, view: each })} aria-current={each === view ? 'true' : undefined}>
+          {t.views[each]}
+        </a>
+      ))}
+    </div>
   );
 }
 
@@ -115,6 +151,8 @@ function GoToDate({ date, onChange }: { date: string; onChange: (day: string) =>
 function Content({ view, ...props }: Omit<ViewProps, 'events'> & { view: View }) {
   useObserved(shownCalendars);
   const { events, isLoading, faulty } = useEvents(collections.ofKind('calendar').filter(isShown), props.days);
+  const hasHours = view === 'day' || view === 'week';
+  const schedules = useSchedules(hasHours ? props.days : []);
   if (collections.all === undefined)
     return <Pending error={collections.error} onRetry={() => void collections.refresh()} />;
   const Shown = view === 'month' ? MonthView : view === 'agenda' ? AgendaView : HoursView;
@@ -125,7 +163,15 @@ function Content({ view, ...props }: Omit<ViewProps, 'events'> & { view: View })
           {labelOf(calendar)}: {error === undefined ? t.incomplete : errorText(error)}
         </p>
       ))}
-      <Shown key={view} {...props} events={events} isLoading={isLoading} />
+      {schedules.map(
+        ({ address, name, periods }) =>
+          periods === null && (
+            <p key={address} class="notice weak" role="status">
+              {t.othersUnknown(name)}
+            </p>
+          ),
+      )}
+      <Shown key={view} {...props} schedules={schedules} events={events} isLoading={isLoading} />
     </div>
   );
 }

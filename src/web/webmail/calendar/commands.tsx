@@ -16,6 +16,13 @@ export function titleOf({ title, isMasked, calendar }: CalendarEvent): string {
   return title || t.noTitle;
 }
 
+/** What the organiser must act on. */
+export function warningsOf({ absentees }: CalendarEvent): string[] {
+  return absentees.map(({ name, address, isUndelivered }) =>
+    (isUndelivered ? t.notReached : t.roomDeclined)(name || address),
+  );
+}
+
 /** Undefined if the user cancels. For a single event it asks only if there is a `verb` to confirm. */
 export async function askScope<S extends Scope>(
   event: CalendarEvent,
@@ -65,7 +72,7 @@ function requestFor(event: CalendarEvent) {
 export async function moveEvent(event: CalendarEvent, time: Span): Promise<void> {
   const { notifies, startMs, endMs, isAllDay } = event;
   const question = { title: t.moveEvent, note: notifies && t.sendsUpdate, verb: notifies && t.send };
-  const scope = await askScope({ ...event, ...time }, { ...question, scopes: ['occurrence', 'series'] });
+  const scope = await askScope({ ...event, ...time }, { ...question, scopes: ['occurrence', 'following', 'series'] });
   if (scope === undefined) return;
   const save = (version: string, to: Span) =>
     change(event, callAction('save-event', { ...requestFor(event), version, scope, changes: { time: to } }));
@@ -78,11 +85,13 @@ export async function moveEvent(event: CalendarEvent, time: Span): Promise<void>
 }
 
 export async function deleteEvent(event: CalendarEvent): Promise<void> {
-  const { notifies, isInvitation, state, version } = event;
-  const note = notifies
-    ? t.sendsCancellation
-    : isInvitation && !['declined', 'cancelled'].includes(state) && t.sendsDecline;
-  const scopes: Scope[] = isInvitation ? ['occurrence', 'series'] : ['occurrence', 'following', 'series'];
+  const { notifies, isInvitation, state, version, isMasked } = event;
+  const note = isMasked
+    ? t.endsBooking
+    : notifies
+      ? t.sendsCancellation
+      : isInvitation && !['declined', 'cancelled'].includes(state) && t.sendsDecline;
+  const scopes: Scope[] = isInvitation || isMasked ? ['occurrence', 'series'] : ['occurrence', 'following', 'series'];
   const scope = await askScope(event, { title: t.deleteEvent, scopes, note, verb: t.delete });
   if (scope && (await change(event, callAction('delete-event', { ...requestFor(event), version, scope }))))
     showToast({ text: t.deleted });

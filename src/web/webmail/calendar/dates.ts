@@ -59,6 +59,12 @@ export function weekStart(day: string, firstWeekday: number): string {
   return addDays(day, -((weekdayOf(day) - firstWeekday + 7) % 7));
 }
 
+/** The ISO 8601 number of the week that has most of the seven days from `first` on. */
+export function weekNumber(first: string): number {
+  const thursday = addDays(weekStart(addDays(first, 3), 1), 3);
+  return Math.floor(daysBetween(`${thursday.slice(0, 4)}-01-01`, thursday) / 7) + 1;
+}
+
 export function daysFrom(first: string, length: number): string[] {
   return Array.from({ length }, (_, at) => addDays(first, at));
 }

@@ -12,11 +12,11 @@ import { collections, idOf, labelOf } from '../collections/collections.ts';
 import { findLinks } from '../html/plain-text.ts';
 import { openDialog } from '../ui/dialogs.tsx';
 import { AnswerBadge, Person } from './attendees.tsx';
-import { answerEvent, askScope, deleteEvent, setReminder, titleOf } from './commands.tsx';
+import { answerEvent, askScope, deleteEvent, setReminder, titleOf, warningsOf } from './commands.tsx';
 import { browserZone, wallTimeIn } from './dates.ts';
 import type { EventFields } from './draft.ts';
 import { editEvent, ReminderField } from './editor.tsx';
-import { type CalendarEvent, eventRef, mayChange, mayEdit } from './events.ts';
+import { type CalendarEvent, eventRef, mayChange, mayDelete, mayEdit } from './events.ts';
 import { reminderText, repeatText, spanText } from './format.ts';
 
 export function openDetails(event: CalendarEvent): void {
@@ -75,8 +75,10 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
   const event = { ...listed, ...fields?.time, version: stored?.version ?? listed.version };
   const { state, calendar } = event;
   const edit = async (): Promise<void> => {
-    const scope = await askScope(event, { title: t.editEvent, scopes: ['occurrence', 'series'] });
-    if (scope && stored && fields) editEvent(event, scope, (scope === 'series' && stored.whole) || fields);
+    const forms = { occurrence: fields, following: stored?.following, series: stored?.whole };
+    const scopes = (['occurrence', 'following', 'series'] as const).filter((each) => forms[each]);
+    const scope = await askScope(event, { title: t.editEvent, scopes });
+    if (scope && fields) editEvent(event, scope, forms[scope] ?? fields);
   };
   const closeAnd = (work: () => Promise<void>) => () => {
     close();
@@ -93,6 +95,7 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
             .join(' · ')}
         </p>
       </Fact>
+      <Warnings event={listed} attendees={fields?.attendees} />
       {fields && <Facts fields={fields} whole={stored.whole ?? fields} hasReminder={!mayAnswer} />}
       <Fault text={fields === null ? t.occurrenceGone : fault} />
       {fields && mayAnswer && (
@@ -107,7 +110,7 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
           }}
         />
       )}
-      {fields && mayChange(event) && (
+      {(fields || event.isMasked) && mayDelete(event) && (
         <div class="actions">
           <button type="button" class="danger" onClick={closeAnd(() => deleteEvent(event))}>
             {t.delete}
@@ -131,6 +134,21 @@ function Details({ listed, close }: { listed: CalendarEvent; close: () => void }
       )}
     </>
   );
+}
+
+/** `attendees` are newer than the listing, so a room that has accepted since is left out. */
+function Warnings({ event, attendees }: { event: CalendarEvent; attendees: EventFields['attendees'] | undefined }) {
+  const isKnown = (address: string): boolean => event.absentees.some((each) => each.address === address);
+  const current = attendees?.filter(
+    ({ address, isRoom, isUndelivered, answer }) =>
+      isUndelivered || (answer === 'DECLINED' && (isRoom || isKnown(address))),
+  );
+  const absentees = event.notifies && event.state !== 'cancelled' ? (current ?? event.absentees) : [];
+  return warningsOf({ ...event, absentees }).map((text) => (
+    <p key={text} class="notice bad">
+      {text}.
+    </p>
+  ));
 }
 
 function Facts({ fields, whole, hasReminder }: { fields: EventFields; whole: EventFields; hasReminder: boolean }) {

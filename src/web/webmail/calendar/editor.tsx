@@ -26,7 +26,7 @@ interface Editing {
   /** Undefined for a new event. */
   readonly event: CalendarEvent | undefined;
   readonly name: string;
-  readonly scope: 'occurrence' | 'series';
+  readonly scope: 'occurrence' | 'following' | 'series';
   readonly before: Draft;
   readonly draft: Value<Draft>;
   readonly calendar: Value<Collection>;
@@ -63,7 +63,9 @@ async function open(editing: Editing): Promise<void> {
   const title = event
     ? scope === 'series' && event.recurrenceIdMs !== undefined
       ? t.editSeries
-      : t.editEvent
+      : scope === 'following'
+        ? t.editFollowing
+        : t.editEvent
     : t.newEvent;
   await openDialog(title, (close) => {
     editing.close = () => close();
@@ -82,7 +84,7 @@ async function save(editing: Editing): Promise<void> {
   const moveTo = event && calendar.name !== event.calendar.name ? calendar.name : undefined;
   const ref = {
     ...eventRef(event ?? { calendar, name }),
-    recurrenceIdMs: scope === 'occurrence' ? event?.recurrenceIdMs : undefined,
+    recurrenceIdMs: scope === 'series' ? undefined : event?.recurrenceIdMs,
   };
   const input = JSON.stringify([ref, changes, moveTo]);
   if (editing.last?.input !== input) editing.last = { input, key: crypto.randomUUID() };
@@ -133,7 +135,10 @@ function EventForm({ editing }: { editing: Editing }) {
     editing.calendar.set(calendars.find((each) => idOf(each) === id)!);
     if (!editing.calendar.value.isOwn) update({ isPrivate: false });
   };
-  const sends = sendsMail(changesOf(before, draft, event === undefined), event?.notifies === true);
+  const changes = changesOf(before, draft, event === undefined);
+  // Any change to the later part splits the series.
+  const splits = scope === 'following' && event?.notifies === true && Object.keys(changes).length > 0;
+  const sends = splits || sendsMail(changes, event?.notifies === true);
   const submit = (submitted: Event): void => {
     submitted.preventDefault();
     if (phase === 'editing') void save(editing);
@@ -143,10 +148,10 @@ function EventForm({ editing }: { editing: Editing }) {
       <div>
         <TextField label={t.title} autoComplete="off" maxLength={limits.lineCharacters} {...field('title')} />
         <TimeFields draft={draft} update={update} />
-        {scope === 'series' && <RepeatFields draft={draft} before={before} update={update} />}
+        {scope !== 'occurrence' && <RepeatFields draft={draft} before={before} update={update} />}
         <TextField label={t.location} autoComplete="off" maxLength={limits.lineCharacters} {...field('location')} />
         <div class="field-row">
-          {scope === 'series' && (
+          {scope !== 'occurrence' && (
             <ChoiceField
               label={names.calendar}
               choices={calendars.map((each) => [idOf(each), labelOf(each)])}
@@ -158,7 +163,7 @@ function EventForm({ editing }: { editing: Editing }) {
         </div>
         <div class="field-row">
           <CheckField label={t.showAsFree} {...field('isFree')} />
-          {calendar.isOwn && scope === 'series' && <CheckField label={t.private} {...field('isPrivate')} />}
+          {calendar.isOwn && scope !== 'occurrence' && <CheckField label={t.private} {...field('isPrivate')} />}
         </div>
       </div>
       <div>

@@ -2,9 +2,9 @@
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/calendar.ts';
 import { colourOf, labelOf } from '../collections/collections.ts';
-import { deleteEvent, moveEvent, titleOf } from './commands.tsx';
+import { deleteEvent, moveEvent, titleOf, warningsOf } from './commands.tsx';
 import { openDetails } from './details.tsx';
-import { type CalendarEvent, mayChange, mayEdit } from './events.ts';
+import { type CalendarEvent, mayDelete, mayEdit } from './events.ts';
 import { formats, spanText, timesText } from './format.ts';
 import { moveHandlers } from './gestures.ts';
 import { isLong } from './layout.ts';
@@ -19,10 +19,14 @@ interface Props {
 export function EventButton({ event, shape, style }: Props) {
   const { state, location, calendar } = event;
   const stateText = state !== 'confirmed' && t.states[state];
-  const name = [titleOf(event), spanText(event), location, stateText, labelOf(calendar)].filter(Boolean).join(', ');
+  const warnings = warningsOf(event);
+  const isRoomLost = event.absentees.some(({ name }) => name !== '' && name === location);
+  const name = [titleOf(event), spanText(event), location, stateText, ...warnings, labelOf(calendar)]
+    .filter(Boolean)
+    .join(', ');
   const handlers = shape === 'row' ? {} : moveHandlers(event, moveEvent);
   const onKeyDown = (press: KeyboardEvent): void => {
-    if (press.key === 'Delete' && mayChange(event)) void deleteEvent(event);
+    if (press.key === 'Delete' && mayDelete(event)) void deleteEvent(event);
     else handlers.onKeyDown?.(press);
   };
   const time =
@@ -41,11 +45,21 @@ export function EventButton({ event, shape, style }: Props) {
       onKeyDown={onKeyDown}
     >
       <strong>
+        {warnings.length > 0 && (
+          <span class="bad event-warning">
+            <Icon name="warning" />
+          </span>
+        )}
         {event.isPrivate && calendar.access !== 'freeBusy' && <Icon name="lock" />}
         {titleOf(event)}
       </strong>
       {event.isAllDay ? shape === 'row' && <time>{t.allDay}</time> : <time>{time}</time>}
-      {shape !== 'bar' && location && <span>{location}</span>}
+      {shape !== 'bar' && location && <span>{isRoomLost ? <s>{location}</s> : location}</span>}
+      {warnings.map((text) => (
+        <span key={text} class={shape === 'row' ? 'badge bad' : 'unseen'}>
+          {text}
+        </span>
+      ))}
       {stateText && <span class={shape === 'row' ? 'badge' : 'unseen'}>{stateText}</span>}
       {shape !== 'row' && <span class="unseen">{formats.date.format(event.startMs)}</span>}
       {mayEdit(event) && (shape === 'box' || (shape === 'bar' && isLong(event))) && <i class="event-handle" />}

@@ -93,6 +93,11 @@ export function mayChange({ calendar, isMasked }: CalendarEvent): boolean {
   return mayWrite(calendar) && !isMasked;
 }
 
+/** A room's manager can also end a booking that she cannot read. */
+export function mayDelete(event: CalendarEvent): boolean {
+  return mayChange(event) || (event.calendar.isRoom && event.calendar.access === 'manage');
+}
+
 /** Only the organiser changes a meeting. */
 export function mayEdit(event: CalendarEvent): boolean {
   return mayChange(event) && !event.isInvitation;

@@ -52,6 +52,14 @@ export function inColumn<T extends Span>(events: readonly T[], day: string): Pla
   return inLanes(extents);
 }
 
+/** The whole hours that a printout needs for these boxes. */
+export function printedHours(boxes: readonly Extent<unknown>[]): { from: number; to: number } {
+  return {
+    from: boxes.reduce<number>((least, { from }) => Math.min(least, Math.floor(from / 60)), limits.printedHours[0]),
+    to: boxes.reduce<number>((most, { to }) => Math.max(most, Math.ceil(to / 60)), limits.printedHours[1]),
+  };
+}
+
 /** `events` are in order of their start. A short event that passes midnight is shown on its first day. */
 export function inRow<T extends Span>(events: readonly T[], days: readonly string[]): Placed<T>[] {
   const extents = events.flatMap((event) => {

@@ -14,10 +14,16 @@ export const calendarLimits = {
   /** Responses, each for one calendar and one range of days. */
   cachedListings: 200,
   allDayLanes: 4,
+  /** The people and rooms whose free/busy times are shown at once, and those that the sidebar keeps. */
+  shownOthers: 5,
+  listedOthers: 30,
+  /** A printed day has at least these hours. */
+  printedHours: [7, 19],
   /** The server's bounds. */
   availabilityAddresses: 50,
   lineCharacters: 1_000,
   notesCharacters: 100_000,
+  taskCharacters: 5_000,
   availabilityDays: 60,
   /** Typing a date passes through several others. */
   availabilityDelayMs: 150,

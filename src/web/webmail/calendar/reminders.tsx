@@ -1,9 +1,11 @@
 /** Shows the due alarms of the user's own calendars in every view, and as the browser's notifications. */
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect } from 'preact/hooks';
 import { Icon } from '../../parts/icon.tsx';
 import { t } from '../../parts/texts/calendar.ts';
 import { useObserved } from '../client/observable.ts';
 import { collections } from '../collections/collections.ts';
+import { askPermission, permission, showNotification } from '../ui/notifications.ts';
+import { Stored } from '../ui/stored.ts';
 import { titleOf } from './commands.tsx';
 import { addDays, dayOf, daysFrom, MINUTE_MS } from './dates.ts';
 import { openDetails } from './details.tsx';
@@ -11,12 +13,10 @@ import { DISMISSED, dueReminders, type Handled, withRecord } from './due-reminde
 import { type CalendarEvent, useEvents, useNow } from './events.ts';
 import { spanText } from './format.ts';
 import { calendarLimits as limits } from './limits.ts';
-import { Stored } from './preferences.ts';
 
 type Reminder = ReturnType<typeof dueReminders<CalendarEvent>>[number];
 
-const handled = new Stored<Handled>('reminders', {});
-const permission = () => (typeof Notification === 'undefined' ? 'denied' : Notification.permission);
+const handled = new Stored<Handled>('calendar-reminders', {});
 
 function record({ id, expiresMs }: Reminder, change: Partial<Handled[string]>): void {
   handled.set(withRecord(handled.value, id, { expiresMs, ...change }, Date.now()));
@@ -26,13 +26,7 @@ function record({ id, expiresMs }: Reminder, change: Partial<Handled[string]>): 
 function notify(reminder: Reminder): void {
   const { id, event } = reminder;
   record(reminder, { notifiedMs: Date.now() });
-  try {
-    const body = [spanText(event), event.location].join('\n').trim();
-    new Notification(titleOf(event), { body, tag: id }).addEventListener('click', () => focus());
-  } catch (error) {
-    // Chrome on Android allows notifications only from a service worker.
-    console.warn(error);
-  }
+  showNotification(titleOf(event), { body: [spanText(event), event.location].join('\n').trim(), tag: id });
 }
 
 function snooze(reminder: Reminder): void {
@@ -54,7 +48,7 @@ export function Reminders() {
   const { events } = useEvents(calendars, daysFrom(addDays(dayOf(nowMs), -1), limits.reminderDays + 2));
   const due = dueReminders(events, useObserved(handled).value, nowMs);
   useEffect(() => {
-    if (permission() === 'granted') for (const reminder of due) if (!reminder.isNotified) notify(reminder);
+    if (permission.value === 'granted') for (const reminder of due) if (!reminder.isNotified) notify(reminder);
   });
   return (
     <section class="reminders" aria-label={t.reminders} aria-live="polite">
@@ -79,16 +73,10 @@ export function Reminders() {
   );
 }
 
-/** Browsers let a page ask only after a click. */
 export function NotificationSwitch() {
-  const [state, setState] = useState(permission);
-  if (state !== 'default') return null;
+  if (useObserved(permission).value !== 'default') return null;
   return (
-    <button
-      type="button"
-      class="bare allow-notifications"
-      onClick={() => void Notification.requestPermission().then(setState)}
-    >
+    <button type="button" class="bare allow-notifications" onClick={() => void askPermission()}>
       <Icon name="bell" /> {t.allowNotifications}
     </button>
   );

@@ -2,7 +2,7 @@
 import { addDays, daysBetween, daysFrom, isDay, monthStart, weekStart } from './dates.ts';
 import { calendarLimits as limits } from './limits.ts';
 
-export const VIEWS = ['day', 'week', 'month', 'agenda'] as const;
+export const VIEWS = ['day', 'week', 'month', 'agenda', 'tasks'] as const;
 export type View = (typeof VIEWS)[number];
 
 /** The defaults are the view that was used last, and today. */
@@ -24,7 +24,7 @@ export function parseCalendarRoute(hash: string): CalendarRoute {
 }
 
 export function daysOf(view: View, date: string, firstWeekday: number): string[] {
-  if (view === 'day') return [date];
+  if (view === 'day' || view === 'tasks') return [date];
   if (view === 'agenda') return daysFrom(date, limits.agendaDays);
   if (view === 'week') return daysFrom(weekStart(date, firstWeekday), 7);
   const first = weekStart(monthStart(date), firstWeekday);
@@ -33,5 +33,5 @@ export function daysOf(view: View, date: string, firstWeekday: number): string[]
 
 export function pageFrom(view: View, date: string, step: number): string {
   if (view === 'month') return monthStart(date, step);
-  return addDays(date, step * { day: 1, week: 7, agenda: limits.agendaDays }[view]);
+  return addDays(date, step * { day: 1, week: 7, agenda: limits.agendaDays, tasks: 0 }[view]);
 }

@@ -3,14 +3,15 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { t } from '../../parts/texts/calendar.ts';
 import { useObserved } from '../client/observable.ts';
 import { Placeholder } from '../ui/placeholder.tsx';
-import { DAY_MINUTES, dayOf, minutesOf, type Span, timeOn } from './dates.ts';
+import { DAY_MINUTES, dayOf, minutesOf, type Span, timeOn, weekNumber, weekStart } from './dates.ts';
 import { createEvent } from './editor.tsx';
 import { EventButton } from './event-button.tsx';
 import type { CalendarEvent } from './events.ts';
-import { formats, PLAIN_DAY, timesText } from './format.ts';
+import { firstWeekday, formats, PLAIN_DAY, spanText, timesText } from './format.ts';
 import { preview, selectionHandlers } from './gestures.ts';
-import { fitRow, inColumn, inRow, isLong, isOnDay, type Placed } from './layout.ts';
+import { fitRow, inColumn, inRow, isLong, isOnDay, type Placed, printedHours } from './layout.ts';
 import { calendarLimits as limits } from './limits.ts';
+import type { Schedule } from './others.tsx';
 import { calendarUrl } from './route.ts';
 
 export interface ViewProps {
@@ -19,6 +20,8 @@ export interface ViewProps {
   readonly events: readonly CalendarEvent[];
   readonly nowMs: number;
 }
+
+type Period = NonNullable<Schedule['periods']>[number];
 
 const select = selectionHandlers(createEvent);
 const percent = (minutes: number): string => `${(minutes / DAY_MINUTES) * 100}%`;
@@ -35,6 +38,33 @@ function DayLink({ day, nowMs, hasWeekday }: { day: string; nowMs: number; hasWe
     >
       {hasWeekday && formats.weekday.format(timeOn(day))} <b>{Number(day.slice(8))}</b>
     </a>
+  );
+}
+
+function WeekLink({ day }: { day: string }) {
+  const week = weekNumber(weekStart(day, firstWeekday));
+  return (
+    <a class="week-link" href={calendarUrl({ view: 'week', date: day })} title={t.week(week)}>
+      <span>{t.shortWeek}</span> {week}
+    </a>
+  );
+}
+
+/** Somebody else's busy time, in her lane of a day. */
+function BusyBox({ box, schedule, lane }: { box: Placed<Period>; schedule: Schedule; lane: number }) {
+  const isTentative = box.event.type === 'BUSY-TENTATIVE';
+  const name = `${schedule.name}, ${isTentative ? t.states.tentative : t.busy}, ${spanText(box.event)}`;
+  return (
+    <div
+      class="busy-box"
+      role="img"
+      aria-label={name}
+      title={name}
+      data-tentative={isTentative}
+      style={{ ...boxOf(box), '--colour': schedule.colour, '--lane': lane }}
+    >
+      <strong>{schedule.name}</strong> <time>{timesText(box.event)}</time>
+    </div>
   );
 }
 
@@ -67,6 +97,7 @@ function DayRow({ days, events, lanes, nowMs, date }: Omit<ViewProps, 'date'> & 
           {date && <DayLink day={day} nowMs={nowMs} />}
         </div>
       ))}
+      {date && <WeekLink day={days[0]!} />}
       {shown.map((bar) => (
         <EventButton
           key={bar.event.id}
@@ -93,16 +124,53 @@ function DayRow({ days, events, lanes, nowMs, date }: Omit<ViewProps, 'date'> & 
   );
 }
 
-export function HoursView({ days, events, nowMs }: ViewProps) {
+interface ColumnProps {
+  readonly day: string;
+  readonly boxes: readonly Placed<CalendarEvent>[];
+  readonly schedules: readonly Schedule[];
+  readonly isAlone: boolean;
+  readonly nowMs: number;
+}
+
+function DayColumn({ day, boxes, schedules, isAlone, nowMs }: ColumnProps) {
+  const busy = schedules.map(({ periods }) => inColumn(periods ?? [], day));
+  // In a week, the user's own events give up at most half of a day, and only if somebody is busy on it.
+  const inWeek = busy.flat().length === 0 ? 1 : Math.max(0.5, 1 - 0.18 * schedules.length);
+  const own = isAlone ? 1 / (schedules.length + 1) : inWeek;
+  return (
+    <div data-day={day} data-hours style={{ '--own': own, '--other': (1 - own) / Math.max(1, schedules.length) }}>
+      {boxes.map((box) => (
+        <EventButton
+          key={box.event.id}
+          event={box.event}
+          shape="box"
+          style={{ ...boxOf(box), '--lane': box.lane, '--lanes': box.lanes }}
+        />
+      ))}
+      {schedules.map((schedule, lane) =>
+        busy[lane]!.map((box) => (
+          <BusyBox key={`${lane} ${box.event.startMs}`} box={box} schedule={schedule} lane={lane} />
+        )),
+      )}
+      {day === dayOf(nowMs) && <div class="now-line" style={{ top: percent(minutesOf(nowMs)) }} />}
+      <Ghost days={[day]} hasHours />
+    </div>
+  );
+}
+
+export function HoursView({ days, events, nowMs, schedules }: ViewProps & { schedules: readonly Schedule[] }) {
   const scroller = useRef<HTMLDivElement>(null);
   const [long, short] = useMemo(() => [events.filter(isLong), events.filter((event) => !isLong(event))], [events]);
   useLayoutEffect(() => {
     const element = scroller.current!;
     element.scrollTop = (element.lastElementChild!.clientHeight * 6.75) / 24;
   }, []);
+  const columns = days.map((day) => inColumn(short, day));
+  const { from, to } = printedHours(columns.flat());
   return (
-    <div class="hours-view" ref={scroller} style={{ '--days': days.length }} {...select}>
+    <div class="hours-view" ref={scroller} style={{ '--days': days.length, '--from': from, '--to': to }} {...select}>
       <div class="hours-head">
+        <WeekLink day={days[0]!} />
         <div class="day-names">
           {days.map((day) => (
             <DayLink key={day} day={day} nowMs={nowMs} hasWeekday />
@@ -121,19 +189,8 @@ export function HoursView({ days, events, nowMs }: ViewProps) {
             <span key={at}>{formats.time.format(timeOn(PLAIN_DAY, (at + 1) * 60))}</span>
           ))}
         </div>
-        {days.map((day) => (
-          <div key={day} data-day={day} data-hours>
-            {inColumn(short, day).map((box) => (
-              <EventButton
-                key={box.event.id}
-                event={box.event}
-                shape="box"
-                style={{ ...boxOf(box), '--lane': box.lane, '--lanes': box.lanes }}
-              />
-            ))}
-            {day === dayOf(nowMs) && <div class="now-line" style={{ top: percent(minutesOf(nowMs)) }} />}
-            <Ghost days={[day]} hasHours />
-          </div>
+        {days.map((day, at) => (
+          <DayColumn key={day} {...{ day, schedules, nowMs }} boxes={columns[at]!} isAlone={days.length === 1} />
         ))}
       </div>
     </div>

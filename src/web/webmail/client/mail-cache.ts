@@ -4,7 +4,7 @@
  */
 import { limits } from '../limits.ts';
 import { IMPORTANCE_PROPERTIES } from './importance.ts';
-import { Observable } from './observable.ts';
+import { Observable, Value } from './observable.ts';
 import { applyPatch, type EmailState, type Patch, STATE_PROPERTIES } from './patches.ts';
 import { isJmapError, type Responses } from './responses.ts';
 import type { EmailSummary, GetResponse, Invocation, Mailbox } from './types.ts';
@@ -35,7 +35,7 @@ const NO_CONTENT = {
   preview: '',
   hasAttachment: false,
 };
-const SUMMARY_PROPERTIES = [...STATE_PROPERTIES, ...Object.keys(NO_CONTENT), ...IMPORTANCE_PROPERTIES];
+const SUMMARY_PROPERTIES = [...STATE_PROPERTIES, ...Object.keys(NO_CONTENT), 'size', ...IMPORTANCE_PROPERTIES];
 
 /** False if only its folders and keywords are loaded. */
 export function hasContent(email: EmailSummary | undefined): boolean {
@@ -55,6 +55,8 @@ export class MailCache extends Observable {
   error: unknown;
   /** Increases when a sync finds changed emails. Views then load their part again. */
   revision = 0;
+  /** The emails that the latest sync has found to be new. */
+  readonly created = new Value<readonly EmailState[]>([]);
   readonly #send: Send;
   readonly #emails = new Map<string, EmailSummary>();
   /** Least recently loaded first. A stale thread is shown until it has been loaded again. */
@@ -215,6 +217,7 @@ export class MailCache extends Observable {
     for (const id of destroyed) this.#emails.delete(id);
     if (newState !== this.#state) this.revision++;
     this.#state = newState;
+    this.created.set(responses.get<GetResponse<EmailState>>('created').list);
   }
 
   /** Marks these threads as the most recent, and evicts others while the cache is too large. */

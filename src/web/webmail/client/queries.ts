@@ -1,4 +1,4 @@
-/** Runs Email/query, newest first, together with the Email/get for its results. */
+/** Runs Email/query, newest first unless the arguments have a `sort`, together with the Email/get for its results. */
 import { limits } from '../limits.ts';
 import type { MailCache } from './mail-cache.ts';
 import { type EmailState, STATE_PROPERTIES } from './patches.ts';

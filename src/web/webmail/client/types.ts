@@ -61,6 +61,7 @@ export interface EmailSummary {
   readonly receivedAt: string;
   readonly preview: string;
   readonly hasAttachment: boolean;
+  readonly size?: number;
 }
 
 export interface BodyPart {

@@ -69,20 +69,26 @@ function AppearanceForm({ initial, save, close }: { initial: Appearance; save: S
     <DialogForm verb={mail.save} onSubmit={submit} onCancel={close}>
       <TextField label={mail.name} required maxLength={200} value={values.displayName} onChange={setName} />
       {values.colour !== undefined && (
-        <div class="swatches" role="radiogroup" aria-label={t.colour}>
-          {COLOURS.map((colour, at) => (
-            <input
-              key={colour}
-              type="radio"
-              name="colour"
-              aria-label={t.colourNames[at]}
-              style={{ '--colour': colour }}
-              checked={colour === values.colour}
-              onInput={() => setValues({ ...values, colour })}
-            />
-          ))}
-        </div>
+        <Swatches value={values.colour} onChange={(colour) => setValues({ ...values, colour })} />
       )}
     </DialogForm>
+  );
+}
+
+export function Swatches({ value, onChange }: { value: string; onChange: (colour: string) => void }) {
+  return (
+    <div class="swatches" role="radiogroup" aria-label={t.colour}>
+      {COLOURS.map((colour, at) => (
+        <input
+          key={colour}
+          type="radio"
+          name="colour"
+          aria-label={t.colourNames[at]}
+          style={{ '--colour': colour }}
+          checked={colour === value}
+          onInput={() => onChange(colour)}
+        />
+      ))}
+    </div>
   );
 }

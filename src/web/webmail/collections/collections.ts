@@ -14,6 +14,8 @@ export const COLOURS = ['#2374d0', '#1e8e5a', '#d9480f', '#8e44ad', '#c2255c', '
 class Collections extends Observable {
   /** Undefined until the first response. */
   all: readonly Collection[] | undefined;
+  /** The calendars that can hold tasks. Some hold nothing else, and are not among `all`. */
+  taskLists: readonly Collection[] = [];
   /** False while shared ones may be missing. */
   isComplete = true;
   /** The error of the last request. */
@@ -29,7 +31,12 @@ class Collections extends Observable {
   async refresh(): Promise<void> {
     const number = ++this.#started;
     const outcome = await callAction('collections', {}, { mayBeSlow: true }).then(
-      ({ collections, isComplete }) => ({ all: collections.toSorted(inListOrder), isComplete, error: undefined }),
+      ({ collections, taskLists, isComplete }) => ({
+        all: collections.toSorted(inListOrder),
+        taskLists: taskLists.toSorted(inListOrder),
+        isComplete,
+        error: undefined,
+      }),
       (error: unknown) => ({ error }),
     );
     if (number < this.#applied) return;

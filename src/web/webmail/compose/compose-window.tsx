@@ -1,5 +1,6 @@
 /** The window in which a message is written. It is not modal, so that mail can be read meanwhile. */
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useBackButton } from '../../parts/back-button.ts';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { Fault } from '../../parts/layout.tsx';
@@ -24,6 +25,9 @@ interface Props {
   readonly open: OpenDraft;
 }
 
+/** The same sizes as in compose.css. */
+const fillsScreen = matchMedia('(max-width: 45rem), (max-height: 30rem)');
+
 export function ComposeWindow({ open, isShown }: Props & { isShown: boolean }) {
   const { draft, error, saveError, sync } = useObserved(open);
   useObserved(open.files);
@@ -36,6 +40,7 @@ export function ComposeWindow({ open, isShown }: Props & { isShown: boolean }) {
     return () => removeEventListener('hashchange', shrink);
   }, []);
   useLayoutEffect(() => (isShown ? takeFocus(element.current!, open) : undefined), [isShown]);
+  useBackButton(isShown && fillsScreen.matches, () => void open.saveAndClose());
   // A removed or inert control drops the focus, and further keys would then be shortcuts of the mail list.
   const hadFocus = element.current?.contains(document.activeElement);
   useLayoutEffect(() => {

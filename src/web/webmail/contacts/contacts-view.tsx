@@ -23,6 +23,7 @@ import { ContactDetails } from './contact-details.tsx';
 import { ContactList } from './contact-list.tsx';
 import { editGroup } from './group-views.tsx';
 import { ADDRESS_LIST, contactsUrl } from './route.ts';
+import { useSearch } from './search.ts';
 
 function showShortcuts(): void {
   const moving = { '/': t.search, 'j k': t.nextPrevious, 'u Esc': mail.back };
@@ -58,12 +59,21 @@ export function ContactsView({ address }: { address: string }) {
       tools={<SearchField text={search} onChange={onSearch} />}
       onShortcuts={showShortcuts}
       sidebarLabel={t.addressBooks}
-      sidebar={(close) => <Books books={books} currentId={bookId} onOpen={close} />}
+      sidebar={(close) => (
+        <Books
+          books={books}
+          currentId={search ? '' : bookId}
+          onOpen={() => {
+            close();
+            setSearch('');
+          }}
+        />
+      )}
     >
       <main class="panes" data-reading={route.has('contact')}>
         <h1 class="unseen">{title}</h1>
         {collection || bookId === ADDRESS_LIST ? (
-          <Panes key={bookId} {...{ collection, bookId, title, search }} openName={route.get('contact')} />
+          <Panes {...{ collection, bookId, title, search }} openName={route.get('contact')} />
         ) : collections.all ? (
           <Placeholder icon="group" title={t.bookGone}>
             <a href="#contacts">{names.addressBook}</a>
@@ -141,8 +151,10 @@ function Panes({ collection, bookId, title, search, openName }: PanesProps) {
   const book = useObserved(collection ? bookOf(collection) : addressList);
   const sync = (): void => void book.sync();
   // The global address list has no sync token among the collections, so it is asked whenever they are.
-  useLayoutEffect(sync, [collection?.syncToken ?? collections.version]);
-  const rows = useMemo(() => book.search(search), [book.rows, search]);
+  useLayoutEffect(sync, [bookId, collection?.syncToken ?? collections.version]);
+  const own = useMemo(() => book.rows.map((row) => ({ ...row, bookId })), [book.rows, bookId]);
+  const found = useSearch(search.trim());
+  const { rows, isLoaded, error } = found ?? { rows: own, isLoaded: book.isLoaded, error: book.error };
   const open = book.rows.find(({ name }) => name === openName);
   const close = (): void => navigateTo(contactsUrl(bookId));
   useShortcuts({ u: close, Escape: close });
@@ -150,10 +162,10 @@ function Panes({ collection, bookId, title, search, openName }: PanesProps) {
     <>
       <section class="list-pane" aria-label={title}>
         <div class="pane-bar">
-          <strong>{title}</strong>
-          {!(collection && mayWrite(collection)) && <span class="badge">{mail.readOnly}</span>}
+          <strong>{found ? mail.results : title}</strong>
+          {!found && !(collection && mayWrite(collection)) && <span class="badge">{mail.readOnly}</span>}
           <span class="quiet" aria-live="polite">
-            {book.isLoaded ? t.count(rows.length) : common.loading}
+            {isLoaded ? t.count(rows.length) : common.loading}
           </span>
           {collection && mayWrite(collection) && (
             <IconButton
@@ -163,17 +175,23 @@ function Panes({ collection, bookId, title, search, openName }: PanesProps) {
             />
           )}
         </div>
-        <ContactList key={search} rows={rows} bookId={bookId} openName={openName} />
-        {(book.error !== undefined || (!book.isLoaded && rows.length === 0)) && (
-          <Pending error={book.error} onRetry={sync} />
+        <ContactList
+          key={search || bookId}
+          isSearch={found !== undefined}
+          rows={rows}
+          bookId={bookId}
+          openName={openName}
+        />
+        {(error !== undefined || (!isLoaded && rows.length === 0)) && (
+          <Pending error={error} onRetry={found ? () => void found.sync() : sync} />
         )}
-        {book.isLoaded && book.error === undefined && rows.length === 0 && (
+        {isLoaded && error === undefined && rows.length === 0 && (
           <Placeholder icon={search ? 'search' : 'group'} title={search ? t.noResults : t.isEmpty} />
         )}
       </section>
       <section class="reader-pane" aria-label={t.contact}>
         {open ? (
-          <ContactDetails key={open.name} collection={collection} row={open} onClose={close} />
+          <ContactDetails key={`${bookId} ${open.name}`} collection={collection} row={open} onClose={close} />
         ) : (
           <Placeholder icon="user" title={openName !== null && book.isLoaded ? t.contactGone : t.nothingOpen}>
             {openName !== null && <a href={contactsUrl(bookId)}>{mail.back}</a>}

@@ -9,6 +9,7 @@ import { ownAccountId, SUBMISSION, session } from '../client/jmap.ts';
 import type { MailCache } from '../client/mail-cache.ts';
 import { useObserved } from '../client/observable.ts';
 import { errorText } from '../client/responses.ts';
+import { openContextMenu } from '../ui/context-menu.tsx';
 import { IconButton, MenuButton } from '../ui/controls.tsx';
 import { startDrag, useDropTarget } from '../ui/drag.ts';
 import { folderIcon } from '../ui/folder-picker.tsx';
@@ -104,6 +105,7 @@ function Folder({ cache, node, isCurrent, isExpanded, onToggle, onOpen }: Folder
         draggable={isMovable(mailbox)}
         onDragStart={drag}
         onClick={onOpen}
+        onContextMenu={(event) => openContextMenu(event, t.optionsOf(name), folderCommands(cache, node))}
       >
         <Icon name={folderIcon(mailbox)} />
         <span>{name}</span> {count > 0 && <b>{formatNumber(count)}</b>}

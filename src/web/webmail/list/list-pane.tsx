@@ -1,13 +1,15 @@
 /** The middle pane: the list with its heading, its states and its keys. */
 import { t } from '../../parts/texts/mail.ts';
+import { useObserved } from '../client/observable.ts';
 import type { MailAction } from '../contracts.ts';
 import { folderIcon } from '../ui/folder-picker.tsx';
 import { Pending, Placeholder } from '../ui/placeholder.tsx';
 import type { Route } from '../ui/routes.ts';
 import { useShortcuts } from '../ui/shortcuts.ts';
-import { ActionBar } from './action-bar.tsx';
+import { ActionBar, labelCommand } from './action-bar.tsx';
 import { type ListController, openThread } from './list-controller.ts';
 import { ALL, NONE } from './selection.ts';
+import { listOptions, ViewMenu } from './view-menu.tsx';
 import { VirtualList } from './virtual-list.tsx';
 
 export function ListPane({ controller, route, title }: { controller: ListController; route: Route; title: string }) {
@@ -15,6 +17,7 @@ export function ListPane({ controller, route, title }: { controller: ListControl
   const { total } = list.page;
   const folder = list.cache.mailbox(list.scope.folderId);
   const isReady = list.isLoaded && list.error === undefined;
+  const { isCompact } = useObserved(listOptions).value;
   useListShortcuts(controller);
   return (
     <section class="list-pane" aria-label={title}>
@@ -34,9 +37,17 @@ export function ListPane({ controller, route, title }: { controller: ListControl
           <span class="badge">{t.readOnly}</span>
         )}
         {selectedCount > 0 && <ActionBar controller={controller} isCompact />}
-        {selectedCount === 0 && total > 0 && <span class="quiet">{t.conversationCount(total)}</span>}
+        {selectedCount === 0 && total > 0 && (
+          <span class="quiet">{(list.view.isThreaded ? t.conversationCount : t.messageCount)(total)}</span>
+        )}
+        {selectedCount === 0 && <ViewMenu list={list} />}
       </div>
-      <VirtualList controller={controller} route={route} />
+      <VirtualList
+        key={JSON.stringify([list.view, isCompact])}
+        controller={controller}
+        route={route}
+        isCompact={isCompact}
+      />
       {!isReady && <Pending error={list.error} onRetry={() => list.retry()} />}
       {isReady &&
         total === 0 &&
@@ -45,7 +56,7 @@ export function ListPane({ controller, route, title }: { controller: ListControl
             {t.noResultsHint}
           </Placeholder>
         ) : (
-          <Placeholder icon={folderIcon(folder)} title={t.isEmpty} />
+          <Placeholder icon={list.scope.keyword ? 'label' : folderIcon(folder)} title={t.isEmpty} />
         ))}
     </section>
   );
@@ -69,6 +80,7 @@ function useListShortcuts(controller: ListController): void {
     e: runFirst('archive'),
     '#': runFirst('delete'),
     Delete: runFirst('delete'),
+    l: () => labelCommand(controller)?.onClick(),
     v: runFirst('move'),
     '!': runFirst('junk', 'notJunk'),
     s: runFirst('flag', 'unflag'),

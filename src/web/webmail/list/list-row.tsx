@@ -1,16 +1,21 @@
-/** One conversation in the list. */
+/** One conversation or message in the list. */
 import { Icon, type IconName } from '../../parts/icon.tsx';
 import { formatDateTime, formatShortDate } from '../../parts/texts/catalogue.ts';
 import { t as common } from '../../parts/texts/common.ts';
 import { t as compose } from '../../parts/texts/compose.ts';
 import { t } from '../../parts/texts/mail.ts';
+import { formatSize } from '../../parts/texts/parts.ts';
 import { folderName } from '../client/folder-tree.ts';
 import { session } from '../client/jmap.ts';
 import { useScheduled } from '../compose/scheduled.ts';
+import { LabelChips } from '../labels/label-views.tsx';
+import { limits } from '../limits.ts';
+import { openContextMenu } from '../ui/context-menu.tsx';
 import { Avatar } from '../ui/controls.tsx';
 import { startDrag } from '../ui/drag.ts';
 import { Marks } from '../ui/marks.tsx';
 import { type Route, routeUrl } from '../ui/routes.ts';
+import { rowCommands } from './action-bar.tsx';
 import type { ListController } from './list-controller.ts';
 import type { ListWindow, Row } from './list-window.ts';
 import { snippetParts } from './search.ts';
@@ -29,24 +34,25 @@ interface Props {
 
 export function ListRow({ controller, route, row, index, isSelected, tabIndex }: Props) {
   const { list } = controller;
-  const { threadId } = row;
-  const emails = visibleEmails(list.cache.thread(threadId) ?? [], list.scope, list.cache.mailboxes, row.id);
+  const { key } = row;
+  const emails = visibleEmails(list.allOf(key) ?? [], list.scope, list.cache.mailboxes, row.id);
   const own = { address: session().username, sentId: list.cache.withRole('sent')?.id };
   const summary = summarise(emails, row.id, list.scope, own);
   if (summary === undefined) return null;
-  const toggle = (event: MouseEvent): void => controller.toggle(threadId, event.shiftKey ? index : undefined);
+  const toggle = (event: MouseEvent): void => controller.toggle(key, event.shiftKey ? index : undefined);
   const click = (event: MouseEvent): void => {
     const isTouchSelecting = controller.selectedCount > 0 && matchMedia('(hover: none)').matches;
     if (!(event.shiftKey || event.ctrlKey || event.metaKey || isTouchSelecting)) return controller.select(NONE);
     event.preventDefault();
     toggle(event);
   };
+  const targetOf = () => (isSelected ? controller.selection : withSelected(NONE, [key], true));
   const drag = (event: DragEvent): void => {
-    const target = isSelected ? controller.selection : withSelected(NONE, [threadId], true);
+    const target = targetOf();
     if (!controller.can('move', target)) return event.preventDefault();
     startDrag(event, {
       accountId: list.cache.accountId,
-      label: t.conversationCount(isSelected ? controller.selectedCount : 1),
+      label: (list.view.isThreaded ? t.conversationCount : t.messageCount)(isSelected ? controller.selectedCount : 1),
       accepts: ({ mailbox }) => mailbox.myRights.mayAddItems && mailbox.id !== list.scope.folderId,
       drop: (mailboxId) => controller.run('move', target, mailboxId),
     });
@@ -59,12 +65,13 @@ export function ListRow({ controller, route, row, index, isSelected, tabIndex }:
         <input type="checkbox" aria-label={label} tabIndex={tabIndex} checked={isSelected} onClick={toggle} />
       </label>
       <a
-        href={routeUrl({ ...route, thread: threadId })}
-        aria-current={route.thread === threadId ? 'true' : undefined}
+        href={routeUrl({ ...route, thread: key })}
+        aria-current={route.thread === key ? 'true' : undefined}
         data-unread={summary.isUnread}
         tabIndex={tabIndex}
         onClick={click}
         onDragStart={drag}
+        onContextMenu={(event) => openContextMenu(event, t.more, rowCommands(controller, targetOf()))}
       >
         <RowText list={list} summary={summary} />
       </a>
@@ -89,12 +96,14 @@ function RowText({ list, summary }: { list: ListWindow; summary: Summary }) {
         )}
         {summary.hasDraft && <span class="row-draft">{t.draft}</span>}
         {isScheduled && <span class="row-draft">{compose.scheduled}</span>}
+        {list.view.sorting.field === 'size' && <span class="row-tag">{formatSize(email.size ?? 0)}</span>}
         <time dateTime={email.receivedAt} title={formatDateTime(email.receivedAt)}>
           {formatShortDate(email.receivedAt)}
         </time>
       </span>
       <span class="row-line">
         <bdi class="row-subject">{highlighted(snippet?.subject) ?? (email.subject || common.noSubject)}</bdi>
+        <LabelChips emails={summary.listed} most={limits.rowLabels} />
         <Marks emails={summary.listed} />
         {summary.hasAttachment && <Sign icon="attachment" label={t.hasAttachment} />}
         {summary.isFlagged && <Sign icon="flag" label={t.flagged} />}

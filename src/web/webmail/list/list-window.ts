@@ -4,16 +4,24 @@
  */
 import type { MailCache } from '../client/mail-cache.ts';
 import { Observable } from '../client/observable.ts';
+import type { EmailState } from '../client/patches.ts';
 import { queryPage, queryRange } from '../client/queries.ts';
 import { isJmapError } from '../client/responses.ts';
 import type { EmailSummary } from '../client/types.ts';
 import { limits } from '../limits.ts';
+import { belongsTo, keyOf, threadIdOf } from './row-keys.ts';
 import { isInScope, type Scope } from './search.ts';
+import { comparatorsOf, NEWEST_FIRST, type Sorting } from './sorting.ts';
 
-/** A conversation, with the id of its newest matching email. */
+/** A conversation with the id of its first matching email in the list's order, or a single email. */
 export interface Row {
   readonly id: string;
-  readonly threadId: string;
+  readonly key: string;
+}
+
+export interface ListView {
+  readonly sorting: Sorting;
+  readonly isThreaded: boolean;
 }
 
 export interface Page {
@@ -41,14 +49,16 @@ export function rowShift(before: Page, after: Page, index: number): number {
 export class ListWindow extends Observable {
   readonly cache: MailCache;
   readonly scope: Scope;
+  readonly view: ListView;
   snippets = new Map<string, Snippet>();
   error: unknown;
   #loaded: (Page & { readonly end: number }) | undefined;
   #revision = -1;
   #isLoading = false;
 
-  constructor(cache: MailCache, scope: Scope) {
+  constructor(cache: MailCache, scope: Scope, view: ListView = { sorting: NEWEST_FIRST, isThreaded: true }) {
     super();
+    this.view = view;
     this.cache = cache;
     this.scope = scope;
   }
@@ -60,24 +70,39 @@ export class ListWindow extends Observable {
   /** Omits conversations that have left the list since the query, also by a change that is not saved yet. */
   get page(): Page {
     const { position = 0, rows = [], total = 0 } = this.#loaded ?? {};
-    const kept = rows.filter(({ threadId }) => !this.hasLeft(threadId));
+    const kept = rows.filter(({ key }) => !this.hasLeft(key));
     return { position, rows: kept, total: total - rows.length + kept.length };
   }
 
-  /** The conversation's emails that belong to this list. Undefined if it is not cached. */
-  emailsOf(threadId: string): EmailSummary[] | undefined {
-    return this.cache.thread(threadId)?.filter((email) => isInScope(this.scope, email));
+  /** The row's emails in all folders. Undefined if they are not cached. */
+  allOf(key: string): readonly EmailSummary[] | undefined {
+    const thread = this.cache.thread(threadIdOf(key));
+    return key === threadIdOf(key) ? thread : thread?.filter((email) => belongsTo(email, key));
   }
 
-  hasLeft(threadId: string): boolean {
-    return this.cache.thread(threadId)?.some((email) => isInScope(this.scope, email)) === false;
+  /** Those that belong to this list. */
+  emailsOf(key: string): EmailSummary[] | undefined {
+    return this.allOf(key)?.filter((email) => isInScope(this.scope, email));
+  }
+
+  hasLeft(key: string): boolean {
+    return this.allOf(key)?.some((email) => isInScope(this.scope, email)) === false;
   }
 
   /** Both ends are included. Rows outside the window are fetched. */
   async rowsBetween(first: number, last: number): Promise<readonly Row[]> {
     const { position, rows } = this.page;
     if (first >= position && last < position + rows.length) return rows.slice(first - position, last - position + 1);
-    return queryRange(this.cache, { filter: this.scope.filter, collapseThreads: true }, first, last + 1);
+    return this.#rowsOf(await queryRange(this.cache, this.#query, first, last + 1));
+  }
+
+  get #query() {
+    const { sorting, isThreaded } = this.view;
+    return { filter: this.scope.filter, sort: comparatorsOf(sorting), collapseThreads: isThreaded };
+  }
+
+  #rowsOf(emails: readonly EmailState[]): Row[] {
+    return emails.map((email) => ({ id: email.id, key: keyOf(email, this.view.isThreaded) }));
   }
 
   /** Loads these rows if necessary. It does nothing during a load: the view calls it again after each notification. */
@@ -109,13 +134,13 @@ export class ListWindow extends Observable {
     return position <= Math.max(0, first - margin) && end >= Math.min(total, last + margin);
   }
 
-  /** With an anchor, the window follows that row, however many conversations were added or removed above it. */
-  async #load(first: number, last: number, anchor: Row | undefined): Promise<void> {
-    const { filter, isSearch } = this.scope;
+  /** The window follows `row`, however many conversations were added or removed above it. */
+  async #load(first: number, last: number, row: Row | undefined): Promise<void> {
+    // In the order by a keyword, the row that the user has just read or flagged jumps, and the window must not follow.
+    const anchor = ['unread', 'flagged'].includes(this.view.sorting.field) ? undefined : row;
     const position = Math.max(0, first - limits.pageRows);
     const limit = last + limits.pageRows - position;
-    const query = (start: object) =>
-      queryPage(this.cache, { filter, collapseThreads: true, calculateTotal: true, limit, ...start });
+    const query = (start: object) => queryPage(this.cache, { ...this.#query, calculateTotal: true, limit, ...start });
     const byPosition = async () => ({ ...(await query({ position })), position });
     const page = anchor
       ? await query({ anchor: anchor.id, anchorOffset: position - first }).catch((error: unknown) => {
@@ -123,14 +148,15 @@ export class ListWindow extends Observable {
           return byPosition();
         })
       : await byPosition();
+    const rows = this.#rowsOf(page.rows);
     await Promise.all([
       this.cache.loadThreads(
-        page.rows.map(({ threadId }) => threadId),
+        [...new Set(page.rows.map(({ threadId }) => threadId))],
         page.rows.map(({ id }) => id),
       ),
-      isSearch && this.#loadSnippets(page.rows),
+      this.scope.isSearch && this.#loadSnippets(rows),
     ]);
-    this.#loaded = { ...page, end: page.position + limit };
+    this.#loaded = { ...page, rows, end: page.position + limit };
   }
 
   async #loadSnippets(rows: readonly Row[]): Promise<void> {

@@ -74,7 +74,7 @@ test('webmail list: a thread that exceeds the cache: is read only when it is ope
   await refresh();
   assert.deepEqual([server.previews, list.emailsOf('100001')?.length], [limits.rowEmails + 1, limits.cachedEmails + 1]);
   await cache.loadThreads(['100001']);
-  assert.ok(list.page.rows.every(({ threadId }) => cache.thread(threadId)?.every(hasContent)));
+  assert.ok(list.page.rows.every(({ key }) => cache.thread(key)?.every(hasContent)));
 });
 
 test('webmail list: selection: counts rows that are not loaded, less the exceptions', () => {

@@ -9,6 +9,8 @@ export interface Scope {
   readonly filter: object | null;
   readonly folderId: string | undefined;
   readonly excludedIds: readonly string[];
+  /** The label that all its messages have. */
+  readonly keyword?: string;
   readonly isSearch: boolean;
   /** The words and phrases that a search looks for in the text. */
   readonly terms: readonly string[];
@@ -18,7 +20,14 @@ export function folderScope(folderId: string): Scope {
   return { filter: { inMailbox: folderId }, folderId, excludedIds: [], isSearch: false, terms: [] };
 }
 
-export function isInScope({ folderId, excludedIds }: Scope, { mailboxIds }: EmailState): boolean {
+export function labelScope(keyword: string, mailboxes: readonly Mailbox[]): Scope {
+  const excludedIds = mailboxes.filter(isTrashOrJunk).map(({ id }) => id);
+  const filter = { hasKeyword: keyword, inMailboxOtherThan: excludedIds };
+  return { filter, keyword, folderId: undefined, excludedIds, isSearch: false, terms: [] };
+}
+
+export function isInScope({ folderId, excludedIds, keyword }: Scope, { mailboxIds, keywords }: EmailState): boolean {
+  if (keyword !== undefined && keywords[keyword] !== true) return false;
   return Object.keys(mailboxIds).some((id) => (folderId === undefined ? !excludedIds.includes(id) : id === folderId));
 }
 

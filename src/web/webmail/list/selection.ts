@@ -1,4 +1,4 @@
-/** The selected conversations. It holds thread ids, so it survives changes of the list. */
+/** The selected rows. It holds their keys, so it survives changes of the list. */
 
 export interface Selection {
   /** Everything is selected, including rows that are not loaded, and `ids` are the exceptions. */
@@ -9,13 +9,13 @@ export interface Selection {
 export const NONE: Selection = { isAll: false, ids: new Set() };
 export const ALL: Selection = { isAll: true, ids: new Set() };
 
-export function isSelected({ isAll, ids }: Selection, threadId: string): boolean {
-  return ids.has(threadId) !== isAll;
+export function isSelected({ isAll, ids }: Selection, key: string): boolean {
+  return ids.has(key) !== isAll;
 }
 
-export function withSelected(selection: Selection, threadIds: readonly string[], isOn: boolean): Selection {
+export function withSelected(selection: Selection, keys: readonly string[], isOn: boolean): Selection {
   const ids = new Set(selection.ids);
-  for (const id of threadIds) {
+  for (const id of keys) {
     if (isOn === selection.isAll) ids.delete(id);
     else ids.add(id);
   }

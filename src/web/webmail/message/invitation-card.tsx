@@ -130,6 +130,11 @@ function Facts({ invitation }: { invitation: Invitation }) {
       <Fact icon="refresh">
         {series ? repeatText(series, firstDay!) : recurrenceIdMs !== undefined && t.oneOccurrence}
       </Fact>
+      {invitation.changed.map((span) => (
+        <Fact key={span.startMs} icon="edit">
+          {t.changed} {spanText(span)}
+        </Fact>
+      ))}
       <Fact icon="place">{withLinks(location)}</Fact>
       {reply ? (
         <Fact icon="user">

@@ -19,11 +19,42 @@ export function IconButton({ icon, label, onClick, hasText }: Command & { hasTex
   );
 }
 
+export interface MenuItem extends Omit<Command, 'icon'> {
+  readonly icon?: IconName;
+  /** A label's colour. */
+  readonly colour?: string;
+  readonly role?: 'menuitemradio' | 'menuitemcheckbox';
+  readonly isChecked?: boolean;
+  /** The heading under which it stands. */
+  readonly group?: string;
+}
+
+export function MenuItems({ items, onChoose }: { items: readonly MenuItem[]; onChoose: (item: MenuItem) => void }) {
+  const button = (item: MenuItem) => {
+    const { label, role = 'menuitem', isChecked, icon = 'check', colour } = item;
+    return (
+      <button key={label} type="button" {...{ role, 'aria-checked': isChecked }} onClick={() => onChoose(item)}>
+        <Icon name={icon} /> {colour && <i class="colour-dot" style={{ '--colour': colour }} />} {label}
+      </button>
+    );
+  };
+  return [...Map.groupBy(items, ({ group }) => group)].map(([group, own]) =>
+    group === undefined ? (
+      own.map(button)
+    ) : (
+      <fieldset key={group} class="menu-group">
+        <legend>{group}</legend>
+        {own.map(button)}
+      </fieldset>
+    ),
+  );
+}
+
 interface MenuProps {
   readonly label: string;
   readonly icon?: IconName;
   /** False entries are omitted. */
-  readonly items: readonly (Command | false)[];
+  readonly items: readonly (MenuItem | false)[];
 }
 
 export function MenuButton({ label, icon = 'more', items }: MenuProps) {
@@ -37,7 +68,7 @@ export function MenuButton({ label, icon = 'more', items }: MenuProps) {
   }, [isOpen]);
   const commands = items.filter((item) => item !== false);
   if (commands.length === 0) return null;
-  const choose = (command: Command): void => {
+  const choose = (command: MenuItem): void => {
     menu.current?.hidePopover();
     command.onClick();
   };
@@ -64,12 +95,7 @@ export function MenuButton({ label, icon = 'more', items }: MenuProps) {
         onToggle={(event) => setIsOpen(event.newState === 'open')}
         onKeyDown={moveFocus}
       >
-        {isOpen &&
-          commands.map((command) => (
-            <button key={command.label} type="button" role="menuitem" onClick={() => choose(command)}>
-              <Icon name={command.icon} /> {command.label}
-            </button>
-          ))}
+        {isOpen && <MenuItems items={commands} onChoose={choose} />}
       </div>
     </>
   );

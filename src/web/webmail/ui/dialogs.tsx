@@ -1,6 +1,7 @@
 /** Modal dialogs. The browser traps the focus, closes them on Escape, and returns the focus afterwards. */
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useBackButton } from '../../parts/back-button.ts';
 import { t } from '../../parts/texts/common.ts';
 import { useObserved, Value } from '../client/observable.ts';
 import { isSignedIn } from '../client/transport.ts';
@@ -22,6 +23,7 @@ export function Dialog({ title, onClose, isWide, children }: DialogProps) {
     if (isShown) dialog.showModal();
     return () => dialog.close();
   }, [isShown]);
+  useBackButton(isShown, onClose);
   return (
     <dialog ref={element} class={isWide ? 'modal modal-wide' : 'modal'} aria-label={title} onCancel={onClose}>
       <h2>{title}</h2>

@@ -1,5 +1,6 @@
 /** The drawer and the window title, which mail, calendar and contacts have in common. */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useBackButton } from '../../parts/back-button.ts';
 import { cacheOf } from '../client/accounts.ts';
 import { ownAccountId, session } from '../client/jmap.ts';
 import { useObserved } from '../client/observable.ts';
@@ -14,6 +15,7 @@ export function useDrawer() {
     element.current?.querySelector<HTMLElement>('a, input')?.focus();
     return () => opener?.focus();
   }, [isOpen]);
+  useBackButton(isOpen, () => setIsOpen(false));
   const onKeyDown = (event: KeyboardEvent): void => {
     if (!isOpen || event.key !== 'Escape') return;
     event.stopPropagation();

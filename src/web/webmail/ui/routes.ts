@@ -1,6 +1,6 @@
 /**
- * The webmail's URLs: `#mail?account=…&folder=…&search=…&thread=…`, `#calendar?…` and `#contacts?…`. Other fragments
- * belong to the settings.
+ * The webmail's URLs: `#mail?account=…&folder=…&label=…&search=…&thread=…`, `#calendar?…` and `#contacts?…`. Other
+ * fragments belong to the settings.
  */
 
 export type Section = 'mail' | 'calendar' | 'contacts';
@@ -10,7 +10,7 @@ export function sectionOf(hash: string): Section | undefined {
   return /^#?$/.test(hash) ? 'mail' : (/^#(mail|calendar|contacts)(\?|$)/.exec(hash)?.[1] as Section | undefined);
 }
 
-const KEYS = ['account', 'folder', 'search', 'thread'] as const;
+const KEYS = ['account', 'folder', 'label', 'search', 'thread'] as const;
 
 /** The defaults are the user's own account and its inbox. */
 export type Route = { readonly [Key in (typeof KEYS)[number]]?: string | undefined };

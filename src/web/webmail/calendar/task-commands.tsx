@@ -1,0 +1,102 @@
+/** Creates, changes and deletes tasks. */
+import { useState } from 'preact/hooks';
+import { t as events } from '../../parts/texts/calendar.ts';
+import { t } from '../../parts/texts/tasks.ts';
+import { ChoiceField, TextField, useFields } from '../../self-service/forms.tsx';
+import type { InputOf, OutputOf } from '../../self-service/server.ts';
+import { callAction } from '../client/actions.ts';
+import { isJmapError, JmapError } from '../client/responses.ts';
+import { type Collection, collections, idOf, labelOf, mayWrite } from '../collections/collections.ts';
+import { DialogForm } from '../ui/dialog-form.tsx';
+import { confirmAction, openDialog } from '../ui/dialogs.tsx';
+import { showError } from '../ui/toasts.tsx';
+import { eventRef } from './events.ts';
+import { calendarLimits as limits } from './limits.ts';
+import { isShown, setShown } from './preferences.ts';
+
+export type Task = OutputOf<'tasks'>['tasks'][number] & { readonly calendar: Collection };
+type Place = Pick<Task, 'calendar' | 'name'> & { readonly version: string | null };
+
+export const writableLists = (): Collection[] => collections.taskLists.filter(mayWrite);
+export const taskTitle = ({ title, isMasked }: Task): string => (isMasked ? events.private : title || events.noTitle);
+
+export function newPlace(calendar: Collection): Place {
+  return { calendar, name: `${crypto.randomUUID()}.ics`, version: null };
+}
+
+async function write(request: Promise<unknown>): Promise<void> {
+  try {
+    await request;
+  } catch (error) {
+    if (!isJmapError(error, 'EventChanged', 'EventNotFound')) throw error;
+    throw new JmapError({ type: 'conflict', description: t.changedElsewhere }, 200, true);
+  } finally {
+    await collections.refresh();
+  }
+}
+
+export async function saveTask(place: Place, changes: InputOf<'save-task'>['changes']): Promise<void> {
+  await write(
+    callAction('save-task', { ...eventRef(place), version: place.version, changes, key: crypto.randomUUID() }),
+  );
+  if (!isShown(place.calendar)) setShown(place.calendar, true);
+}
+
+export function deleteTask(task: Task): void {
+  const remove = () =>
+    write(callAction('delete-task', { ...eventRef(task), version: task.version, key: crypto.randomUUID() }));
+  confirmAction(events.delete, t.confirmDelete(taskTitle(task)), events.delete)
+    .then((isConfirmed) => (isConfirmed ? remove() : undefined))
+    .catch(showError);
+}
+
+/** Without a task it creates one. */
+export function editTask(task?: Task): void {
+  const calendar = task?.calendar ?? writableLists()[0];
+  if (calendar)
+    void openDialog(task ? t.editTask : t.newTask, (close) => (
+      <TaskForm task={task} first={calendar} close={() => close()} />
+    ));
+}
+
+function TaskForm({ task, first, close }: { task: Task | undefined; first: Collection; close: () => void }) {
+  const before = { title: task?.title ?? '', notes: task?.notes ?? '', dueDay: task?.dueDay ?? '' };
+  const { values, field } = useFields(before);
+  const [place, setPlace] = useState(task ?? newPlace(first));
+  const lists = writableLists();
+  const save = async (): Promise<void> => {
+    const changed = (['title', 'notes', 'dueDay'] as const).filter((key) => values[key] !== before[key]);
+    const changes = Object.fromEntries(
+      changed.map((key) => [key, key === 'dueDay' ? values[key] || null : values[key]]),
+    );
+    if (changed.length > 0) await saveTask(place, changes);
+    close();
+  };
+  return (
+    <DialogForm verb={events.save} onSubmit={save} onCancel={close}>
+      {!task?.isCut && (
+        <TextField
+          label={events.title}
+          required
+          autoComplete="off"
+          maxLength={limits.lineCharacters}
+          {...field('title')}
+        />
+      )}
+      {!task?.repeats && <TextField label={t.due} type="date" {...field('dueDay')} />}
+      {task === undefined && lists.length > 1 && (
+        <ChoiceField
+          label={t.list}
+          choices={lists.map((each) => [idOf(each), labelOf(each)])}
+          value={idOf(place.calendar)}
+          onChange={(id) => setPlace(newPlace(lists.find((each) => idOf(each) === id)!))}
+        />
+      )}
+      {task?.isCut ? (
+        <p class="quiet">{t.tooLong}</p>
+      ) : (
+        <TextField label={events.notes} rows={4} maxLength={limits.taskCharacters} {...field('notes')} />
+      )}
+    </DialogForm>
+  );
+}
