@@ -66,7 +66,7 @@ test("mailboxid: another mailbox's id and an unknown one: fall back to the name;
   const { world, store, id } = await start();
   const own = folderObjectId(store, await store.createFolder(id, 'Own'));
   const other = own.replace(/^F./, 'Fx');
-  const script = `if mailboxidexists ["${own}", "${other}"] { discard; }
+  const script = `require "mailboxid"; if mailboxidexists ["${own}", "${other}"] { discard; }
     elsif mailboxidexists "${own}" { fileinto :mailboxid "${other}" "Archive"; }`;
   await setScript(world, ANNA, script);
   await store.deliver(letter(1));

@@ -5,8 +5,8 @@
 import type { Random } from '../../../base/random.ts';
 import { sieveExtensions } from '../signatures.ts';
 
-/** Pigeonhole refuses imapflags beside imap4flags. */
-export const REQUIRE_ALL = `require ${JSON.stringify(sieveExtensions.filter((name) => name !== 'imapflags'))};`;
+/** Pigeonhole refuses imapflags beside imap4flags, and lacks mailboxid. */
+export const REQUIRE_ALL = `require ${JSON.stringify(sieveExtensions.filter((name) => name !== 'imapflags' && name !== 'mailboxid'))};`;
 
 const FIELDS = ['Subject', 'from', 'TO', 'cc', 'received', 'content-type', 'list-id', 'message-id', 'x-mailer', 'date'];
 const ADDRESS_FIELDS = ['from', 'To', 'cc', 'sender', 'reply-to'];
