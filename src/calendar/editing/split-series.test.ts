@@ -44,7 +44,7 @@ test('split series: at each occurrence of various series: the two parts together
     for (const { recurrenceIdMs = 0 } of occurrences(read(), YEARS).slice(1)) {
       const head = deleteOccurrences(read(), { scope: 'following', recurrenceIdMs }, editor) ?? '';
       const tail = followingPart(read(), recurrenceIdMs, 'new', []);
-      const where = `${parts[0]} at ${new Date(recurrenceIdMs).toJSON()}`;
+      const where = `${parts.join()} at ${new Date(recurrenceIdMs).toJSON()}`;
       assert.deepEqual([...spansOf(parseCalendarObject(head)), ...spansOf(tail)], spansOf(read()), where);
     }
   }
