@@ -18,11 +18,15 @@ import {
   UNANSWERED,
 } from '../../calendar/scheduling/parts.ts';
 import { DEFAULT_CALENDAR } from '../../mail/collection-names.ts';
+import type { ObjectEntry } from '../../store/collections/collection-index.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
 import type { PlannedObject } from '../../store/collections/old-objects.ts';
 import type { SchedulingMail } from '../../store/collections/plan-objects.ts';
+import type { Folder } from '../../store/mail-store.ts';
+import { localPartiesOf } from '../../store/meeting-checks/meeting-checks.ts';
 import type { MailboxContext, OpenCollection } from '../service/context.ts';
 import { checkedCalendarObject } from '../service/new-objects.ts';
+import { schedulingLimits } from './limits.ts';
 import { MeetingMemory, ownAddresses, type Role, roleIn } from './meeting-memory.ts';
 import { takeStoredOffer } from './offers.ts';
 import { mailsOf } from './outgoing-mails.ts';
@@ -237,12 +241,32 @@ async function endMeeting(write: Write, stored: StoredMeeting & { role: Role }, 
   // A meeting that was cancelled earlier needs no mail, but its outline keeps a restore from reviving it.
   if (role.isOrganiser && parts.every((part) => recipientsOf(part, own).size === 0)) return [];
   const mails = await mailsOf(context, messages, occasionOf(write, memory, [meeting]));
-  for (const part of role.isOrganiser ? parts : []) {
+  await (role.isOrganiser ? keepCancelled(context, stored) : keepEnded(context, stored, parts));
+  return mails;
+}
+
+async function keepCancelled(context: MailboxContext, stored: StoredMeeting): Promise<void> {
+  for (const part of stored.meeting.parts.values()) {
     setSequence(part, sequenceOf(part) + 1);
     setText(part, 'status', 'CANCELLED');
   }
-  await keepEnded(context, stored, parts);
-  return mails;
+  await keepEnded(context, stored, stored.meeting.parts.values());
+}
+
+/** Before a calendar is deleted: the meetings that its owner has organised end in the cluster, without mail. */
+export async function endWithCalendar(context: MailboxContext, folder: Folder): Promise<void> {
+  const [{ store, served }, index] = [context, await context.index({ folder })];
+  if (index === undefined || store.formatLevel < neededLevel.meetingChecks) return;
+  const isShared = (entry: ObjectEntry): boolean =>
+    (entry.summary?.endMs ?? 0) > served.clock.wallMs() && localPartiesOf(entry).length > 0;
+  const entries = index.entries().filter(isShared).toArray();
+  const organised = entries.filter(({ scheduling }) => scheduling?.['invited'] === undefined);
+  for (const entry of organised.slice(-schedulingLimits.endedMeetings)) {
+    const stored = storedMeeting(context, { index, entry });
+    if (stored?.role.isOrganiser) await keepCancelled(context, stored);
+    await context.slice.step();
+  }
+  await store.meetingChecks.addForRemoved(folder, entries);
 }
 
 export function occasionOf({ key, collection }: Write, memory: MeetingMemory, versions: [Meeting, ...Meeting[]]) {

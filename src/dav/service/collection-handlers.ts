@@ -1,7 +1,7 @@
-/** Handles the requests that list, create, change, share and delete calendars and address books. */
+/** Handles the requests that list, create, change and share calendars and address books. */
 
 import { Problem } from '../../base/problem.ts';
-import { displayNameOf, isScheduled } from '../../mail/collection-names.ts';
+import { displayNameOf } from '../../mail/collection-names.ts';
 import { levelOfRights, SHARE_RIGHTS } from '../../mail/share-levels.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import { EMPTY_TOKEN } from '../../store/collections/sync-state.ts';
@@ -74,19 +74,6 @@ export const collectionHandlers = {
     const context = openMailbox(served, request);
     const folder = await context.folderOf(context.open(request.collection, 'manage'));
     await served.store.collections.setProperties(folder, request.properties);
-  },
-
-  async deleteCollection(served, request) {
-    const context = openMailbox(served, request);
-    await served.writers.run(context.mailbox.id, async () => {
-      if (request.isRetry && context.isManager && context.find(request.collection) === undefined) return;
-      const { folder } = context.open(request.collection, 'manage');
-      if (folder === undefined || isDefault(request.collection))
-        throw new Problem('default-calendar-needed', 'Cannot delete the collection: it is the default one. Empty it.');
-      const index = isScheduled(request.collection) ? await context.index({ folder }) : undefined;
-      await served.store.meetingChecks.addForRemoved(folder, index?.entries() ?? []);
-      await served.store.collections.delete(folder);
-    });
   },
 
   shares(served, request) {

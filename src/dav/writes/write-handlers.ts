@@ -1,6 +1,6 @@
 /**
- * Handles the requests that write objects. Each runs alone in its mailbox, so its conditions hold when it is recorded.
- * An object keeps the key of the request that wrote it, by which a retry after a failover recognises its own write.
+ * Handles the requests that write or delete objects. Each runs alone in its mailbox, so its conditions hold when it is
+ * recorded. An object keeps the key of its last request, by which a retry after a failover recognises its own write.
  */
 
 import { present } from '../../base/assert.ts';
@@ -11,10 +11,17 @@ import type { CollectionIndex, ObjectEntry } from '../../store/collections/colle
 import { collectionLimits } from '../../store/collections/limits.ts';
 import { etagOf } from '../../store/collections/object-message.ts';
 import type { Conditions, ListedObject, WriteResult } from '../protocol.ts';
-import { planPut, planRemoval } from '../scheduling/client-changes.ts';
+import { endWithCalendar, planPut, planRemoval } from '../scheduling/client-changes.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import { copyTakenBy, takeOver, wasMovedFrom } from '../scheduling/taken-copies.ts';
-import { asWriter, type Handlers, notPermitted, type OpenCollection } from '../service/context.ts';
+import {
+  asWriter,
+  type Handlers,
+  isDefault,
+  notPermitted,
+  type OpenCollection,
+  openMailbox,
+} from '../service/context.ts';
 import { newObject } from '../service/new-objects.ts';
 import { isMasked, listedObject, textToStore } from '../service/object-view.ts';
 
@@ -93,6 +100,18 @@ export const writeHandlers = {
         await collections.change(source, { writes: [removal], news: 'nothing' });
       return resultOf(entry, index.text(entry), replaced === undefined || replaced.requestKey === key);
     }),
+
+  async deleteCollection(served, request) {
+    const context = openMailbox(served, request);
+    await served.writers.run(context.mailbox.id, async () => {
+      if (request.isRetry && context.isManager && context.find(request.collection) === undefined) return;
+      const { folder } = context.open(request.collection, 'manage');
+      if (folder === undefined || isDefault(request.collection))
+        throw new Problem('default-calendar-needed', 'Cannot delete the collection: it is the default one. Empty it.');
+      if (isScheduled(request.collection)) await endWithCalendar(context, folder);
+      await served.store.collections.delete(folder);
+    });
+  },
 } satisfies Partial<Handlers>;
 
 /** RFC 9110 13.2.2, RFC 6638 8.3 */

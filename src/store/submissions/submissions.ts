@@ -184,10 +184,16 @@ export class Submissions {
   }
 }
 
-function outcomeOf(guid: string, { meetingUid: uid, recipients, replies }: Submission): MeetingCheck[] {
-  if (uid === undefined || replies === undefined) return [];
-  const codes = recipients.map((recipient, at) => [addressIn(recipient), replies[at]?.split(' ', 2).join(' ') ?? '']);
-  return [{ kind: 'outcome', guid, uid, replies: Object.fromEntries(codes) }];
+/** Only a retry's success is news. Any other could hide the refusal of a second mail about the same change. */
+function outcomeOf(
+  guid: string,
+  { meetingUid: uid, recipients, replies = [], retriesFull }: Submission,
+): MeetingCheck[] {
+  const codes = replies.map((reply, at) => [addressIn(recipients[at] ?? ''), reply.split(' ', 2).join(' ')] as const);
+  const news = codes.filter(([, code]) => retriesFull || !code.startsWith('2'));
+  return uid === undefined || news.length === 0
+    ? []
+    : [{ kind: 'outcome', guid, uid, replies: Object.fromEntries(news) }];
 }
 
 /** Whether a revocation stops it. A scheduling message is final from the start, but can wait for hours. */
