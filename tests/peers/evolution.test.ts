@@ -9,7 +9,6 @@ import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { silentLogger as logger } from '../../src/base/logger.ts';
-import { stallProofClock } from '../../src/base/testing/stall-proof-clock.ts';
 import { AddressList } from '../../src/dav/directory/address-list.ts';
 import { addDavRoutes } from '../../src/web/server/dav/dav-routes.ts';
 import { openApp } from '../../src/web/server/http.ts';
@@ -24,10 +23,10 @@ const SERIES = ['DTSTART;TZID=Eastern Standard Time:20270104T100000', 'DURATION:
 /** Returns a function that performs one action as Cy, and waits until its mail has been applied. */
 async function startEvolution(t: TestContext, { world, userAt, settle }: Awaited<ReturnType<typeof startMeetings>>) {
   const [user, { clock, cluster, site }] = [userAt(CY), world];
-  const { app } = openApp({ clock: stallProofClock, logger });
+  const { app } = openApp({ logger });
   addDavRoutes(app, {
     dav: world.dav,
-    addressList: new AddressList({ finders: cluster.finders, clock, ...site }),
+    addressList: new AddressList({ finders: cluster.finders, clock, customers: cluster.customers, ...site }),
     counts: { answered: 0, refused: 0, failed: 0 },
     isEnabled: () => true,
     authenticate: async () => ({ outcome: 'ok', ...user, watch: () => () => undefined }),

@@ -63,7 +63,14 @@ const organiserActions = {
     stage.transcript.push(`${organiser}: ${uid} is at hour ${hour} ${rule.join()} with ${attendees.join(' ')}`);
     const before = stage.meetings.get(uid);
     const { mayLack = new Set<string>(), mayBeLost = false } = before ?? {};
-    stage.meetings.set(uid, { organiser, answers: new Map(), mayLack, mayBeLost, isReused: mayBeLost });
+    stage.meetings.set(uid, {
+      organiser,
+      answers: new Map(),
+      mayLack,
+      mayBeLost,
+      isReused: mayBeLost,
+      beganAlone: stage.isHubCutOff,
+    });
     const lines = [`DTSTART:${stamp(timeAt(0, hour))}`, 'DURATION:PT1H', 'SUMMARY:first', ...rule];
     const people = [`ORGANIZER:mailto:${organiser}`, ...attendeeLines(attendees).map((each) => `ATTENDEE${each}`)];
     await stage.call('put', {

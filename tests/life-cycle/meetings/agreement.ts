@@ -33,7 +33,8 @@ export function checkAgreement(stage: Stage, calendars: Calendars): void {
     for (const who of [...PEOPLE, ...ROOMS].filter((each) => each !== known.organiser)) {
       const copy = calendars.get(who)?.get(uid)?.text;
       const about = { uid, who, known, planned };
-      if (copy === undefined) checkWithoutCopy(stage, about, calendars.has(who));
+      const isFormer = known.beganAlone && copy?.occurrences().every(({ isCancelled }) => isCancelled);
+      if (copy === undefined || isFormer) checkWithoutCopy(stage, about, calendars.has(who));
       else checkCopy(about, copy.occurrences());
       const [given, shown] = [known.answers.get(who), truth?.master && answerOf(seriesOf(truth), who)];
       if (given !== undefined && shown !== undefined && shown !== given)

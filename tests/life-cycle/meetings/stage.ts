@@ -20,6 +20,8 @@ export interface Known {
   mayBeLost: boolean;
   /** Its UID was used again after that, so the new meeting need not know the former attendees. */
   readonly isReused: boolean;
+  /** It began while no hub could tell its parties, so only its invitation can revive copies with the same UID. */
+  readonly beganAlone: boolean;
 }
 
 export class Stage {
