@@ -150,5 +150,5 @@ test('Email/query: attachmentName: finds words within the name of one file, what
   await withFiles();
   const idsOf = async (attachmentName: string) => (await jo.call('Email/query', { filter: { attachmentName } })).ids;
   assert.deepEqual([await idsOf('buro plan'), await idsOf('*.pdf')], [[both], [both]]);
-  assert.deepEqual((await idsOf('plan')).toSorted(), [both, apart].toSorted());
+  assert.deepEqual(new Set(await idsOf('plan')), new Set([both, apart]));
 });

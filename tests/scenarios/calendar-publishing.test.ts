@@ -93,7 +93,7 @@ test('publishing: a wrong, renewed, ended or malformed URL: gets the same 404, a
   const responses = new Set<string>();
   for (const each of [old, ended, ...others, url.replace(/.\.ics/, '.ics'), `${url}/`, '/published/']) {
     const { statusCode, body, headers: sent } = await get(each, headers);
-    responses.add(`${statusCode} ${Object.keys(sent)} ${body}`);
+    responses.add(`${statusCode} ${Object.keys(sent).join()} ${body}`);
   }
   assert.deepEqual([responses.size, [...responses][0]?.slice(0, 3), await statusOf(url)], [1, '404', 200]);
   await assert.rejects(run(SET, { Identity: `${BEN}:/Calendar`, ResetUrl: true }), { code: 'NotPublished' });

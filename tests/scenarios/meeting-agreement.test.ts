@@ -135,7 +135,7 @@ test('rooms: a manager ends private bookings by what she sees of them, and a mer
   await run('Add-MailboxFolderPermission', { Identity: `${ROOM}:/Calendar`, User: CY, AccessRights: 'Editor' });
   await put(ANNA, meetingText('m', ANNA, [ROOM], 'CLASS:PRIVATE'));
   const target = targetOf(BO, ROOM);
-  const [{ name = '', etag = '' } = {}] = (await world.finish(world.dav.call('query', target))).objects;
+  const { name, etag } = (await world.finish(world.dav.call('query', target))).objects[0] ?? assert.fail();
   await assert.rejects(call('remove', { ...targetOf(CY, ROOM), name }), { code: 'NotPermitted' });
   await assert.rejects(call('remove', { ...target, name, ifMatch: ['other'] }), { code: 'PreconditionFailed' });
   await call('remove', { ...target, name, ifMatch: [etag], isSilent: true });

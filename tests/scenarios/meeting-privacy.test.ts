@@ -15,7 +15,7 @@ function calendarIn(mail: Buffer): string {
   return part ? decodeTransferEncoding(mail.subarray(part.bodyStart, part.bodyEnd), part.encoding).toString() : '';
 }
 
-const reveals = (mail: Buffer): boolean => `${mail}${calendarIn(mail)}`.includes('secret');
+const reveals = (mail: Buffer): boolean => `${String(mail)}${calendarIn(mail)}`.includes('secret');
 
 test('private meetings: from the invitation to the cancellation: only calendars and outsiders get the details', async (t) => {
   const { world, run, put, edit, remove, respond, call, targetOf, textOf, answersOf, messagesOf } =

@@ -32,19 +32,34 @@ function published(detail: PublishedView['detail'], ...events: string[][]): stri
 
 const EVERYTHING = [
   'DTSTART;X-NOTE=hidden;TZID=Europe/Berlin:20270301T090000',
-  ...['SUMMARY:Board', 'DESCRIPTION:Agenda', 'LOCATION:Attic', 'ATTACH;FMTTYPE=text/plain:https://files.test/a'],
+  'SUMMARY:Board',
+  'DESCRIPTION:Agenda',
+  'LOCATION:Attic',
+  'ATTACH;FMTTYPE=text/plain:https://files.test/a',
   'ATTACH;ENCODING=BASE64;VALUE=BINARY:QUJD',
   'ORGANIZER;SENT-BY="mailto:hidden@a.test":mailto:bo@a.test',
   'ATTENDEE;CN=Cy;SCHEDULE-STATUS=1.2;X-TOKEN=hidden:mailto:cy@a.test',
-  ...['X-HOLDFAST-NOTE:hidden', 'COMMENT:hidden', 'REQUEST-STATUS:2.0;hidden'],
-  ...['BEGIN:VALARM', 'ACTION:DISPLAY', 'DESCRIPTION:hidden', 'TRIGGER:-PT5M', 'END:VALARM'],
+  'X-HOLDFAST-NOTE:hidden',
+  'COMMENT:hidden',
+  'REQUEST-STATUS:2.0;hidden',
+  'BEGIN:VALARM',
+  'ACTION:DISPLAY',
+  'DESCRIPTION:hidden',
+  'TRIGGER:-PT5M',
+  'END:VALARM',
 ];
 
 test('published event: full details: has the text and the parties, but no alarm and nothing internal', () => {
   const text = published('full', EVERYTHING);
   for (const line of [
-    ...['UID:merger@corp.test', 'DTSTAMP:20270101T000000Z', START, 'SUMMARY:Board', 'DESCRIPTION:Agenda'],
-    ...['ATTENDEE;CN=Cy:mailto:cy@a.test', 'ATTACH;ENCODING=BASE64;VALUE=BINARY:QUJD', 'TZID:Europe/Berlin'],
+    'UID:merger@corp.test',
+    'DTSTAMP:20270101T000000Z',
+    START,
+    'SUMMARY:Board',
+    'DESCRIPTION:Agenda',
+    'ATTENDEE;CN=Cy:mailto:cy@a.test',
+    'ATTACH;ENCODING=BASE64;VALUE=BINARY:QUJD',
+    'TZID:Europe/Berlin',
   ])
     assert.ok(text.includes(`\r\n${line}\r\n`), line);
   assert.doesNotMatch(text, /hidden|VALARM|SCHEDULE-/i);

@@ -29,8 +29,21 @@ export interface PublishedView {
 }
 
 const DETAILS = new Set([
-  ...['summary', 'description', 'location', 'geo', 'url', 'conference', 'categories', 'color', 'priority'],
-  ...['organizer', 'attendee', 'attach', 'created', 'last-modified', 'x-microsoft-cdo-busystatus'],
+  'summary',
+  'description',
+  'location',
+  'geo',
+  'url',
+  'conference',
+  'categories',
+  'color',
+  'priority',
+  'organizer',
+  'attendee',
+  'attach',
+  'created',
+  'last-modified',
+  'x-microsoft-cdo-busystatus',
 ]);
 const DETAIL_PARAMETERS = /^(cn|role|partstat|cutype|language|label|feature|fmttype|encoding|(x-)?filename)$/;
 const RECURRENCE = ['recurrence-id', 'rrule', 'rdate', 'exdate'];

@@ -140,7 +140,7 @@ export async function takeStoredOffer(
 }
 
 function* newsIn(given: Meeting, kept: Meeting | undefined): Generator<Jcal, undefined> {
-  if (kept === undefined) return void (yield* given.parts.values());
+  if (kept === undefined) return yield* given.parts.values();
   for (const [id, part] of new Meeting(given.object, kept).parts) {
     const earlier = kept.parts.get(id) ?? (sequenceOf(part) > sequenceOf(kept.master) ? kept.at(id) : undefined);
     if (earlier === undefined || compareVersions(part, earlier) <= 0) continue;

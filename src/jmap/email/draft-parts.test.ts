@@ -25,7 +25,11 @@ async function startDraft(t: test.TestContext) {
 test('autosave: the blob ids of the first version: serve every later one, also after a failover and a move', async (t) => {
   const { world, jo, one, two, ...first } = await startDraft(t);
   let { id } = first;
-  const events = [() => undefined, () => world.failOver(), () => move(jo.store, world.groups[1].store, jo.user.guid)];
+  const events: (() => unknown)[] = [
+    () => undefined,
+    () => world.failOver(),
+    () => move(jo.store, world.groups[1].store, jo.user.guid),
+  ];
   for (const [version, event] of [...events, () => undefined].entries()) {
     const create = { draft: draftOf(jo, `version ${version}`, version % 2 === 0 ? [two, one] : [one, two]) };
     const response = await jo.call('Email/set', { create, destroy: [id] });
@@ -98,7 +102,8 @@ test('Email/set: any description that Email/get has returned: is accepted, and g
   const leavesOf = (part: Json): Json[] => part.subParts?.flatMap(leavesOf) ?? [part];
   const contentsOf = async (id: string) => {
     const email = await getEmail(jo, id, { properties: ['bodyStructure', 'bodyValues'], fetchAllBodyValues: true });
-    const read = async ({ partId, blobId }: Json) => email.bodyValues[partId]?.value ?? `${await jo.download(blobId)}`;
+    const read = async ({ partId, blobId }: Json) =>
+      email.bodyValues[partId]?.value ?? String(await jo.download(blobId));
     return await Promise.all(leavesOf(email.bodyStructure).map(read));
   };
   for (const message of messages) {

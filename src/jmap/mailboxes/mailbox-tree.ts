@@ -47,7 +47,7 @@ export class MailboxTree {
     this.remove(entry.id);
     this.#add(entry);
     const replacedId = placeholderId(folder.name);
-    for (const childId of [...(this.#childIds.get(replacedId) ?? [])]) {
+    for (const childId of new Set(this.#childIds.get(replacedId))) {
       const child = this.remove(childId);
       if (child !== undefined) this.#add({ ...child, properties: { ...child.properties, parentId: entry.id } });
     }

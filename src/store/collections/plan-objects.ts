@@ -160,7 +160,8 @@ function planSubmissions(
   if (mails.length === 0) return [];
   if (queries.sending.open(mailboxId).length >= limits.openSubmissions)
     throw temporaryProblem('Busy', 'Cannot send the invitations: many earlier ones are waiting. Try again later.');
-  const submissions = mails.map(({ id, bytes, sentCopy: _, ...envelope }, at): Submission => {
+  const submissions = mails.map((mail, at): Submission => {
+    const { id, bytes, sentCopy: _, ...envelope } = mail;
     const emailId = `M${Buffer.from(identityOf(bytes, bytes.length, crc32(bytes)).emailId).toString('hex')}`;
     const message = { emailId, threadId: '', bodyId: firstBodyId + at, sizeBytes: bytes.length };
     const progress = { sendAtMs: Math.floor(wallMs), undoStatus: 'final', dueMs: 0 } as const;

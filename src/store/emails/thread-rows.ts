@@ -65,7 +65,9 @@ export class ThreadRows {
   derivedKeys(mailboxId: number, afterKey: string, limit: number): string[] {
     const page = `SELECT key FROM thread_key WHERE mailbox = ?1 AND key > ?2 AND key <> '${STATE_KEY}'
       AND NOT ${IS_LINK} ORDER BY key LIMIT +?3`;
-    return this.#rows.where(`mailbox = ?1 AND key IN (${page})`, mailboxId, afterKey, limit).map(([, key]) => `${key}`);
+    return this.#rows
+      .where(`mailbox = ?1 AND key IN (${page})`, mailboxId, afterKey, limit)
+      .map(([, key]) => String(key));
   }
 
   /** For apply.ts, the only writer. */

@@ -96,7 +96,7 @@ test('a hold: any changes: its user sees what she would see without it, and no m
     const card = held.store.collections.find(idOf(held, ANNA), DEFAULT_ADDRESS_BOOK)?.folder;
     const cards = held.store.messages(card?.id ?? 0, 1, 1e9, 9).map(({ bodyId }) => held.store.body(bodyId));
     const kept = [...mailOf(held, ANNA), ...deletedOf(held, false), ...cards.map(String)];
-    assert.deepEqual(kept.map((each) => /letter \d+/.exec(each)?.[0]).sort(), expected.sort(), `seed ${seed}`);
+    assert.deepEqual(kept.map((each) => /letter \d+/.exec(each)?.[0] ?? '').sort(), expected.sort(), `seed ${seed}`);
     assert.equal(rebuild(held).digest, digestApplied(held.database).sha256);
   }
 });

@@ -127,7 +127,9 @@ async function transact(options: ReceiverOptions, offer: SubmissionOffer, login:
 /** A meeting's local parties are bound to GUIDs, so that a former address's next owner gets nothing. */
 async function currentAddresses({ source, finders }: ReceiverOptions, recipients: readonly string[]) {
   const parties = recipients.map((each) => ({ guid: guidIn(each) ?? '', address: addressIn(each) }));
-  const owners = await Promise.all(parties.map(({ guid, address }) => guid && source.identify?.(address)));
+  const owners = await Promise.all(
+    parties.map(async ({ guid, address }) => guid && (await source.identify?.(address))),
+  );
   const outdated = new Set(parties.filter(({ guid }, index) => guid !== owners[index]));
   const locate = await locateGuids(finders, [...outdated]);
   return parties.map((party): string | Reply => {

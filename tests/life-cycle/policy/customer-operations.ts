@@ -93,6 +93,7 @@ export async function checkCustomers(scene: Scene): Promise<void> {
     const [found, expected] = [Customer, scene.model.policy.customers.get(String(DomainName))].map((name) =>
       String(name ?? 'the operator').toLowerCase(),
     );
-    if (found !== expected) throw new Mismatch('customers', `${DomainName} belongs to ${found}, not to ${expected}`);
+    if (found !== expected)
+      throw new Mismatch('customers', `${DomainName} belongs to ${String(found)}, not to ${expected}`);
   }
 }

@@ -88,7 +88,9 @@ function authorsOf({ mailboxes, outsiders, policy }: Model): readonly Recipient[
 function keyOf({ author, to }: Message, { message, reply }: Forecast): string {
   const placeOf = ({ label, storageGroup }: Recipient): string => label + storageGroup;
   const parts = [message, reply].flatMap(({ originals, copies }) => [
-    ...[...originals].map(([each, { least, versions }]) => `${placeOf(each)} ${least} ${versions.map(printVersion)}`),
+    ...[...originals].map(
+      ([each, { least, versions }]) => `${placeOf(each)} ${least} ${versions.map(printVersion).join()}`,
+    ),
     ...[...copies].map(([each, { least, isJunk }]) => `${placeOf(each)} ${least} ${isJunk}`),
   ]);
   return [author.kind, ...to.map(({ address }) => address), ...parts].join(';');

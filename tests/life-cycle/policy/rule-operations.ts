@@ -79,7 +79,9 @@ function addRule({ caller, conditions, journal: address, ...draft }: Draft): Ste
     // An address without an owner is stored as text, and follows the address on purpose.
     if (journal === undefined || journal.kind === 'group' || [...parties.values()].includes(undefined)) return;
     const parameters = {
-      ...{ Name, ...(Domain && { Domain }), ...conditions },
+      Name,
+      ...(Domain && { Domain }),
+      ...conditions,
       ...Object.fromEntries(names.map(([key, name]) => [key, [name]])),
       ...(conditions.RecipientDomainIs && { RecipientDomainIs: [conditions.RecipientDomainIs] }),
       ...actionOf(draft, address ?? journal.address),

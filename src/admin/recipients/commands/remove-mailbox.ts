@@ -46,7 +46,7 @@ export const removeMailbox = declareCommand({
     { line: 'Remove-Mailbox anna@example.test -CancelMeetings', what: 'Also cancels her future meetings.' },
     { line: 'Remove-Mailbox anna@example.test -Permanent', what: 'Erases it, and lists what remains.' },
   ],
-  handler: async (context, { Identity: identity, Permanent: erases, CancelMeetings: cancels = false }) => {
+  handler: async (context, { Identity: identity, Permanent: erases, CancelMeetings: cancels }) => {
     if (erases) {
       const guid = await guidToErase(context, identity);
       await checkRemoval(context, { guid, address: identity });

@@ -16,7 +16,10 @@ test('publish actions: password confirmation and the policy: guard the URL, but 
     if (password !== 'right') throw new Problem('PasswordRefused', 'Cannot confirm it.');
   };
   const parts = {
-    ...{ settings: () => settings, accountPolicy: () => policy, logins: { confirm }, random: new SeededRandom(1) },
+    settings: () => settings,
+    accountPolicy: () => policy,
+    logins: { confirm },
+    random: new SeededRandom(1),
     log: (...line: unknown[]) => logged.push(line),
   };
   const collection = { owner: anna.user.guid, ...DEFAULT_CALENDAR };

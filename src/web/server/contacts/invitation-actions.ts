@@ -24,10 +24,9 @@ export const invitationActions = {
     const user = davUser(visit);
     const { address, aliases } = (await visit.dav.call('home', { user, owner: user.guid })).principal;
     const addresses = [address, ...aliases].map((each) => each.toLowerCase());
-    const { texts, isSeriesAnswered } = (await import('./changed-occurrences.ts')).changedOccurrences(
-      given.text,
-      addresses,
-    );
+    const { texts, isSeriesAnswered } = (
+      await import('../../../calendar/editing/changed-occurrences.ts')
+    ).changedOccurrences(given.text, addresses);
     const changed: (typeof whole)[] = [];
     for (const each of texts) changed.push(await describe(visit, each, given.zone));
     const [only, second] = changed;

@@ -2,11 +2,11 @@
  * Finds what an update to a series is about. The message carries the series with all its exceptions, and does not say
  * which of them has changed.
  */
-import { type CalendarObject, printCalendar } from '../../../calendar/calendar-object.ts';
-import { standingOf } from '../../../calendar/editing/read-event.ts';
-import { removeComponents } from '../../../calendar/editing/reschedule.ts';
-import { parseMessageObject } from '../../../calendar/files/ics-message.ts';
-import { type Jcal, jcalOf, textOf } from '../../../calendar/jcal.ts';
+import { type CalendarObject, printCalendar } from '../calendar-object.ts';
+import { parseMessageObject } from '../files/ics-message.ts';
+import { type Jcal, jcalOf, textOf } from '../jcal.ts';
+import { standingOf } from './read-event.ts';
+import { removeComponents } from './reschedule.ts';
 
 /** The card lists this many. */
 const LISTED = 5;
