@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { test } from 'node:test';
 import { isTestFile, projectRoot, readSources, readTexts } from '../../scripts/source-tree.ts';
+import { skipWithout } from '../support/released-program.ts';
 import { importsOf, layerOf } from './layers.ts';
 
 interface Manifest {
@@ -58,6 +60,15 @@ test('dependencies: each one: has an exact version, its own licence and a reason
     assert.ok(reason.split(' ').length >= 5, `${name}: the reason is missing`);
   }
 });
+
+// The upgrade tests build each release with the packages of this tree.
+for (const commit of readdirSync(`${projectRoot}/tests/released`))
+  test(`dependencies: those of the release ${commit}: are still installed`, skipWithout(commit), () => {
+    const text = execFileSync('git', ['show', `${commit}:package.json`], { cwd: projectRoot, encoding: 'utf8' });
+    const installed = { ...manifest.dependencies, ...manifest.devDependencies };
+    const missing = Object.keys(JSON.parse(text).dependencies).filter((name) => !Object.hasOwn(installed, name));
+    assert.deepEqual(missing, [], 'Keep these in devDependencies');
+  });
 
 test('dependencies: imports of src: are listed, and used only where the table says', () => {
   const violations: string[] = [];
