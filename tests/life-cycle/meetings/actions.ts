@@ -132,6 +132,8 @@ const organiserActions = {
     await stage.call('createCollection', { ...target, properties: {} });
     const to = { collection: target.collection, name: event.name, mayOverwrite: false };
     await stage.call('move', { ...event.target, name: event.name, to });
+    // The move's own check would otherwise run after the deletion, and do its work.
+    if (stage.isQuiet) await stage.settle();
     await stage.call('deleteCollection', target);
   },
 } satisfies Partial<Record<Kind, Action>>;

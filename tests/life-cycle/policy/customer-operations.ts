@@ -90,10 +90,10 @@ function withCustomer(customers: Customers, domain: string, name: string): Custo
 
 export async function checkCustomers(scene: Scene): Promise<void> {
   for (const { DomainName, Customer } of await scene.list('Get-AcceptedDomain')) {
-    const [found, expected] = [Customer, scene.model.policy.customers.get(String(DomainName))].map((name) =>
+    const domain = String(DomainName);
+    const [found, expected] = [Customer, scene.model.policy.customers.get(domain)].map((name) =>
       String(name ?? 'the operator').toLowerCase(),
     );
-    if (found !== expected)
-      throw new Mismatch('customers', `${DomainName} belongs to ${String(found)}, not to ${expected}`);
+    if (found !== expected) throw new Mismatch('customers', `${domain} belongs to ${found}, not to ${expected}`);
   }
 }
