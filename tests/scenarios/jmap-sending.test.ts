@@ -6,7 +6,9 @@ import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { DAY_MS, HOUR_MS, MIB } from '../../src/base/units.ts';
 import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import type { Json } from '../../src/jmap/testing/jmap-world.ts';
+import { FLAG_DELETED } from '../../src/mail/flags.ts';
 import { parseMessage } from '../../src/mail/message/mime.ts';
+import { UidSet } from '../../src/mail/uid-set.ts';
 import { emailIdOf } from '../../src/mailbox/account/object-ids.ts';
 import { notActive } from '../../src/replication/active/journal-problems.ts';
 import { MemoryJournal } from '../../src/store/testing/memory-journal.ts';
@@ -249,6 +251,40 @@ test('JMAP sending: things change while a message is held: it is checked again, 
   await run('Connect-Mailbox', { Identity: ANNA });
   await wait();
   assert.deepEqual(subjectsOf(BO), ['mail-1']);
+});
+
+test('JMAP sending: a scheduled message is moved to Trash: it is not sent, and the user gets a report', async (t) => {
+  const { world, run, call, groupOf, prepare, wait, subjectsOf, messagesOf } = await start(t);
+  const { list } = await call('Mailbox/get');
+  const [sent, trash] = ['sent', 'trash'].map((role) => list.find((each: Json) => each.role === role).id);
+  /** `places`: the folders that the message is in, one step after the other. None destroys it. */
+  const schedule = async (subject: string, parameters: object, ...places: string[][]) => {
+    const { create } = await prepare(subject, { parameters });
+    await call('EmailSubmission/set', { create });
+    const id = create.s.emailId;
+    for (const folders of places) {
+      const mailboxIds = Object.fromEntries(folders.map((each) => [each, true]));
+      await call('Email/set', folders.length > 0 ? { update: { [id]: { mailboxIds } } } : { destroy: [id] });
+    }
+  };
+  await schedule('mail-undo', { HOLDFOR: '10' }, [trash]);
+  await schedule('mail-back', HELD, [trash], [sent]);
+  await schedule('mail-both', HELD, [sent, trash]);
+  await schedule('mail-destroyed', HELD, [sent], []);
+  await schedule('mail-trashed', { holdfor: '3600' }, [sent], [trash]);
+  await schedule('mail-emptied', { HOLDUNTIL: new Date(world.clock.wallMs() + HOUR_MS).toISOString() }, [trash], []);
+  // An IMAP client without MOVE copies the message, flags the original, and may never expunge.
+  await schedule('mail-flagged', HELD, [sent, trash]);
+  const { store } = groupOf(ANNA);
+  const folder = present(store.folderByName(store.mailboxByAddress(ANNA)?.id ?? 0, 'Sent'), 'It has Sent');
+  const change = { operation: 'add', flags: FLAG_DELETED, keywords: [] } as const;
+  await world.finish(store.changeFlags(folder.id, UidSet.of([folder.uidNext - 1]), change));
+  await run('Move-Mailbox', { Identity: [ANNA], TargetDatabase: SECOND });
+  await world.failOver(SECOND);
+  await wait();
+  assert.deepEqual(subjectsOf(BO).sort(), ['mail-back', 'mail-both', 'mail-destroyed', 'mail-undo']);
+  const reports = messagesOf(ANNA).map((each) => /moved to Trash.*Subject: (mail-\w+)/s.exec(String(each))?.[1]);
+  assert.deepEqual(reports.sort(), ['mail-emptied', 'mail-flagged', 'mail-trashed']);
 });
 
 test('JMAP sending: the node, the hub or the front end fails after any record: every recipient gets one message', async (t) => {

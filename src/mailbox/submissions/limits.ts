@@ -16,5 +16,7 @@ export const senderLimits = {
   reportExpiresAfterMs: 7 * DAY_MS,
   /** While a message is held, the wall clock is read at least this often, because it can be set. */
   maxSleepMs: 10 * MINUTE_MS,
+  /** A hold up to this length serves to undo a send. The user may meanwhile move the whole conversation to Trash. */
+  longestUndoMs: MINUTE_MS,
   pauseAfterErrorMs: 5_000,
 };

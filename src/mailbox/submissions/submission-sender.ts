@@ -169,6 +169,10 @@ export class SubmissionSender implements SubmissionPort {
       ...(isRetry && { mayHaveArrived: true }),
     };
     if (bodyId === null) return failed(released, '554 5.3.0 The message no longer exists');
+    // Mail programs cannot cancel a submission, so their users delete the message. RFC 8621 7.5 only rules out that
+    // destroying it has this effect.
+    if (isScheduled(open) && store.submissions.wasTrashed(mailboxId, open))
+      return failed(released, '554 5.3.0 The scheduled message was moved to Trash, so it is not sent');
     // The recipients' stores may have forgotten an attempt of that age.
     return this.#ageMs(released) > RETURN_WITHIN_MS ? failed(released, NO_HUB.retryAfterReply) : released;
   }
@@ -259,6 +263,13 @@ export class SubmissionSender implements SubmissionPort {
     const pauseMs = Math.min(Math.max(this.#ageMs(open) / 4, limits.minPauseMs), limits.maxPauseMs);
     return { ...open, dueMs: Math.ceil(this.#options.clock.wallMs() + pauseMs) };
   }
+}
+
+/** Whether it is held for a time that the user has chosen, and not just so that she can undo it. */
+function isScheduled({ undoStatus, parameters }: Submission): boolean {
+  const isLongHold = ([name, value]: [string, string | null]): boolean =>
+    /^HOLDUNTIL$/i.test(name) || (/^HOLDFOR$/i.test(name) && Number(value) * 1000 > limits.longestUndoMs);
+  return undoStatus === 'pending' && Object.entries(parameters ?? {}).some(isLongHold);
 }
 
 /** The hub that responds first, so that a dead one whose channel is still open costs no time. */

@@ -30,20 +30,28 @@ const NEXT_DUE = `SELECT mailbox, id, due_ms FROM sending_object s WHERE due_ms 
   ) ORDER BY due_ms LIMIT +?`;
 const WITH_OPEN = 'SELECT mailbox FROM sending_object WHERE due_ms IS NOT NULL ORDER BY due_ms';
 const WITH_ROWS = 'SELECT id FROM mailbox m WHERE EXISTS (SELECT 1 FROM sending_object WHERE mailbox = m.id)';
-const BODIES_OF_SIZE = `SELECT body FROM retained WHERE mailbox = ?1 AND size_bytes = ?2
-  UNION SELECT m.body FROM folder f CROSS JOIN message m ON m.folder = f.id WHERE f.mailbox = ?1 AND m.size_bytes = ?2`;
+const PLACES_OF_SIZE = `SELECT body, folder, TRUE FROM retained WHERE mailbox = ?1 AND size_bytes = ?2
+  UNION SELECT m.body, f.id, m.flags & 8 FROM folder f CROSS JOIN message m ON m.folder = f.id
+  WHERE f.mailbox = ?1 AND m.size_bytes = ?2`;
+
+interface MessagePlace {
+  readonly bodyId: number;
+  readonly folderId: number;
+  /** It is a deleted item, or has the flag \Deleted. */
+  readonly isDeleted: boolean;
+}
 
 export class SendingRows {
   readonly #database: Database;
   readonly #rows: TableRows;
   readonly #nextDue: () => StatementSync;
-  readonly #bodiesOfSize: () => StatementSync;
+  readonly #placesOfSize: () => StatementSync;
 
   constructor(database: Database) {
     this.#database = database;
     this.#rows = new TableRows(database, 'sending_object');
     this.#nextDue = database.prepareLater(NEXT_DUE);
-    this.#bodiesOfSize = database.prepareLater(BODIES_OF_SIZE);
+    this.#placesOfSize = database.prepareLater(PLACES_OF_SIZE);
   }
 
   /** False before the table's migration. */
@@ -105,8 +113,9 @@ export class SendingRows {
   }
 
   /** Scans the mailbox's messages and deleted items. */
-  bodiesOfSize(mailboxId: number, sizeBytes: number): number[] {
-    return (this.#bodiesOfSize().all(mailboxId, sizeBytes) as unknown as readonly [number][]).flat();
+  placesOfSize(mailboxId: number, sizeBytes: number): MessagePlace[] {
+    const rows = this.#placesOfSize().all(mailboxId, sizeBytes) as unknown as readonly [number, number, number][];
+    return rows.map(([bodyId, folderId, deleted]) => ({ bodyId, folderId, isDeleted: deleted !== 0 }));
   }
 
   /** For apply.ts, the only writer, as are the next three. */

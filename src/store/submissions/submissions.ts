@@ -11,6 +11,7 @@ import type { DeletedItem } from '../mailbox-state.ts';
 import type { MeetingCheck } from '../meeting-checks/check-kinds.ts';
 import { planChecks } from '../meeting-checks/meeting-checks.ts';
 import type { MessageIdentities } from '../messages/message-identities.ts';
+import { isTrash } from '../messages/trash.ts';
 import type { Queries } from '../queries.ts';
 import { ObjectList, objectIn, planObjects, type StoredObject } from './object-list.ts';
 import { IDENTITY_PREFIX } from './sending-rows.ts';
@@ -148,13 +149,33 @@ export class Submissions {
   }
 
   /** Null if the message is gone. */
-  findBody(mailboxId: number, { bodyId, sizeBytes, emailId, isScheduling }: Submission): number | null {
-    const { queries } = this.#port.state();
-    const idOf = (each: number) => `M${Buffer.from(this.#messageIdentities.of(each).emailId).toString('hex')}`;
+  findBody(mailboxId: number, submission: Submission): number | null {
+    const { bodyId, emailId, isScheduling } = submission;
+    const exists = bodyId !== null && this.#port.state().queries.contents(bodyId) !== undefined;
     // If the log ended before a scheduling message, another message has its id.
-    if (bodyId !== null && queries.contents(bodyId) !== undefined && (!isScheduling || idOf(bodyId) === emailId))
-      return bodyId;
-    return queries.sending.bodiesOfSize(mailboxId, sizeBytes).find((each) => idOf(each) === emailId) ?? null;
+    if (exists && (!isScheduling || this.#emailIdOf(bodyId) === emailId)) return bodyId;
+    return this.#placesOf(mailboxId, submission)[0]?.bodyId ?? null;
+  }
+
+  /** Whether the message is only in Trash, or is gone and has been deleted from there. */
+  wasTrashed(mailboxId: number, submission: Submission): boolean {
+    const isInTrash = ({ folderId }: { folderId: number }): boolean => {
+      const folder = this.#port.state().queries.folderById(folderId);
+      return folder !== undefined && isTrash(folder);
+    };
+    const places = this.#placesOf(mailboxId, submission);
+    const current = places.filter(({ isDeleted }) => !isDeleted);
+    return current.length > 0 ? current.every(isInTrash) : places.some(isInTrash);
+  }
+
+  /** By the email's id, because a move of the mailbox gives each copy a body of its own. */
+  #placesOf(mailboxId: number, { sizeBytes, emailId }: Submission) {
+    const places = this.#port.state().queries.sending.placesOfSize(mailboxId, sizeBytes);
+    return places.filter(({ bodyId }) => this.#emailIdOf(bodyId) === emailId);
+  }
+
+  #emailIdOf(bodyId: number): string {
+    return `M${Buffer.from(this.#messageIdentities.of(bodyId).emailId).toString('hex')}`;
   }
 
   /**
