@@ -38,6 +38,8 @@ export interface CopyView {
   readonly mayTakeOver: boolean;
   /** It comes from a backup, so it may lack what was acknowledged although its log reaches the hint. */
   readonly restored?: boolean;
+  /** It was restored with `--until`. Fetching the witness log would undo that. */
+  readonly isRestoredToPoint?: boolean;
   /** The last epoch in which it was active or caught up with the active copy. 0 or absent: none since start (C15). */
   readonly verifiedEpoch?: number;
   /** The last fork that its process has found (C17). */

@@ -232,6 +232,10 @@ export class CopyFiles {
     return this.#incomplete.isRestored;
   }
 
+  get isRestoredToPoint(): boolean {
+    return this.#incomplete.isRestoredToPoint;
+  }
+
   get fetchedAfterLsn(): number | undefined {
     return this.#incomplete.fetchedAfterLsn;
   }

@@ -37,6 +37,7 @@ export function viewOf(situation: CopySituation): CopyView {
     endLsn,
     durableLsn,
     restored: files.isRestored,
+    ...(files.isRestoredToPoint && { isRestoredToPoint: true }),
     logEpoch: epochOf(files.endLsn),
     verifiedEpoch: history.verifiedEpoch,
     ...(history.fork && { fork: history.fork }),

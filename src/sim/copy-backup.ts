@@ -13,6 +13,8 @@ export interface CopyBackup {
   readonly files: ReadonlyMap<string, Buffer>;
   readonly database: Uint8Array | undefined;
   readonly lsn: number;
+  /** It is restored with `--until`. */
+  readonly isChosenPoint?: boolean;
 }
 
 /** `lsn`: where the log ends. */
@@ -34,5 +36,5 @@ export function putBack(disk: SimulatedDisk, folder: string, images: DatabaseIma
   const target: Pick<Disk, 'writeAtomically'> = {
     writeAtomically: (name, bytes) => Promise.resolve(disk.putDurably(`${folder}/${name}`, Buffer.from(bytes))),
   };
-  void markRestored(target, backup.lsn);
+  void markRestored(target, backup.lsn, backup.isChosenPoint);
 }

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { countingLog } from '../../src/cluster/register/witness-log.ts';
 import { setKeepsWitnessLogs } from '../../src/cluster/register/witness-log-changes.ts';
 import { allCheckers } from '../../src/sim/checkers/all.ts';
+import { backupOf, restoreCopy } from '../../src/sim/faults/recovery-faults.ts';
 import { snapshotMachine } from '../../src/sim/faults/rollback-faults.ts';
 import { snapshotVote } from '../../src/sim/faults/vote-faults.ts';
 import { KEEPER_FOLDER } from '../../src/sim/keeper/kept-ranges.ts';
@@ -437,3 +438,34 @@ test('two copies on one machine are not two machines: the log counts beside them
     { ...secondDisk, ...healthy },
   );
 });
+
+for (const [isChosenPoint, situation, count] of [
+  [false, 'to its end: gets the rest from the log', 10],
+  [true, 'to a chosen point: stays at that point', 7],
+] as const)
+  test(`witness log: a backup is restored and activated by force, ${situation}`, async () => {
+    await scenario(async (stage) => {
+      const { cluster } = stage;
+      const { a, b } = await degrade(stage);
+      const backup = backupOf(a);
+      assert(backup !== undefined);
+      await stage.deliver(3);
+      cluster.isLossAccepted = true;
+      restoreCopy(cluster, a, { ...backup, isChosenPoint });
+      a.start();
+      await stage.stays('nobody serves', () => cluster.serving === undefined, 10_000);
+      assert.equal((await cluster.administrator.activate(a)).kind, 'moved');
+      await stage.servesOn(a, 5_000);
+      await assertMessages(stage, count);
+      await stage.deliver(1);
+      b.start();
+      await stage.well(60_000);
+      // The other node must not find the discarded changes in the log either.
+      b.losePower();
+      await stage.deliver(1);
+      a.losePower();
+      b.start();
+      await stage.servesOn(b, 10_000);
+      await assertMessages(stage, count + 2);
+    }, healthy);
+  });

@@ -1,6 +1,6 @@
 /** What the witness log means for a forced activation, which first fetches what that log has. */
 import { HAS_ALL_CHANGES } from '../../cluster/decisions/failover.ts';
-import { type ClusterFacts, reachableHosts, reportOf } from '../cluster-facts.ts';
+import { type ClusterFacts, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
 import type { HostCondition } from '../context.ts';
 import type { StorageGroup } from '../objects.ts';
 import { protectionOf } from './protection.ts';
@@ -17,6 +17,7 @@ export function lossWithLog(
 ): string {
   const keeper = group.record.witnessLog?.keeper;
   if (keeper === undefined || group.record.inSync.includes(copy)) return ownLoss;
+  if (viewOf(facts, group.name, copy)?.isRestoredToPoint) return ownLoss;
   const log = `the witness log on ${keeper}`;
   const isCovered = protectionOf(facts, group).coveredCopies.includes(copy);
   if (!reachableHosts(facts).has(keeper)) {

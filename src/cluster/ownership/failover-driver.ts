@@ -161,7 +161,9 @@ export class FailoverDriver {
     const decideNow = (fetched?: Pick<Preparation, 'fetched'>): FailoverDecision =>
       decide({ ...resource.facts(seen, this.#clock.monotonicMs()), ...fetched }, this.#timing);
     const decision = decideNow();
-    if (decision.kind !== 'take' || decision.lossy?.isSetBack === true) return { fetched: null };
+    if (decision.kind !== 'take') return { fetched: null };
+    // The witness log has the changes that the administrator wants to discard.
+    if (decision.lossy?.isSetBack === true || resource.control.view().isRestoredToPoint) return { fetched: null };
     const isForced = decision.how === 'administrator';
     const planned = { inSync: inSyncAfter(decision, attempt), isLossy: decision.lossy !== null, isForced };
     const prepared = await prepareWitnessLog(resource, seen, planned, this.#options);

@@ -13,12 +13,13 @@ export async function markIncomplete(disk: Disk, lsn: number, reason: string): P
   await disk.writeAtomically(INCOMPLETE_FILE, encodeCheckedJson({ lsn, reason }));
 }
 
-/** The copy is consistent and ends at `lsn`, so an administrator may activate it. */
-export async function markRestored(disk: Pick<Disk, 'writeAtomically'>, lsn: number): Promise<void> {
-  await disk.writeAtomically(
-    INCOMPLETE_FILE,
-    encodeCheckedJson({ lsn, reason: 'it comes from a backup', restored: true }),
-  );
+/**
+ * The copy is consistent and ends at `lsn`, so an administrator may activate it. `toPoint`: she has chosen that end,
+ * and does not want later changes.
+ */
+export async function markRestored(disk: Pick<Disk, 'writeAtomically'>, lsn: number, toPoint = false): Promise<void> {
+  const note = { lsn, reason: 'it comes from a backup', restored: true, ...(toPoint && { toPoint }) };
+  await disk.writeAtomically(INCOMPLETE_FILE, encodeCheckedJson(note));
 }
 
 /** A release that does not know `fetched` takes the copy for a restored one, which has the same effect. */
@@ -29,7 +30,7 @@ async function markFetched(disk: Disk, lsn: number): Promise<void> {
 
 export class IncompleteMarker {
   readonly #disk: Disk;
-  #state: 'none' | 'damaged' | 'restored' | 'fetched' = 'none';
+  #state: 'none' | 'damaged' | 'restored' | 'restored-to-point' | 'fetched' = 'none';
   #lsn = 0;
 
   constructor(disk: Disk) {
@@ -41,7 +42,11 @@ export class IncompleteMarker {
   }
 
   get isRestored(): boolean {
-    return this.#state === 'restored' || this.#state === 'fetched';
+    return this.isThere && this.#state !== 'damaged';
+  }
+
+  get isRestoredToPoint(): boolean {
+    return this.#state === 'restored-to-point';
   }
 
   /** The record from which the log was continued from the archive. */
@@ -55,7 +60,8 @@ export class IncompleteMarker {
     if (size === undefined) return;
     const note = decodeCheckedJson(await this.#disk.read(INCOMPLETE_FILE, 0, size));
     this.#lsn = typeof note?.['lsn'] === 'number' ? note['lsn'] : 0;
-    const consistent = note?.['fetched'] === true ? 'fetched' : 'restored';
+    const fromBackup = note?.['toPoint'] === true ? 'restored-to-point' : 'restored';
+    const consistent = note?.['fetched'] === true ? 'fetched' : fromBackup;
     this.#state = note?.['restored'] === true ? consistent : 'damaged';
   }
 
@@ -72,7 +78,7 @@ export class IncompleteMarker {
   /** Restores a damaged marker from memory. */
   async rewrite(lsn: number): Promise<void> {
     if (this.#state === 'fetched') await markFetched(this.#disk, this.#lsn);
-    else if (this.isRestored) await markRestored(this.#disk, lsn);
+    else if (this.isRestored) await markRestored(this.#disk, lsn, this.isRestoredToPoint);
     else await markIncomplete(this.#disk, lsn, 'what its records were is not known');
   }
 

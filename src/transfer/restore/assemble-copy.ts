@@ -71,7 +71,7 @@ export async function assembleCopy(options: AssembleOptions): Promise<AssembledC
   }
   await retried(() => writeLog(options, chain, target.temporary));
   onProgress('replaying the log');
-  const { generation } = await replayCopy(target.temporary);
+  const { generation } = await replayCopy(target.temporary, { until });
   const { lsn, sha256: digest } = checkedDigest(target.temporary);
   target.finish();
   return {

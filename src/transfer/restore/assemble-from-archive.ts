@@ -51,7 +51,7 @@ export async function assembleFromArchive(history: Archive, options: ArchiveAsse
     const { files, ...fetched } = await fetchCopy(stream, disk, order);
     if (bodies !== 'all') await files.fetchRanges(inDatabase(root, signature, comingRanges), disk);
     onProgress('replaying the log');
-    const { generation } = await replayCopy(root, options.stop);
+    const { generation } = await replayCopy(root, options);
     if (bodies === 'checked') await checkBodies(files, openDatabase(root, signature), onProgress);
     else if (bodies !== 'all') {
       onProgress(`fetching the mail of ${bodies.ofMailbox}`);

@@ -5,6 +5,7 @@ import type { LogPosition } from '../../cluster/register/register-document.ts';
 import { CopyFolder } from '../../platform/disk/copy-folder.ts';
 import { databaseIn } from '../../platform/disk/database-location.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../platform/process/machine.ts';
+import type { RestorePoint } from '../../replication/backup/time-search.ts';
 import { CopyFiles } from '../../replication/copy-files.ts';
 import { markRestored } from '../../replication/maintenance/incomplete-marker.ts';
 import { Database, openReader } from '../../store/database/database.ts';
@@ -17,8 +18,14 @@ export interface ReplayStop {
   readonly look: (root: string) => void;
 }
 
+interface Replay {
+  /** The point at which the log was cut, if the administrator has chosen one. */
+  readonly until?: RestorePoint | undefined;
+  readonly stop?: ReplayStop;
+}
+
 /** Afterwards the copy in `root` is whole, and says that it comes from a backup. Resolves with the end of its log. */
-export async function replayCopy(root: string, stop?: ReplayStop): Promise<LogPosition> {
+export async function replayCopy(root: string, { until, stop }: Replay): Promise<LogPosition> {
   const storage = new CopyFolder(root, takeSnapshot);
   const files = new CopyFiles({
     circularLogging: false,
@@ -39,7 +46,7 @@ export async function replayCopy(root: string, stop?: ReplayStop): Promise<LogPo
     await files.applyAll();
     await files.commitDatabase();
     await storage.checkpointDatabase();
-    await markRestored(storage.disk, files.appliedLsn);
+    await markRestored(storage.disk, files.appliedLsn, until !== undefined);
     return { lsn: files.appliedLsn, generation: files.generation };
   } finally {
     await files.close();
