@@ -3,7 +3,7 @@
  * all of that. It must not bring it back by itself, nor mix with what is written from then on; only when it is told to.
  */
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
@@ -73,6 +73,8 @@ test('restore: back to an earlier point in place: the other copy puts aside what
   const words = ['restore', '--from', path, '--to', copyOf(restored), '--until', point];
   const { code, stderr } = await runHoldfast(words);
   assert.equal(code, 0, stderr);
+  // Whether the witness log reaches back to the point depends on timing here. witness-log.test.ts has that case.
+  assert.match(readFileSync(join(copyOf(restored), 'damaged.json'), 'utf8'), /"toPoint":true/);
   await demo.startHost(restored);
   await waitFor('the restored copy is activated', async () => {
     const order = { Identity: STORAGE_GROUP, StandbyMachine: restored, Force: true };
