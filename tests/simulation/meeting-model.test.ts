@@ -5,7 +5,7 @@ import { findPlanted, plantedFaults, SEARCHED_SEEDS } from '../life-cycle/meetin
 import { printFailure, runSeed, shrink } from '../life-cycle/meetings/sequence.ts';
 
 /** Each has found a fault of the product. */
-const FAILED_SEEDS = [7_000_462, 7_000_757, 7_100_422, 7_100_504, 7_100_574, 7_100_716];
+const FAILED_SEEDS = [7_000_462, 7_000_757, 7_100_422, 7_100_504, 7_100_574, 7_100_716, 7_300_188];
 
 test('meetings: generated sequences: every party agrees with the organiser, and no room has an overlap', async () => {
   for (const seed of [...Array.from({ length: 20 }, (_, at) => at + 1), ...FAILED_SEEDS]) {

@@ -183,9 +183,8 @@ async function storeUpdate(
   const next = { ...meetingObject(meeting.print(), memory), requestKey: place?.entry.requestKey };
   const write = { name: place?.entry.name ?? freeName(index, next.uid), previous: place?.entry, next };
   await fileInInbox(context, message);
-  // A full mailbox still learns of a cancellation.
-  const isAutomatic = isRoom || message.object.method === 'CANCEL';
-  await context.store.collections.change(index, { writes: [write], mails, isAutomatic });
+  // The quota was checked when the mail was delivered, and the organiser would not learn of a refusal here.
+  await context.store.collections.change(index, { writes: [write], mails, isAutomatic: true });
 }
 
 function hasSpace({ served }: MailboxContext, index: CollectionIndex, { isUntouched }: MeetingMemory): boolean {
