@@ -14,6 +14,8 @@ const PROOF_MS = 5_000;
 const LIMIT_MS = 7_000;
 /** From the moment when something hangs: that takes longer to be told from slowness. */
 const HANG_LIMIT_MS = 10_000;
+/** L8: a host can rely on its lease only if the takeover time is so many times the delay of its messages. */
+const DELAYS_PER_GRACE = 6;
 
 export class PeopleAreServed implements Checker {
   readonly name = 'people are served';
@@ -80,10 +82,11 @@ export class PeopleAreServed implements Checker {
 
   /** Together with a majority of the votes. */
   #decides({ name, isUp, isPaused }: SimulatedHost): boolean {
-    const { votes, hosts, network, etcd } = this.#cluster;
+    const { votes, hosts, network, etcd, timing } = this.#cluster;
     if (etcd?.isWellFor(name) === false) return false;
     const responds = (vote: string): boolean => {
       const host = hosts.find((each) => each.name === vote);
+      if (network.slownessMs(name, vote) * DELAYS_PER_GRACE > timing.graceMs) return false;
       return (host === undefined || (host.isUp && !host.isPaused && !host.disk.isHung)) && network.reaches(name, vote);
     };
     return isUp && !isPaused && votes.filter(responds).length * 2 > votes.length;
