@@ -284,7 +284,7 @@ test('JMAP sending: a scheduled message is moved to Trash: it is not sent, and t
   await wait();
   assert.deepEqual(subjectsOf(BO).sort(), ['mail-back', 'mail-both', 'mail-destroyed', 'mail-undo']);
   const reports = messagesOf(ANNA).map((each) => /moved to Trash.*Subject: (mail-\w+)/s.exec(String(each))?.[1]);
-  assert.deepEqual(reports.sort(), ['mail-emptied', 'mail-flagged', 'mail-trashed']);
+  assert.deepEqual(reports.map(String).sort(), ['mail-emptied', 'mail-flagged', 'mail-trashed']);
 });
 
 test('JMAP sending: the node, the hub or the front end fails after any record: every recipient gets one message', async (t) => {
