@@ -165,9 +165,13 @@ export class ActiveCopy implements Journal {
 
   /** The archive needs these facts to distinguish a fork from a recorded loss and from a successor's records. */
   get standing(): { lossEpoch: number | undefined; confirmedMs: number | undefined; mayBeReplaced: boolean } {
-    const { lossy, lease, epoch, clock } = this.#options;
+    const { lossy, lease, epoch } = this.#options;
     const confirmedMs = lease.epoch === epoch ? lease.sentMs : undefined;
-    return { lossEpoch: lossy?.epoch, confirmedMs, mayBeReplaced: !lease.isHeld(readClock(clock), epoch) };
+    return { lossEpoch: lossy?.epoch, confirmedMs, mayBeReplaced: !this.#holdsLease };
+  }
+
+  get #holdsLease(): boolean {
+    return this.#options.lease.isHeld(readClock(this.#options.clock), this.epoch);
   }
 
   get hasEnded(): boolean {
@@ -281,6 +285,7 @@ export class ActiveCopy implements Journal {
 
   leaseRenewed(): void {
     this.#waiters.leaseRenewed();
+    if (this.#ended === undefined && this.#holdsLease && this.#commit.resume()) this.#onCommitted();
   }
 
   #trackDurability(): void {
@@ -332,6 +337,8 @@ export class ActiveCopy implements Journal {
       return this.lose(`it was rolled back: ${copy} has records of its epoch that it lacks`);
     }
     this.#subscriptions.get(copy)?.close('the copy connected again');
+    // The caller may have taken over, and then lost its epoch with its disk. Only the register can rule that out (C10).
+    if (this.#commit.required().includes(copy) && !this.#holdsLease) this.#commit.suspend();
     const subscription = new Subscription({
       channel,
       copy,

@@ -129,3 +129,13 @@ test('commit point: a removed copy is required until the register has dropped it
   assert.equal(commit.inSyncRecorded(['a']), true);
   assert.equal(commit.committed, 10);
 });
+
+test('commit point: while it is suspended it records acknowledgements, and moves only when it resumes', () => {
+  const commit = pair('sync');
+  commit.localDurable(10);
+  commit.suspend();
+  assert.equal(commit.remoteDurable('b', 10), false);
+  assert.deepEqual([commit.committed, commit.missing(10)], [0, []]);
+  assert.equal(commit.resume(), true);
+  assert.equal(commit.committed, 10);
+});

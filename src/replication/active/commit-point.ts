@@ -35,6 +35,7 @@ export class CommitPoint {
   #committed: number;
   #keeper: KeeperRole = 'none';
   #keeperLsn = 0;
+  #isSuspended = false;
 
   constructor(options: CommitPointOptions) {
     const { self } = options.copies;
@@ -152,7 +153,19 @@ export class CommitPoint {
     this.#durable.delete(host);
   }
 
+  /** Keeps the commit point where it is until `resume`. Acknowledgements are still recorded. */
+  suspend(): void {
+    this.#isSuspended = true;
+  }
+
+  resume(): boolean {
+    if (!this.#isSuspended) return false;
+    this.#isSuspended = false;
+    return this.#advance();
+  }
+
   #advance(): boolean {
+    if (this.#isSuspended) return false;
     let lowest = this.#localDurable;
     for (const host of this.required()) lowest = Math.min(lowest, this.durableAt(host));
     if (this.#keeper !== 'none') lowest = Math.min(lowest, this.#keeperLsn);
