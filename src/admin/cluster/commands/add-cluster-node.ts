@@ -73,7 +73,7 @@ export const addClusterNode = declareCommand({
       (document) => readmitNode(document, host),
       (document) => placeNode(document, host, place),
     ]);
-    context.reportProgress(`${told.join(', ')} know ${entry.name}`);
+    context.reportProgress(`${entry.name} is now known to ${told.join(', ')}`);
     await noteKey(context, entry);
     if (isNode) await letServe(context, entry.name, places);
     context.reportProgress(isNode ? `${entry.name} is a node` : `${entry.name} belongs to the cluster`);
