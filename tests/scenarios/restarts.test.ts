@@ -154,6 +154,43 @@ test('the disk with the passive copy is lost: the copy is taken out of the in-sy
   });
 });
 
+for (const fate of ['lost', 'rolled back']) {
+  test(`the successor's disk is ${fate} before the deposed owner wakes: the witness log still completes a copy`, async () => {
+    await scenario(
+      async (stage) => {
+        const { active: a, passive: b, cluster } = stage;
+        await stage.deliver(2);
+        await stage.sleep(500);
+        const revertCopy = b.home.takeSnapshot();
+        // The owner logs a record that the successor never gets.
+        stage.cut(a.name, b.name);
+        stage.startDelivery();
+        await stage.sleep(100);
+        a.pause(false);
+        await stage.servesOn(b, 5_000);
+        await stage.deliver(3);
+        b.losePower();
+        if (fate === 'lost') b.loseCopyDisk();
+        else revertCopy();
+        stage.heal();
+        // Neither node gets a majority, so neither can learn that the owner was deposed.
+        stage.cut(cluster.share, a.name, b.name);
+        b.start();
+        await stage.sleep(2_000);
+        b.processes.service?.pause();
+        a.resume();
+        await stage.sleep(1_000);
+        assert.equal(b.liveView?.endLsn, a.liveView?.endLsn, 'the successor follows the deposed owner');
+        b.resume();
+        stage.heal();
+        await stage.well();
+        assert.equal(cluster.group?.lossy, undefined);
+      },
+      { keeper: 'fails' },
+    );
+  });
+}
+
 test('the disk with the active copy is lost: the other one serves, and the new disk is filled from it', async () => {
   await scenario(async (stage) => {
     const { active, passive } = stage;
