@@ -133,10 +133,11 @@ test('database wipe: the copy is reopened: open connections keep their locks, an
   await storage.putDatabaseAside();
   copyFileSync(seed.path, path);
   await storage.prepare();
-  await storage.wipeDatabase(WAL_RESTART, 0);
-  assert.ok(
-    !readFileSync(path)
-      .subarray(0, 100 * 1_024)
-      .includes(MARKER),
-  );
+  assert.ok(readFileSync(path).includes(MARKER));
+  for (let [nextPage, isDone] = [0, false]; !isDone; ) {
+    const progress = await storage.wipeDatabase(WAL_RESTART, nextPage);
+    assert.ok(progress !== undefined && 'nextPage' in progress, JSON.stringify(progress));
+    ({ nextPage, isDone } = progress);
+  }
+  assert.ok(!readFileSync(path).includes(MARKER));
 });
