@@ -201,10 +201,13 @@ function withFaultsOfKeeper(plan: NemesisPlan, cluster: SimulatedCluster): Nemes
 /** Adds the faults of the archive and of etcd, if the cluster has them. */
 function withFaultsOfStores(plan: NemesisPlan, cluster: SimulatedCluster, isTight: boolean): NemesisPlan {
   const { seed, mode, archive, etcd } = cluster;
-  const archived =
-    archive === undefined ? plan : withFaults(plan, planArchiveFaults(seed, plan.durationMs, { mode, isTight }));
-  // A late renewal stops the witness log, whatever its cause (K7). So where the log must count, only nodes may fail.
-  return etcd === undefined || cluster.mustKeepTwoMachines
+  // A late renewal stops the witness log, whatever its cause (K7). Faults of etcd delay renewals. So does a step of the
+  // wall clock, after which the owner waits for a silent vote (V1, V2). Where the log must count, both are left out.
+  const mayDelayRenewals = !cluster.mustKeepTwoMachines;
+  const ofArchive = archive === undefined ? [] : planArchiveFaults(seed, plan.durationMs, { mode, isTight });
+  const allowed = ofArchive.filter(({ kind }) => mayDelayRenewals || kind !== 'clock wrong for a while');
+  const archived = archive === undefined ? plan : withFaults(plan, allowed);
+  return etcd === undefined || !mayDelayRenewals
     ? archived
     : withFaults(archived, planEtcdFaults(seed, plan.durationMs, cluster.hasMovingVotes));
 }

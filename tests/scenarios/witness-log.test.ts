@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HOUR_MS } from '../../src/base/units.ts';
 import { countingLog } from '../../src/cluster/register/failover/witness-log.ts';
 import { setKeepsWitnessLogs } from '../../src/cluster/register/failover/witness-log-changes.ts';
 import { allCheckers } from '../../src/sim/checkers/all.ts';
@@ -264,10 +265,30 @@ test('case 33: the log slows the lease renewals: it stops counting, and mail is 
     const { a } = await degrade(stage);
     stage.cluster.shareDisk.slowMs = 400;
     stage.startLoad();
-    await stage.becomes('it says why', () => /lease renewals/.test(a.view?.witnessFault ?? ''), 5_000);
+    await stage.becomes('it says why', () => /lease renewal was late/.test(a.view?.witnessFault ?? ''), 5_000);
     stage.cluster.shareDisk.slowMs = 0;
     await stage.deliver(1);
     await stage.becomes('the log counts again', () => logOf(stage) !== undefined, 10_000);
+  }, failing);
+});
+
+test('case 33: steps of the clock delay a renewal: the log stops counting, and soon counts again', async () => {
+  await scenario(async (stage) => {
+    const { a, b } = await degrade(stage);
+    const before = logOf(stage);
+    stage.startLoad();
+    // Each step makes the owner wait for the silent vote again (V1, V2).
+    for (const byMs of [HOUR_MS, -HOUR_MS, HOUR_MS, -HOUR_MS]) {
+      a.clock.jumpWall(byMs);
+      await stage.sleep(400);
+    }
+    const countsAgain = () => ![undefined, before?.claim].includes(logOf(stage)?.claim);
+    await stage.becomes('the log counts under a new claim', countsAgain, 3_000);
+    assert.equal(logOf(stage)?.id, before?.id);
+    a.loseCopyDisk();
+    b.start();
+    await stage.servesOn(b, 5_000);
+    assert.equal(stage.cluster.group?.lossy, undefined);
   }, failing);
 });
 

@@ -49,7 +49,7 @@ export interface WitnessMembershipOptions
 
 type Failure = Extract<WitnessFacts['writer'], 'interrupted' | 'full' | 'lost'>;
 
-const LATE_RENEWALS = 'it has delayed the lease renewals';
+const LATE_RENEWALS = 'a lease renewal was late while it was written';
 const LATE_COMMITS = 'the keeper has not confirmed a change in time';
 
 export class WitnessMembership {
