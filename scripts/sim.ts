@@ -6,7 +6,7 @@
  *   --smoke      a short run             --story       prints every seed's story
  *   --failed     also every seed that has ever failed
  *   --minutes N  takes no further seed after that long
- *   --only N,N   of the planned faults, only these; a failing seed is shrunk and names the few that it takes
+ *   --only N,N   of the planned faults, only these, or `none`; a failing seed is shrunk and names those that it takes
  *   --register etcd|votes   for every seed; otherwise a third draw etcd, and a planted bug has votes or its own
  *   --pairs      lists every pair of overlapping faults
  *   --coverage   fails unless the seeds went through every branch of the cluster's decisions
@@ -88,7 +88,7 @@ async function main(): Promise<boolean> {
   const smoke = values.smoke === true;
   const count = wholeNumber('--seeds', values.seeds, smoke ? SMOKE_SEEDS : DEFAULT_SEEDS);
   const first = wholeNumber('--from', values.from, 1);
-  const only = values.only?.split(',').map((number) => wholeNumber('--only', number, 0));
+  const only = values.only === 'none' ? [] : values.only?.split(',').map((number) => wholeNumber('--only', number, 0));
   const seeds = [
     ...(values.failed === true ? everyFailedSeed : []),
     ...Array.from({ length: count }, (_, at) => first + at),
@@ -247,7 +247,8 @@ async function tellFailure(result: SeedResult, isWhole: boolean): Promise<void> 
   console.log(`\nSeed ${result.seed} fails; looking for the faults that it takes ...`);
   const shrunk = await shrinkSeed(result);
   tellStory(shrunk, isWhole);
-  const only = shrunk.faultNumbers.length < result.faultNumbers.length ? ` --only ${shrunk.faultNumbers.join()}` : '';
+  const isShrunk = shrunk.faultNumbers.length < result.faultNumbers.length;
+  const only = isShrunk ? ` --only ${shrunk.faultNumbers.join() || 'none'}` : '';
   console.log(`It takes ${shrunk.faultNumbers.length} of ${result.faultNumbers.length} faults.`);
   console.log(
     `Tell it again: npm run sim -- --from ${result.seed} --seeds 1 --register ${result.register} --story${only}\n`,
