@@ -211,6 +211,17 @@ test('keeper: sweep: deletes a log only when it was neither named nor used for a
   assert.deepEqual(keeper.report, { logs: 0, usedBytes: 0 });
 });
 
+test('keeper: sweep: with a long takeover time, a new log outlasts a slow change of the register', async () => {
+  const { A, keeper, clock } = await startKeeper();
+  Object.assign(clock, { timeoutScale: () => 30 });
+  await A.create();
+  for (const logs of [1, 0]) {
+    await clock.advance(3 * keeperLimits.unnamedMs);
+    await keeper.sweep([]);
+    assert.equal(keeper.report.logs, logs);
+  }
+});
+
 test('keeper: a deletion fails: the next sweep finishes it', async () => {
   const { A, keeper, clock, disk, storage } = await startKeeper();
   await A.create();

@@ -2,6 +2,7 @@
  * The keeper: it stores the witness logs of all storage groups, and responds to their copies (K2). It decides nothing.
  * Its one rule, that an entry must be the next of an existing log, is what lets a claim fence the previous writer.
  */
+import { scaledMs } from '../../base/async/timeout-scale.ts';
 import * as b from '../../base/binary.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { Gate } from '../../base/wire/callers.ts';
@@ -93,12 +94,14 @@ export class Keeper {
   /** K6: deletes the logs that nobody wants. `named` must come from a recent read of the register. */
   async sweep(named: readonly string[]): Promise<void> {
     const { clock, limits } = this.#options;
+    // A new log is unnamed until the register has changed, which takes longer on slow machines.
+    const unnamedMs = scaledMs(clock, limits.unnamedMs);
     if (this.#isSweeping) return;
     this.#isSweeping = true;
     try {
       for (const [id, kept] of this.#logs) {
         if (named.includes(id)) kept.wantedMs = clock.monotonicMs();
-        if (clock.monotonicMs() - kept.wantedMs >= limits.unnamedMs) await this.#delete(kept);
+        if (clock.monotonicMs() - kept.wantedMs >= unnamedMs) await this.#delete(kept);
       }
     } finally {
       this.#isSweeping = false;
