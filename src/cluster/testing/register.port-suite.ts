@@ -186,6 +186,22 @@ const rules: Record<string, (world: RegisterWorld) => Promise<void>> = {
     assert.equal((await b.read()).nodes['x'], undefined);
   },
 
+  'a renewal comes after several changes: it does not wait for them all, and they keep their order': async (world) => {
+    const { a } = await pair(world);
+    const decided = new Set<string>();
+    const change = (name: string, decide: Decide, isRenewal = false): Promise<ChangeOutcome> => {
+      const noting: Decide = (document) => {
+        decided.add(name);
+        return decide(document);
+      };
+      return a.register.change(noting, { ...AMPLE, isRenewal });
+    };
+    const changes = ['x', 'y', 'z'].map((name) => change(name, applying(name)));
+    const renewal = change('renewal', (document) => document && renewing(2)(document), true);
+    for (const { kind } of await world.until(Promise.all([...changes, renewal]))) assert.equal(kind, 'changed');
+    assert.deepEqual([...decided].slice(2), ['y', 'z']);
+  },
+
   'another run of a host has started: the first one renews nothing': async (world) => {
     const { a, b } = await pair(world);
     await new Proposer(world, 'A').change((document) => startNode(document, 'A', FORMATS));

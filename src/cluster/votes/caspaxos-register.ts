@@ -142,7 +142,9 @@ export class CasPaxosRegister implements Register {
   #waiting = 0;
   #prepared: Prepared | undefined;
   #lastParsed: { readonly text: string; readonly value: RegisterValue } | undefined;
-  readonly #changes = new Mutex();
+  readonly #turns = new Mutex();
+  /** Other changes queue here first, so that a renewal waits for one of them at most. */
+  readonly #otherChanges = new Mutex();
 
   constructor(options: CasPaxosOptions) {
     const names = new Set(options.acceptors.map((acceptor) => acceptor.name));
@@ -177,8 +179,9 @@ export class CasPaxosRegister implements Register {
     const voteWaitMs = Math.min(options.timeoutMs / 2, MAX_VOTE_WAIT_MS);
     const { isRenewal = false } = options;
     const call = { decide, isRenewal, deadlineMs, voteWaitMs, writes: new Set<string>(), conflicts: 0 };
+    const inTurn = (): Promise<ChangeOutcome> => this.#turns.run(() => this.#change(call));
     try {
-      const outcome = await this.#changes.run(() => this.#change(call));
+      const outcome = await (isRenewal ? inTurn() : this.#otherChanges.run(inTurn));
       if (outcome.kind === 'unknown' || outcome.kind === 'unavailable') this.#cache?.noteFailure();
       return outcome;
     } finally {
