@@ -1,4 +1,4 @@
-/** For the tests that play docs/failures/forced-quorum.md: one mailbox, reached by the floating address. */
+/** For the tests that play docs/failures/forced-quorum.md: one mailbox, which is read by the floating address. */
 import assert from 'node:assert/strict';
 import type { ImapClient } from './imap-client.ts';
 import { signInAt } from './lost-site.ts';
@@ -15,21 +15,28 @@ export const TAKEOVER_SECONDS = 6;
 export const BYTES = 1_000;
 export const ALL_ROLES = ['mailbox', 'hub', 'access'];
 
-async function asAnna<T>(cluster: PlannedCluster, work: (client: ImapClient) => Promise<T>): Promise<T> {
-  const client = await signInAt(FLOATING, cluster.ports.imap, ANNA);
+async function asAnna<T>(
+  cluster: PlannedCluster,
+  address: string,
+  work: (client: ImapClient) => Promise<T>,
+): Promise<T> {
+  const client = await signInAt(address, cluster.ports.imap, ANNA);
   return await work(client).finally(() => client.close());
 }
 
 export function inbox(cluster: PlannedCluster): Promise<readonly number[]> {
-  return waitFor('the inbox is read', () => asAnna(cluster, (client) => numbersIn(client, 'INBOX', BYTES)));
+  return waitFor('the inbox is read', () => asAnna(cluster, FLOATING, (client) => numbersIn(client, 'INBOX', BYTES)));
 }
 
+/** An APPEND cannot be repeated. So it avoids the floating address, which may still move to the active node. */
 export function append(cluster: PlannedCluster, ...numbers: readonly number[]): Promise<void> {
-  return asAnna(cluster, (client) => appendNumbers(client, numbers, BYTES));
+  return asAnna(cluster, cluster.address, (client) => appendNumbers(client, numbers, BYTES));
 }
 
 export async function inboxStatus(cluster: PlannedCluster, item: 'UIDNEXT' | 'MESSAGES'): Promise<number> {
-  const { untagged } = await asAnna(cluster, (client) => client.ok(`STATUS INBOX (${item})`));
+  const { untagged } = await waitFor('the status is read', () =>
+    asAnna(cluster, FLOATING, (client) => client.ok(`STATUS INBOX (${item})`)),
+  );
   return Number(/(\d+)\)/.exec(untagged[0]?.text ?? '')?.[1]);
 }
 

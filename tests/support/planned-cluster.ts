@@ -50,6 +50,13 @@ export class PlannedCluster {
     return clients;
   }
 
+  /** The own address of the host that takes the commands. */
+  get address(): string {
+    const host = loadConfig(this.dataOf(this.asked)).hosts.find(({ name }) => name === this.asked);
+    assert.ok(host);
+    return host.address;
+  }
+
   start(...hosts: readonly string[]): void {
     for (const host of hosts)
       spawnGroup(host, this.dataOf(host), [HOLDFAST, 'host', '--data', this.dataOf(host)]).unref();
