@@ -8,6 +8,7 @@ import { setTakeoverTime, slowToObey } from '../../src/cluster/register/failover
 import { countingLog } from '../../src/cluster/register/failover/witness-log.ts';
 import { defaultTiming } from '../../src/cluster/timing.ts';
 import type { ClusterOptions } from '../../src/sim/cluster-options.ts';
+import { freezeDisk } from '../../src/sim/faults/hang-faults.ts';
 import type { SimulatedHost } from '../../src/sim/host/simulated-host.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
@@ -195,6 +196,24 @@ test('case 37: a host is up, and its copy never starts: the other says why it wa
         await stage.servesOn(sound, MAX_STARTING_PEER_WAIT_MS);
         broken.beginCopy();
       }, options);
+});
+
+test('case 37: the owner renews its lease for the floating address: the bound includes its time as owner', async () => {
+  for (const options of Object.values(worlds))
+    await scenario(
+      async (stage) => {
+        const { active: broken, passive: sound, cluster } = stage;
+        await stage.deliver(3);
+        await stage.sleep(QUIET_MS);
+        const thaw = freezeDisk(cluster, broken);
+        killAll(stage);
+        for (const host of [broken, sound]) host.start();
+        await stage.stays('it is the owner', () => cluster.group?.active === broken.name, TAKEOVER_MS);
+        await stage.servesOn(sound, MAX_STARTING_PEER_WAIT_MS);
+        thaw();
+      },
+      { ...options, frontEnds: true },
+    );
 });
 
 test('case 38: the active host dies just after the other has started: the failover does not wait for it', async () => {

@@ -2,6 +2,7 @@
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { ActivationGrant, CopyControl } from '../copy-control.ts';
+import { isVerified } from '../decisions/compare.ts';
 import type { FailoverFacts } from '../decisions/failover.ts';
 import { LeaseWatcher } from '../lease.ts';
 import type { NowServed } from '../register/failover/past-failovers.ts';
@@ -38,6 +39,8 @@ export class CopyResource {
   lack: { readonly reason: string; readonly untilMs: number } | undefined;
   /** Since when, and why, a failover from that epoch waits for a starting host. */
   peerWait: { readonly epoch: number; readonly sinceMs: number; readonly reason: string } | undefined;
+  /** For how long another copy has been seen as the owner in that epoch, without ever serving this one. */
+  idleOwner: { readonly epoch: number; readonly sinceMs: number; readonly forMs: number } | undefined;
   #sentCopyList = '';
   /** Most polls return the same record, which need not be compared again. */
   #listedGroup: StorageGroupRecord | undefined;
@@ -90,9 +93,17 @@ export class CopyResource {
   }
 
   noteOwner(document: RegisterDocument, nowMs: number): void {
-    const isOwned = member(document.storageGroups, this.storageGroup)?.active === this.copy;
-    if (!isOwned || this.active !== undefined) this.ownedIdleSinceMs = undefined;
+    const group = member(document.storageGroups, this.storageGroup);
+    if (group?.active !== this.copy || this.active !== undefined) this.ownedIdleSinceMs = undefined;
     else this.ownedIdleSinceMs ??= nowMs;
+    if (group !== undefined && group.active !== null && group.active !== this.copy) this.#noteOtherOwner(group, nowMs);
+  }
+
+  #noteOtherOwner(group: StorageGroupRecord, nowMs: number): void {
+    const view = this.control.view();
+    const sinceMs = this.idleOwner?.epoch === group.epoch ? this.idleOwner.sinceMs : nowMs;
+    const hasServed = view.sourceMayLive === true || isVerified(view, group);
+    this.idleOwner = hasServed ? undefined : { epoch: group.epoch, sinceMs, forMs: nowMs - sinceMs };
   }
 
   facts(document: RegisterDocument, nowMs: number): FailoverFacts {

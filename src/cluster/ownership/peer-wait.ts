@@ -35,7 +35,9 @@ export class PeerWait {
     const { clock, logger, timing } = this.#options;
     const nowMs = clock.monotonicMs();
     const earlier = resource.peerWait?.epoch === epoch ? resource.peerWait : undefined;
-    const sinceMs = earlier?.sinceMs ?? nowMs;
+    // An owner whose copy does not start gives up after as long as this wait. The two times must not add up.
+    const idleMs = active === null && resource.idleOwner?.epoch === epoch ? resource.idleOwner.forMs : 0;
+    const sinceMs = earlier?.sinceMs ?? nowMs - idleMs;
     const facts = {
       silentMs: new Map(missing.map(hostOf).map((host) => [host, this.#silentMs(host)])),
       upMs: nowMs - this.#startedMs,
