@@ -63,6 +63,17 @@ function identifiedOn(demo: Demo, host: string): number {
   }
 }
 
+/** The time that this takes depends on the machine and on MESSAGES, so only a lack of progress counts as a hang. */
+async function untilIdentified(demo: Demo, host: string, bodyId: number): Promise<void> {
+  for (let reached = -1; reached < bodyId; ) {
+    const before = reached;
+    reached = await waitFor(`the migration on ${host} goes on after body ${before}`, async () => {
+      const identified = identifiedOn(demo, host);
+      return identified > before ? identified : undefined;
+    });
+  }
+}
+
 test(
   `migration: ${MESSAGES} messages of ${COMMIT}, under load and with kills: nothing is lost, and the copies are equal`,
   skipWithout(COMMIT),
@@ -86,10 +97,7 @@ test(
     await demo.cmdlet('Set-ClusterVersion');
     for (let kill = 0; kill < KILLS; kill++) {
       const active = await demo.waitUntilHealthy();
-      await waitFor(
-        'the migration goes on',
-        async () => identifiedOn(demo, active) >= (MESSAGES * kill) / KILLS || undefined,
-      );
+      await untilIdentified(demo, active, (MESSAGES * kill) / KILLS);
       const host = kill % 3 === 2 ? otherNode(active) : active;
       t.diagnostic(`${host} is killed at body ${identifiedOn(demo, active)}`);
       await demo.kill(host);
@@ -98,8 +106,8 @@ test(
     }
     await demo.waitUntilHealthy();
     await load.hold();
-    await waitFor('the copies have migrated, and are equal', async () => {
-      for (const host of NODES) assert.ok(identifiedOn(demo, host) > MESSAGES - IDENTITY_TURN.bodies);
+    for (const host of NODES) await untilIdentified(demo, host, MESSAGES - IDENTITY_TURN.bodies + 1);
+    await waitFor('the copies are equal', async () => {
       const rows = await demo.cmdlet('Test-StorageGroupCopy');
       assert.deepEqual([...new Set(rows.map((row) => row['Result']))], ['Equal']);
       return true;
