@@ -21,6 +21,8 @@ const MESSAGES = Number(process.env['HOLDFAST_MESSAGES'] ?? 40_000);
 const A_FOLDER = 20_000;
 const A_COMMAND = 200;
 const KILLS = 6;
+/** A burst of mail suspends the migration. Clients that pause this long stay below `IDENTITY_TURN.calmBodies`. */
+const CALM_PAUSE_MS = 500;
 const OWNER = { address: 'archive@example.test', password: 'secret1' };
 
 async function withClient<T>(demo: Demo, work: (client: ImapClient) => Promise<T>): Promise<T> {
@@ -92,12 +94,15 @@ test(
     assert.equal(new Set(before.map((line) => line.split('THREADID')[1])).size, before.length / 5);
     const load = new Load(demo, 11);
     t.after(() => load.end());
-    load.start();
+    let isCalm = false;
+    load.start(() => (isCalm || demo.isRecovering ? CALM_PAUSE_MS : 0));
     await load.progress();
     await demo.cmdlet('Set-ClusterVersion');
     for (let kill = 0; kill < KILLS; kill++) {
       const active = await demo.waitUntilHealthy();
+      isCalm = true;
       await untilIdentified(demo, active, (MESSAGES * kill) / KILLS);
+      isCalm = false;
       const host = kill % 3 === 2 ? otherNode(active) : active;
       t.diagnostic(`${host} is killed at body ${identifiedOn(demo, active)}`);
       await demo.kill(host);
