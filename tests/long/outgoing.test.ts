@@ -13,7 +13,7 @@ import { type Demo, HUB, otherNode } from '../support/demo.ts';
 import { SEED } from '../support/seed.ts';
 import { sharedDemo } from '../support/shared-demo.ts';
 import { submitMail } from '../support/submit-mail.ts';
-import { waitFor } from '../support/wait.ts';
+import { waitFor, waitForProgress } from '../support/wait.ts';
 
 const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 4);
 const SENDERS = 3;
@@ -87,6 +87,9 @@ test('outgoing: hosts are killed while the other server thinks: nothing is lost,
   }
   await demo.waitUntilHealthy();
   await senders.end();
+  // The senders are faster than the slow answers, so many rounds leave a long queue.
+  sink.slowAnswers(() => 0);
+  await waitForProgress('the queue drains', () => senders.acknowledged.length - sink.accepted.length);
   await waitFor('nothing waits any more', async () =>
     (await demo.cmdlet('Get-Message')).length === 0 ? true : undefined,
   );

@@ -14,7 +14,7 @@ import { faultsOf } from '../support/history-check.ts';
 import { ImapClient } from '../support/imap-client.ts';
 import { Load } from '../support/load.ts';
 import { releasedProgram, skipWithout } from '../support/released-program.ts';
-import { waitFor } from '../support/wait.ts';
+import { waitFor, waitForProgress } from '../support/wait.ts';
 
 const COMMIT = '95774a1';
 const MESSAGES = Number(process.env['HOLDFAST_MESSAGES'] ?? 40_000);
@@ -65,15 +65,8 @@ function identifiedOn(demo: Demo, host: string): number {
   }
 }
 
-/** The time that this takes depends on the machine and on MESSAGES, so only a lack of progress counts as a hang. */
-async function untilIdentified(demo: Demo, host: string, bodyId: number): Promise<void> {
-  for (let reached = -1; reached < bodyId; ) {
-    const before = reached;
-    reached = await waitFor(`the migration on ${host} goes on after body ${before}`, async () => {
-      const identified = identifiedOn(demo, host);
-      return identified > before ? identified : undefined;
-    });
-  }
+function untilIdentified(demo: Demo, host: string, bodyId: number): Promise<void> {
+  return waitForProgress(`the migration on ${host} goes on`, () => bodyId - identifiedOn(demo, host));
 }
 
 test(
