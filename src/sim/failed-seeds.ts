@@ -34,7 +34,7 @@ const failedWithKeeper: readonly number[] = [30_002_190, 30_002_339, 30_004_030,
 const failedWithoutSlowHosts = [...failedWithoutKeeper, ...failedWithKeeper];
 /** Seeds that failed with slow hosts. Those above run without any, whatever they would draw. */
 const failedWithSlowHosts: readonly number[] = [
-  147, 30_003_678, 30_004_097, 30_004_293, 34_000_048, 36_000_279, 39_004_134, 39_004_409, 39_007_166,
+  147, 30_003_678, 30_004_097, 30_004_293, 34_000_048, 36_000_279, 39_004_134, 39_004_409, 39_007_166, 39_008_421,
 ];
 
 export const everyFailedSeed: readonly number[] = [...failedWithoutSlowHosts, ...failedWithSlowHosts];

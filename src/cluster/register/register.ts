@@ -44,8 +44,9 @@ export interface ChangeOptions {
    */
   readonly retryMs?: number;
   /**
-   * A renewal need not wait for earlier changes. If it alters only leases and hints, it may be decided on an older
-   * document, and the version may stay. The returned document is current all the same. It may be made twice (V5).
+   * A renewal need not wait for earlier changes, and its timeout may begin after any such wait. If it alters only
+   * leases and hints, it may be decided on an older document, and the version may stay. The returned document is
+   * current all the same. It may be made twice (V5).
    */
   readonly isRenewal?: boolean;
 }

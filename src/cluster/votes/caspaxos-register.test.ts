@@ -158,6 +158,25 @@ test('register: three hosts renew their leases on a busy machine: none is starve
   assert(Math.max(...gapsMs) < leaseMs, `the longest gaps are ${gapsMs.join(', ')} ms`);
 });
 
+test('register: a renewal waits behind a change that times out: it still has time for its own rounds', async () => {
+  const clock = new ManualClock();
+  const random = new SeededRandom(3);
+  const votes = await formedVotes();
+  const link = new LossyLink(clock, random, { lossPercent: 0, maxDelayMs: 50 });
+  const acceptors = votes.map((vote) => vote.reachedBy(identity, link));
+  const register = new CasPaxosRegister({ acceptors, proposer: 'A', clock, random });
+  link.isCut = true;
+  const change = register.change(applying('x'), { timeoutMs: 1_000 });
+  await clock.until(sleep(clock, 1));
+  link.isCut = false;
+  const renewal = register.change(applying('lease'), { timeoutMs: 1_000, isRenewal: true });
+  const outcomes = await clock.until(Promise.all([change, renewal]));
+  assert.deepEqual(
+    outcomes.map(({ kind }) => kind),
+    ['unavailable', 'changed'],
+  );
+});
+
 async function duels(workerData: DuelOptions): Promise<DuelTotals> {
   const [totals] = await once(new Worker(new URL('../testing/duel.ts', import.meta.url), { workerData }), 'message');
   return totals as DuelTotals;

@@ -174,12 +174,16 @@ export class CasPaxosRegister implements Register {
 
   async change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome> {
     if (this.#waiting >= MAX_WAITING_CHANGES) return { kind: 'unavailable', reason: 'too many changes are waiting' };
-    const deadlineMs = this.#clock.monotonicMs() + options.timeoutMs;
+    const calledMs = this.#clock.monotonicMs();
     this.#waiting++;
-    const voteWaitMs = Math.min(options.timeoutMs / 2, MAX_VOTE_WAIT_MS);
-    const { isRenewal = false } = options;
-    const call = { decide, isRenewal, deadlineMs, voteWaitMs, writes: new Set<string>(), conflicts: 0 };
-    const inTurn = (): Promise<ChangeOutcome> => this.#turns.run(() => this.#change(call));
+    const { timeoutMs, isRenewal = false } = options;
+    const voteWaitMs = Math.min(timeoutMs / 2, MAX_VOTE_WAIT_MS);
+    const start = (): Promise<ChangeOutcome> => {
+      // A renewal that used up its time while waiting would fail at once, and its retry would wait for the next change.
+      const deadlineMs = (isRenewal ? this.#clock.monotonicMs() : calledMs) + timeoutMs;
+      return this.#change({ decide, isRenewal, deadlineMs, voteWaitMs, writes: new Set(), conflicts: 0 });
+    };
+    const inTurn = (): Promise<ChangeOutcome> => this.#turns.run(start);
     try {
       const outcome = await (isRenewal ? inTurn() : this.#otherChanges.run(inTurn));
       if (outcome.kind === 'unknown' || outcome.kind === 'unavailable') this.#cache?.noteFailure();
