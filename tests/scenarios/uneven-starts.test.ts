@@ -198,6 +198,22 @@ test('case 37: a host is up, and its copy never starts: the other says why it wa
       }, options);
 });
 
+test('case 37: the missing copy hangs, so that each comparison times out: the bound includes the first one', async () => {
+  for (const options of Object.values(worlds))
+    await scenario(async (stage) => {
+      const { active: broken, passive: sound, cluster } = stage;
+      await stage.deliver(3);
+      const thaw = freezeDisk(cluster, broken);
+      void cluster.client.deliver();
+      await stage.servesOn(sound, 2 * TAKEOVER_MS);
+      await stage.sleep(QUIET_MS);
+      sound.kill();
+      sound.start();
+      await stage.servesOn(sound, MAX_STARTING_PEER_WAIT_MS + defaultTiming.leaseMs);
+      thaw();
+    }, options);
+});
+
 test('case 37: the owner renews its lease for the floating address: the bound includes its time as owner', async () => {
   for (const options of Object.values(worlds))
     await scenario(

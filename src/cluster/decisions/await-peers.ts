@@ -15,7 +15,7 @@ export interface AwaitFacts {
   readonly silentMs: ReadonlyMap<string, number | undefined>;
   /** Since this service started. */
   readonly upMs: number;
-  /** Since the failover first waited, plus the time of an owner that gave up without having served. */
+  /** From the first attempt to the expected end of the next, plus the time of an owner that never served. */
   readonly waitedMs: number;
   /** Another copy was active, so the grace period has passed before the failover. */
   readonly hasWaitedGrace: boolean;

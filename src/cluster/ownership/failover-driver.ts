@@ -167,9 +167,10 @@ export class FailoverDriver {
     if (decision.lossy?.isSetBack === true || resource.control.view().isRestoredToPoint) return { fetched: null };
     const isForced = decision.how === 'administrator';
     const planned = { inSync: inSyncAfter(decision, attempt), isLossy: decision.lossy !== null, isForced };
+    const askedMs = this.#clock.monotonicMs();
     const prepared = await prepareWitnessLog(resource, seen, planned, this.#options);
     const after = decideNow(prepared);
-    const waits = !isForced && this.#waitsForKeeper(resource, attempt, prepared);
+    const waits = !isForced && this.#waitsForKeeper(resource, attempt, prepared, askedMs);
     if (!waits && (after.kind === 'take' || countingLog(attempt.group) === undefined)) return prepared;
     const reason = ['reason' in after ? after.reason : [], prepared.fault ?? []].flat().join('. ');
     if (!waits && reason !== '') resource.lack = { reason, untilMs: this.#clock.monotonicMs() + this.#timing.graceMs };
@@ -178,12 +179,12 @@ export class FailoverDriver {
   }
 
   /** C19: an in-sync copy could go on without the witness log, but would then skip ahead. */
-  #waitsForKeeper(resource: CopyResource, attempt: Attempt, prepared: Preparation): boolean {
+  #waitsForKeeper(resource: CopyResource, attempt: Attempt, prepared: Preparation, askedMs: number): boolean {
     const { group, skips } = attempt;
     const keeper = countingLog(group)?.keeper;
     if (keeper === undefined || skips || prepared.isTemporary !== true) return false;
     const wouldSkip = mustSkipAhead(group, unconfirmedBy(resource, attempt, prepared));
-    return wouldSkip && this.#peerWait.waitsFor([keeper], resource, group);
+    return wouldSkip && this.#peerWait.waitsFor([keeper], resource, group, askedMs);
   }
 
   /**
@@ -196,7 +197,8 @@ export class FailoverDriver {
     group: StorageGroupRecord,
     decide: typeof decideFailover,
   ): Promise<readonly string[] | undefined> {
-    const facts = resource.facts(seen, this.#clock.monotonicMs());
+    const askedMs = this.#clock.monotonicMs();
+    const facts = resource.facts(seen, askedMs);
     const decision = decide(facts, this.#timing);
     if (this.#peerWait.waitsFor(betterCopies(facts, decision), resource, group)) return undefined;
     const request = decideComparison(facts, decision, this.#timing, (copy) => this.#peerWait.isHostUp(copy));
@@ -209,7 +211,7 @@ export class FailoverDriver {
     const { silent, unreached = [], lack } = comparison;
     const isForced = decision.kind === 'take' && decision.how === 'administrator';
     const missing = unreached.filter((copy) => mustSkipAhead(group, [copy]));
-    if (lack === undefined && this.#peerWait.waitsFor(missing, resource, group)) {
+    if (lack === undefined && this.#peerWait.waitsFor(missing, resource, group, askedMs)) {
       if (!isForced) return undefined;
       // An administrator's command is not repeated by the next poll, so it has to wait here.
       await sleep(this.#clock, this.#timing.watchMs);

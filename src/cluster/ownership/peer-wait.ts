@@ -29,19 +29,28 @@ export class PeerWait {
     return isUp(this.#silentMs(hostOf(copy)), this.#options.timing);
   }
 
-  /** Whether the failover waits for one of the `missing` copies or keepers. All waits in one epoch share a bound. */
-  waitsFor(missing: readonly string[], resource: CopyResource, { epoch, active }: StorageGroupRecord): boolean {
+  /**
+   * Whether the failover waits for one of the `missing` copies or keepers. All waits in one epoch share a bound.
+   * The last attempt to reach them began at `askedMs`. It counts towards the bound, and the next may take as long.
+   */
+  waitsFor(
+    missing: readonly string[],
+    resource: CopyResource,
+    { epoch, active }: StorageGroupRecord,
+    askedMs?: number,
+  ): boolean {
     if (missing.length === 0) return false;
     const { clock, logger, timing } = this.#options;
     const nowMs = clock.monotonicMs();
+    const attemptMs = nowMs - (askedMs ?? nowMs);
     const earlier = resource.peerWait?.epoch === epoch ? resource.peerWait : undefined;
     // An owner whose copy does not start gives up after as long as this wait. The two times must not add up.
     const idleMs = active === null && resource.idleOwner?.epoch === epoch ? resource.idleOwner.forMs : 0;
-    const sinceMs = earlier?.sinceMs ?? nowMs - idleMs;
+    const sinceMs = earlier?.sinceMs ?? nowMs - attemptMs - idleMs;
     const facts = {
       silentMs: new Map(missing.map(hostOf).map((host) => [host, this.#silentMs(host)])),
       upMs: nowMs - this.#startedMs,
-      waitedMs: nowMs - sinceMs,
+      waitedMs: nowMs + attemptMs - sinceMs,
       hasWaitedGrace: active !== null && active !== resource.copy,
     };
     const hosts = decideAwaited(facts, timing);
