@@ -143,6 +143,24 @@ test('JMAP retries: a failover after any record of a write: it takes effect once
   }
 });
 
+test('JMAP retries: the first attempt ran under a wrong date: they get its response, which expires later', async (t) => {
+  for (const hasFailover of [true, false]) {
+    const { world, jo } = await start(t);
+    const send = await riskyRequest(jo);
+    await world.clock.advance(TEMPORARY.steadyClockMs);
+    world.clock.jumpWall(-3 * TEMPORARY.lifetimeMs);
+    const first = await send();
+    world.clock.jumpWall(3 * TEMPORARY.lifetimeMs);
+    if (hasFailover) world.failOver();
+    await world.clock.advance(5_000);
+    await jo.store.deletedItems.purgeExpired();
+    assert.deepEqual(await send(), first);
+    await world.clock.advance(TEMPORARY.steadyClockMs);
+    await jo.store.deletedItems.purgeExpired();
+    assert.deepEqual(world.groups[0].database.connection.prepare('SELECT 1 FROM call_result').all(), []);
+  }
+});
+
 test('JMAP retries: the copy fails before the commit: the front end retries, and the old node returns no duplicate', async (t) => {
   const { world, jo } = await start(t);
   await stateOf(jo);

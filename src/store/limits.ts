@@ -268,6 +268,8 @@ export const IMPORTED_IDS = {
 /** JMAP's uploads and call results (temporary/temporary-data.ts). */
 export const TEMPORARY = {
   lifetimeMs: DAY_MS,
+  /** Nothing is purged for this long after an activation, or after the wall clock has jumped by more than this. */
+  steadyClockMs: HOUR_MS,
   /** The uploads of one user in one mailbox. */
   uploads: 1_000,
   uploadBytes: 200_000_000,

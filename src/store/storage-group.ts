@@ -186,7 +186,7 @@ export class StorageGroup implements MailStore {
     this.settings = new StoredSettings(port);
     this.recipients = new StoredRecipients(port, random);
     this.data = new MailboxData(port);
-    this.temporary = new TemporaryData(port);
+    this.temporary = new TemporaryData(port, clock);
     this.scripts = new StoredScripts(port);
     this.recentMarks = new RecentMarks(port);
     this.quotaWarnings = new QuotaWarnings(port, clock);
@@ -199,7 +199,7 @@ export class StorageGroup implements MailStore {
     this.submissions = new Submissions(port, this.messageIdentities);
     this.collections = new Collections(port, this.stored);
     const objects = new DeletedObjects({ port, collections: this.collections }, this.stored);
-    this.deletedItems = new StoredDeletedItems(port, this.#mailboxState, objects);
+    this.deletedItems = new StoredDeletedItems(port, this.#mailboxState, objects, this.temporary);
     this.discovery = new Discovery(port, database, this, objects);
     this.pendingMessages = new PendingMessages(port);
     this.meetingChecks = new MeetingChecks(port);

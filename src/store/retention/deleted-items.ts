@@ -21,7 +21,7 @@ import { quotaOf } from '../messages/quota.ts';
 import { planSaved } from '../messages/save-dates.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { withoutSubmitted } from '../submissions/submissions.ts';
-import { purgeTemporary } from '../temporary/temporary-data.ts';
+import type { TemporaryData } from '../temporary/temporary-data.ts';
 import type { DeletedObjects } from './deleted-objects.ts';
 import { Erasure } from './erasure.ts';
 import { Expiry } from './expiry.ts';
@@ -33,8 +33,10 @@ export class StoredDeletedItems implements DeletedItems {
   readonly #expiry: Expiry;
   readonly #port: ChangePort;
   readonly #queries: MailboxStateQueries;
+  readonly #temporary: TemporaryData;
 
-  constructor(port: ChangePort, queries: MailboxStateQueries, objects: DeletedObjects) {
+  constructor(port: ChangePort, queries: MailboxStateQueries, objects: DeletedObjects, temporary: TemporaryData) {
+    this.#temporary = temporary;
     this.objects = objects;
     this.#port = port;
     this.#queries = queries;
@@ -114,7 +116,7 @@ export class StoredDeletedItems implements DeletedItems {
       });
     }
     if (purged > 0) return purged;
-    return await this.#port.change((state) => this.#purgeMailbox(state, periods) + purgeTemporary(this.#port));
+    return await this.#port.change((state) => this.#purgeMailbox(state, periods) + this.#temporary.purge(state));
   }
 
   /** Takes one step in the purge of a mailbox that was removed long ago. */

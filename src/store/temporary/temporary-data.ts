@@ -2,6 +2,7 @@
  * A mailbox's short-lived JMAP data: uploads, and the results of calls that a retry must not run again. Both go through
  * the log, so they survive a failover. Neither counts against the quota: each has its own cap, and the oldest go first.
  */
+import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ChangePort } from '../change-port.ts';
 import type { Fact } from '../facts.ts';
@@ -14,9 +15,14 @@ type UploadName = Pick<Upload, 'mailboxId' | 'uploadId' | 'userGuid'>;
 
 export class TemporaryData {
   readonly #port: ChangePort;
+  readonly #clock: Clock;
+  /** The wall clock's offset from the monotonic clock, and the monotonic time since which it has held. */
+  #steady = { offsetMs: Number.POSITIVE_INFINITY, sinceMs: 0 };
 
-  constructor(port: ChangePort) {
+  constructor(port: ChangePort, clock: Clock) {
     this.#port = port;
+    this.#clock = clock;
+    this.#noteClock();
   }
 
   /** Undefined if it has expired or belongs to another user. */
@@ -68,6 +74,7 @@ export class TemporaryData {
   storeResult(mailboxId: number, key: string, json: string): Promise<void> {
     return this.#port.change((state) => {
       mailboxOrProblem(state, mailboxId);
+      this.#noteClock();
       const position =
         state.queries.temporary.lastPosition(mailboxId) + TEMPORARY.resultRowBytes + Buffer.byteLength(json);
       const added = [{ key, position, untilMs: Math.floor(state.wallMs) + TEMPORARY.lifetimeMs, json }];
@@ -75,23 +82,32 @@ export class TemporaryData {
       this.#port.record([{ type: 'CallResultsChanged', mailboxId, keptFrom, added }]);
     });
   }
-}
 
-/**
- * Removes some of what has expired. Returns the number of records, or 0 if nothing is left: in a busy storage group
- * something expires every second, and any other result makes the whole purge run again at once.
- */
-export function purgeTemporary(port: ChangePort): number {
-  const { queries, wallMs } = port.state();
-  let records = 0;
-  for (let freedBytes = 0; records < TEMPORARY.purgedAtOnce && freedBytes < TEMPORARY.purgedBytesAtOnce; records++) {
-    const fact = queries.temporary.nextExpiry(wallMs);
-    if (fact === undefined) return 0;
-    if (fact.type === 'UploadRemoved')
-      freedBytes += queries.temporary.upload(fact.mailboxId, fact.uploadId)?.sizeBytes ?? 0;
-    port.record([fact]);
+  /**
+   * Removes some of what has expired. Returns the number of records, or 0 if nothing is left: in a busy storage group
+   * something expires every second, and any other result makes the whole purge run again at once.
+   */
+  purge({ queries, wallMs }: PlanContext): number {
+    this.#noteClock();
+    // A result that was dated by a wrong clock looks expired at once, but its client may still be retrying (M13).
+    if (this.#clock.monotonicMs() - this.#steady.sinceMs < TEMPORARY.steadyClockMs) return 0;
+    let records = 0;
+    for (let freedBytes = 0; records < TEMPORARY.purgedAtOnce && freedBytes < TEMPORARY.purgedBytesAtOnce; records++) {
+      const fact = queries.temporary.nextExpiry(wallMs);
+      if (fact === undefined) return 0;
+      if (fact.type === 'UploadRemoved')
+        freedBytes += queries.temporary.upload(fact.mailboxId, fact.uploadId)?.sizeBytes ?? 0;
+      this.#port.record([fact]);
+    }
+    return records;
   }
-  return records;
+
+  #noteClock(): void {
+    const nowMs = this.#clock.monotonicMs();
+    const offsetMs = this.#clock.wallMs() - nowMs;
+    if (Math.abs(offsetMs - this.#steady.offsetMs) > TEMPORARY.steadyClockMs)
+      this.#steady = { offsetMs, sinceMs: nowMs };
+  }
 }
 
 /** One short step in the purge of a mailbox, whose uploads can take hundreds of megabytes. */
