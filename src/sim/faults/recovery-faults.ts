@@ -99,7 +99,10 @@ const waitsSuspended: Wait = {
 /** Repeats the forced activation until a copy serves. It accepts no loss in a mode that allows none. */
 function insist(cluster: SimulatedCluster, heir: SimulatedHost, isOver: () => boolean): void {
   const { group, mode } = cluster;
-  const holdsAll = group?.inSync.includes(heir.name) === true && heir.liveView?.restored !== true;
+  // A copy that was rolled back is still in the in-sync set, but the hint shows the administrator what it lacks.
+  const isBehind = (heir.liveView?.durableLsn ?? Number.POSITIVE_INFINITY) < (group?.hint.lsn ?? 0);
+  const isReverted = heir.liveView?.restored === true || (cluster.revertedCopies.has(heir.name) && isBehind);
+  const holdsAll = group?.inSync.includes(heir.name) === true && !isReverted;
   const isAllowed = mode === 'async' || holdsAll;
   if (isOver() || cluster.serving !== undefined || !isAllowed) return;
   const again = (): void => void cluster.time.after(INSIST_MS, () => insist(cluster, heir, isOver));
