@@ -29,7 +29,7 @@ import {
 import { isAcceptorState } from '../votes/acceptor-codec.ts';
 import { type AcceptorState, stepAcceptor } from '../votes/acceptor-state.ts';
 import { CachedKeys } from './cached-keys.ts';
-import type { Etcd, KeyValue, Read, TransactionResult } from './etcd.ts';
+import type { Etcd, KeyValue, Read, Transaction, TransactionResult } from './etcd.ts';
 import { valueIn } from './etcd-reader.ts';
 import { LONG_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS, scaledByDocumentMs } from './limits.ts';
 import { changedKeys, HEAD, OWNER, ownerText, parseHead, parseKey, REGISTER } from './register-keys.ts';
@@ -38,6 +38,11 @@ import type { RegisterMemory } from './register-memory.ts';
 export const VOTE = 'vote';
 /** A key that is written to check that etcd still accepts writes. A full etcd still answers reads. */
 const PROBE = 'probe';
+/**
+ * Written before an admission, which compares it. Otherwise an admission into an empty etcd that timed out could still
+ * take effect after etcd has been emptied again, and bring an outdated register back.
+ */
+const ADMITTING = 'admitting';
 const EVERYTHING: Read = { prefix: REGISTER, changedAfter: 0 };
 
 const recordSchema = v.object({
@@ -146,7 +151,7 @@ export class EtcdVote {
       const document = state.accepted && parseRegisterValue(state.accepted.value).document;
       return (await this.#admit(loaded, state, document)) ? reply : undefined;
     }
-    const stored = await this.#store(loaded, { ...record, state }, [], [EVERYTHING]);
+    const stored = await this.#store(loaded, { ...record, state }, { reads: [EVERYTHING] });
     if (!stored.isAsExpected) return undefined;
     return reply.kind === 'promised' ? { ...reply, accepted: acceptedIn(stored, state) } : reply;
   }
@@ -193,8 +198,10 @@ export class EtcdVote {
   async #admit(loaded: Loaded, state: AcceptorState, document: RegisterDocument | undefined): Promise<boolean> {
     const written =
       document === undefined ? [] : new CachedKeys().writesOf(changedKeys(undefined, document), document.version);
-    const { found } = await this.#transact([], [], [EVERYTHING]);
+    const marker: KeyValue = [ADMITTING, `${ownerText(state.identity)} ${document?.version ?? 0}`];
+    const { found } = await this.#transact([], [marker], [EVERYTHING]);
     const writes = new Map<string, string | undefined>([
+      [ADMITTING, undefined],
       ...found.map(({ key }): KeyValue => [key, undefined]),
       ...written,
     ]);
@@ -204,12 +211,16 @@ export class EtcdVote {
       since: this.#place.since,
       spareEntries: loaded.spareEntries?.atLeast,
     };
-    return (await this.#store(loaded, record, [...writes])).isAsExpected;
+    return (await this.#store(loaded, record, { writes: [...writes], expected: [marker] })).isAsExpected;
   }
 
-  #store(loaded: Loaded, record: VoteRecord, writes: readonly KeyValue[], reads: readonly Read[] = []) {
+  #store(loaded: Loaded, record: VoteRecord, { expected = [], writes = [], reads }: Partial<Transaction> = {}) {
     const owner = record.fault === undefined && isLive(record) ? ownerText(record.state.identity) : undefined;
-    return this.#transact([[VOTE, loaded.text]], [[VOTE, JSON.stringify(record)], [OWNER, owner], ...writes], reads);
+    return this.#transact(
+      [[VOTE, loaded.text], ...expected],
+      [[VOTE, JSON.stringify(record)], [OWNER, owner], ...writes],
+      reads,
+    );
   }
 
   #transact(expected: readonly KeyValue[], writes: readonly KeyValue[], reads: readonly Read[] = []) {
@@ -219,7 +230,7 @@ export class EtcdVote {
   async #mustNotHaveGoneBack(loaded: Loaded): Promise<void> {
     const fault = faultOf(loaded);
     if (fault === undefined || loaded.record === undefined) return;
-    if (loaded.record.fault === undefined) await this.#store(loaded, { ...loaded.record, fault }, []);
+    if (loaded.record.fault === undefined) await this.#store(loaded, { ...loaded.record, fault });
     throw new Problem(
       'EtcdWentBack',
       `Cannot use the register in etcd: ${fault}, and may lack decisions. Start every node, then run Restore-ClusterVote etcd.`,

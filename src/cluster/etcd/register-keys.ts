@@ -2,7 +2,7 @@
  * The pure mapping between the register's document and etcd's keys, below the cluster's prefix.
  *
  *   owner                    the cluster's id and the incarnation of its votes. Every transaction compares it
- *   vote, probe              see etcd-vote.ts
+ *   vote, probe, admitting   see etcd-vote.ts
  *   writers/HOST             the id of that host's last write
  *   register/head            the version, and a checksum of the state: everything in register/ but the leases
  *   register/order           the names of nodes and storage groups, in their order

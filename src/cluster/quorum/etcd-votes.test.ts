@@ -96,6 +96,20 @@ test('etcd: two hosts restore it, and it is used in between: the second restore 
   await assert.rejects(b.restore(kept), { code: 'VotesChanged' });
 });
 
+test('etcd: the write of a restore arrives after etcd was emptied again: the outdated register does not return', async (t) => {
+  const { etcd, a } = await formed();
+  etcd.empty();
+  const { mock } = t.mock.method(etcd, 'apply');
+  await a.restore(a.memory.document);
+  const late = mock.calls.map((call) => call.arguments[0]).find(({ writes }) => writes.some(([key]) => key === OWNER));
+  await a.change(anyChange);
+  etcd.empty();
+  etcd.apply(late ?? assert.fail());
+  assert.equal(etcd.keys.size, 0);
+  await a.restore(a.memory.document);
+  assert.equal((await a.change(anyChange)).kind, 'changed');
+});
+
 test('etcd: it is restored without a host that knew later versions, and that host returns: the register goes on', async () => {
   const { etcd, a, b } = await formed();
   for (let count = 0; count < 5; count++) await a.change(anyChange);
