@@ -35,7 +35,7 @@ const failedWithoutSlowHosts = [...failedWithoutKeeper, ...failedWithKeeper];
 /** Seeds that failed with slow hosts. Those above run without any, whatever they would draw. */
 const failedWithSlowHosts: readonly number[] = [
   147, 30_003_678, 30_004_097, 30_004_293, 34_000_048, 36_000_279, 39_004_134, 39_004_409, 39_007_166, 39_008_421,
-  39_009_800, 39_009_848, 39_010_384, 39_010_922,
+  39_009_800, 39_009_848, 39_010_384, 39_010_922, 39_011_096,
 ];
 
 export const everyFailedSeed: readonly number[] = [...failedWithoutSlowHosts, ...failedWithSlowHosts];

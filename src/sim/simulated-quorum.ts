@@ -151,6 +151,7 @@ export class SimulatedQuorum {
   onVoteStored(name: string): VoteRules['onStored'] {
     return (before, after) => {
       this.movingVotes?.noteStored(name, before, after);
+      this.#world.register().noteReply(this.votes.indexOf(name), after.accepted);
       this.#world.register().noteStored(this.#world.time.nowMs);
       if (before !== undefined) this.#world.check((checker) => checker.voted?.(before, after));
     };

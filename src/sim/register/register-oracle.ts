@@ -81,6 +81,12 @@ export class TrueRegister {
     return disk !== undefined && this.#acceptedOn(disk) !== undefined;
   }
 
+  /** The vote with this index is about to reply. Its disk may already have been rolled back, and then shows nothing. */
+  noteReply(vote: number, accepted: Accepted | undefined): void {
+    const disk = this.disks[vote];
+    if (disk !== undefined && this.#moving === undefined) this.#noteAcceptance(disk, accepted);
+  }
+
   /** Called whenever a vote has stored something. */
   noteStored(nowMs: number): void {
     for (const [host, { incarnation, lease }] of Object.entries(this.#toldChosen()?.nodes ?? {})) {
