@@ -66,8 +66,19 @@ const BEYOND: readonly { readonly file: string; readonly block: string; readonly
   },
   {
     file: 'decisions/failover.ts',
-    block: ': DETACH_TIMEOUT_MS',
+    block: ': DETACH_TIMEOUT_MS * timeoutScale(timing.graceMs)',
     why: 'simulated hosts mount nothing; unit tests, and stories on real processes',
+  },
+  {
+    file: 'decisions/failover.ts',
+    block: ': undefined',
+    why: 'the owner restarts its witness log between the fetch and the decision; the exhaustive search covers that (K4)',
+  },
+  { file: 'decisions/failover.ts', block: '? MAINTENANCE_DELAY_POLLS', why: 'no seed starts maintenance; unit tests' },
+  {
+    file: 'decisions/failback.ts',
+    block: 'return decideLeaving(facts, group);',
+    why: 'no seed starts maintenance; tests/scenarios/decisions.test.ts does',
   },
   { file: 'decisions/mount.ts', block: "?? 'no reason is known'", why: 'a failed copy says why' },
   {
