@@ -84,7 +84,8 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   assert.notEqual(await page.title(), '1', 'what people typed stays text');
   await page.getByRole('button', { name: 'Next' }).press('Enter');
   await page.getByText(`51–100 of ${MAILBOXES}`).waitFor();
-  assert.equal(await page.getByRole('cell', { name: EVIL }).count(), 0);
+  // The pager changes at once, but the old rows stay until the next page has arrived.
+  await page.getByRole('cell', { name: EVIL }).waitFor({ state: 'detached' });
   await page.getByLabel('Search').fill('postm');
   await page.getByText('1 result').waitFor();
   assert.deepEqual(await barriers(page), []);

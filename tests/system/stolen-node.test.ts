@@ -260,7 +260,8 @@ test('stolen node: a restore to a time before the theft: continues the archive, 
   const until = new Date(performance.timeOrigin + calm.sinceMs).toISOString();
   await holdfast(['restore-cluster', '--from', archive.store, '--key', archive.key, '--to', site, '--until', until]);
   const [node, witness] = [clusterFiles.host(site, NODES[0]), clusterFiles.host(site, WITNESS)];
-  const votes = readFileSync(join(hostFiles.acceptor(witness), 'acceptor'), 'latin1');
+  // The description at that time may still include the evicted node. With three nodes, the witness has no vote.
+  const votes = readFileSync(join(hostFiles.acceptor(node), 'acceptor'), 'latin1');
   const sealedKey = /sealedKey\\":\\"([^\\]+)/.exec(votes)?.[1] ?? assert.fail('the register names the archive');
   const hub = demo.hostFolder(HUB);
   assert.equal(openSetting(node, sealedKey), openSetting(hub, noted(hub, 'archive')['sealedKey'] ?? ''));

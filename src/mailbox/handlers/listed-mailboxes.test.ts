@@ -6,6 +6,7 @@ import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
+import { TEMPORARY } from '../../store/limits.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { handlersOver } from '../testing/handlers.ts';
@@ -53,7 +54,7 @@ async function crowd(context: TestContext) {
     return watch.turns;
   };
   context.after(() => database.close());
-  return { store, ask, watch, turnsOf };
+  return { store, clock, ask, watch, turnsOf };
 }
 
 test('many mailboxes: whatever goes over all of them: no turn reads a row of each', async (context) => {
@@ -108,7 +109,7 @@ test('many mailboxes: page after page: all in the order of their addresses, with
 });
 
 test('many mailboxes: one of them is named: by its address or GUID no other is read', async (context) => {
-  const { store, ask, turnsOf } = await crowd(context);
+  const { store, clock, ask, turnsOf } = await crowd(context);
   const { id = 0, guid = '' } = store.mailboxByAddress(addressOf(7)) ?? {};
   await store.recipients.rename(id, { added: ['info@bücher.test'] });
   const found = async (name: string) =>
@@ -119,6 +120,7 @@ test('many mailboxes: one of them is named: by its address or GUID no other is r
     const [reads = 0, ...more] = await turnsOf(() => found(name));
     assert.ok(reads < 20 && more.length === 0, `${name}: ${reads}`);
   }
+  clock.nowMs += TEMPORARY.steadyClockMs;
   assert.deepEqual(await turnsOf(() => store.deletedItems.purgeExpired()), [6], 'nothing to purge, expire or erase');
 });
 
