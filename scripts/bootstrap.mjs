@@ -15,8 +15,11 @@ import {
   existsSync,
   mkdirSync,
   readFileSync,
+  readlinkSync,
   realpathSync,
   renameSync,
+  rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { constants as osConstants } from 'node:os';
@@ -27,6 +30,13 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const binaries = join(root, 'node_modules', '.bin');
 const state = join(root, 'node_modules', '.cache', 'holdfast');
 const ready = join(state, 'ready');
+/**
+ * Exists until an installation has succeeded. It is a symbolic link to the installing process's id, because a link is
+ * created together with its content. It lies outside node_modules, which `npm ci` empties.
+ */
+const installLock = join(root, '.installing');
+const INSTALL_WAIT_MS = 15 * 60_000;
+const INSTALL_POLL_MS = 200;
 
 const nodeFloor = '24.21.0';
 /** Older SQLite versions can corrupt a WAL database that two connections use. */
@@ -105,18 +115,86 @@ function keepingPeers(install) {
   }
 }
 
+/** @param {unknown} error */
+function codeOf(error) {
+  return error instanceof Error && 'code' in error ? error.code : undefined;
+}
+
+/** @returns {number | undefined} the process that holds the installation's lock, or held it when it ended */
+function installerId() {
+  try {
+    return Number(readlinkSync(installLock));
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+/** In a container, an earlier process may have had this one's id. @param {number} id */
+function isOtherProcess(id) {
+  try {
+    return id !== process.pid && process.kill(id, 0);
+  } catch (error) {
+    return codeOf(error) === 'EPERM';
+  }
+}
+
+/** Waits until no other process installs, and takes the lock. Returns whether an earlier installation is unfinished. */
+function lockInstallation() {
+  let isUnfinished = false;
+  for (let waitedMs = 0; waitedMs < INSTALL_WAIT_MS; waitedMs += INSTALL_POLL_MS) {
+    const holder = installerId();
+    if (holder !== undefined && isOtherProcess(holder)) {
+      if (waitedMs === 0) console.error(`Waiting for process ${holder}, which is installing the packages.`);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, INSTALL_POLL_MS);
+      continue;
+    }
+    try {
+      // The holder may have finished and ended since the first reading.
+      if (holder !== undefined && installerId() === holder) {
+        isUnfinished = true;
+        rmSync(installLock, { force: true });
+      }
+      symlinkSync(String(process.pid), installLock);
+      return isUnfinished;
+    } catch (error) {
+      if (codeOf(error) === 'EEXIST') continue;
+      throw new Impossible(
+        `Cannot install packages: ${root} is not writable (${codeOf(error)}). Run this as its owner.`,
+      );
+    }
+  }
+  throw new Impossible(
+    `Cannot install packages: process ${installerId()} is still installing them. If it is not, remove ${installLock} and node_modules, then try again.`,
+  );
+}
+
+/** @param {Lock} lock @param {{ production: boolean }} options */
+function missingPackages(lock, options) {
+  return outOfStep(lock, readLock(join(root, 'node_modules', '.package-lock.json')) ?? {}, options);
+}
+
 /**
- * A lockfile that was written where the registry lacks the optional packages of other platforms does not list them,
- * and `npm ci` refuses such a file (EUSAGE). `npm install --no-save` takes the same exact versions from it and writes
- * nothing back; that it did is checked afterwards in both cases.
+ * After an interruption npm may list every package although an install script has not finished, so the installation is
+ * then repeated.
  * @param {{ production: boolean }} options
  */
 function installPackages(options) {
   const lock = readLock(join(root, 'package-lock.json'));
   if (!lock)
     throw new Impossible('Cannot install packages: package-lock.json is missing. Take it from the repository.');
-  const installed = () => readLock(join(root, 'node_modules', '.package-lock.json')) ?? {};
-  if (outOfStep(lock, installed(), options).length === 0) return;
+  if (missingPackages(lock, options).length === 0 && installerId() === undefined) return;
+  if (lockInstallation() || missingPackages(lock, options).length > 0) runInstallation(lock);
+  rmSync(installLock, { force: true });
+}
+
+/**
+ * A lockfile that was written where the registry lacks the optional packages of other platforms does not list them,
+ * and `npm ci` refuses such a file (EUSAGE). `npm install --no-save` takes the same exact versions from it and writes
+ * nothing back; that it did is checked afterwards in both cases.
+ * @param {Lock} lock
+ */
+function runInstallation(lock) {
   console.error('Installing packages (npm ci); this happens once.');
   const clean = keepingPeers(() => npm(['ci'], false));
   if (!clean.ok && !clean.output.includes('code EUSAGE')) {
@@ -125,7 +203,7 @@ function installPackages(options) {
   if (!clean.ok && !npm(['install', '--no-save'], true).ok) {
     throw new Impossible('Cannot install packages: npm install failed, its reason stands above.');
   }
-  const wrong = outOfStep(lock, installed(), { production: false });
+  const wrong = missingPackages(lock, { production: false });
   if (wrong.length > 0) {
     throw new Impossible(`Cannot install packages: ${wrong.slice(0, 3).join(', ')} differ from package-lock.json.`);
   }
@@ -221,7 +299,7 @@ function prepare(options) {
     writeFileSync(ready, lock);
   } catch (error) {
     // An installation that is read-only for this user works too. The check then runs at every start.
-    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    const code = codeOf(error);
     if (code !== 'EACCES' && code !== 'EROFS' && code !== 'EPERM') throw error;
   }
   return runtime;
