@@ -5,8 +5,8 @@
  *   node scripts/bootstrap.mjs scripts/ok.ts --option   everything, then that script
  *   node scripts/bootstrap.mjs --production             only what serving needs; runs nothing
  *
- * The package `node` gets its binary from an install script. If npm runs no scripts, the binary is missing and npm
- * silently falls back to the old Node. So this file checks which Node really runs.
+ * The project's Node is an optional package, one for each platform. If npm leaves it out, scripts silently fall back to
+ * the old Node. So this file checks which Node really runs.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import {
@@ -175,8 +175,7 @@ function missingPackages(lock, options) {
 }
 
 /**
- * After an interruption npm may list every package although an install script has not finished, so the installation is
- * then repeated.
+ * An interrupted installation is repeated, whatever npm lists as installed.
  * @param {{ production: boolean }} options
  */
 function installPackages(options) {
@@ -281,7 +280,7 @@ function findRuntime(options) {
   if (atLeast(node, nodeFloor) && atLeast(sqlite, sqliteFloor)) return usesOwn ? own : process.execPath;
   const cause = usesOwn
     ? ''
-    : ' The package "node" has no binary: npm ran with ignore-scripts or omit=dev. Run "npm ci --include=dev --ignore-scripts=false" or';
+    : ' npm has not installed the optional package with Node. Run "npm ci --include=dev --include=optional" or';
   throw new Impossible(
     `Cannot use Node ${node} with SQLite ${sqlite}: Holdfast needs Node ${nodeFloor} with SQLite ${sqliteFloor}, or newer.${cause || ' Run "npm ci" or'} install such a Node.`,
   );

@@ -38,7 +38,7 @@ test('bootstrap: a tree without development packages: is enough to serve, not to
   assert.deepEqual(outOfStep(lock, serving, { production: false }), ['node_modules/knip']);
 });
 
-/** Lists every package at once, as npm does before its install scripts have run. It ends when the file `go` exists. */
+/** An npm that lists every package as installed at once, but ends only when the file `go` exists. */
 const SLOW_NPM = `#!/bin/sh
 mkdir -p node_modules && cp package-lock.json node_modules/.package-lock.json && echo "$1" >> calls
 while [ -f calls ] && ! [ -f go ]; do sleep 0.05; done
