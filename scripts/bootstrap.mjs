@@ -117,7 +117,7 @@ function keepingPeers(install) {
 
 /** @param {unknown} error */
 function codeOf(error) {
-  return error instanceof Error && 'code' in error ? error.code : undefined;
+  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }
 
 /** @returns {number | undefined} the process that holds the installation's lock, or held it when it ended */
