@@ -33,11 +33,17 @@ const DECISIONS = [
 ];
 const SHOWN_CHARACTERS = 90;
 
-/**
- * The blocks that the simulator cannot reach, and why. `block` is the text as the report shows it, and applies only to
- * `file`.
- */
-const BEYOND: readonly { readonly file: string; readonly block: string; readonly why: string }[] = [
+interface UnreachableBlock {
+  readonly file: string;
+  /** The text as the report shows it. */
+  readonly block: string;
+  /** The text just before the block, if the block's own text is common. */
+  readonly after?: string;
+  readonly why: string;
+}
+
+/** The blocks that the simulator cannot reach, and why. */
+const BEYOND: readonly UnreachableBlock[] = [
   {
     file: 'decisions/failover.ts',
     block: "return { kind: 'nothing' };",
@@ -72,13 +78,8 @@ const BEYOND: readonly { readonly file: string; readonly block: string; readonly
   {
     file: 'decisions/failover.ts',
     block: ': undefined',
+    after: "isSameLog(log, fetched) ? 'claimed'",
     why: 'the owner restarts its witness log between the fetch and the decision; the exhaustive search covers that (K4)',
-  },
-  { file: 'decisions/failover.ts', block: '? MAINTENANCE_DELAY_POLLS', why: 'no seed starts maintenance; unit tests' },
-  {
-    file: 'decisions/failback.ts',
-    block: 'return decideLeaving(facts, group);',
-    why: 'no seed starts maintenance; tests/scenarios/decisions.test.ts does',
   },
   { file: 'decisions/mount.ts', block: "?? 'no reason is known'", why: 'a failed copy says why' },
   {
@@ -182,9 +183,10 @@ function missedBlocks(file: string, blocks: string): string[] {
   for (const { 0: run, index } of blocks.matchAll(new RegExp(`${MISSED}+`, 'g'))) {
     const text = withoutComments(source.slice(index, index + run.length));
     if (!/[A-Za-z]/.test(text)) continue;
-    const line = source.slice(0, index).split('\n').length;
-    if (BEYOND.some((beyond) => beyond.file === file && beyond.block === text)) continue;
-    missed.push(`line ${line}: ${text.slice(0, SHOWN_CHARACTERS)}`);
+    const before = source.slice(0, index);
+    const listed = BEYOND.filter((beyond) => beyond.file === file && beyond.block === text);
+    if (listed.some(({ after = '' }) => before.trimEnd().endsWith(after))) continue;
+    missed.push(`line ${before.split('\n').length}: ${text.slice(0, SHOWN_CHARACTERS)}`);
   }
   return missed;
 }

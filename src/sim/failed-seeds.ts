@@ -38,7 +38,9 @@ const failedWithSlowHosts: readonly number[] = [
   39_009_800, 39_009_848, 39_010_384, 39_010_922, 39_011_096,
 ];
 
-export const everyFailedSeed: readonly number[] = [...failedWithoutSlowHosts, ...failedWithSlowHosts];
+const failedWithoutMaintenance = [...failedWithoutSlowHosts, ...failedWithSlowHosts];
+
+export const everyFailedSeed: readonly number[] = failedWithoutMaintenance;
 
 export function hasFailedWithoutKeeper(seed: number): boolean {
   return failedWithoutKeeper.includes(seed);
@@ -46,4 +48,8 @@ export function hasFailedWithoutKeeper(seed: number): boolean {
 
 export function hasFailedWithoutSlowHosts(seed: number): boolean {
   return failedWithoutSlowHosts.includes(seed);
+}
+
+export function hasFailedWithoutMaintenance(seed: number): boolean {
+  return failedWithoutMaintenance.includes(seed);
 }

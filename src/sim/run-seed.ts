@@ -17,6 +17,7 @@ import { isCaughtUp } from './checkers/convergence.ts';
 import { HeldDatabases } from './checkers/database-holdback.ts';
 import { tailsAreSettled } from './checkers/quarantine-redelivery.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { hasFailedWithoutMaintenance } from './failed-seeds.ts';
 import { planEtcdFaults } from './faults/etcd-faults.ts';
 import { FaultLog } from './faults/fault-log.ts';
 import { SLOWEST_DISK_MS } from './faults/faults.ts';
@@ -180,7 +181,10 @@ function planFaults(cluster: SimulatedCluster, random: SeededRandom, sources: Fa
   const absent = truncation === undefined ? combined : withLongAbsences(combined, seed, truncation);
   const ofCluster = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
   if (bug !== undefined) return ofCluster;
-  return withFaultsOfStores(withFaultsOfKeeper(ofCluster, cluster), cluster, truncation?.isTight === true);
+  const whole = withFaultsOfStores(withFaultsOfKeeper(ofCluster, cluster), cluster, truncation?.isTight === true);
+  // An upgrade starts at a format level that has no maintenance.
+  if (update.length > 0 || hasFailedWithoutMaintenance(seed)) return whole;
+  return withFaults(whole, planApart('node in maintenance', whole.durationMs, new SeededRandom(seed ^ 0x3a17)));
 }
 
 function planKeeper(

@@ -13,6 +13,8 @@ import {
   stopServer,
   suspendCopy,
 } from '../../cluster/register/configuration/configuration-changes.ts';
+import { endMaintenance, markMaintenance } from '../../cluster/register/configuration/node-maintenance.ts';
+import { member } from '../../cluster/register/register-document.ts';
 import type { Administrator } from '../administrator.ts';
 import type { SimulatedHost } from '../host/simulated-host.ts';
 import { WireNoise } from '../machine/frame-faults.ts';
@@ -392,6 +394,16 @@ export const faults = {
     administrator.change(`allows failback: ${failback.policy}`, (document) => setFailback(document, SERVER, failback));
     return () =>
       administrator.change('prevents failback', (document) => setFailback(document, SERVER, { policy: 'prevent' }));
+  },
+  /** An interrupted Start-NodeMaintenance: the node is marked, and must move its storage group away by itself. */
+  'node in maintenance': (cluster, random) => {
+    const { administrator } = cluster;
+    const { name } = anyHost(cluster, random);
+    const mark = { sinceMs: 0, comment: '', served: [] };
+    administrator.change(`starts the maintenance of ${name}`, (document) =>
+      member(document.nodes, name) === undefined ? undefined : markMaintenance(document, name, mark),
+    );
+    return () => administrator.change(`ends the maintenance of ${name}`, (document) => endMaintenance(document, name));
   },
   'database dismounted': ({ administrator }) => {
     administrator.change('dismounts the database', (document) => setMounted(document, STORAGE_GROUP, false));

@@ -77,6 +77,7 @@ const apart: readonly FaultKind[] = [
   'disk nearly full',
   'passive copy away',
   'power loss after a seed',
+  'node in maintenance',
 ];
 const drawnKinds = (Object.keys(faults) as FaultKind[]).filter((kind) => !apart.includes(kind));
 
