@@ -14,6 +14,7 @@ import { processOf } from '../support/role-processes.ts';
 import { waitFor } from '../support/wait.ts';
 import { hostAt, isTooLong, startMachines } from './blow.ts';
 import { IS_TIMED, isChosen } from './chosen.ts';
+import type { Attempt } from './client-program.ts';
 import type { Where } from './faults.ts';
 import {
   frozenQueue,
@@ -25,6 +26,7 @@ import {
   threadHangs,
 } from './hangs.ts';
 import { type Machines, WHAT } from './machines.ts';
+import { staleReads } from './stale-reads.ts';
 
 const LONGEST_GAP_MS = 10_000;
 /** So long a hang lasts at least: whatever it leads to has happened by then. */
@@ -61,14 +63,14 @@ test('machines: under load each process and each disk hangs: people are served w
   mkdirSync(join(machines.root, 'share'));
   await machines.cmdlet('Set-ClusterQuorum', '-WitnessShare', join(machines.root, 'share'));
   await tryAll(machines, named(SERVING, { 'its share process is stopped': stoppedShareProcess }), underLoad);
-  machines.assertNothingOld();
+  assert.deepEqual(staleReads(machines.attempts), []);
   await machines.assertNothingLost();
 });
 
 test('machines: at rest each process and each disk hangs: whoever comes 10 s later is served', { skip }, async (t) => {
   const machines = await startHanging(t);
   await tryAll(machines, everywhere, atRest);
-  machines.assertNothingOld();
+  assert.deepEqual(staleReads(machines.attempts), []);
   await machines.assertNothingLost();
 });
 
@@ -84,6 +86,19 @@ test('machines: in async, where all mail passes the queue, the queue or the copy
   };
   await tryAll(machines, named(SERVING, chosen), underLoad);
   await machines.assertNothingLost();
+});
+
+test('machines: the check of reads: allows a queued message to be late, but not a delivered or a seen one', () => {
+  const attempt = (what: Attempt['what'], startMs: number, endMs: number, messages = 0): Attempt => {
+    return { what, address: '', id: '', startMs, endMs, outcome: 'acknowledged', messages };
+  };
+  const [queued, delivered] = [attempt('send', 1, 1_500), attempt('send', 3_000, 3_010)];
+  const [none, one] = [attempt('read', 4_000, 4_010, 0), attempt('read', 4_000, 4_010, 1)];
+  const earlier = attempt('read', 2_000, 2_010, 1);
+  assert.deepEqual(staleReads([queued, none]), []);
+  assert.deepEqual(staleReads([delivered, none]), [none]);
+  assert.deepEqual(staleReads([queued, earlier, none]), [none]);
+  assert.deepEqual(staleReads([queued, earlier, delivered, one]), [one]);
 });
 
 function startHanging(t: TestContext): Promise<Machines> {

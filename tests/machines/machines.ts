@@ -365,17 +365,6 @@ export class Machines {
     return Math.max(...gaps);
   }
 
-  /** Whoever read saw all that had been acknowledged when he began. */
-  assertNothingOld(): void {
-    const sentMs = this.attempts
-      .filter(({ what, outcome }) => what === 'send' && outcome === 'acknowledged')
-      .map(({ endMs }) => endMs);
-    const old = this.attempts.filter(
-      ({ messages, startMs }) => messages !== undefined && messages < sentMs.filter((endMs) => endMs < startMs).length,
-    );
-    assert.deepEqual(old, []);
-  }
-
   /** The client ends. Every acknowledged message is there once; one that was refused is not. */
   async assertNothingLost(): Promise<void> {
     await this.waitFor('enough mail is acknowledged', async () =>
