@@ -45,6 +45,7 @@ interface Look {
   readonly startMs: number;
   readonly endMs: number;
   readonly state: unknown;
+  readonly active: string;
   readonly failed: string;
 }
 
@@ -137,8 +138,11 @@ async function underLoad(machines: Machines, { name, where, hang }: Named, servi
   await machines.untilCalm(fromMs);
   const gapMs = Math.max(...WHAT.map((what) => machines.gap(what, fromMs, Date.now())));
   end();
+  // A takeover can be too quick for the client to notice. The last look before it has ended may still catch it.
+  const lastBefore = looks[looks.findIndex(({ state, active }) => state === 'Online' && active !== serving) - 1];
+  const isOfTakeover = (look: Look): boolean => look === lastBefore && look.state === 'Online Pending';
   assert.deepEqual(
-    looks.filter((look) => IS_TIMED && isUntrue(machines, look)),
+    looks.filter((look) => IS_TIMED && !isOfTakeover(look) && isUntrue(machines, look)),
     [],
     name,
   );
