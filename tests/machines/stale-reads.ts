@@ -3,8 +3,8 @@ import { deliveryClientLimits } from '../../src/transport/limits.ts';
 import type { Attempt } from './client-program.ts';
 
 /**
- * A read must see as many messages as any earlier read, plus those delivered in between. A slow acknowledgement does not
- * prove a delivery: the hubs may have queued the message, and it then reaches the mailbox after the failover.
+ * A read must see as many messages as any earlier read, plus those delivered in between. A slow acknowledgement does
+ * not prove a delivery: the hubs may have queued the message, and it then reaches the mailbox after the failover.
  */
 export function staleReads(attempts: readonly Attempt[]): readonly Attempt[] {
   const acknowledged = attempts.filter(({ outcome }) => outcome === 'acknowledged');
