@@ -21,6 +21,8 @@ const addressOf = (number: number): string => `user${String(number).padStart(4, 
 async function crowd(context: TestContext) {
   const { store, database, clock } = makeWorld({ journal: new MemoryJournal({ formatLevel: HIGHEST_LEVEL }) });
   await store.migrate();
+  // Until then, a purge leaves temporary data out.
+  clock.nowMs += TEMPORARY.steadyClockMs;
   for (let number = COUNT; number > 0; number--)
     await store.createMailbox({ address: addressOf(number), displayName: `Person ${number}`, credential: null });
   const handlers = handlersOver(store);
@@ -54,7 +56,7 @@ async function crowd(context: TestContext) {
     return watch.turns;
   };
   context.after(() => database.close());
-  return { store, clock, ask, watch, turnsOf };
+  return { store, ask, watch, turnsOf };
 }
 
 test('many mailboxes: whatever goes over all of them: no turn reads a row of each', async (context) => {
@@ -109,7 +111,7 @@ test('many mailboxes: page after page: all in the order of their addresses, with
 });
 
 test('many mailboxes: one of them is named: by its address or GUID no other is read', async (context) => {
-  const { store, clock, ask, turnsOf } = await crowd(context);
+  const { store, ask, turnsOf } = await crowd(context);
   const { id = 0, guid = '' } = store.mailboxByAddress(addressOf(7)) ?? {};
   await store.recipients.rename(id, { added: ['info@bücher.test'] });
   const found = async (name: string) =>
@@ -120,7 +122,6 @@ test('many mailboxes: one of them is named: by its address or GUID no other is r
     const [reads = 0, ...more] = await turnsOf(() => found(name));
     assert.ok(reads < 20 && more.length === 0, `${name}: ${reads}`);
   }
-  clock.nowMs += TEMPORARY.steadyClockMs;
   assert.deepEqual(await turnsOf(() => store.deletedItems.purgeExpired()), [6], 'nothing to purge, expire or erase');
 });
 
