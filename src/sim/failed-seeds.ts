@@ -39,8 +39,10 @@ const failedWithSlowHosts: readonly number[] = [
 ];
 
 const failedWithoutMaintenance = [...failedWithoutSlowHosts, ...failedWithSlowHosts];
+/** Seeds that failed with node maintenance. Those above run without it, so a new seed belongs here. */
+const failedWithMaintenance: readonly number[] = [];
 
-export const everyFailedSeed: readonly number[] = failedWithoutMaintenance;
+export const everyFailedSeed: readonly number[] = [...failedWithoutMaintenance, ...failedWithMaintenance];
 
 export function hasFailedWithoutKeeper(seed: number): boolean {
   return failedWithoutKeeper.includes(seed);
