@@ -339,5 +339,8 @@ export const neededLevel = {
   trustedAddresses: 9,
 };
 
-/** This version of the software writes at any level up to it. The lower levels are released, and never change. */
-export const HIGHEST_LEVEL = 9;
+/** The level of the last release. This version runs at it during a rolling upgrade, and lifts older clusters. */
+export const PREVIOUS_LEVEL = 9;
+
+/** The level of this version. The lower levels are released, and never change. */
+export const HIGHEST_LEVEL = 10;

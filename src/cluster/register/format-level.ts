@@ -6,14 +6,14 @@
  * A level only rises, and never above what every member has announced in the register. A host that cannot read it does
  * not join. Both are decided on the same document, so whichever comes first is seen by the other.
  */
-import { FIRST_LEVEL, HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import { FIRST_LEVEL, HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../copy-name.ts';
 import type { FormatRange } from './document-records.ts';
 import { member, type NodeRecord, type RegisterDocument } from './register-document.ts';
 
 /** What this version of the software reads; it writes at any of these levels. */
-export const formatRange: FormatRange = { lowest: FIRST_LEVEL, highest: HIGHEST_LEVEL };
+export const formatRange: FormatRange = { lowest: PREVIOUS_LEVEL, highest: HIGHEST_LEVEL };
 
 export function formatLevelOf(document: RegisterDocument): number {
   return document.formatLevel ?? FIRST_LEVEL;
