@@ -1,4 +1,5 @@
 /** A journal in memory: it keeps every record, and commits at once, or only on request. */
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { makeLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import type { StoredRecord } from '../apply.ts';
@@ -18,7 +19,7 @@ export class MemoryJournal implements Journal {
   constructor({
     epoch = 1,
     commitsAtOnce = true,
-    formatLevel = 1,
+    formatLevel = HIGHEST_LEVEL,
   }: { epoch?: number; commitsAtOnce?: boolean; formatLevel?: number } = {}) {
     this.formatLevel = formatLevel;
     this.#next = makeLsn(epoch, 1);

@@ -12,9 +12,10 @@ import { digestApplied } from '../digest.ts';
 import type { Delivery } from '../mail-store.ts';
 import type { Folder, Mailbox, NewMessage } from '../mail-types.ts';
 import { Replayer } from '../replay.ts';
-import { StorageGroup } from '../storage-group.ts';
+import type { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from './memory-journal.ts';
 import { MemoryPacks } from './memory-packs.ts';
+import { mountStore } from './mount-store.ts';
 
 export const SIGNATURE = Buffer.alloc(16, 7);
 /** Small, so that a few messages fill a pack. */
@@ -68,7 +69,7 @@ export function makeWorld(options: WorldOptions = {}): World {
   const device = new MemoryPacks();
   const packs = new Packs(device, packBytes);
   const clock = new TestClock();
-  const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(seed), pieceSizes });
+  const store = mountStore({ database, packs, journal, clock, random: new SeededRandom(seed), pieceSizes });
   return { database, device, packs, journal, clock, store };
 }
 
@@ -95,7 +96,7 @@ export function newMessage(text: string, rest: Partial<NewMessage> = {}): NewMes
   return { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 1_600_000_000_000, ...rest };
 }
 
-/** The message as the recipient of such a delivery sees it, from format level 2 on. */
+/** The message as the recipient of such a delivery sees it. */
 export function shownTo(recipient: string, bytes: Buffer): Buffer {
   const fields = traceFields({ sender: SENDER, recipient, received: TRACE });
   return Buffer.concat([printTraceHeader(fields, bytes), bytes]);
