@@ -1,15 +1,11 @@
 /** The settings for all accounts (Set-OrganizationConfig). They are stored in the register. */
-import { neededLevel } from '../base/format-levels.ts';
 import { DAY_MS } from '../base/units.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
-
-const level = neededLevel.accountPolicy;
 
 export const accountPolicySettings = {
   minPasswordLength: {
     name: 'MinPasswordLength',
     kind: 'count',
-    level,
     byDefault: 1,
     least: 1,
     most: 64,
@@ -19,21 +15,18 @@ export const accountPolicySettings = {
     name: 'QuotaNotificationSchedule',
     kind: 'word',
     words: ['Never', 'Daily', 'Weekly'],
-    level,
     byDefault: 'Never',
     description: 'How often a full or nearly full mailbox gets a warning by mail.',
   },
   requiresSecondFactor: {
     name: 'RequireSecondFactor',
     kind: 'truth',
-    level: neededLevel.signIn,
     byDefault: false,
     description: 'Whether all users need a second factor on the web page, and app passwords in mail clients.',
   },
   allowsPublishing: {
     name: 'CalendarPublishingEnabled',
     kind: 'truth',
-    level: neededLevel.publishedCalendars,
     byDefault: false,
     description: 'Whether calendars may be published at secret URLs. While it is false, no such URL works.',
   },

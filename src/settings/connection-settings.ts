@@ -1,11 +1,10 @@
 /** A front end's connection limits. They are stored in the register, once for each protocol. */
-import { neededLevel } from '../base/format-levels.ts';
 import type { Settings } from './setting.ts';
 
 export const MAX_CONNECTIONS = 100_000;
 
-export function connectionSettings(inSum: number, ofAddress: number, level = neededLevel.frontEndSettings) {
-  const connections = { kind: 'count', least: 1, most: MAX_CONNECTIONS, level } as const;
+export function connectionSettings(inSum: number, ofAddress: number) {
+  const connections = { kind: 'count', least: 1, most: MAX_CONNECTIONS } as const;
   return {
     maxConnections: {
       ...connections,
@@ -22,7 +21,6 @@ export function connectionSettings(inSum: number, ofAddress: number, level = nee
     trustedAddresses: {
       name: 'TrustedAddresses',
       kind: 'addresses',
-      level,
       byDefault: [],
       description:
         'Addresses and networks shared by many users, such as a webmail server or an office; they are exempt from MaxConnectionFromSingleIP.',

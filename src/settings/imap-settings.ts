@@ -1,5 +1,4 @@
 /** The IMAP settings of all access hosts (Set-ImapSettings). They are stored in the register. */
-import { neededLevel } from '../base/format-levels.ts';
 import { connectionSettings } from './connection-settings.ts';
 import { defaultsOf, type Settings } from './setting.ts';
 
@@ -9,7 +8,6 @@ export const imapSettings = {
   offersScram: {
     name: 'ScramLogin',
     kind: 'truth',
-    level: neededLevel.frontEndSettings,
     byDefault: false,
     description:
       'true: offers SCRAM-SHA-256, which sends no password, for IMAP, POP3, ManageSieve and submission, once every user has logged in or got a new password; never with an LDAP directory. The drawback: passwords are faster to crack from a stolen disk. false (default): off.',

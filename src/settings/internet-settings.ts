@@ -1,21 +1,16 @@
 /** How the internet sees the cluster (Set-InternetConfig). The settings are stored in the register. */
-import { neededLevel } from '../base/format-levels.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
-
-const level = neededLevel.internet;
 
 export const internetSettings = {
   fqdn: {
     name: 'Fqdn',
     kind: 'hostName',
-    level,
     byDefault: '',
     description: 'The public name of the mail server, such as mail.example.org, for MX records and mail clients.',
   },
   publicAddresses: {
     name: 'PublicAddresses',
     kind: 'hosts',
-    level,
     byDefault: [],
     description:
       'Behind NAT or a load balancer: the addresses of the public name. Default: the floating addresses, or else those of the front ends.',
@@ -23,14 +18,12 @@ export const internetSettings = {
   sendingAddresses: {
     name: 'SendingAddresses',
     kind: 'hosts',
-    level,
     byDefault: [],
     description: "Behind NAT: the addresses from which other servers get your mail. Default: the hubs' own.",
   },
   proxyAddresses: {
     name: 'ProxyAddresses',
     kind: 'addresses',
-    level,
     byDefault: [],
     description: 'Addresses and networks of load balancers. Each connection from these must begin with a PROXY header.',
   },
@@ -38,21 +31,18 @@ export const internetSettings = {
     name: 'MtaStsMode',
     kind: 'word',
     words: ['Enforce', 'Testing', 'None'],
-    level,
     byDefault: 'Enforce',
     description: 'The mode of the MTA-STS policy. Enforce: senders deliver only to the public name, over verified TLS.',
   },
   dnsServers: {
     name: 'DnsServers',
     kind: 'servers',
-    level,
     byDefault: [],
     description: "For split DNS: resolvers with the public view of your own domains. Default: the machine's.",
   },
   dnssecResolvers: {
     name: 'DnssecResolvers',
     kind: 'servers',
-    level: neededLevel.dane,
     byDefault: [],
     description:
       'Turns on DANE for outgoing mail: resolvers that validate DNSSEC, as each hub reaches them by a trusted path, such as 127.0.0.1.',
@@ -60,7 +50,6 @@ export const internetSettings = {
   checksDomains: {
     name: 'CheckDomains',
     kind: 'truth',
-    level,
     byDefault: true,
     description: 'Whether Test-Domain runs every hour, and its failures raise an alert.',
   },

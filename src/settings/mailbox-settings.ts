@@ -1,9 +1,6 @@
 /** The settings of one mailbox (Set-Mailbox). They are stored in its storage group's log, and move with it. */
-import { FIRST_LEVEL, neededLevel } from '../base/format-levels.ts';
 import { DAY_MS } from '../base/units.ts';
 import { type Settings, UNLIMITED } from './setting.ts';
-
-const ageLimit = { kind: 'ageLimit', level: neededLevel.retention } as const;
 
 /**
  * A storage group has these settings too, as defaults for the mailboxes that have none of their own
@@ -11,17 +8,17 @@ const ageLimit = { kind: 'ageLimit', level: neededLevel.retention } as const;
  */
 export const ageLimitSettings = {
   trashAgeLimitMs: {
-    ...ageLimit,
+    kind: 'ageLimit',
     name: 'AgeLimitForTrash',
     description: 'Days in Trash after which a message expires and becomes a deleted item; or unlimited, or default.',
   },
   junkAgeLimitMs: {
-    ...ageLimit,
+    kind: 'ageLimit',
     name: 'AgeLimitForJunk',
     description: 'Days in Junk after which a message expires; or unlimited, or default.',
   },
   mailAgeLimitMs: {
-    ...ageLimit,
+    kind: 'ageLimit',
     name: 'AgeLimitForAllMail',
     description: 'Days in any one folder after which a message expires; or unlimited, or default.',
   },
@@ -43,13 +40,12 @@ export const addressListSettings = {
   isHidden: {
     name: 'HiddenFromAddressListsEnabled',
     kind: 'truth',
-    level: neededLevel.calendars,
     byDefault: false,
     description: 'Whether it is left out of the global address list. It still receives mail and invitations.',
   },
 } as const satisfies Settings;
 
-const sentCopy = { kind: 'truth', level: neededLevel.sendOnBehalf, byDefault: false } as const;
+const sentCopy = { kind: 'truth', byDefault: false } as const;
 
 /** See store/messages/sent-copies.ts. */
 export const sentCopySettings = {
@@ -70,20 +66,17 @@ export const mailboxSettings = {
   recipientsPerHour: {
     name: 'ExternalRecipientsPerHour',
     kind: 'countLimit',
-    level: neededLevel.mailboxSettings,
     description: 'The maximum number of external recipients per hour; default: as in Set-TransportConfig.',
   },
   recipientsPerDay: {
     name: 'ExternalRecipientsPerDay',
     kind: 'countLimit',
-    level: neededLevel.mailboxSettings,
     description: 'The maximum number of external recipients per day; default: as in Set-TransportConfig.',
   },
   ...ageLimitSettings,
   isOnHold: {
     name: 'LitigationHoldEnabled',
     kind: 'truth',
-    level: neededLevel.retention,
     byDefault: false,
     description:
       'Whether all deleted mail is kept and the mailbox cannot be removed. Only a Server Administrator can change it.',
@@ -91,7 +84,6 @@ export const mailboxSettings = {
   requiresSecondFactor: {
     name: 'RequireSecondFactor',
     kind: 'truth',
-    level: neededLevel.signIn,
     byDefault: false,
     description: 'Whether this user needs a second factor on the web page, and app passwords in mail clients.',
   },
@@ -101,7 +93,6 @@ export const mailboxSettings = {
     name: 'ExternalRedirect',
     kind: 'word',
     words: ['default', 'allow', 'deny'],
-    level: neededLevel.rules,
     description: "Whether the user's own rules may redirect mail to other domains; default: as in Set-SieveConfig.",
   },
 } as const satisfies Settings;
@@ -119,7 +110,7 @@ export interface Publication {
   readonly createdMs: number;
 }
 
-/** Further rows of `mailbox_setting`, which no parameter sets. From format level 8 on. */
+/** Further rows of `mailbox_setting`, which no parameter sets. */
 export interface InternalSettings {
   /** For each domain of the mailbox's addresses: the domain's id when the mailbox was last removed. */
   readonly domainIds: Readonly<Record<string, string>>;
@@ -133,15 +124,15 @@ export interface InternalSettings {
   readonly isRoom: true;
   /** How long the spam quarantine's mailbox keeps a message. */
   readonly quarantineAgeLimitMs: number;
-  /** From format level 9 on: a hold has kept the items that were deleted before this date beyond their retention. */
+  /** A hold has kept the items that were deleted before this date beyond their retention. */
   readonly hiddenBeforeMs: number;
   /** The user's block list and allow list (mail/policy/sender-lists.ts). */
   readonly senderLists: { readonly blocked: readonly string[]; readonly allowed: readonly string[] };
-  /** Canonical and sorted (store/recipients/accounts/directory-aliases.ts). From format level 9 on. */
+  /** Canonical and sorted (store/recipients/accounts/directory-aliases.ts). */
   readonly directoryAliases: readonly string[];
-  /** See store/mailbox-settings/plan-publications.ts. From format level 9 on. */
+  /** See store/mailbox-settings/plan-publications.ts. */
   readonly publications: readonly Publication[];
-  /** The GUIDs of the users and groups that may send on its behalf. From format level 9 on. */
+  /** The GUIDs of the users and groups that may send on its behalf. */
   readonly sendOnBehalf: readonly string[];
 }
 export type InternalChange = { readonly [K in keyof InternalSettings]?: InternalSettings[K] | null };
@@ -154,25 +145,21 @@ export const limitSettings = {
   warningBytes: {
     name: 'IssueWarningQuota',
     kind: 'sizeLimit',
-    level: FIRST_LEVEL,
     description: 'The quota above which clients and administrators are warned, such as 900MB, unlimited or default.',
   },
   storageBytes: {
     name: 'ProhibitSendReceiveQuota',
     kind: 'sizeLimit',
-    level: FIRST_LEVEL,
     description: 'The quota above which mail is refused, such as 1GB, unlimited or default.',
   },
   messages: {
     name: 'MessageLimit',
     kind: 'countLimit',
-    level: FIRST_LEVEL,
     description: 'How many messages the mailbox may hold: a number, unlimited, default.',
   },
   retentionMs: {
     name: 'RetainDeletedItemsFor',
     kind: 'days',
-    level: FIRST_LEVEL,
     description:
       "Days for which deleted items are recoverable; 0 keeps none, default uses the storage group's setting.",
   },

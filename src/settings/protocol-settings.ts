@@ -1,8 +1,7 @@
 /** The protocols that one user may log in with (Set-CASMailbox). They are stored like mailbox-settings.ts. */
-import { neededLevel } from '../base/format-levels.ts';
 import type { Settings, ValuesOf } from './setting.ts';
 
-const common = { kind: 'truth', level: neededLevel.accountPolicy, byDefault: true } as const;
+const common = { kind: 'truth', byDefault: true } as const;
 
 export const protocolSettings = {
   isImapEnabled: { ...common, name: 'ImapEnabled', description: 'Whether IMAP logins are allowed.' },
@@ -18,13 +17,11 @@ export const protocolSettings = {
   },
   isJmapEnabled: {
     ...common,
-    level: neededLevel.jmap,
     name: 'JmapEnabled',
     description: 'Whether JMAP and webmail are allowed. The settings on the self-service page work either way.',
   },
   isDavEnabled: {
     ...common,
-    level: neededLevel.calendars,
     name: 'DavEnabled',
     description: "Whether CalDAV and CardDAV are allowed. The webmail's calendar and contacts work either way.",
   },

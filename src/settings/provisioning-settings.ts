@@ -1,6 +1,5 @@
 /** A storage group's settings for automatic mailbox placement (Set-MailboxDatabase), stored in the register. */
 
-import { neededLevel } from '../base/format-levels.ts';
 import { GIB } from '../base/units.ts';
 import type { Settings } from './setting.ts';
 
@@ -12,21 +11,18 @@ export const provisioningSettings = {
   isExcluded: {
     name: 'IsExcludedFromProvisioning',
     kind: 'truth',
-    level: neededLevel.placement,
     byDefault: false,
     description: 'Whether it gets new mailboxes only when -StorageGroup names it.',
   },
   targetMailboxes: {
     name: 'TargetMailboxCount',
     kind: 'countLimit',
-    level: neededLevel.placement,
     byDefault: 2_000,
     description: 'The number of mailboxes at which automatic placement treats it as full; 2000 by default.',
   },
   targetBytes: {
     name: 'TargetSize',
     kind: 'sizeLimit',
-    level: neededLevel.placement,
     byDefault: 200 * GIB,
     description: 'The total mailbox size at which automatic placement treats it as full; 200 GB by default.',
   },

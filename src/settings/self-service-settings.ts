@@ -1,42 +1,34 @@
 /** The settings of the self-service page (Set-SelfServiceSettings). They are stored in the register. */
-import { neededLevel } from '../base/format-levels.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
-
-const level = neededLevel.selfService;
 
 export const selfServiceSettings = {
   isEnabled: {
     name: 'Enabled',
     kind: 'truth',
-    level,
     byDefault: false,
     description: 'true: every access host serves the page. false: its port is closed, and all sessions end.',
   },
   isJmapEnabled: {
     name: 'JmapEnabled',
     kind: 'truth',
-    level: neededLevel.jmap,
     byDefault: false,
     description: "true: the page's port also serves JMAP, and the page has webmail. It needs -Enabled:true.",
   },
   isDavEnabled: {
     name: 'DavEnabled',
     kind: 'truth',
-    level: neededLevel.calendars,
     byDefault: false,
     description: "true: the page's port also serves CalDAV and CardDAV. It needs -Enabled:true.",
   },
   passwordUrl: {
     name: 'ChangePasswordUrl',
     kind: 'link',
-    level,
     byDefault: '',
     description: 'The web page on which users of an LDAP directory change their password; none shows no link.',
   },
   confirmsPassword: {
     name: 'RequirePasswordConfirmation',
     kind: 'truth',
-    level: neededLevel.passwordConfirmation,
     byDefault: false,
     description: 'true: users enter their password again to add an app password or a passkey, or to forward mail.',
   },

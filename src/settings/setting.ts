@@ -46,8 +46,8 @@ export interface Setting {
   readonly name: string;
   readonly kind: SettingKind;
   readonly description: string;
-  /** The lowest format level at which the setting may be set. */
-  readonly level: number;
+  /** The lowest format level at which the setting may be set. Only for one that the previous release cannot read. */
+  readonly level?: number;
   /** If absent, the setting has no value until it is set. */
   readonly byDefault?: Stored[SettingKind];
   /** Applies to a count, a size or a duration. */

@@ -2,22 +2,18 @@
  * POP3, ManageSieve and the self-service page, which are turned on and off for all access hosts. The switches are in
  * the register, not in the hosts' files: one command is enough, and the previous release can still read the files.
  */
-import { neededLevel } from '../base/format-levels.ts';
 import { connectionSettings } from './connection-settings.ts';
 import type { SelfServiceSettings } from './self-service-settings.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
-
-const level = neededLevel.switchedProtocols;
 
 export const switchedSettings = {
   isEnabled: {
     name: 'Enabled',
     kind: 'truth',
-    level,
     byDefault: false,
     description: 'true: every access host listens on its ports. false: the ports are closed, and so are open sessions.',
   },
-  ...connectionSettings(2_000, 200, level),
+  ...connectionSettings(2_000, 200),
 } as const satisfies Settings;
 
 export const defaultSwitchedSettings = defaultsOf(switchedSettings);

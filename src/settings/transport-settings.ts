@@ -1,6 +1,5 @@
 /** The settings of all hubs (Set-TransportConfig), with Exchange's names and defaults. They are in the register. */
 
-import { neededLevel } from '../base/format-levels.ts';
 import { DAY_MS, GIB, KIB, MIB } from '../base/units.ts';
 import type { ConnectionLimits } from '../base/wire/connection-limiter.ts';
 import { connectionSettings } from './connection-settings.ts';
@@ -14,7 +13,6 @@ const messageSize = {
   kind: 'size',
   least: 10 * KIB,
   most: LARGEST_MESSAGE_BYTES,
-  level: neededLevel.receptionSettings,
   byDefault: LARGEST_MESSAGE_BYTES,
 } as const;
 
@@ -23,7 +21,6 @@ export const hubSettings = {
     name: 'MaxDumpsterSizePerStorageGroup',
     kind: 'size',
     most: MIB * MIB,
-    level: neededLevel.frontEndSettings,
     // 1.5 times Exchange's largest message of 12 MB.
     byDefault: 18 * MIB,
     description: "The maximum size of a hub's transport dumpster, such as 75MB.",
@@ -32,21 +29,18 @@ export const hubSettings = {
     name: 'MaxDumpsterTime',
     kind: 'duration',
     most: MAX_DUMPSTER_MS,
-    level: neededLevel.frontEndSettings,
     byDefault: MAX_DUMPSTER_MS,
     description: 'How long a message stays in the transport dumpster, such as 7.00:00:00.',
   },
   checksSenders: {
     name: 'CheckSenders',
     kind: 'truth',
-    level: neededLevel.frontEndSettings,
     byDefault: true,
     description: 'Whether incoming mail is checked (SPF, DKIM, DMARC, ARC), with the result in Authentication-Results.',
   },
   honorsDmarc: {
     name: 'HonorDmarcPolicy',
     kind: 'truth',
-    level: neededLevel.receptionSettings,
     byDefault: false,
     description:
       "Whether mail that fails DMARC is rejected or quarantined, as its sender's domain asks. Needs -CheckSenders.",
@@ -64,7 +58,6 @@ export const hubSettings = {
   signedAddresses: {
     name: 'SignedAddresses',
     kind: 'addresses',
-    level: neededLevel.namedClients,
     byDefault: [],
     description:
       'Addresses and networks of machines that send as your domains without a login, such as an application or a scanner: their mail is signed when forwarded. Never list a server that relays third-party mail.',
@@ -72,7 +65,6 @@ export const hubSettings = {
   internalServers: {
     name: 'InternalSMTPServers',
     kind: 'addresses',
-    level: neededLevel.namedClients,
     byDefault: [],
     description:
       'Addresses and networks of your own mail servers outside private networks: their mail is not checked again, and by LMTP not filtered.',
@@ -80,7 +72,6 @@ export const hubSettings = {
   spamFilter: {
     name: 'SpamFilter',
     kind: 'url',
-    level: neededLevel.frontEndSettings,
     byDefault: '',
     description: 'The address of the rspamd that scans incoming mail for spam, as seen from each hub; none: no filter.',
   },
@@ -88,7 +79,6 @@ export const hubSettings = {
     name: 'SpamFilterFailureAction',
     kind: 'choice',
     words: ['Pass', 'Defer'],
-    level: neededLevel.spamFilterSettings,
     byDefault: false,
     description:
       'What to do while the spam filter or its virus scan fails. Pass: accept mail. Defer: senders must retry.',
@@ -96,7 +86,6 @@ export const hubSettings = {
   spamController: {
     name: 'SpamFilterController',
     kind: 'url',
-    level: neededLevel.spamFilterSettings,
     byDefault: '',
     description:
       "The address of rspamd's controller, as seen from each node. It is trained on what users move into and out of Junk; none: no training.",
@@ -105,7 +94,6 @@ export const hubSettings = {
     name: 'MessageTrackingLogMaxAge',
     kind: 'duration',
     most: 3_650 * DAY_MS,
-    level: neededLevel.trackingSettings,
     byDefault: 30 * DAY_MS,
     description: 'How long each host keeps its message tracking log, such as 30d; 0 turns tracking off.',
   },
@@ -113,14 +101,12 @@ export const hubSettings = {
     name: 'MessageTrackingLogMaxDirectorySize',
     kind: 'size',
     most: 16 * GIB,
-    level: neededLevel.trackingSettings,
     byDefault: GIB,
     description: 'The maximum size of the message tracking log on each host. The oldest files are deleted first.',
   },
   tracksSubjects: {
     name: 'MessageTrackingLogSubjectLoggingEnabled',
     kind: 'truth',
-    level: neededLevel.trackingSettings,
     byDefault: true,
     description: 'Whether subjects are recorded in the message tracking log, which every administrator may read.',
   },
@@ -133,7 +119,6 @@ const recipientsIn = (span: string) =>
   ({
     kind: 'count',
     most: 1_000_000_000,
-    level: neededLevel.accounts,
     description: `The maximum number of external recipients per account in ${span}, across all hubs; 0: unlimited.`,
   }) as const;
 

@@ -224,6 +224,7 @@ export function allowedSettings<S extends Settings>(
 ): ChangeOf<S> {
   const allowed = Object.entries(change).filter(([key, value]) => {
     const { level, byDefault = null } = present(settings[key], 'It was given by this table');
+    if (level === undefined) return true;
     if (!isDeepStrictEqual(value, byDefault)) mustWriteLevel(document, level, cannot);
     return formatLevelOf(document) >= level;
   });

@@ -1,5 +1,4 @@
 /** Fake clusters with witness logs turned on. hub1 is the keeper. */
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
 export const [FIRST, SECOND, KEEPER] = ['mbx01-node1', 'mbx01-node2', 'hub1'] as const;
@@ -8,7 +7,6 @@ export const LOG = { id: 'ab'.repeat(16), keeper: KEEPER };
 
 export function pairWithKeeper(): FakeCluster {
   const cluster = new FakeCluster();
-  cluster.formatLevel = HIGHEST_LEVEL;
   cluster.nodes = { [FIRST]: { incarnation: 1, lease: 1 }, [SECOND]: { incarnation: 1, lease: 1 } };
   cluster.described = { keepsWitnessLogs: true, secretsKeyId: 'a key' };
   cluster.transport = { sendingLimits: { recipientsPerHour: 1, recipientsPerDay: 1 } };

@@ -174,7 +174,7 @@ export class FakeCluster implements AdminContext {
     forcedDatabaseMountAfterHours: null,
   };
   nodes: RegisterDocument['nodes'] = {};
-  formatLevel: number | undefined;
+  formatLevel: number | undefined = HIGHEST_LEVEL;
   evicted: readonly string[] = [];
   places: RegisterDocument['places'];
   keys: RegisterDocument['keys'];

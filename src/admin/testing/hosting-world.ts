@@ -1,5 +1,6 @@
 /** The commands on two real stores, for the cluster's administrator and for one who is bound to own.test. */
 import { present } from '../../base/assert.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { encodeBody } from '../../base/wire/method.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
@@ -8,7 +9,7 @@ import type { Permission } from '../permissions.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster, GROUP } from './fake-cluster.ts';
 
-export function hostingWorld(formatLevel = 7) {
+export function hostingWorld(formatLevel = HIGHEST_LEVEL) {
   const cluster = new FakeCluster();
   cluster.formatLevel = formatLevel;
   cluster.acceptedDomains = ['example.test', 'own.test', 'rival.test'];
