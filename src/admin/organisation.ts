@@ -1,6 +1,6 @@
 /**
  * Reads and changes the organisation's settings (service/organisation/organisation-sync.ts). Changes go to one storage
- * group, their home. Below format level 7 there is no home, and each storage group is changed in turn.
+ * group, their home.
  */
 import { neededLevel } from '../base/format-levels.ts';
 import { temporaryProblem } from '../base/problem.ts';
@@ -45,8 +45,6 @@ export async function changeOrganisation<Q>(
   method: Method<Q, void>,
   request: NoInfer<Q>,
 ): Promise<void> {
-  const document = await context.register();
-  if (!hasHome(document)) return await sendToEach(document, (name) => context.askActiveCopy(name, method, request));
   await context.askActiveCopy(await homeOutside(context), method, request);
   await spreadOrganisation(context);
 }
@@ -109,16 +107,6 @@ async function hasCurrent(
 ): Promise<boolean | undefined> {
   const own = await orUndefinedOnProblem(context.askActiveCopy(name, settingsMethods.version, undefined));
   return own && isCurrent(own, organisationOf(document));
-}
-
-/** After a partial failure, running the command again completes the change. */
-async function sendToEach(document: RegisterDocument, tell: (name: string) => Promise<void>): Promise<void> {
-  const served = servedFromHome(document);
-  // Offline storage groups come first, so that the command fails before anything has changed.
-  const names = Object.keys(document.storageGroups).sort(
-    (one, other) => Number(served.includes(one)) - Number(served.includes(other)),
-  );
-  for (const name of names) await tell(name);
 }
 
 /** For each clustered mailbox server: one check if several storage groups share settings, and one for a mail policy. */

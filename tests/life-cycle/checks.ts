@@ -4,7 +4,6 @@
  */
 
 import type { Row } from '../../src/admin/command.ts';
-import { neededLevel } from '../../src/base/format-levels.ts';
 import type { LoginResult } from '../../src/directory/login/login-result.ts';
 import { accountIdOf } from '../../src/jmap/core/protocol.ts';
 import { findSenders } from '../../src/jmap/submission/senders.ts';
@@ -38,7 +37,7 @@ export async function checkAll(scene: Scene, isThorough: boolean): Promise<void>
   checkUploads(scene);
   if (isThorough) await checkMembers(scene);
   await world.finish(Promise.all([checkLogins(scene), checkWebSessions(scene), checkReading(scene, suspects)]));
-  if (world.cluster.formatLevel >= neededLevel.jmap) await world.finish(checkJmapReading(scene, suspects));
+  await world.finish(checkJmapReading(scene, suspects));
   await world.finish(checkCalendars(scene, isThorough ? suspects : nearGrants([...model.grants, ...model.shares])));
   if (model.queued === undefined) {
     // Under a policy each message takes several rounds, and the probes already go wherever something has changed.
@@ -248,7 +247,6 @@ async function checkSending({ world, model }: Scene, isSuspect: Suspects): Promi
     );
     const expected = permitted.flatMap((each) => each.addresses);
     compare('sends', `The list of addresses that ${user.label} can send from`, found, expected);
-    if (world.cluster.formatLevel < neededLevel.jmap) return;
     const { senders } = await findSenders(world.cluster.finders, user.guid);
     const identities = new Set(senders.flatMap(({ address, others }) => [address, ...others]));
     // An LDAP alias is offered only once a hub has recorded it.

@@ -14,8 +14,6 @@ export type Step = ((scene: Scene) => Promise<void>) & Pick<Operation, 'changesO
 export interface Operation {
   /** How often it is drawn, relative to the others. */
   readonly weight: number;
-  /** It is also drawn before the upgrade, in a sequence that starts at an earlier format level. */
-  readonly precedesUpgrade?: boolean;
   /** Only the mail policy is checked after it, which halves the time of its step. */
   readonly changesOnlyPolicy?: boolean | undefined;
   /** Undefined: it makes no sense now. The step must not keep an object of this model. */

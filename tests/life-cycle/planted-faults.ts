@@ -88,8 +88,8 @@ export const plantedFaults: readonly PlantedFault[] = [
         HostedGroup.prototype,
         'failOver',
         (original) =>
-          async function (this: HostedGroup, formatLevel: number, epoch?: number) {
-            await original.call(this, formatLevel, epoch);
+          async function (this: HostedGroup, ...parameters: Parameters<HostedGroup['failOver']>) {
+            await original.call(this, ...parameters);
             replace(this.store.recipients.sending, 'find', (find) => (guid) => {
               const account = find(guid);
               return account?.place === 'removed' ? { ...account, isLocked: false } : account;

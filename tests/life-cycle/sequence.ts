@@ -1,8 +1,3 @@
-/**
- * Draws a sequence from a seed while running it, and shrinks one that fails. Each step is drawn from the model as the
- * steps before have left it, which a generator that runs ahead of the product could not do.
- */
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { checkAll } from './checks.ts';
 import { Dice, type Operation, type Step } from './dice.ts';
 import type { Model } from './model.ts';
@@ -15,12 +10,10 @@ import { directoryOf } from './policy/directory.ts';
 import { checkPolicy } from './policy/probes.ts';
 import { Mismatch, Scene } from './scene.ts';
 import { withoutCryptography } from './world/front-end.ts';
-import { OPERATOR } from './world/names.ts';
 import type { Undo } from './world/replace.ts';
 import { World } from './world/world.ts';
 
 const STEPS = 20;
-const STEPS_BEFORE_UPGRADE = 9;
 
 export interface Failure {
   readonly rule: Mismatch['rule'] | 'error';
@@ -32,18 +25,14 @@ export interface Failure {
 /** Changes the product, and returns how to undo that. */
 export type Plant = () => readonly Undo[];
 
-/** The last level at which rights and recipients were stored by address. */
-const UPGRADED_FROM_LEVEL = 7;
-
-/** Every fifth sequence starts at an earlier format level, and three of ten have a mail policy. */
+/** Three of ten sequences have a mail policy. */
 export function runSeed(seed: number, plant?: Plant): Promise<Failure | undefined> {
-  const upgrades = seed % 5 === 0;
   const planOf = hasPolicy(seed) ? policyPlan : accountPlan;
   const stepsOf = (model: Model): Iterable<Step> => {
     const dice = new Dice(seed, model);
-    return drawSteps(dice, model, planOf(dice), upgrades);
+    return drawSteps(dice, model, planOf(dice));
   };
-  return run(stepsOf, upgrades, plant);
+  return run(stepsOf, plant);
 }
 
 export function hasPolicy(seed: number): boolean {
@@ -57,8 +46,7 @@ export async function shrink(failure: Failure, plant?: Plant): Promise<Failure> 
     length = shortest.steps.length;
     for (let index = length - 1; index >= 0; index--) {
       const steps = shortest.steps.toSpliced(index, 1);
-      const shorter =
-        index < shortest.steps.length ? await run(() => steps, steps.includes(upgrade), plant) : undefined;
+      const shorter = index < shortest.steps.length ? await run(() => steps, plant) : undefined;
       if (shorter?.rule === failure.rule) shortest = shorter;
     }
   }
@@ -109,30 +97,20 @@ function policyPlan(dice: Dice): Plan {
   return { urn, opening: [startHosting, ...Array<Operation>(4).fill(createMailbox), ...ways, addRules] };
 }
 
-function* drawSteps(dice: Dice, model: Model, { urn, opening: first }: Plan, upgrades: boolean): Iterable<Step> {
+function* drawSteps(dice: Dice, model: Model, { urn, opening: first }: Plan): Iterable<Step> {
   const opening = [...first];
   for (let count = 0; count < STEPS; ) {
     const operation: Operation = opening.shift() ?? dice.oneOf(urn);
-    if (upgrades && count < STEPS_BEFORE_UPGRADE && !operation.precedesUpgrade) continue;
-    const step = upgrades && count === STEPS_BEFORE_UPGRADE ? upgrade : operation.draw(dice, model);
+    const step = operation.draw(dice, model);
     if (step === undefined) continue;
     count += 1;
     yield operation.changesOnlyPolicy ? Object.assign(step, { changesOnlyPolicy: true }) : step;
   }
 }
 
-const upgrade: Step = async (scene) => {
-  await scene.run(OPERATOR, 'Set-ClusterVersion', {}, true);
-  await scene.world.deliverWaitingMail();
-};
-
-async function run(
-  stepsOf: (model: Model) => Iterable<Step>,
-  upgrades: boolean,
-  plant?: Plant,
-): Promise<Failure | undefined> {
+async function run(stepsOf: (model: Model) => Iterable<Step>, plant?: Plant): Promise<Failure | undefined> {
   const undos = [...withoutCryptography(), ...(plant?.() ?? [])];
-  const scene = new Scene(new World(upgrades ? UPGRADED_FROM_LEVEL : HIGHEST_LEVEL));
+  const scene = new Scene(new World());
   const steps: Step[] = [];
   try {
     await scene.world.start({ people: directoryOf(scene.model) });
@@ -147,8 +125,6 @@ async function run(
     return undefined;
   } catch (error) {
     const { transcript } = scene;
-    if (upgrades) transcript.unshift(`The cluster starts at format level ${UPGRADED_FROM_LEVEL}`);
-    if (upgrades && !steps.includes(upgrade)) steps.push(upgrade);
     if (error instanceof Mismatch) return { rule: error.rule, message: error.message, steps, transcript };
     return { rule: 'error', message: error instanceof Error ? String(error.stack) : String(error), steps, transcript };
   } finally {

@@ -1,6 +1,5 @@
 /** A world with two customers' users, a group and a journal mailbox, for the tests of transport rules. */
 import type { TestContext } from 'node:test';
-import { HIGHEST_LEVEL } from '../../src/base/format-levels.ts';
 import { piecesOf } from '../../src/base/pieces.ts';
 import { MAX_UID } from '../../src/mail/limits.ts';
 import type { HubOptions } from '../../src/transport/hub.ts';
@@ -17,7 +16,7 @@ export const HELLO = 'Subject: Hello\n\nText\n';
 
 export async function startRules(t: TestContext, hub: Partial<HubOptions> = {}) {
   for (const undo of withoutCryptography()) t.after(undo);
-  const world = new World(HIGHEST_LEVEL);
+  const world = new World();
   t.after(() => world.close());
   await world.start(hub);
   const run = (command: string, parameters = {}) => world.execute(OPERATOR, command, parameters);

@@ -3,10 +3,8 @@
  * a rule that restricts it to the caller's domains. Any other request is refused.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/accounts/access-methods.ts';
 import { changeMailbox, requestsOf } from '../../copy-api/accounts/mailbox-change.ts';
 import { reviewMethods } from '../../copy-api/accounts/review-methods.ts';
@@ -258,7 +256,7 @@ const changeRule = rule(changeMailbox, async (change, ask, view, to) => {
   for (const { name, method, question } of requestsOf(change.parts)) {
     const collect: Ask = async (asked, body) => {
       if (asked !== method) return await ask(asked, body);
-      await mustRespectLock(view, method, body, ask);
+      await mustRespectLock(method, body, ask);
       parts[name] = body;
       return undefined as never;
     };
@@ -305,8 +303,7 @@ const copyRules: ReadonlyMap<Method, Rule[1]> = new Map<Method, Rule[1]>([
   ownAddressOnly(recipients.importCredential),
   rule(recipients.lockAccount, async (request, ask, view) => {
     mustBeOwn(view, request.address);
-    const hasOwners = formatLevelOf(await view.whole.register()) >= neededLevel.lockOwners;
-    await ask(recipients.lockAccount, { ...request, ...(hasOwners && { isByCustomer: true }) });
+    await ask(recipients.lockAccount, { ...request, isByCustomer: true });
   }),
   ownAddressOnly(recipients.unbindMailbox),
   ownAddressOnly(recipients.setLimits),
@@ -413,7 +410,7 @@ export function askCopyWithin<Q, A>(
 ): Promise<A> {
   const send: Ask = (asked, body) => view.whole.askActiveCopy(storageGroup, asked, body);
   const ask: Ask = async (asked, body) => {
-    await mustRespectLock(view, asked, body, send);
+    await mustRespectLock(asked, body, send);
     return await send(asked, body);
   };
   return applyRule(copyRules.get(method), request, ask, view, storageGroup) as Promise<A>;

@@ -78,17 +78,12 @@ test('confinement: a list that names storage groups: refused', async () => {
   );
 });
 
-test('confinement: a bound administrator stands apart in the register, where an earlier version does not look', async () => {
+test('confinement: a bound administrator stands apart in the register', async () => {
   const { cluster, hoster } = hostingWorld();
   const carla = { Identity: 'carla', Role: 'ServerAdmin', Password: 'twelve letters' };
   const places = () =>
     [cluster.document().administrators, cluster.document().domainAdministrators].map((all) => Object.keys(all ?? {}));
   await assert.rejects(hoster('Add-ExchangeAdministrator', { ...carla, Domains: ['far.test'] }), /not accepted/);
-  cluster.formatLevel = 6;
-  await assert.rejects(hoster('Add-ExchangeAdministrator', { ...carla, Domains: ['own.test'] }), {
-    code: 'FormatLevelTooLow',
-  });
-  cluster.formatLevel = 7;
   await hoster('Add-ExchangeAdministrator', { ...carla, Domains: ['OWN.test'] });
   await hoster('Set-ExchangeAdministrator', { Identity: 'carla', Password: 'thirteen words' });
   assert.deepEqual(places(), [[], ['carla']]);

@@ -7,7 +7,7 @@ const DENIED = { code: 'PermissionDenied', message: /has locked/ };
 const Identity = 'anna@own.test';
 
 async function story() {
-  const world = hostingWorld(8);
+  const world = hostingWorld();
   for (const name of ['anna', 'bo', 'cy'])
     await world.hoster('New-Mailbox', { Identity: `${name}@own.test`, StorageGroup: GROUP });
   return {

@@ -3,15 +3,12 @@
  * another route: through a delegate, a share, a forwarding or a script, or by freeing its address for a new mailbox.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/accounts/access-methods.ts';
 import { ruleMethods } from '../../copy-api/mailboxes/rule-methods.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { davMethods } from '../../dav/protocol.ts';
-import type { DomainView } from '../hosting/domain-view.ts';
 
 /** Sends a request to the copy or host that the command addressed, without confinement. */
 export type Ask = <Q, A>(method: Method<Q, A>, request: NoInfer<Q>) => Promise<A>;
@@ -43,9 +40,9 @@ const bypasses = new Map([
 ]);
 
 /** `ask` reaches the copy that would get the request. Problem('PermissionDenied') */
-export async function mustRespectLock(view: DomainView, method: Method, request: unknown, ask: Ask): Promise<void> {
+export async function mustRespectLock(method: Method, request: unknown, ask: Ask): Promise<void> {
   const address = await bypasses.get(method)?.(request, ask);
-  if (!address || formatLevelOf(await view.whole.register()) < neededLevel.lockOwners) return;
+  if (!address) return;
   const mailboxes = await ask(recipientMethods.namedMailboxes, { names: [address] });
   if (!mailboxes.some((each) => each.address === address && each.isLockedByOperator)) return;
   throw new Problem(

@@ -1,6 +1,6 @@
 /**
  * The domains whose recipients are local. They are stored in the register, and every host's holdfast.yaml follows it.
- * Below format level 5 only the files have them, so a change goes to all hosts or to none.
+ * If there are too many for the register, only the files have them, and a change goes to all hosts or to none.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -8,7 +8,7 @@ import { isProblem, Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../cluster/limits.ts';
 import { customersOf } from '../../cluster/register/configuration/customers.ts';
-import { describesCluster, domainsFit, setDomains } from '../../cluster/register/configuration/description.ts';
+import { domainsFit, setDomains } from '../../cluster/register/configuration/description.ts';
 import { withNewOwner } from '../../cluster/register/configuration/domain-ids.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
@@ -23,13 +23,11 @@ import { relayDomains } from '../mailflow/relay-domains.ts';
 export type DomainChange = RequestOf<typeof descriptionMethods.changeDomains>;
 
 /**
- * The accepted domains in the register or, if it has none yet, the union of all hosts' lists, since the files of an
- * earlier version may differ. Undefined if the domains stay in the files, because of the format level or because there
- * are too many.
+ * The accepted domains in the register or, if it has none yet, the union of all hosts' lists, since their files may
+ * differ. Undefined if the domains stay in the files, because there are too many.
  */
 export async function describedDomains(context: AdminContext): Promise<readonly string[] | undefined> {
   const document = await context.register();
-  if (!describesCluster(document)) return undefined;
   if (document.acceptedDomains !== undefined) return document.acceptedDomains;
   const listed = [...context.acceptedDomains];
   for (const { host, reachable } of await context.hostReports())

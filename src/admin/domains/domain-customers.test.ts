@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { SeededRandom } from '../../base/random.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 
-function story(formatLevel = 9) {
-  const world = hostingWorld(formatLevel);
+function story() {
+  const world = hostingWorld();
   const { hoster } = world;
   return {
     ...world,
@@ -17,15 +17,16 @@ function story(formatLevel = 9) {
   };
 }
 
-test('customers: administrators come and go, before or after the upgrade: no boundary moves', async () => {
+test('customers: administrators come and go, with stored or derived customers: no boundary moves', async () => {
   const domains = ['example.test', 'own.test', 'rival.test'];
   for (let seed = 1; seed <= 12; seed++) {
     const random = new SeededRandom(seed);
-    const { cluster, hoster, bind, dismiss, customers } = story(8 + (seed % 2));
+    const { cluster, hoster, bind, dismiss, customers } = story();
     const some = () => domains.filter((_, index) => index === seed % 3 || random.below(2) === 0);
     for (const name of ['carla', 'dora']) await bind(name, ...some());
+    // An old register stores no customers, so they are derived from the administrators.
+    if (seed % 2 === 0) await cluster.changeRegister(({ domainCustomers: _stored, ...document }) => document);
     const first = await customers();
-    cluster.formatLevel = 9;
     for (const change of [
       () => dismiss('carla'),
       () => bind('emil', ...some()),
@@ -66,7 +67,6 @@ test('customers: Set-AcceptedDomain: joins and releases domains, and a domain ad
   await dismiss('carla');
   await assign('own.test', 'none');
   assert.deepEqual(await customers(), [null, null, 'Firm']);
-  await assert.rejects(story(8).assign('own.test', 'Firm'), { code: 'FormatLevelTooLow' });
 });
 
 test("customers: a domain is removed and added again: it is no longer its former customer's", async () => {

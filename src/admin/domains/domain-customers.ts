@@ -1,9 +1,7 @@
 /** Sets and reports the customer of a domain (cluster/register/configuration/customers.ts). */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { abbreviatedList } from '../../base/problem.ts';
 import { customersOf, setCustomer } from '../../cluster/register/configuration/customers.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { customerOfDomain } from '../../mail/customers.ts';
@@ -18,7 +16,6 @@ const NAMED_DOMAINS = 5;
 export async function changeCustomer(context: AdminContext, written: string, given: string): Promise<void> {
   const [domain, name] = [canonicalDomain(written), given.toLowerCase() === 'none' ? undefined : given];
   const before = await context.register();
-  mustWriteLevel(before, neededLevel.customers, `Cannot set the customer of ${written}`);
   if (name !== undefined) await refuseQuarantineDomain(context, [domain]);
   await checkCustomers(context, customersOf(setCustomer(before, domain, name) ?? before));
   let fault: string | undefined;

@@ -84,12 +84,6 @@ test('limits of a domain: lowered below what it has: a warning, and it can shrin
   await assert.rejects(setQuota('a', '5GB'), FULL);
 });
 
-test('limits of a domain: below format level 7: refused', async () => {
-  const { cluster, limit } = story();
-  cluster.formatLevel = 6;
-  await assert.rejects(limit({ MaxMailboxes: '2' }), { code: 'FormatLevelTooLow' });
-});
-
 test('limits of a domain: a list of forty: its use is measured once, not for each row', async () => {
   const { cluster, hoster, limit } = story();
   await limit({ MaxSpace: '100GB', DefaultMailboxQuota: '1GB' });

@@ -1,7 +1,4 @@
-/** The limits of a domain (settings/domain-limits.ts) as administrators set and read them. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { setDomainLimits } from '../../cluster/register/configuration/description.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { type DomainUse, totalUse } from '../../copy-api/recipients/domain-methods.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
@@ -21,19 +18,16 @@ export const domainLimitSettings = {
   mailboxes: {
     name: 'MaxMailboxes',
     kind: 'countLimit',
-    level: neededLevel.hosting,
     description: 'How many mailboxes the domain may have, shared ones included: a number, or unlimited.',
   },
   spaceBytes: {
     name: 'MaxSpace',
     kind: 'sizeLimit',
-    level: neededLevel.hosting,
     description: 'The largest sum of the quotas of its mailboxes, such as 100GB, or unlimited.',
   },
   defaultQuotaBytes: {
     name: 'DefaultMailboxQuota',
     kind: 'sizeLimit',
-    level: neededLevel.hosting,
     description:
       "The quota of a mailbox that is given none, such as 2GB; default: the storage group's. MaxSpace needs one.",
   },
@@ -41,10 +35,9 @@ export const domainLimitSettings = {
 
 type LimitsChange = ChangeOf<typeof domainLimitSettings>;
 
-/** Running it again completes an interrupted change. Problem('FormatLevelTooLow' | 'DomainRefused' | 'NotActive') */
+/** Running it again completes an interrupted change. Problem('DomainRefused' | 'NotActive') */
 export async function changeLimits(context: AdminContext, written: string, change: LimitsChange): Promise<void> {
   const [document, domain] = [await context.register(), canonicalDomain(written)];
-  mustWriteLevel(document, neededLevel.hosting, `Cannot set the limits of ${written}`);
   const limits = limitsAfter(limitsOfDomain(document.domainLimits, domain), change);
   if (limits.spaceBytes !== undefined && limits.defaultQuotaBytes === undefined)
     throw domainRefused(written, 'limit the space of', 'new mailboxes need a quota. Give -DefaultMailboxQuota too');

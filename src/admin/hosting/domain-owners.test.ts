@@ -8,7 +8,7 @@ import { eventsWithin } from './confined-tracking.ts';
 const NOT_FOUND = { code: 'MailboxNotFound' };
 
 function story() {
-  const world = hostingWorld(8);
+  const world = hostingWorld();
   const { hoster, cluster } = world;
   // The hosts' files follow the register.
   const change = async (command: string, Identity: string) => {

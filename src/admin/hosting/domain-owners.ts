@@ -9,7 +9,7 @@ import type { AddedTimes } from '../../mail/domains.ts';
 import { domainOf } from '../../mail/transit/outgoing/outgoing.ts';
 import type { AdminContext } from '../context.ts';
 
-/** For the request that removes a mailbox. Empty while all domains are original, as below format level 8. */
+/** For the request that removes a mailbox. Empty while all domains are original. */
 export async function currentDomainIds(
   context: AdminContext,
 ): Promise<{ readonly domainIds?: Record<string, string> }> {

@@ -5,7 +5,7 @@ import { GROUP } from '../testing/fake-cluster.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 
 async function story() {
-  const world = hostingWorld(8);
+  const world = hostingWorld();
   const { cluster, hoster } = world;
   cluster.others = {};
   cluster.server = { ...cluster.server, storageGroups: [GROUP] };

@@ -1,12 +1,6 @@
-/**
- * Reads and changes parts of the mail policy (mail/policy/policy-part.ts). `domain` is a canonical accepted domain, or
- * undefined for the organisation. An administrator of some domains reaches only the parts of those domains.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { organisationOf } from '../../cluster/register/configuration/organisation.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { settingsMethods } from '../../copy-api/mailflow/settings-methods.ts';
 import {
   type PolicyPart,
@@ -29,7 +23,7 @@ export async function readPolicy<T>(context: AdminContext, part: PolicyPart<T>, 
 
 /**
  * Returns the new value when the hubs apply it. `change` may throw, and runs again if another command has changed the
- * part meanwhile. Problem('FormatLevelTooLow' | 'PolicyTooLarge' | 'SettingsChanged' | 'OrganisationAway' | …)
+ * part meanwhile. Problem('PolicyTooLarge' | 'SettingsChanged' | 'OrganisationAway' | …)
  */
 export async function changePolicy<T>(
   context: AdminContext,
@@ -38,7 +32,6 @@ export async function changePolicy<T>(
   domain?: string,
 ): Promise<T> {
   const document = await context.register();
-  mustWriteLevel(document, neededLevel.mailPolicy, 'Cannot change the mail policy');
   const name = policySettingName(part.name, domain, document.domainIds);
   for (let attempt = 1; ; attempt++) {
     const stored = await readSetting(context, name);

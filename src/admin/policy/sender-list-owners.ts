@@ -1,7 +1,4 @@
-/** Whose sender lists a command means. A user's are in her mailbox, and the others in the mail policy. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
-import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { ruleMethods } from '../../copy-api/mailboxes/rule-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { MAX_LIST_ENTRIES } from '../../mail/limits.ts';
@@ -47,17 +44,11 @@ export async function findListOwner(
 }
 
 async function mailboxOwner(context: AdminContext, identity: string): Promise<ListOwner> {
-  const document = await context.register();
   const { group, mailbox } = await findMailbox(context, identity);
   const { address } = mailbox;
-  const hasLists = formatLevelOf(document) >= neededLevel.senderLists;
   return {
     identity: address,
-    read: async () =>
-      hasLists ? await context.askActiveCopy(group.name, ruleMethods.senderLists, { address }) : senderListsPart.empty,
-    edit: (edits) => {
-      mustWriteLevel(document, neededLevel.senderLists, 'Cannot change the sender lists');
-      return context.askActiveCopy(group.name, ruleMethods.editSenderLists, { address, edits });
-    },
+    read: () => context.askActiveCopy(group.name, ruleMethods.senderLists, { address }),
+    edit: (edits) => context.askActiveCopy(group.name, ruleMethods.editSenderLists, { address, edits }),
   };
 }

@@ -1,9 +1,7 @@
 /** Publishes a calendar in the name of its owner, like the commands for shares. */
 import { randomBytes } from 'node:crypto';
 import { isIPv6 } from 'node:net';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { davMethods } from '../../dav/protocol.ts';
 import { publishedPath, SECRET_BYTES } from '../../dav/publishing/published-path.ts';
 import { defaultInternetSettings } from '../../settings/internet-settings.ts';
@@ -37,7 +35,6 @@ export interface PublicationRequest {
 /** `identity` may be a mailbox alone. */
 export async function publicationRows(context: AdminContext, identity: string): Promise<readonly Row[]> {
   const document = await context.register();
-  mustWriteLevel(document, neededLevel.publishedCalendars, 'Cannot list published calendars');
   const rows: Row[] = [];
   for (const found of await findCollections(context, identity))
     if (found.target.collection.kind === 'calendar') rows.push(rowOf(found, await publicationOf(context, found)));
@@ -53,7 +50,6 @@ export async function setPublication(
   wanted: PublicationRequest,
 ): Promise<Row> {
   const [document, cannot] = [await context.register(), `Cannot publish ${identity}`];
-  mustWriteLevel(document, neededLevel.publishedCalendars, cannot);
   const found = await findCollection(context, identity);
   const request = { ...found.target, source: 'administrator' } as const;
   if (wanted.isEnabled === false) {

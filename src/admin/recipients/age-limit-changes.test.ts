@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import type { MailboxMove } from '../../cluster/placement/mailbox-spread.ts';
 import { moveMailboxes } from '../balancing/mailbox-moves.ts';
 import { GROUP } from '../testing/fake-cluster.ts';
@@ -10,7 +9,7 @@ import { transferMethods } from '../transfer-methods.ts';
 const [ANNA, ROOM] = ['anna@own.test', 'room@own.test'];
 
 function start() {
-  const world = hostingWorld(HIGHEST_LEVEL);
+  const world = hostingWorld();
   world.cluster.answers[transferMethods.moveMailbox.name] = { address: '', pauseMs: 0 };
   /** The changes that the warnings since the last call name. */
   const changes = () =>

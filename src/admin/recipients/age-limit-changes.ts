@@ -1,7 +1,4 @@
-/** Warns when a move or a conversion changes the age limits that apply to a mailbox, since they delete mail unasked. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { retentionMethods } from '../../copy-api/mailboxes/retention-methods.ts';
 import { type AgeLimits, ageLimitFor, ROOM_MAIL_AGE_LIMIT_MS } from '../../settings/mailbox-settings.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
@@ -26,7 +23,6 @@ interface Move {
 
 /** Call it before the moves, so that an interrupted command has warned too. It stops no move. */
 export async function warnOfMovedLimits(context: AdminContext, moves: readonly Move[]): Promise<void> {
-  if (formatLevelOf(await context.register()) < neededLevel.retention) return;
   for (const same of Map.groupBy(moves, ({ from, to }) => JSON.stringify([from, to])).values()) {
     const { from, to } = same[0] as Move;
     try {

@@ -1,8 +1,5 @@
-/** Finds groups in the active copies, and formats them as rows. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
-import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { referenceTo } from '../../mail/transit/recipient-reference.ts';
 import type { Column, Row } from '../command.ts';
@@ -46,9 +43,8 @@ export async function groupsWith(
 }
 
 /** For `groupsWith`. Another storage group knows a member by GUID, or by an earlier address that is an alias now. */
-export async function namesAsMember(context: AdminContext, mailbox: ListedMailbox): Promise<readonly string[]> {
-  const hasGuids = formatLevelOf(await context.register()) >= neededLevel.recipientGuids;
-  return [...addressesOf(mailbox), ...(hasGuids ? [referenceTo(mailbox)] : [])];
+export function namesAsMember(mailbox: ListedMailbox): readonly string[] {
+  return [...addressesOf(mailbox), referenceTo(mailbox)];
 }
 
 /** Finds a group by its address, alias, display name or GUID. Problem('GroupNotFound' | 'ParameterInvalid') */
@@ -69,7 +65,7 @@ export async function granteesWith(
   return new Map([...users, ...groups].map((found) => [found.mailbox.guid, found]));
 }
 
-/** A user or a group. A name that both have means the user. Problem('MailboxNotFound' | 'FormatLevelTooLow' | …) */
+/** A user or a group. A name that both have means the user. Problem('MailboxNotFound' | …) */
 export async function findGrantee(context: AdminContext, identity: string): Promise<FoundMailbox> {
   try {
     return await findMailbox(context, identity);
@@ -77,9 +73,7 @@ export async function findGrantee(context: AdminContext, identity: string): Prom
     // A storage group that is offline does not hide a group in another one.
     if (!isProblem(error) || error.code === 'ParameterInvalid') throw error;
   }
-  const found = await findOne(context, identity, { word: 'group', listIn: groupsIn, notFound: noMailbox });
-  mustWriteLevel(await context.register(), neededLevel.groupRights, `Cannot change the rights of group ${identity}`);
-  return found;
+  return await findOne(context, identity, { word: 'group', listIn: groupsIn, notFound: noMailbox });
 }
 
 export function limitsSenders({

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
 import { GROUP } from '../testing/fake-cluster.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 
 const HIDDEN = 'HiddenFromAddressListsEnabled';
 
 test("hidden entries: a domain administrator hides a user and a group: only the own, with the group's senders", async () => {
-  const { cluster, first, second, hoster, customer } = hostingWorld(neededLevel.calendars);
+  const { first, second, hoster, customer } = hostingWorld();
   for (const store of [first, second]) await store.migrate();
   for (const Identity of ['anna@own.test', 'max@rival.test'])
     await hoster('New-Mailbox', { Identity, Password: 'secret', StorageGroup: GROUP });
@@ -29,9 +28,5 @@ test("hidden entries: a domain administrator hides a user and a group: only the 
   assert.deepEqual(await shown(), [true, false, true]);
   await assert.rejects(customer('Set-Mailbox', { Identity: 'max@rival.test', [HIDDEN]: true }), {
     code: 'MailboxNotFound',
-  });
-  cluster.formatLevel = neededLevel.calendars - 1;
-  await assert.rejects(hoster('Set-DistributionGroup', { Identity: 'team@own.test', [HIDDEN]: true }), {
-    code: 'FormatLevelTooLow',
   });
 });

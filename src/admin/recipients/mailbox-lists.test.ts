@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Problem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
@@ -13,13 +12,11 @@ const COUNT = 2_500;
 class Crowded extends FakeCluster {
   readonly store = makeWorld().store;
   readonly #handlers = handlersOver(this.store);
-  isOfLastRelease = false;
   /** How many mailboxes each answer of a listing had. */
   told: number[] = [];
 
   override askActiveCopy<Q, A>(_storageGroup: string, method: Method<Q, A>, request: Q): Promise<A> {
     const ask = async (name: string, body: Uint8Array): Promise<Buffer> => {
-      if (this.isOfLastRelease && method.level > 6) throw new Problem('UnknownMethod', `There is no ${name}`);
       const response = Buffer.from((await this.#handlers[name]?.(Buffer.from(body), 'hub')) ?? '');
       if (name !== 'redirect-targets') this.told.push(String(response).split('"guid"').length - 1);
       return response;
@@ -53,24 +50,4 @@ test('lists of mailboxes: thousands: the copy tells a page at a time, and no mor
   assert.deepEqual(cluster.told, [1]);
   await assert.rejects(cluster.rows('Remove-Mailbox', { Identity: 'anna berg' }), /Cannot tell which mailbox/);
   assert.deepEqual(cluster.told, [2]);
-});
-
-test('lists of mailboxes: the active copy is of the last release: the same rows', async () => {
-  const cluster = await crowded();
-  for (const [command, parameters] of [
-    ['Get-Mailbox', {}],
-    ['Get-Mailbox', { Identity: 'Anna Berg' }],
-    ['Get-Mailbox', { Identity: 'user77' }],
-    ['Get-MailboxStatistics', { Anr: 'person 12', Skip: 3, ResultSize: 50 }],
-  ] as const) {
-    cluster.isOfLastRelease = false;
-    const rows = await cluster.rows(command, parameters);
-    cluster.isOfLastRelease = true;
-    const unknown = command === 'Get-Mailbox' && { UserForwardingAddresses: null };
-    assert.deepEqual(
-      await cluster.rows(command, parameters),
-      rows.map((row) => ({ ...row, ...unknown })),
-    );
-    assert.ok(rows.length > 0 && rows.every((row) => row['ItemCount'] === 0));
-  }
 });

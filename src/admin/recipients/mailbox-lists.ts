@@ -1,12 +1,10 @@
-/** Lists an active copy's mailboxes by page or by name. Earlier versions support neither, and return all at once. */
-import { isProblem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import type { AdminContext } from '../context.ts';
 import type { StorageGroup } from '../objects.ts';
 
-type Listed = ResponseOf<typeof recipientMethods.mailboxes>;
+type Listed = ResponseOf<typeof recipientMethods.namedMailboxes>;
 
 interface Wanted {
   /** If absent, all mailboxes are listed. */
@@ -29,16 +27,12 @@ export async function firstMailboxes(
 ): Promise<FirstMailboxes> {
   // A mailbox that is renamed between two pages may be listed twice.
   const byGuid = new Map<string, Listed[number]>();
-  try {
-    for (let after = ''; ; ) {
-      const request = { after, limit: Math.min(limit - byGuid.size, limits.mailboxesAPage), isBrief };
-      const { mailboxes, next, total } = await context.askActiveCopy(group.name, recipientMethods.mailboxPage, request);
-      for (const mailbox of mailboxes) byGuid.set(mailbox.guid, mailbox);
-      if (next === null || byGuid.size >= limit) return first([...byGuid.values()], limit, next === null ? 0 : total);
-      after = next;
-    }
-  } catch (error) {
-    return first(await allAtOnce(context, group, error), limit, 0);
+  for (let after = ''; ; ) {
+    const request = { after, limit: Math.min(limit - byGuid.size, limits.mailboxesAPage), isBrief };
+    const { mailboxes, next, total } = await context.askActiveCopy(group.name, recipientMethods.mailboxPage, request);
+    for (const mailbox of mailboxes) byGuid.set(mailbox.guid, mailbox);
+    if (next === null || byGuid.size >= limit) return first([...byGuid.values()], limit, next === null ? 0 : total);
+    after = next;
   }
 }
 
@@ -49,23 +43,14 @@ export async function mailboxesAmong(
   names: readonly string[],
 ): Promise<Listed> {
   const byGuid = new Map<string, Listed[number]>();
-  try {
-    for (let from = 0; from < names.length; from += limits.describedATurn) {
-      const request = { names: names.slice(from, from + limits.describedATurn) };
-      for (const mailbox of await context.askActiveCopy(group.name, recipientMethods.namedMailboxes, request))
-        byGuid.set(mailbox.guid, mailbox);
-    }
-  } catch (error) {
-    return await allAtOnce(context, group, error);
+  for (let from = 0; from < names.length; from += limits.describedATurn) {
+    const request = { names: names.slice(from, from + limits.describedATurn) };
+    for (const mailbox of await context.askActiveCopy(group.name, recipientMethods.namedMailboxes, request))
+      byGuid.set(mailbox.guid, mailbox);
   }
   return [...byGuid.values()].sort((one, other) => (one.address.toLowerCase() < other.address.toLowerCase() ? -1 : 1));
 }
 
 function first(known: Listed, limit: number, total: number): FirstMailboxes {
   return { mailboxes: known.slice(0, limit), total: Math.max(total, known.length) };
-}
-
-async function allAtOnce(context: AdminContext, group: StorageGroup, refusal: unknown): Promise<Listed> {
-  if (!isProblem(refusal, 'UnknownMethod')) throw refusal;
-  return await context.askActiveCopy(group.name, recipientMethods.mailboxes, undefined);
 }

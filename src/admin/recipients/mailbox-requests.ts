@@ -1,7 +1,3 @@
-/** Requests to an active copy about the names and forwarding of mailboxes, and about removed ones. */
-
-import { neededLevel } from '../../base/format-levels.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../copy-api/accounts/mailbox-change.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import type { AdminContext } from '../context.ts';
@@ -60,8 +56,3 @@ export interface FoundRemoved {
 export const removedMailboxesIn = listing<FoundRemoved['mailbox']>((context, { name }) =>
   context.askActiveCopy(name, recipientMethods.removedMailboxes, undefined),
 );
-
-/** How a long job names its mailbox: also by GUID, once every copy accepts that. */
-export async function jobTarget(context: AdminContext, { address, guid }: ListedMailbox) {
-  return formatLevelOf(await context.register()) < neededLevel.mailboxData ? { address } : { address, guid };
-}

@@ -1,8 +1,5 @@
-/** Finds and changes mailboxes by requests to the active copies. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 import { aliasOf, foldedName, isUniqueName, namesOf } from '../../copy-api/recipients/mailbox-names.ts';
@@ -38,8 +35,6 @@ export async function createSharedMailbox(
   group: StorageGroup,
   names: { address: string; displayName: string; isRoom?: true },
 ): Promise<ListedMailbox> {
-  const [level, type] = names.isRoom ? [neededLevel.calendars, 'a room'] : [neededLevel.mailboxAccess, 'shared'];
-  mustWriteLevel(await context.register(), level, `Cannot create ${names.address} as ${type}`);
   const within = await domainCapacityFor(context, group, names.address);
   return await context.askActiveCopy(group.name, recipientMethods.createSharedMailbox, { ...names, ...within });
 }

@@ -3,9 +3,7 @@
  * its own recipients, so it is sent the ones that are elsewhere, and loops across storage groups are found here.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { aliasOf, foldedName, isUniqueName } from '../../copy-api/recipients/mailbox-names.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { referenceMethods } from '../../copy-api/recipients/reference-methods.ts';
@@ -70,11 +68,8 @@ export async function recipientsNamed(
     addresses.push(found?.mailbox.address ?? identity);
   }
   await refuseWithoutWay(context, relayed);
-  const hasGuids = formatLevelOf(await context.register()) >= neededLevel.recipientGuids;
-  const referenceOf = ({ mailbox }: FoundMailbox): string => (hasGuids ? referenceTo(mailbox) : mailbox.address);
-  if (groups.length > 1 && hasGuids)
-    await refuseLoop(context, groups, address, [...known.map(referenceOf), ...outside]);
-  else if (groups.length > 1) await refuseCircle(people, address, known);
+  const referenceOf = ({ mailbox }: FoundMailbox): string => referenceTo(mailbox);
+  if (groups.length > 1) await refuseLoop(context, groups, address, [...known.map(referenceOf), ...outside]);
   const away = known.filter((each) => each.group.name !== group.name).map(referenceOf);
   const elsewhere = [...away, ...outside, ...relayed];
   return { addresses, ...(elsewhere.length > 0 && { elsewhere }) };
@@ -160,7 +155,7 @@ async function membersNamed(
 ): Promise<readonly string[]> {
   if (identities.length === 0) return [];
   const people = new PeopleOfAll(context, await ownFirst(context, group));
-  const members = await people.membersOf(group, mailbox.address);
+  const members = await context.askActiveCopy(group.name, recipientMethods.groupMembers, { address: mailbox.address });
   // A domain administrator cannot look up a member that has left her domains, and knows it by its current address.
   const away = context.caller.domains === undefined ? [] : members.filter((member) => 'isElsewhere' in member);
   const currentOf = await currentRecipients(context, away);
@@ -222,16 +217,6 @@ function mailLoop(source: string): Problem {
   );
 }
 
-/** Replaces `refuseLoop` below format level 8, where references are addresses. */
-async function refuseCircle(people: PeopleOfAll, source: string, recipients: readonly FoundMailbox[]): Promise<void> {
-  const seen = new Map(recipients.map((recipient) => [canonicalAddress(recipient.mailbox.address), recipient]));
-  // The map grows during the iteration.
-  for (const [key, recipient] of seen) {
-    if (key === canonicalAddress(source)) throw mailLoop(source);
-    for (const next of await people.recipientsOf(recipient)) seen.set(canonicalAddress(next.mailbox.address), next);
-  }
-}
-
 /** Looks up mailboxes and groups. A storage group is queried only if none before it has the wanted recipient. */
 class PeopleOfAll {
   readonly #context: AdminContext;
@@ -266,19 +251,6 @@ class PeopleOfAll {
     }
     if (isAddress(identity)) return undefined;
     throw unclear(identity, 'there is no such mailbox or group');
-  }
-
-  /** The recipients to which this one passes its mail: a group's members, or the forwarding target. */
-  async recipientsOf({ group, mailbox }: FoundMailbox): Promise<readonly FoundMailbox[]> {
-    const forwarded = mailbox.forwarding === undefined || mailbox.forwarding === null ? [] : [mailbox.forwarding.to];
-    const addresses =
-      'members' in mailbox ? (await this.membersOf(group, mailbox.address)).map(({ address }) => address) : forwarded;
-    const found = await Promise.all(addresses.map((address) => this.named(address)));
-    return found.filter((each) => each !== undefined);
-  }
-
-  membersOf(group: StorageGroup, address: string) {
-    return this.#context.askActiveCopy(group.name, recipientMethods.groupMembers, { address });
   }
 
   #indexOf(group: StorageGroup): Promise<ReadonlyMap<string, FoundMailbox>> {

@@ -15,7 +15,7 @@ function inboxOf(store: StorageGroup): readonly string[] {
 }
 
 async function story() {
-  const world = hostingWorld(8);
+  const world = hostingWorld();
   const { first, second } = world;
   for (const store of [first, second]) await store.migrate();
   const make = (store: StorageGroup, address: string) =>

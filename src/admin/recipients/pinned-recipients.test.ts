@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Problem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { PINNED_METHODS, pinnedRequest } from '../../copy-api/accounts/mailbox-change.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
@@ -11,14 +10,13 @@ import { pinningRecipients } from './pinned-recipients.ts';
 const [ANNA, BO] = ['anna@own.test', 'bo@own.test'];
 
 /** `run` gives Anna's address to a newcomer just after the command has found her, by `free`. */
-async function changingHands(isPreviousRelease = false) {
-  const { cluster, hoster, first, second } = hostingWorld(8);
+async function changingHands() {
+  const { cluster, hoster, first, second } = hostingWorld();
   for (const address of [ANNA, BO]) await hoster('New-Mailbox', { Identity: address, StorageGroup: GROUP });
   const id = first.mailboxByAddress(ANNA)?.id ?? 0;
   const run = (command: string, parameters: object, free?: () => Promise<void>) => {
     let meanwhile = free;
     cluster.askActiveCopy = pinningRecipients(async (group, method, request) => {
-      if (isPreviousRelease && method.name === pinnedRequest.name) throw new Problem('UnknownMethod', 'Unknown.');
       const handlers = handlersOver(group === GROUP ? first : second);
       const ask = async (name: string, body: Uint8Array) =>
         Buffer.from((await handlers[name]?.(Buffer.from(body), 'node1')) ?? []);
@@ -63,12 +61,6 @@ test('pinned recipients: the mailbox is removed during a command: it is refused,
   const removal = run('Remove-Mailbox', { Identity: ANNA }, () => first.recipients.remove(id));
   await assert.rejects(removal, { code: 'MailboxNotFound', message: /while the command ran/ });
   assert.ok(first.mailboxByAddress(ANNA));
-});
-
-test('pinned recipients: a copy of the previous release: it gets the plain request', async () => {
-  const { first, run } = await changingHands(true);
-  await run('Remove-Mailbox', { Identity: ANNA });
-  assert.equal(first.mailboxByAddress(ANNA), undefined);
 });
 
 test('pinned recipients: the wrapper opens no method to a role that may not call it directly', () => {

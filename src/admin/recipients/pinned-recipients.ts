@@ -1,9 +1,3 @@
-/**
- * A command finds a mailbox with one request and acts on it with further ones, which name it by address. The address
- * may change hands in between. So the GUID that each address had at first is remembered until the command ends, and is
- * sent with those requests.
- */
-import { isProblem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { addressFieldOf, PINNED_METHODS, pinnedRequest } from '../../copy-api/accounts/mailbox-change.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
@@ -21,16 +15,9 @@ export function pinningRecipients(ask: Ask): Ask {
     const keyOf = (address: unknown): string => JSON.stringify([storageGroup, address]);
     const fields = PINNED_METHODS.includes(method) ? (request as Record<string, unknown>) : undefined;
     const guid = fields && guids.get(keyOf(fields[addressFieldOf(fields)]));
-    try {
-      if (fields !== undefined && guid !== undefined) {
-        const wrapper = { ...pinnedRequest, timeoutMs: method.timeoutMs };
-        return method.response.decode(
-          await ask(storageGroup, wrapper, { guid, method: method.name, question: fields }),
-        );
-      }
-    } catch (error) {
-      // A copy of the previous release gets the plain request.
-      if (!isProblem(error, 'UnknownMethod')) throw error;
+    if (fields !== undefined && guid !== undefined) {
+      const wrapper = { ...pinnedRequest, timeoutMs: method.timeoutMs };
+      return method.response.decode(await ask(storageGroup, wrapper, { guid, method: method.name, question: fields }));
     }
     const response = await ask(storageGroup, method, request);
     const found = LOOKUPS.includes(method) ? (response as readonly { address: string; guid: string }[]) : [];

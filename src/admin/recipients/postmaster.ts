@@ -3,11 +3,9 @@
  * (mail/transit/recipient-names.ts), so problem reports in a mailbox without a password would go unnoticed.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { configuredPostmaster, setPostmaster } from '../../cluster/register/configuration/configuration-changes.ts';
 import { customersOf } from '../../cluster/register/configuration/customers.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/accounts/access-methods.ts';
 import { MAX_POSTMASTER_DOMAINS } from '../../mail/limits.ts';
 import { POSTMASTER, recipientNames } from '../../mail/transit/recipient-names.ts';
@@ -21,12 +19,11 @@ import { type FoundMailbox, mailboxesCalled, mayLogIn, selectNamed } from './mai
 import { askDirectoryFrom, directorySettings } from './sign-in/directory-requests.ts';
 
 /**
- * Records the GUID of a postmaster that the register names only by address: one from below format level 8, or from the
- * plan of a new cluster. It runs before a command can take that address away. Problem('NoQuorum')
+ * Records the GUID of a postmaster that the register names only by address, as an old register and the plan of a new
+ * cluster do. It runs before a command can take that address away. Problem('NoQuorum')
  */
 export async function bindPostmaster(context: AdminContext): Promise<void> {
   const document = await context.register();
-  if (formatLevelOf(document) < neededLevel.postmasterGuid) return;
   for (const [server, { postmaster, postmasterGuid }] of Object.entries(document.clusteredMailboxServers)) {
     if (postmaster === undefined || postmasterGuid !== undefined) continue;
     const { found } = await lookUp(context, postmaster);
@@ -120,8 +117,6 @@ async function readers(
 
 /** Whether the mailbox has a delegate that still exists and is not locked, or a group with members. */
 async function hasDelegate(context: AdminContext, group: StorageGroup, address: string): Promise<boolean> {
-  const document = await context.register();
-  if (formatLevelOf(document) < neededLevel.mailboxAccess) return false;
   const guids = await context.askActiveCopy(group.name, accessMethods.delegates, { address }).catch((error) => {
     // A distribution group has no delegates.
     if (isProblem(error, 'MailboxNotFound')) return [];

@@ -1,7 +1,7 @@
 /**
- * Below format level 8, members and forwarding targets in other storage groups were stored by address. The schema
- * migration only marks them, because a storage group cannot know whose the addresses are. This step asks all storage
- * groups and stores the GUIDs. It can be repeated, and can run on several hosts at once.
+ * Converts members and forwarding targets in other storage groups that old data holds by address. The schema migration
+ * only marks them, because a storage group cannot know whose the addresses are. This step asks all storage groups and
+ * stores the GUIDs. It can be repeated, and can run on several hosts at once.
  */
 
 import { customersOf } from '../../cluster/register/configuration/customers.ts';

@@ -1,10 +1,4 @@
-/**
- * A storage group knows a member or forwarding target in another one by GUID and by its last known address
- * (mail/transit/recipient-reference.ts). Commands show who that is now.
- */
-import { neededLevel } from '../../base/format-levels.ts';
 import type { ResponseOf } from '../../base/wire/method.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { referenceMethods } from '../../copy-api/recipients/reference-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
@@ -83,7 +77,6 @@ export async function withCurrentCounts(
   context: AdminContext,
   all: readonly FoundGroup[],
 ): Promise<readonly FoundGroup[]> {
-  if (formatLevelOf(await context.register()) < neededLevel.recipientGuids) return all;
   const groups = [...new Map(all.map(({ group }) => [group.name, group])).values()];
   const { answers } = await askEach(groups, (group) => referenceOwners(context, group));
   const shown = new Set(all.map(({ mailbox }) => mailbox.guid));

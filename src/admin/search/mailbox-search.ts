@@ -97,8 +97,8 @@ export class MailboxSearch {
   }
 
   async #beginPurge(storageGroup: string): Promise<void> {
-    const { isFinal, only, criteria } = this.#order;
-    if (isFinal) await this.#ask(storageGroup, searchMethods.beginPurge, { guid: only?.guid, criteria });
+    const { deletes, only, criteria } = this.#order;
+    if (deletes) await this.#ask(storageGroup, searchMethods.beginPurge, { guid: only?.guid, criteria });
   }
 
   async #list(storageGroup: string): Promise<void> {
@@ -144,7 +144,7 @@ export class MailboxSearch {
     for (const match of mailbox.matches) {
       try {
         await this.#port.writer?.write(mailbox, match, this.#pieces(storageGroup, mailbox.guid, match));
-        if ((this.#order.isFinal || !match.isDeleted) && !mailbox.isRemoved) removable.push(match);
+        if (!mailbox.isRemoved) removable.push(match);
       } catch (error) {
         if (!isProblem(error) || !MESSAGE_ERRORS.has(error.code)) throw error;
         entry.error = mailboxErrors.notExported;

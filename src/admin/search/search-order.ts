@@ -1,6 +1,5 @@
 /** A search and its result as plain data, because one that exports runs in a host's job process. */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count } from '../../base/wire/schemas.ts';
 import { criteriaSchema } from '../../mail/search/criteria.ts';
@@ -13,8 +12,9 @@ const order = v.object({
   /** If absent, all mailboxes are searched. */
   only: v.optional(v.object({ guid: text, storageGroup: text })),
   criteria: criteriaSchema,
+  /** A deletion also covers deleted items and queued mail. */
   deletes: v.boolean(),
-  /** From format level 9 on, a deletion also covers deleted items and queued mail. */
+  /** Equals `deletes`. Only release 0.5.0 reads it, and spares deleted items and queued mail without it. */
   isFinal: v.optional(v.boolean()),
   maxRows: count,
 });
@@ -48,7 +48,6 @@ export type SearchResult = Checked<typeof result>;
 /** `path` must be new or an empty folder. */
 export const exportSearchMethod = defineMethod('export-search', {
   ...longCall,
-  level: neededLevel.mailboxSearch,
   request: v.object({ order, path: text }),
   response: result,
 });

@@ -15,7 +15,7 @@ export const newTransportRule = declareCommand({
   name: 'New-TransportRule',
   synopsis: 'Creates a rule that rejects, quarantines, copies or changes mail.',
   description:
-    'The rule applies to each recipient for whom all its conditions hold and none of its exceptions. A condition with several values needs one of them. From format level 9, it also applies to the recipients that groups, forwardings and scripts add. Rules of the whole organisation need a Server Administrator.',
+    'The rule applies to each recipient for whom all its conditions hold and none of its exceptions. A condition with several values needs one of them. It also applies to the recipients that groups, forwardings and scripts add. Rules of the whole organisation need a Server Administrator.',
   parameters: () =>
     z.strictObject({
       Name: ruleName,

@@ -1,5 +1,3 @@
-/** The product with the mailboxes of the meeting model, and what the model remembers of the steps so far. */
-import { HIGHEST_LEVEL } from '../../../src/base/format-levels.ts';
 import type { DavClient } from '../../../src/dav/front/dav-client.ts';
 import { DEFAULT_CALENDAR } from '../../../src/mail/collection-names.ts';
 import { withOldServer } from '../start-meetings.ts';
@@ -45,7 +43,7 @@ export interface OldMeeting {
 }
 
 export class Stage {
-  readonly world = new World(HIGHEST_LEVEL);
+  readonly world = new World();
   readonly transcript: string[] = [];
   readonly meetings = new Map<string, Known>();
   readonly old = new Map<string, OldMeeting>();

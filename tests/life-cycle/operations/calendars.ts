@@ -1,6 +1,5 @@
 /** Events and contacts survive whatever mail survives, and a calendar is seen and written only as it is shared. */
 import { runToEnd } from '../../../src/base/async/turns.ts';
-import { neededLevel } from '../../../src/base/format-levels.ts';
 import { isProblem } from '../../../src/base/problem.ts';
 import { SHARE_LEVELS, type ShareLevel } from '../../../src/dav/protocol.ts';
 import { cardText, eventText } from '../../../src/dav/testing/dav-world.ts';
@@ -19,7 +18,6 @@ function textOf(name: string): string {
   return eventText(name, `SUMMARY:${name}`, ...(isPrivate(name) ? ['CLASS:PRIVATE'] : []));
 }
 
-const hasCalendars = ({ world }: Scene): boolean => world.cluster.formatLevel >= neededLevel.calendars;
 const accessOf = ({ guid, address }: Recipient, on: Recipient) => ({ user: { guid, address }, owner: on.guid });
 
 async function write(scene: Scene, mailbox: Recipient, serial: number): Promise<void> {
@@ -35,7 +33,7 @@ async function write(scene: Scene, mailbox: Recipient, serial: number): Promise<
 export const changeObjects = onMailbox(3, anyMailbox, (dice) => {
   const serial = dice.serial();
   return async (scene, _names, mailbox) => {
-    if (mailbox === undefined || !hasCalendars(scene)) return;
+    if (mailbox === undefined) return;
     if (mailbox.objects.size === 0) return await write(scene, mailbox, serial);
     scene.transcript.push(`${mailbox.address} deletes all events and contacts`);
     for (const name of mailbox.objects) {
@@ -51,7 +49,6 @@ export const shareCalendar = onMailbox(5, anyMailbox, (dice, model, subject) => 
   return async (scene, { caller, Identity }, mailbox) => {
     const user = scene.model.find(caller, User);
     const succeeds =
-      hasCalendars(scene) &&
       mailbox?.isFrozenFor(caller) === false &&
       user !== undefined &&
       scene.model.policy.isSameCustomer(user.domain, mailbox.domain) &&

@@ -9,7 +9,6 @@ import { areValidTargets, targetsNamed } from './targets.ts';
 
 export const createMailbox: Operation = {
   weight: 6,
-  precedesUpgrade: true,
   draw: (dice) => drawMailbox(dice, dice.newAddress()),
 };
 
@@ -65,7 +64,6 @@ export const createTwice: Operation = {
 
 export const createGroup: Operation = {
   weight: 5,
-  precedesUpgrade: true,
   draw: (dice, model) => {
     const { caller, serial, place } = drawPlace(dice, dice.newAddress());
     const Members = [...new Set([1, 2].map(() => dice.other({ caller, ...place }, model.live)))];

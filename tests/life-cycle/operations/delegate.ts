@@ -1,6 +1,5 @@
 /** Full access and Send As, which administrators grant. */
 
-import { neededLevel } from '../../../src/base/format-levels.ts';
 import type { Operation } from '../dice.ts';
 import type { Model, Recipient } from '../model.ts';
 
@@ -32,7 +31,6 @@ function permission(weight: number, command: string, right: Right, isGranted: bo
       const succeeds =
         on !== undefined &&
         user !== undefined &&
-        (user.kind === 'mailbox' || scene.world.cluster.formatLevel >= neededLevel.groupRights) &&
         isValid(right, isGranted, on, user) &&
         !(isGranted && on.isFrozenFor(caller));
       await scene.run(caller, command, { Identity, User }, succeeds);
@@ -41,7 +39,7 @@ function permission(weight: number, command: string, right: Right, isGranted: bo
       scene.model.grants.push({ user, on });
     };
   };
-  return { weight, precedesUpgrade: true, draw };
+  return { weight, draw };
 }
 
 function isValid(right: Right, isGranted: boolean, on: Recipient, user: Recipient): boolean {

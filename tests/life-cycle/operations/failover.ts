@@ -5,7 +5,6 @@ import { STORAGE_GROUPS } from '../world/names.ts';
 
 export const failOver: Operation = {
   weight: 2,
-  precedesUpgrade: true,
   draw: (dice) => {
     const storageGroup = dice.oneOf(STORAGE_GROUPS);
     return async ({ world, transcript }) => {

@@ -1,5 +1,3 @@
-/** Move-Mailbox changes nothing but the storage group. It needs -Force to separate users who share folders. */
-import { neededLevel } from '../../../src/base/format-levels.ts';
 import { moveMethods } from '../../../src/copy-api/mailboxes/move-methods.ts';
 import { sendToAll } from '../checks.ts';
 import type { Dice, Operation } from '../dice.ts';
@@ -8,7 +6,6 @@ import { OPERATOR, STORAGE_GROUPS } from '../world/names.ts';
 
 export const move: Operation = {
   weight: 7,
-  precedesUpgrade: true,
   draw: (dice, model) => {
     const [parameters, Force] = [drawMove(dice, model), dice.chance(70)];
     if (parameters === undefined) return undefined;
@@ -26,9 +23,6 @@ export const move: Operation = {
       if (rows === undefined || mailbox === undefined) return;
       mailbox.storageGroup = parameters.TargetDatabase;
       mailbox.hasMoved = true;
-      if (scene.world.cluster.formatLevel >= neededLevel.grantedRights) return;
-      mailbox.readers.clear();
-      for (const each of ties) each.readers.delete(mailbox);
     };
   },
 };

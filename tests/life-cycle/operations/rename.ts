@@ -25,7 +25,7 @@ export const rename = renaming(5, (dice, { address: old }) => {
   };
 });
 
-const aliasing = renaming(4, (dice, { address }) => {
+export const addAlias = renaming(4, (dice, { address }) => {
   const alias = dice.newAddress(address);
   return {
     parameters: { AddEmailAddress: [alias] },
@@ -33,8 +33,6 @@ const aliasing = renaming(4, (dice, { address }) => {
     apply: (recipient) => recipient.setAddresses([...recipient.addresses, alias]),
   };
 });
-
-export const addAlias: Operation = { ...aliasing, precedesUpgrade: true };
 
 export const removeAlias = renaming(3, (dice, { addresses }) => {
   const alias = dice.anyOf(addresses.slice(1));

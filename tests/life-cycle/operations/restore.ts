@@ -7,7 +7,6 @@ import { OPERATOR } from '../world/names.ts';
 
 export const backUp: Operation = {
   weight: 3,
-  precedesUpgrade: true,
   draw: (dice) => {
     const folder = `/backup-${dice.serial()}`;
     return async ({ world, model, transcript }) => {

@@ -1,5 +1,3 @@
-/** Send on Behalf, and the copies of a delegate's mail in the Sent folder of its author. */
-import { neededLevel } from '../../../src/base/format-levels.ts';
 import { subjectOf } from '../checks.ts';
 import type { Operation } from '../dice.ts';
 import { holds, type Model, manages, type Recipient } from '../model.ts';
@@ -16,7 +14,6 @@ export const grantSendOnBehalf = onMailbox(4, anyMailbox, (dice, model, subject)
     const succeeds =
       mailbox !== undefined &&
       user !== undefined &&
-      scene.world.cluster.formatLevel >= neededLevel.sendOnBehalf &&
       (mailbox.representatives.has(user) || !mailbox.isFrozenFor(caller));
     const parameter = replaces ? 'GrantSendOnBehalfTo' : 'AddSendOnBehalfTo';
     await scene.run(caller, 'Set-Mailbox', { Identity, [parameter]: [name] }, succeeds);
@@ -56,7 +53,7 @@ export const setSentCopies = onMailbox(6, delegating, (dice) => {
     MessageCopyForSendOnBehalfEnabled: copies.sentOnBehalf,
   };
   return async (scene, { caller, Identity }, mailbox) => {
-    const succeeds = mailbox !== undefined && scene.world.cluster.formatLevel >= neededLevel.sendOnBehalf;
+    const succeeds = mailbox !== undefined;
     await scene.run(caller, 'Set-Mailbox', { Identity, ...settings }, succeeds);
     if (succeeds) mailbox.copies = copies;
   };

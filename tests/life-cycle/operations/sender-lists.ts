@@ -1,13 +1,12 @@
 /** A user's block list belongs to the mailbox, whatever happens to its addresses and its storage group. */
 
-import { neededLevel } from '../../../src/base/format-levels.ts';
 import { Mismatch, type Scene } from '../scene.ts';
 import { anyMailbox, onMailbox } from './account.ts';
 
 export const blockSender = onMailbox(1, anyMailbox, (dice) => {
   const Block = `spam-${dice.serial()}.test`;
   return async (scene, { caller, Identity }, mailbox) => {
-    const succeeds = mailbox !== undefined && scene.world.cluster.formatLevel >= neededLevel.senderLists;
+    const succeeds = mailbox !== undefined;
     await scene.run(caller, 'Set-SenderFilterConfig', { Mailbox: Identity, Block }, succeeds);
     if (succeeds) mailbox.blockedSenders.add(Block);
   };

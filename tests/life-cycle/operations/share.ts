@@ -6,7 +6,6 @@ import { Mismatch } from '../scene.ts';
 
 export const share: Operation = {
   weight: 4,
-  precedesUpgrade: true,
   draw: (dice, model) => {
     const { mailboxes } = model;
     const drawn = dice.recipient(mailboxes.filter(({ workingPassword }) => workingPassword !== undefined));

@@ -1,14 +1,11 @@
 /** Web sessions and second factors. Both follow their mailbox through renames, moves and failovers. */
 import { TOTP } from 'otpauth';
-import { neededLevel } from '../../../src/base/format-levels.ts';
 import { signInMethods } from '../../../src/copy-api/accounts/sign-in-methods.ts';
 import type { Model, Recipient } from '../model.ts';
 import { Mismatch, type Scene } from '../scene.ts';
 import { anyMailbox, onMailbox } from './account.ts';
 
 const SECRET = 'HOLDFAST'.repeat(4);
-
-const isSupported = ({ world }: Scene): boolean => world.cluster.formatLevel >= neededLevel.signIn;
 
 function mayLogIn({ isLive, lockedBy, password }: Recipient): boolean {
   return isLive && lockedBy === undefined && password !== undefined;
@@ -17,7 +14,7 @@ function mayLogIn({ isLive, lockedBy, password }: Recipient): boolean {
 /** A user with a second factor spends a recovery code. Undefined if the model allows no login. */
 async function logIn(scene: Scene, user: Recipient) {
   const { frontEnd } = scene.world;
-  if (!isSupported(scene) || !mayLogIn(user) || user.recoveryCodes?.length === 0) return undefined;
+  if (!mayLogIn(user) || user.recoveryCodes?.length === 0) return undefined;
   scene.transcript.push(`${user.label} logs in to the web page`);
   const { token = '', next } = (await frontEnd.logInToPage(user.address, user.password ?? '')) ?? {};
   const code = user.recoveryCodes?.pop();
@@ -49,7 +46,7 @@ export const addSecondFactor = onMailbox(1, anyMailbox, () => async (scene, _sub
 const enrolled = ({ mailboxes }: Model) => mailboxes.filter(({ recoveryCodes }) => recoveryCodes !== undefined);
 
 export const resetSecondFactor = onMailbox(1, enrolled, () => async (scene, { caller, Identity }, user) => {
-  await scene.run(caller, 'Reset-SecondFactor', { Identity }, user !== undefined && isSupported(scene));
+  await scene.run(caller, 'Reset-SecondFactor', { Identity }, user !== undefined);
   if (user?.recoveryCodes === undefined) return;
   user.recoveryCodes = undefined;
   user.webSessions.clear();

@@ -5,7 +5,6 @@ import { FRIEND } from '../world/names.ts';
 
 export const addMember: Operation = {
   weight: 5,
-  precedesUpgrade: true,
   draw: (dice, model) => {
     const subject = dice.subject(model.live.filter(({ kind }) => kind === 'group'));
     if (subject === undefined) return undefined;
@@ -49,7 +48,6 @@ export const removeMember: Operation = {
 
 export const forward: Operation = {
   weight: 6,
-  precedesUpgrade: true,
   draw: (dice, model) => {
     const subject = dice.subject(model.mailboxes);
     if (subject === undefined) return undefined;

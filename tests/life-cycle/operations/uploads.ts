@@ -1,5 +1,3 @@
-/** A JMAP upload stays with its mailbox until it expires, and never passes to the next owner of an address. */
-import { neededLevel } from '../../../src/base/format-levels.ts';
 import { TEMPORARY } from '../../../src/store/limits.ts';
 import type { Recipient } from '../model.ts';
 import { Mismatch, type Scene } from '../scene.ts';
@@ -8,7 +6,7 @@ import { anyMailbox, onMailbox } from './account.ts';
 export const upload = onMailbox(1, anyMailbox, (dice) => {
   const uploadId = String(dice.serial()).padStart(32, '0');
   return async (scene, _names, mailbox) => {
-    if (mailbox === undefined || scene.world.cluster.formatLevel < neededLevel.jmap) return;
+    if (mailbox === undefined) return;
     const { temporary, owner } = placeOf(scene, mailbox);
     scene.transcript.push(`${mailbox.address} uploads a file`);
     await temporary.extendUpload({ ...owner, uploadId }, 0, Buffer.from('file'));

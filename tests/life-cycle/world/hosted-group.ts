@@ -2,6 +2,7 @@
 
 import { present } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
+import { HIGHEST_LEVEL } from '../../../src/base/format-levels.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { MemoryNetwork } from '../../../src/base/testing/memory-network.ts';
@@ -121,7 +122,7 @@ export class HostedGroup {
   }
 
   /** The other host replays the whole log and takes over, so nothing survives that only a store's memory held. */
-  async failOver(formatLevel: number, epoch = this.copies.epoch + 1): Promise<void> {
+  async failOver(formatLevel = HIGHEST_LEVEL, epoch = this.copies.epoch + 1): Promise<void> {
     this.stop();
     const [clock, random] = [this.#clock, this.#random];
     const host = this.#host === 'node1' ? 'node2' : 'node1';

@@ -3,6 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Row } from '../../../src/admin/command.ts';
 import { execute } from '../../../src/admin/registry.ts';
+import { HIGHEST_LEVEL } from '../../../src/base/format-levels.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { ManualClock } from '../../../src/base/testing/manual-clock.ts';
 import { customersOf } from '../../../src/cluster/register/configuration/customers.ts';
@@ -47,7 +48,7 @@ export class World {
   readonly #turns = new SessionScheduler({ clock: this.clock, sliceMs: 1, yieldTurn: async () => undefined });
   #outboxIds = '';
 
-  constructor(formatLevel: number) {
+  constructor(formatLevel = HIGHEST_LEVEL) {
     const { clock, site } = this;
     const customers = () => this.cluster.customers();
     this.groups = STORAGE_GROUPS.map((name, seed) => new HostedGroup(name, { clock, site, customers, seed }));

@@ -55,16 +55,11 @@ test('accepted domains: removed: not the default one, and not while somebody has
   assert.deepEqual(cluster.asked.at(-1)?.body, { what: 'remove', domain: 'bücher.test' });
 });
 
-test('accepted domains: an internal relay: from format level 7 on, and only then a connector may be for it alone', async () => {
+test('accepted domains: an internal relay: only then a connector may be for it alone', async () => {
   const cluster = new FakeCluster();
-  const setLevel = (formatLevel: number) =>
-    cluster.changeRegister((document) => ({ ...document, version: document.version + 1, formatLevel }));
   const set = (DomainType: string) => run(cluster, 'Set-AcceptedDomain', { Identity: 'Example.test', DomainType });
   const typeNow = async () => (await run(cluster, 'Get-AcceptedDomain'))[0]?.['DomainType'];
-  await setLevel(6);
-  await assert.rejects(set('InternalRelay'), { code: 'FormatLevelTooLow' });
   await assert.rejects(mustCarryMail(cluster, ['example.test']), /example\.test -DomainType InternalRelay/);
-  await setLevel(7);
   await set('InternalRelay');
   await mustCarryMail(cluster, ['example.test']);
   assert.equal(await typeNow(), 'InternalRelay');

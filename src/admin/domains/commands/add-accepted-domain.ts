@@ -11,7 +11,7 @@ export const addAcceptedDomain = declareCommand({
   name: 'Add-AcceptedDomain',
   synopsis: 'Accepts mail for an additional domain.',
   description:
-    "Mailboxes and groups can then have addresses in the domain, and its mail is accepted, without a restart. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable. Exchange calls this New-AcceptedDomain. Afterwards, point the domain's MX records to your hubs.",
+    "Mailboxes and groups can then have addresses in the domain, and its mail is accepted, without a restart. A host that is down applies the change when it returns. Exchange calls this New-AcceptedDomain. Afterwards, point the domain's MX records to your hubs.",
   parameters: () => z.strictObject({ DomainName: acceptedDomain, DomainType: domainType.optional() }),
   positional: ['DomainName'],
   aliases: { Name: 'DomainName', Identity: 'DomainName' },

@@ -27,7 +27,7 @@ export const removeAcceptedDomain = declareCommand({
   name: 'Remove-AcceptedDomain',
   synopsis: 'Stops accepting mail for a domain.',
   description:
-    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it, and no administrator may be bound to it. Its limits, mail policy and DKIM keys are removed. The default domain cannot be removed. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable.',
+    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it, and no administrator may be bound to it. Its limits, mail policy and DKIM keys are removed. The default domain cannot be removed. A host that is down applies the change when it returns.',
   parameters: () => z.strictObject({ Identity: acceptedDomain }),
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',

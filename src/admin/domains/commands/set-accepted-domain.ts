@@ -18,7 +18,7 @@ export const setAcceptedDomain = declareCommand({
   synopsis:
     "Sets a domain's customer, its limits of mailboxes and space, and whether mail to unknown addresses is relayed.",
   description:
-    "In an InternalRelay domain, mail to an unknown address is relayed through the domain's send connector, so users can be migrated one by one. In an Authoritative domain it is rejected. The hubs apply the change within seconds. With MaxSpace, every mailbox of the domain gets a quota of its own: the one that it has, or else DefaultMailboxQuota. InternalRelay and limits need format level 7, and Customer needs level 9.",
+    "In an InternalRelay domain, mail to an unknown address is relayed through the domain's send connector, so users can be migrated one by one. In an Authoritative domain it is rejected. The hubs apply the change within seconds. With MaxSpace, every mailbox of the domain gets a quota of its own: the one that it has, or else DefaultMailboxQuota.",
   parameters: () =>
     z.strictObject({
       Identity: acceptedDomain,

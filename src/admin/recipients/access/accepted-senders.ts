@@ -1,8 +1,6 @@
 /** The parameters and properties by which a group limits its senders (store/delivery/group-senders.ts). */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../../copy-api/accounts/mailbox-change.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import { addressIn, guidIn, referenceTo } from '../../../mail/transit/recipient-reference.ts';
@@ -41,7 +39,7 @@ export const senderColumns: readonly Column[] = [
   { name: 'AcceptMessagesOnlyFromDLMembers', type: 'list', description: 'The groups whose members are accepted.' },
 ];
 
-/** Undefined if no such parameter is given. Problem('FormatLevelTooLow' | 'RecipientNotFound') */
+/** Undefined if no such parameter is given. Problem('RecipientNotFound') */
 export async function sendersPart(
   context: AdminContext,
   found: FoundGroup,
@@ -51,7 +49,6 @@ export async function sendersPart(
   const { RequireSenderAuthenticationEnabled: requiresLogin } = given;
   if ((requiresLogin ?? senders ?? groups) === undefined) return undefined;
   const { address, acceptedSenders = [], acceptedGroups = [] } = found.mailbox;
-  mustWriteLevel(await context.register(), neededLevel.groupRights, `Cannot limit the senders of ${address}`);
   const settings = {
     ...(requiresLogin !== undefined && { requiresLogin: requiresLogin || null }),
     ...(senders && { acceptedSenders: await referencesTo(context, senders, acceptedSenders, 'mailbox') }),

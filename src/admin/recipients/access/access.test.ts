@@ -20,7 +20,7 @@ const brief = (rows: readonly Row[]): string[] => rows.map((row) => [row['Type']
 
 /** Anna, Bo and another customer's boss are in the first storage group, and the shared mailbox is in the second. */
 async function story() {
-  const world = hostingWorld(8);
+  const world = hostingWorld();
   const { cluster, first, hoster } = world;
   for (const Identity of [ANNA, BO, BOSS])
     await hoster('New-Mailbox', { Identity, StorageGroup: GROUP, Password: 'x' });
@@ -281,7 +281,7 @@ test('mailbox access: more forwardings than a page or a list holds: all pages ar
   assert.deepEqual([listed[1], listed.at(-2)], ['Redirect thief@far.test', 'Redirect 51 more']);
 });
 
-test('mailbox access: hosts that are silent or of the previous release: they are named, and a reset still succeeds', async () => {
+test('mailbox access: hosts or requests that get no response: they are named, and a reset still succeeds', async () => {
   const { cluster, warningsOf } = await compromised();
   const answerCopy = cluster.answerCopy.bind(cluster);
   const refuse = (isRefused: (group: string, method: string) => boolean, code: string): void => {
@@ -293,7 +293,7 @@ test('mailbox access: hosts that are silent or of the previous release: they are
   const warnings = await warningsOf('Get-MailboxAccess', { Identity: ANNA });
   for (const missing of [/the sessions of hub1/, /the rights of anna@own.test in mbx01\\Second/])
     assert.match(warnings, missing);
-  refuse((_, method) => /^mailbox-(access|grants)$/.test(method), 'UnknownMethod');
+  refuse((_, method) => /^mailbox-(access|grants)$/.test(method), 'TimedOut');
   assert.match(await warningsOf('Set-Mailbox', { Identity: ANNA, Password: 'y' }), /may stay in effect.*\n.*\(Phone\)/);
 });
 

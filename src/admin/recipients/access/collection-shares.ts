@@ -1,10 +1,4 @@
-/**
- * Exchange's folder permissions, for calendars and address books. The commands send a user's requests (dav/protocol.ts)
- * in the name of the mailbox's owner, so the same rules apply as in the webmail.
- */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { davMethods, SHARE_LEVELS, type Share, type Target } from '../../../dav/protocol.ts';
 import { collectionPath } from '../../../mail/collection-names.ts';
 import { SHARE_ROLES } from '../../../mail/share-levels.ts';
@@ -96,7 +90,6 @@ export async function findCollection(context: AdminContext, identity: string): P
 
 /** A collection is found by its display name, and by the last segment of its URL, which is unique. */
 export async function findCollections(context: AdminContext, identity: string): Promise<FoundCollection[]> {
-  mustWriteLevel(await context.register(), neededLevel.calendars, 'Cannot manage shares of calendars');
   const at = identity.search(/:[/\\]/);
   const { group, mailbox } = await findMailbox(context, at === -1 ? identity : identity.slice(0, at));
   const access = { user: { guid: mailbox.guid, address: mailbox.address }, owner: mailbox.guid };

@@ -54,8 +54,7 @@ export async function redirectTargets(
       }
     } catch (error) {
       if (!isProblem(error)) throw error;
-      if (error.code !== 'UnknownMethod')
-        context.reportProgress(`Not shown: the users' own forwardings in ${group}. ${error.message}`);
+      context.reportProgress(`Not shown: the users' own forwardings in ${group}. ${error.message}`);
     }
   };
   await Promise.all([...Map.groupBy(mailboxes, ({ group }) => group.name)].map(lookUp));

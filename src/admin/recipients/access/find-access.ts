@@ -1,7 +1,3 @@
-/** Collects the ways into and out of a mailbox from storage groups and front ends. Unreachable ones are reported. */
-
-import { neededLevel } from '../../../base/format-levels.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { type AccessEntry, reviewMethods } from '../../../copy-api/accounts/review-methods.ts';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { isInDomains } from '../../../mail/domains.ts';
@@ -104,7 +100,7 @@ export async function allAccess(context: AdminContext, found: FoundMailbox): Pro
 }
 
 async function memberships(context: AdminContext, { mailbox }: FoundMailbox): Promise<readonly AccessEntry[]> {
-  const names = await namesAsMember(context, mailbox);
+  const names = namesAsMember(mailbox);
   const groups = await listAll(context, async (_, [group]) =>
     group === undefined ? [] : await groupsWith(context, group, names),
   );
@@ -114,10 +110,6 @@ async function memberships(context: AdminContext, { mailbox }: FoundMailbox): Pr
 type HostSession = OpenSession & { readonly host: string };
 
 export async function openSessions(context: AdminContext, { mailbox }: FoundMailbox): Promise<readonly HostSession[]> {
-  if (formatLevelOf(await context.register()) < neededLevel.accounts) {
-    context.reportProgress(`Not shown: sessions, because they need format level ${neededLevel.accounts}.`);
-    return [];
-  }
   const hosts = await reachableWith(context, ['hub', 'access'], 'the sessions');
   const byHost = await askEachHost(context, hosts, openSessionsMethod, { guid: mailbox.guid });
   return [...byHost].flatMap(([host, sessions]) => sessions.map((session) => ({ ...session, host })));

@@ -1,8 +1,6 @@
 /** Exchange's mailbox permission FullAccess, which lets users open another mailbox with their own passwords. */
 
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { formatLevelOf, mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import type { Column, Row } from '../../command.ts';
@@ -61,7 +59,6 @@ export async function accessRows(context: AdminContext, identity: string): Promi
 /** Idempotent: existing rights are kept. Problem('ParameterInvalid' | 'OwnerHasAllRights' | 'TooManyDelegates') */
 export async function grantAccess(context: AdminContext, change: Change): Promise<Row> {
   const cannot = `Cannot grant access to ${change.Identity}`;
-  mustWriteLevel(await context.register(), neededLevel.mailboxAccess, cannot);
   const opened = await findOpened(context, change);
   const user = await findGrantee(context, change.User);
   const { guid, address, isShared } = user.mailbox;
@@ -108,7 +105,6 @@ async function findOpened(context: AdminContext, change: Change): Promise<FoundM
 }
 
 async function delegatesOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<readonly string[]> {
-  if (formatLevelOf(await context.register()) < neededLevel.mailboxAccess) return [];
   return await context.askActiveCopy(group.name, accessMethods.delegates, { address: mailbox.address });
 }
 

@@ -1,6 +1,3 @@
-/** The rights to open and send that a user has as a member of groups. */
-import { neededLevel } from '../../../base/format-levels.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import type { AccessEntry } from '../../../copy-api/accounts/review-methods.ts';
 import { referenceMethods, walkMemberships } from '../../../copy-api/recipients/reference-methods.ts';
 import type { AdminContext } from '../../context.ts';
@@ -14,7 +11,6 @@ export async function rightsThroughGroups(
   grantsTo: (guid: string) => Promise<readonly AccessEntry[]>,
 ): Promise<readonly AccessEntry[]> {
   const document = await context.register();
-  if (formatLevelOf(document) < neededLevel.groupRights) return [];
   const sources = storageGroupsOf(document).map(({ name }) => ({
     storageGroup: name,
     ask: (some: readonly string[]) => orUndefinedOnProblem(context.askActiveCopy(name, referenceMethods.parents, some)),

@@ -129,12 +129,12 @@ async function remaining(context: AdminContext, found: FoundMailbox): Promise<re
   } catch (error) {
     if (!isProblem(error)) throw error;
     context.reportProgress(`Warning: forwardings and rights of ${mailbox} may stay in effect. ${error.message}`);
-    return (await orUndefinedOnProblem(credentialsOnOlderHost(context, found))) ?? [];
+    return (await orUndefinedOnProblem(credentialsOf(context, found))) ?? [];
   }
 }
 
-/** A copy of the previous release can list only these. */
-async function credentialsOnOlderHost(context: AdminContext, found: FoundMailbox): Promise<readonly AccessEntry[]> {
+/** They need only the mailbox's own storage group, so they may be available when the full list is not. */
+async function credentialsOf(context: AdminContext, found: FoundMailbox): Promise<readonly AccessEntry[]> {
   const { address: mailbox } = found.mailbox;
   return [
     ...(await appPasswordsOf(context, found)).map(({ name }) => ({ type: 'AppPassword', mailbox, name }) as const),

@@ -1,8 +1,6 @@
 /** Exchange's GrantSendOnBehalfTo: who may put a mailbox's address in From, and is then named in Sender. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../../copy-api/accounts/mailbox-change.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import type { Column } from '../../command.ts';
@@ -32,7 +30,7 @@ type Given = z.output<z.ZodObject<ReturnType<typeof sendOnBehalfParameters>>> & 
 
 /**
  * Undefined if the list stays. As with Send As, the help desk grants the right only for shared mailboxes, and it ends
- * when the help desk converts one. Problem('FormatLevelTooLow' | 'MailboxNotFound' | 'PermissionNotFound' | …)
+ * when the help desk converts one. Problem('MailboxNotFound' | 'PermissionNotFound' | …)
  */
 export async function sendOnBehalfPart(
   context: AdminContext,
@@ -42,8 +40,6 @@ export async function sendOnBehalfPart(
 ): Promise<ChangeParts['sendOnBehalf']> {
   const { GrantSendOnBehalfTo: list, AddSendOnBehalfTo: more = [], RemoveSendOnBehalfTo: fewer = [] } = given;
   const cannot = `Cannot change who may send on behalf of ${address}`;
-  if (list !== undefined || more.length + fewer.length > 0)
-    mustWriteLevel(await context.register(), neededLevel.sendOnBehalf, cannot);
   const guidsOf = async (names: readonly string[]): Promise<string[]> => {
     const guids: string[] = [];
     // A removed user or group is known only by GUID.

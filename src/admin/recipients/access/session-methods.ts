@@ -26,7 +26,6 @@ export type OpenSession = Checked<typeof sessionSchema>;
 export const openSessionsMethod = defineMethod('open-sessions', {
   callers: commandHosts,
   timeoutMs: 2 * LAST_LOGINS_MS,
-  level: 8,
   request: v.strictObject({ guid: text(64) }),
   response: v.array(sessionSchema),
 });

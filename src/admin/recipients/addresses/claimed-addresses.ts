@@ -8,7 +8,6 @@ import type { AddressUse, Claim } from '../../../store/recipients/address-claims
 import type { AdminContext } from '../../context.ts';
 import { askEach } from '../../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../../objects.ts';
-import { mayLogIn } from '../mailboxes.ts';
 import { addressTaken, addressUnsure, cachedIn } from './cached-addresses.ts';
 
 export interface WantedAddresses {
@@ -23,10 +22,6 @@ interface Survey {
   readonly silent: { readonly group: StorageGroup; readonly problem: Problem }[];
   /** The storage groups that hold the claim. */
   readonly holders: StorageGroup[];
-  /**
-   * The storage groups of the previous release, which keep no claims and do not report mailboxes that have left them.
-   */
-  readonly earlier: string[];
 }
 
 /**
@@ -43,7 +38,7 @@ export async function withAddresses<T>(
   const possible = optional.filter((address) => isAccepted(context, address));
   const claim = { addresses: [...needed, ...possible], storageGroup: group.name };
   if (claim.addresses.length === 0) return await write([]);
-  const survey: Survey = { uses: [], silent: [], holders: [], earlier: [] };
+  const survey: Survey = { uses: [], silent: [], holders: [] };
   try {
     await claimEverywhere(context, claim, needed, survey);
     const obstacles = await obstaclesOf(context, claim, survey);
@@ -77,16 +72,9 @@ async function claimEverywhere(context: AdminContext, claim: Claim, needed: read
 }
 
 async function claimAt(context: AdminContext, group: StorageGroup, claim: Claim, survey: Survey): Promise<void> {
-  try {
-    const uses = await context.askActiveCopy(group.name, claimMethods.claim, claim);
-    survey.holders.push(group);
-    survey.uses.push(...uses.map((use) => ({ ...use, group })));
-  } catch (error) {
-    if (!isProblem(error, 'UnknownMethod')) throw error;
-    survey.earlier.push(group.name);
-    for (const address of group.name === claim.storageGroup ? [] : claim.addresses)
-      if ((await mayLogIn(context, group, address)) !== undefined) survey.uses.push({ address, state: 'taken', group });
-  }
+  const uses = await context.askActiveCopy(group.name, claimMethods.claim, claim);
+  survey.holders.push(group);
+  survey.uses.push(...uses.map((use) => ({ ...use, group })));
 }
 
 /** For each unavailable address, the reason why. */
@@ -108,7 +96,7 @@ async function obstaclesOf(context: AdminContext, claim: Claim, survey: Survey):
 }
 
 /** A mailbox is between two storage groups if the source has let it go and the target still expects it. */
-function obstacleOf(use: Survey['uses'][number], claim: Claim, { uses, silent, earlier }: Survey): Problem | undefined {
+function obstacleOf(use: Survey['uses'][number], claim: Claim, { uses, silent }: Survey): Problem | undefined {
   const { address, state, group, guid, storageGroup: other } = use;
   if (state === 'taken') return group.name === claim.storageGroup ? undefined : addressTaken(address, group);
   if (state === 'claimed') return beingTaken(address);
@@ -118,7 +106,7 @@ function obstacleOf(use: Survey['uses'][number], claim: Claim, { uses, silent, e
   const atSource = uses.find((each) => each.address === address && each.group.name === other);
   if (atSource?.state === 'taken') return addressTaken(address, atSource.group);
   const hasLeft = atSource?.state === 'left' && atSource.guid === guid && atSource.storageGroup === group.name;
-  if (!hasLeft && !earlier.includes(other ?? '')) return undefined;
+  if (!hasLeft) return undefined;
   return new Problem(
     'AddressTaken',
     `Cannot use ${address}: a mailbox that is being moved to ${group.identity} has it.`,

@@ -60,7 +60,7 @@ export const connectMailbox = declareCommand({
   },
 });
 
-/** Each move of a mailbox leaves a source, which a copy of an earlier version lists as removed. */
+/** Each move of a mailbox leaves a source, so several can have one GUID. */
 function latestOfEach(removed: readonly FoundRemoved[]): readonly FoundRemoved[] {
   const byAge = removed.toSorted((one, other) => one.mailbox.removedMs - other.mailbox.removedMs);
   return [...new Map(byAge.map((each) => [each.mailbox.guid, each])).values()];

@@ -5,7 +5,6 @@ import { declareCommand } from '../../command.ts';
 import { hostNamed } from '../../objects.ts';
 import { lineOfText, mailboxIdentity, name } from '../../parameters/schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
-import { jobTarget } from '../mailbox-requests.ts';
 import { findMailbox } from '../mailboxes.ts';
 
 const PATH_CHARACTERS = 1_000;
@@ -52,7 +51,8 @@ export const exportMailbox = declareCommand({
     if (host === null) throw temporaryProblem('NotActive', `Cannot export ${address}: no copy of it is active.`);
     const order = {
       storageGroup: group.name,
-      ...(await jobTarget(context, mailbox)),
+      address: mailbox.address,
+      guid: mailbox.guid,
       path,
       ...(format === 'Mbox' && { format }),
     };

@@ -63,7 +63,7 @@ export const getDistributionGroup = declareCommand({
 
 async function addressesOfMember(context: AdminContext, member: string): Promise<readonly string[]> {
   const [found] = await recipientsAt(context, [member]);
-  return found === undefined ? [member] : await namesAsMember(context, found.mailbox);
+  return found === undefined ? [member] : namesAsMember(found.mailbox);
 }
 
 /** Müller is found by muller. */

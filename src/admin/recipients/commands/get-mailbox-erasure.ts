@@ -1,8 +1,6 @@
 /** Get-MailboxErasure: the progress of Remove-Mailbox -Permanent on each copy, and what remains elsewhere. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { MAX_LISTED_ERASURES } from '../../../copy-api/mailboxes/retention-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { name } from '../../parameters/schemas.ts';
@@ -23,8 +21,7 @@ export const getMailboxErasure = declareCommand({
   table: ['Guid', 'StorageGroup', 'Location', 'Status', 'Until', 'Detail'],
   examples: [{ line: 'Get-MailboxErasure', what: 'Shows the progress of the latest erasures.' }],
   handler: async (context, { Identity: guid }) => {
-    const canErase = formatLevelOf(await context.register()) >= neededLevel.retention;
-    const rows = canErase ? await remainingData(context, guid?.toLowerCase() ?? null) : [];
+    const rows = await remainingData(context, guid?.toLowerCase() ?? null);
     if (rows.length > 0 || guid === undefined) return rows;
     throw new Problem(
       'MailboxNotFound',

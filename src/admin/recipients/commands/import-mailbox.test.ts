@@ -107,8 +107,6 @@ test('Import-Mailbox: a token in place of a password: goes to the old server; wh
 test('Import-Mailbox: -Mirror and the POP3 settings: reach the host, or are refused where they cannot work', async () => {
   const cluster = clusterWithPeople();
   const given = { Identity: 'anna', From: '/srv/anna', Mirror: true, Pop3UidlFormat: '%f' };
-  await assert.rejects(run(cluster, given), /need format level 8/);
-  cluster.formatLevel = 8;
   await assert.rejects(run(cluster, { ...given, Pop3UidlFormat: '%m' }), /%m is not supported/);
   await assert.rejects(run(cluster, { ...given, TargetFolder: 'Old' }), /no effect below a -TargetFolder/);
   await assert.rejects(run(cluster, { ...given, From: 'imaps://old.test', Password: 'p' }), /Import the files instead/);
@@ -190,7 +188,6 @@ function accountsAsked(cluster: FakeCluster) {
 
 test("Import-Mailbox -TenantId: the server decides the cloud, and no other server gets the application's login", async () => {
   const cluster = clusterWithPeople();
-  cluster.formatLevel = 9;
   const list = 'Email;Password;From\nanna@example.test;new;\nbo@example.test;old;imaps://old.test\n';
   await run(cluster, { FromCsv: list, ...APPLICATION });
   await run(cluster, { Identity: 'cy', From: 'imaps://Outlook.Office365.us', ...APPLICATION });
@@ -214,13 +211,10 @@ test("Import-Mailbox -TenantId: the server decides the cloud, and no other serve
     [{ ...client, From: 'imaps://old.test', OAuthTokenEndpoint: 'http://id.test/token' }, /not an https URL/],
   ] as const)
     await assert.rejects(run(cluster, { Identity: 'anna', ...parameters }), message);
-  cluster.formatLevel = 8;
-  await assert.rejects(run(cluster, { Identity: 'anna', ...APPLICATION }), { code: 'FormatLevelTooLow' });
 });
 
 test('Import-Mailbox -TenantId: a wrong secret: every user of the list fails, after only a few requests', async () => {
   const cluster = clusterWithPeople();
-  cluster.formatLevel = 9;
   cluster.onAskHost = () => {
     throw new Problem('ApplicationRefused', 'Wrong secret.');
   };
@@ -236,8 +230,6 @@ const importsOf = (cluster: FakeCluster) =>
 
 test('Import-Mailbox: a directory of Outlook files: each goes to the mailbox of its name, rooms first', async () => {
   const cluster = clusterWithPeople();
-  await assert.rejects(run(cluster, { From: '/srv/pst' }), { code: 'FormatLevelTooLow' });
-  cluster.formatLevel = 9;
   Object.assign(cluster.mailboxes[1] ?? {}, { isRoom: true });
   cluster.answers['site-files'] = ['Anna', 'nobody', 'bo@example.test'].map((user) => ({
     user,
@@ -260,7 +252,6 @@ test('Import-Mailbox -AddressCsv: names as Exchange and Active Directory export 
   const name = '/o=Firm, Inc./ou=Exchange Administrative Group (FYDIBOHF23SPDLT)/cn=Recipients/cn=anna';
   const addressesFrom = async (parameters: object) => {
     const cluster = clusterWithPeople();
-    cluster.formatLevel = 9;
     await run(cluster, { From: '/srv/anna.pst', ...parameters });
     return importsOf(cluster)[0]?.x500Addresses;
   };

@@ -1,8 +1,6 @@
 /** Import-Mailbox: imports old mail from files or another server into a mailbox. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { DEFAULT_UIDL_FORMAT } from '../../../mail/uidl-format.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -17,7 +15,6 @@ import { checkDerivable, type GivenLogin, type IdOptions, idOptions, mailSource 
 import { readPasswdAccounts } from '../imports/passwd-accounts.ts';
 import { hasUserVariables, pathWithUser, withUser } from '../imports/user-variables.ts';
 import { givenX500Addresses, type X500Address } from '../imports/x500-list.ts';
-import { jobTarget } from '../mailbox-requests.ts';
 import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mailboxes.ts';
 
 const PATH_CHARACTERS = 1_000;
@@ -138,7 +135,7 @@ export const importMailbox = declareCommand({
       throw incomplete('either -Identity or -FromCsv or -FromPasswdFile');
     if (given.Domain !== undefined && passwd === undefined) throw incomplete('-Domain only with -FromPasswdFile');
     const userPattern = given.User !== undefined && hasUserVariables(given.User) ? given.User : undefined;
-    const application = await applicationLogin(context, source, given);
+    const application = applicationLogin(source, given);
     const place = application?.server ?? source;
     const login = {
       user: userPattern === undefined ? given.User : undefined,
@@ -148,8 +145,8 @@ export const importMailbox = declareCommand({
       application,
       acceptsAnyCertificate: given.AcceptUntrustedCertificates,
     };
-    const ids = await idOptions(context, given);
-    const x500Addresses = await givenX500Addresses(context, { list, addressList: given.AddressCsv, place });
+    const ids = idOptions(given);
+    const x500Addresses = givenX500Addresses({ list, addressList: given.AddressCsv, place });
     const host = await hostNamed(context, given.Server);
     const target = { folder: given.TargetFolder ?? null, host, ids, x500Addresses };
     const text = list ?? passwd;
@@ -187,7 +184,6 @@ interface Target {
  */
 async function importSite(context: AdminContext, path: string, target: Target): Promise<readonly Row[]> {
   if (!path.startsWith('/') || hasUserVariables(path)) throw incomplete('-Identity and -From');
-  mustWriteLevel(await context.register(), neededLevel.outlookFiles, 'Cannot run Import-Mailbox without -Identity');
   const files = await context.askHost(target.host, transferMethods.siteFiles, { path });
   if (files.length === 0) throw incomplete(`-Identity, since ${path} has no .pst or .ost files`);
   const rooms = (await listAll(context, mailboxesIn)).filter(({ mailbox }) => mailbox.isRoom);
@@ -239,7 +235,7 @@ async function runImport(
   const order = {
     storageGroup: group.name,
     from,
-    target: { ...(await jobTarget(context, mailbox)), targetFolder: target.folder },
+    target: { address: mailbox.address, guid: mailbox.guid, targetFolder: target.folder },
     ids: target.ids,
     ...('path' in from && target.x500Addresses.length > 0 && { x500Addresses: target.x500Addresses }),
   };

@@ -19,8 +19,8 @@ hal|${SSHA}
 ANNA:{PLAIN}second
 `;
 
-async function story(formatLevel = 8) {
-  const world = hostingWorld(formatLevel);
+async function story() {
+  const world = hostingWorld();
   await world.first.migrate();
   // With one storage group, no mailbox needs placing.
   world.cluster.others = {};
@@ -131,20 +131,15 @@ test('New-Mailbox -FromCsv: only hex digits: they are passwords, and the warning
   assert.equal(credentialOf('anna'), `imported {PLAIN-MD5}${hex}`);
 });
 
-test('New-Mailbox -FromCsv: hashes in either column: they are imported from format level 8 on', async () => {
+test('New-Mailbox -FromCsv: hashes in either column: they are imported', async () => {
   const FromCsv = `Email;Password;PasswordHash;PasswordScheme
 anna@own.test;${MD5};;
 bo@own.test;;${SSHA.slice(6)};SSHA
 cy@own.test;secret;;
 di@own.test;;secret;`;
-  for (const level of [7, 8]) {
-    const { hoster, credentialOf, told } = await story(level);
-    await hoster('New-Mailbox', { FromCsv });
-    const hashes = level === 8 ? [`imported ${MD5}`, `imported ${SSHA}`] : [null, null];
-    assert.deepEqual(['anna', 'bo', 'cy', 'di'].map(credentialOf), [...hashes, '$hash$secret', null]);
-    assert.equal(/hashes need format level 8/.test(told()), level === 7);
-    await assert.rejects(hoster('Set-Mailbox', { Identity: 'cy@own.test', Password: SSHA }), /it is a password hash/);
-    if (level === 7)
-      await assert.rejects(hoster('New-Mailbox', { FromPasswdFile: USERS }), { code: 'FormatLevelTooLow' });
-  }
+  const { hoster, credentialOf } = await story();
+  await hoster('New-Mailbox', { FromCsv });
+  const hashes = [`imported ${MD5}`, `imported ${SSHA}`];
+  assert.deepEqual(['anna', 'bo', 'cy', 'di'].map(credentialOf), [...hashes, '$hash$secret', null]);
+  await assert.rejects(hoster('Set-Mailbox', { Identity: 'cy@own.test', Password: SSHA }), /it is a password hash/);
 });

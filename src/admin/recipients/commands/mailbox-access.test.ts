@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeBody } from '../../../base/wire/method.ts';
 import { handlersOver } from '../../../mailbox/testing/handlers.ts';
-import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../../store/testing/store-world.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster } from '../../testing/fake-cluster.ts';
@@ -10,12 +9,11 @@ import { FakeCluster } from '../../testing/fake-cluster.ts';
 const [ANNA, BO, INFO] = ['anna@example.test', 'bo@example.test', 'info@example.test'];
 
 /** The help desk's commands on a true store. */
-async function story(formatLevel = 7) {
+async function story() {
   const cluster = new FakeCluster();
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
+  const { store } = makeWorld();
   const handlers = handlersOver(store);
   const warnings: string[] = [];
-  cluster.register = async () => ({ ...cluster.document(), formatLevel });
   cluster.onProgress = (line) => void warnings.push(line);
   cluster.answerCopy = async (_group, method, body) =>
     JSON.parse(String(await handlers[method]?.(encodeBody(body), 'node1')) || '{}');
@@ -77,16 +75,6 @@ test('app passwords: shown once, listed by name, named when the password is rese
   await run('Set-Mailbox', { Identity: ANNA, RemovePassword: true });
   await run('New-AppPassword', { Identity: ANNA, Name: 'Scanner' });
   assert.match(warnings.join(), /works only once/);
-});
-
-test('mailbox access: below format level 7: changes name Set-ClusterVersion, and lists are empty', async () => {
-  const { run } = await story(6);
-  await assert.rejects(run('New-Mailbox', { Identity: INFO, Shared: true }), /Set-ClusterVersion/);
-  await assert.rejects(run('Set-Mailbox', { Identity: ANNA, Type: 'Shared' }), /Set-ClusterVersion/);
-  await assert.rejects(run('Add-MailboxPermission', { Identity: ANNA, User: BO }), /Set-ClusterVersion/);
-  await assert.rejects(run('New-AppPassword', { Identity: ANNA, Name: 'Phone' }), /Set-ClusterVersion/);
-  for (const command of ['Get-MailboxPermission', 'Get-AppPassword'])
-    assert.deepEqual(await run(command, { Identity: ANNA }), []);
 });
 
 test('passkeys: listed and revoked by the help desk, and a new password warns of them', async () => {

@@ -105,14 +105,9 @@ test('recoverable items: shown, and brought back by identity or all of them', as
   assert.deepEqual(cluster.asked.at(-1)?.body, { address: 'anna@example.test', items: null, folderName: null });
 });
 
-test('mailbox settings: each that is declared is a parameter and a column, and waits for its format level', async () => {
+test('mailbox settings: each that is declared is a parameter and a column', async () => {
   const cluster = clusterWith();
   const wish = { Identity: 'anna', ExternalRecipientsPerHour: '50', ExternalRecipientsPerDay: 'default' };
-  cluster.formatLevel = 6;
-  await assert.rejects(run(cluster, 'Set-Mailbox', wish), { code: 'FormatLevelTooLow' });
-  await run(cluster, 'Set-Mailbox', { Identity: 'anna', ExternalRecipientsPerDay: 'default' });
-  assert.ok(cluster.asked.every(({ method }) => !method.startsWith('set-')));
-  cluster.formatLevel = 7;
   await run(cluster, 'Set-Mailbox', wish);
   const settings = { recipientsPerHour: 50, recipientsPerDay: null };
   assert.deepEqual(cluster.asked.at(-1)?.body, { address: 'anna@example.test', settings });

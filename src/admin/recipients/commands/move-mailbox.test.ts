@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
 import { transferMethods } from '../../transfer-methods.ts';
@@ -8,8 +7,8 @@ import { transferMethods } from '../../transfer-methods.ts';
 const [ANNA, BO, CY] = ['anna@own.test', 'bo@own.test', 'cy@own.test'];
 
 /** Anna shares her inbox with Bo. `move` returns for each order that it gave whether that may separate them. */
-async function sharing(formatLevel: number) {
-  const { cluster, hoster, first } = hostingWorld(formatLevel);
+async function sharing() {
+  const { cluster, hoster, first } = hostingWorld();
   for (const address of [ANNA, BO, CY]) await hoster('New-Mailbox', { Identity: address, StorageGroup: GROUP });
   const [anna = 0, bo = 0] = [ANNA, BO].map((address) => first.mailboxByAddress(address)?.id);
   await first.settings.setRights(first.folderByName(anna, 'INBOX')?.id ?? 0, { granteeId: bo, rights: 'lr' });
@@ -24,15 +23,10 @@ async function sharing(formatLevel: number) {
 }
 
 test('Move-Mailbox: users who share a folder: -Force is needed only to separate them', async () => {
-  const { orders, move } = await sharing(neededLevel.grantedRights);
+  const { orders, move } = await sharing();
   await assert.rejects(move({ Identity: [CY, BO] }), { code: 'MailboxTied' });
   assert.deepEqual(orders(), []);
   assert.deepEqual(await move({ Identity: [BO], Force: true }), [true]);
   assert.deepEqual(await move({ Identity: [ANNA, BO] }), [true, true]);
   assert.deepEqual(await move({ SourceDatabase: GROUP }), [true, true, false]);
-});
-
-test('Move-Mailbox: below format level 8 a move ends the sharing: moving together does not imply -Force', async () => {
-  const { move } = await sharing(neededLevel.grantedRights - 1);
-  assert.deepEqual(await move({ Identity: [ANNA, BO] }), [false, false]);
 });

@@ -1,8 +1,6 @@
 /** Move-Mailbox: selects and validates the mailboxes. The target's host moves them (transfer/mailbox-moves.ts). */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { moveMethods } from '../../../copy-api/mailboxes/move-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -18,7 +16,7 @@ export const moveMailbox = declareCommand({
   name: 'Move-Mailbox',
   synopsis: 'Moves mailboxes to another storage group.',
   description:
-    "Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. It warns if the target's defaults change a mailbox's age limits. Shared folders work only within one storage group; a mailbox that would leave behind a user with whom it shares one is refused unless you use -Force. The rights are kept, and work again when both are in one storage group (format level 8; below it, every mailbox with shared folders needs -Force, which ends the sharing). If the command is interrupted, run it again. The source data is kept for 30 days; if the target loses the mailbox, Connect-Mailbox -MoveSource restores it.",
+    "Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. It warns if the target's defaults change a mailbox's age limits. Shared folders work only within one storage group; a mailbox that would leave behind a user with whom it shares one is refused unless you use -Force. The rights are kept, and work again when both are in one storage group. If the command is interrupted, run it again. The source data is kept for 30 days; if the target loses the mailbox, Connect-Mailbox -MoveSource restores it.",
   parameters: () =>
     z
       .strictObject({
@@ -116,11 +114,9 @@ async function findMoving(context: AdminContext, target: StorageGroup, identity:
 
 /**
  * By the GUID of each mailbox that shares folders: whether all its partners move too, so that the sharing only pauses.
- * Empty below the format level from which rights outlast a move.
  */
 async function movingTogether(context: AdminContext, moving: readonly FoundMailbox[]): Promise<Map<string, boolean>> {
   const together = new Map<string, boolean>();
-  if (formatLevelOf(await context.register()) < neededLevel.grantedRights) return together;
   const guids = new Set(moving.map(({ mailbox }) => mailbox.guid));
   for (const source of new Set(moving.map(({ group }) => group.name)))
     for (const { owner, user } of await context.askActiveCopy(source, moveMethods.ties, undefined))

@@ -44,9 +44,9 @@ test('names: no mailbox in use has an address or GUID: a display name or local p
   await hoster('New-Mailbox', { Identity: `${goneGuid}@own.test`, StorageGroup: GROUP });
   for (const name of ['nobody@rival.test', TEAM, GONE, goneGuid]) {
     await callMax(name);
-    // The group itself is found, but cannot have rights at this format level.
-    const code = name === TEAM ? 'FormatLevelTooLow' : 'MailboxNotFound';
-    await assert.rejects(hoster('Add-MailboxPermission', { Identity: INFO, User: name }), { code });
+    const granting = column('User', 'Add-MailboxPermission', { Identity: INFO, User: name });
+    if (name === TEAM) assert.deepEqual(await granting, [TEAM]);
+    else await assert.rejects(granting, { code: 'MailboxNotFound' });
   }
   await callMax('nobody@rival.test');
   await assert.rejects(hoster('Set-Mailbox', { Identity: INFO, ForwardingAddress: 'nobody@rival.test' }), {

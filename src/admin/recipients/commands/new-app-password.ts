@@ -1,7 +1,5 @@
 /** New-AppPassword: creates a password for one device, which is shown only once. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { mailboxIdentity, name } from '../../parameters/schemas.ts';
@@ -28,7 +26,6 @@ export const newAppPassword = declareCommand({
   examples: [{ line: 'New-AppPassword anna@example.test -Name Phone', what: "Creates a password for Anna's phone." }],
   handler: async (context, { Identity: identity, Name: device }) => {
     const document = await context.register();
-    mustWriteLevel(document, neededLevel.mailboxAccess, `Cannot create an app password for ${identity}`);
     const found = await findMailbox(context, identity);
     const { group, mailbox } = found;
     const { address } = mailbox;

@@ -1,8 +1,6 @@
 /** New-Mailbox: creates a mailbox, or those of a list, through the active copy and its log like any other change. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { isDefaultScheme } from '../../../mail/passwords/password-field.ts';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
@@ -83,8 +81,6 @@ export const newMailbox = declareCommand({
     if (list !== undefined) {
       if (address !== undefined || displayName !== '' || secret !== undefined || isShared) throw oneOrMany();
       const { StorageGroup: storageGroup, UpdatePasswords: updatesPasswords } = parameters;
-      if (updatesPasswords || parameters.FromPasswdFile !== undefined)
-        mustWriteLevel(await context.register(), neededLevel.importedHashes, 'Cannot import the passwords');
       const made = await makeMailboxes(context, list, { storageGroup, updatesPasswords });
       return made.map(({ group, mailbox }) => mailboxRow(group, mailbox));
     }

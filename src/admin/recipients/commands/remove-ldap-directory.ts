@@ -1,9 +1,10 @@
 /** Remove-LdapDirectory: stops looking up users in the LDAP directory. */
 import { z } from 'zod';
+import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { flag } from '../../parameters/schemas.ts';
-import { setDirectory, unbindMailbox } from '../sign-in/ldap-directory.ts';
+import { setDirectory } from '../sign-in/ldap-directory.ts';
 
 export const removeLdapDirectory = declareCommand({
   name: 'Remove-LdapDirectory',
@@ -22,6 +23,6 @@ export const removeLdapDirectory = declareCommand({
   handler: async (context, { ResetBindings: resets }) => {
     await setDirectory(context, null);
     for (const { name } of resets ? storageGroupsOf(await context.register()) : [])
-      await unbindMailbox(context, name, null);
+      await context.askActiveCopy(name, recipientMethods.unbindMailbox, { address: null });
   },
 });

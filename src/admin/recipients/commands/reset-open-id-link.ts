@@ -1,8 +1,6 @@
 /** Reset-OpenIdLink: decides again which account at the identity provider opens a mailbox. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { signInMethods } from '../../../copy-api/accounts/sign-in-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -31,7 +29,6 @@ export const resetOpenIdLink = declareCommand({
   change: { asks: true, describe: ({ Identity: identity }) => `Reset the OpenID link of ${identity}` },
   examples: [{ line: 'Reset-OpenIdLink anna@example.test', what: "Lets Anna's next login link her mailbox again." }],
   handler: async (context, { Identity: identity, Subject: subject = '' }) => {
-    mustWriteLevel(await context.register(), neededLevel.signIn, 'Cannot reset the OpenID link');
     const found = await findMailbox(context, identity);
     if (subject !== '') await mustBeFree(context, found, subject);
     await context.askActiveCopy(found.group.name, signInMethods.resetLink, { address: found.mailbox.address, subject });

@@ -1,7 +1,5 @@
 /** Reset-SecondFactor: helps a user who has lost both the authenticator app and the recovery codes. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { signInMethods } from '../../../copy-api/accounts/sign-in-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { mailboxIdentity } from '../../parameters/schemas.ts';
@@ -18,7 +16,6 @@ export const resetSecondFactor = declareCommand({
   change: { asks: true, describe: ({ Identity: identity }) => `Remove the second factor of ${identity}` },
   examples: [{ line: 'Reset-SecondFactor anna@example.test', what: 'Lets Anna log in after she has lost her phone.' }],
   handler: async (context, { Identity: identity }) => {
-    mustWriteLevel(await context.register(), neededLevel.signIn, 'Cannot reset the second factor');
     const { group, mailbox } = await findMailbox(context, identity);
     if (!(await context.askActiveCopy(group.name, signInMethods.resetFactor, { address: mailbox.address })))
       context.reportProgress(`${mailbox.address} has no second factor, so nothing was changed`);

@@ -4,10 +4,8 @@
  */
 
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { anyNode } from '../../archive/store-check.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -15,7 +13,6 @@ import { askEach } from '../../each-storage-group.ts';
 import { formatPosition, hostNamed, isCalled, storageGroupsOf } from '../../objects.ts';
 import { flag, lineOfText, name } from '../../parameters/schemas.ts';
 import { transferMethods } from '../../transfer-methods.ts';
-import { jobTarget } from '../mailbox-requests.ts';
 import { type FoundMailbox, findMailbox } from '../mailboxes.ts';
 import { warnOfErasure } from '../removal/erase-mailbox.ts';
 import { moveSourcesIn } from '../removal/removed-mailboxes.ts';
@@ -90,8 +87,8 @@ export const restoreMailbox = declareCommand({
     const { SourceMailbox: named } = parameters;
     const source = named === undefined ? { source: address, sourceGuid: guid } : { source: named };
     const elsewhere = from.sourceGroup === undefined ? { otherGroups: await otherGroupsOf(context, found) } : from;
-    const target = { ...(await jobTarget(context, found.mailbox)), targetFolder };
-    const skipsPurged = !parameters.IncludePurged && formatLevelOf(await context.register()) >= neededLevel.hiddenItems;
+    const target = { address, guid, targetFolder };
+    const skipsPurged = !parameters.IncludePurged;
     const order = { storageGroup: found.group.name, path, until, ...source, ...target, ...elsewhere, skipsPurged };
     // Only the nodes have to reach the archive.
     const wantsNode = path === null && parameters.Server === undefined;

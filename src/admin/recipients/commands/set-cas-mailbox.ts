@@ -1,7 +1,5 @@
 /** Set-CASMailbox: turns protocols on and off for one user. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import { protocolSettings } from '../../../settings/protocol-settings.ts';
 import { declareCommand } from '../../command.ts';
@@ -31,7 +29,6 @@ export const setCasMailbox = declareCommand({
     const cannot = `Cannot change the protocols of ${address}`;
     const settings = givenSettings(protocolSettings, given);
     if (Object.keys(settings).length === 0) throw nothingGiven(cannot, 'See Get-Help Set-CASMailbox');
-    mustWriteLevel(await context.register(), neededLevel.accountPolicy, cannot);
     await context.askActiveCopy(group.name, recipientMethods.setProtocols, { guid, address, settings });
   },
 });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Problem } from '../../../base/problem.ts';
 import { changeMailbox } from '../../../copy-api/accounts/mailbox-change.ts';
 import { GROUP } from '../../testing/fake-cluster.ts';
 import { hostingWorld } from '../../testing/hosting-world.ts';
@@ -114,22 +113,4 @@ test("Set-Mailbox: the mailbox goes to another customer while the command runs: 
   beforeChange(() => first.recipients.rename(id, { address: 'anna@rival.test' }));
   await assert.rejects(customer('Set-Mailbox', { Identity: ANNA, Password: 'new' }), { code: 'MailboxNotFound' });
   assert.equal(first.mailboxById(id)?.credential, '$hash$old');
-});
-
-test('Set-Mailbox: a copy of the previous release: it gets the parts one by one, with the same result', async () => {
-  const results = [];
-  for (const isPrevious of [false, true]) {
-    const { hoster, state, beforeChange } = await office();
-    if (isPrevious) beforeChange(() => Promise.reject(new Problem('UnknownMethod', 'It is not known.')));
-    const more = { Password: 'new', PrimarySmtpAddress: 'berg@own.test', ForwardingAddress: RIVAL };
-    await hoster('Set-Mailbox', {
-      ...VALID,
-      ...more,
-      ProhibitSendReceiveQuota: '200MB',
-      ExternalRecipientsPerDay: '9',
-    });
-    results.push(await state());
-  }
-  assert.deepEqual(results[1], results[0]);
-  assert.equal(results[0]?.shown[0]?.['ForwardingAddress'], RIVAL);
 });

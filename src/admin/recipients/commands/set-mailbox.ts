@@ -1,9 +1,7 @@
 /** Set-Mailbox: changes a mailbox's names, addresses, forwarding, limits, type, lock and password. */
 
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { formatLevelOf, mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { ChangeParts } from '../../../copy-api/accounts/mailbox-change.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import { limitSettings, mailboxSettings } from '../../../settings/mailbox-settings.ts';
@@ -141,7 +139,7 @@ export const setMailbox = declareCommand({
     const ageWarning = await conversionWarning(context, found, given.Type, givenSettings(mailboxSettings, given));
     const changed = await applyChange(context, found, parts);
     if (ageWarning !== undefined) context.reportProgress(ageWarning);
-    if (given.Type === 'Shared') await warnOfPrivateEvents(context, found);
+    if (given.Type === 'Shared') warnOfPrivateEvents(context, found);
     if (given.Type === 'Regular' && found.mailbox.isShared && role !== 'Server Administrator') {
       await endSendAs(context, changed);
       if (parts.sendOnBehalf)
@@ -156,8 +154,8 @@ export const setMailbox = declareCommand({
 });
 
 /** Nobody logs in to a shared mailbox, so its delegates take the owner's place (dav/service/context.ts). */
-async function warnOfPrivateEvents(context: AdminContext, { mailbox: before }: FoundMailbox): Promise<void> {
-  if ((before.isShared && !before.isRoom) || formatLevelOf(await context.register()) < neededLevel.calendars) return;
+function warnOfPrivateEvents(context: AdminContext, { mailbox: before }: FoundMailbox): void {
+  if (before.isShared && !before.isRoom) return;
   context.reportProgress(
     `Warning: users with full access to ${before.address} now see its private events in full. To keep them hidden, run Set-Mailbox with -Type ${before.isRoom ? 'Room' : 'Regular -AccountDisabled:true'}.`,
   );
@@ -170,7 +168,7 @@ interface GivenAccount {
   readonly RemovePassword: boolean;
 }
 
-/** Problem('MailboxIsShared' | 'FormatLevelTooLow') */
+/** Problem('MailboxIsShared') */
 async function accountParts(
   context: AdminContext,
   { mailbox }: FoundMailbox,
@@ -181,16 +179,6 @@ async function accountParts(
   const isShared = type === undefined ? mailbox.isShared === true : type !== 'Regular';
   if (secret !== undefined && isShared)
     throw new Problem('MailboxIsShared', `Cannot set a password: ${address} would be shared. Use -Type Regular.`);
-  const document = await context.register();
-  if (isLocked !== undefined)
-    mustWriteLevel(
-      document,
-      neededLevel.accounts,
-      `Cannot lock or unlock ${address}`,
-      'Until then, give it a new password.',
-    );
-  if (type !== undefined) mustWriteLevel(document, neededLevel.mailboxAccess, `Cannot change the type of ${address}`);
-  if (type === 'Room') mustWriteLevel(document, neededLevel.calendars, `Cannot convert ${address} to a room`);
   refuseHash(address, secret);
   await refuseShortPassword(context, address, secret);
   const credential = secret === undefined ? null : await context.loginCredential(secret);
@@ -201,7 +189,6 @@ async function accountParts(
   };
 }
 
-/** Problem('FormatLevelTooLow') */
 async function settingParts(
   context: AdminContext,
   { group, mailbox }: FoundMailbox,

@@ -1,8 +1,6 @@
 /** Set-OpenIdProvider: lets users log in to the web page through an identity provider. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { signInMethods } from '../../../copy-api/accounts/sign-in-methods.ts';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';
@@ -64,7 +62,6 @@ export const setOpenIdProvider = declareCommand({
   handler: async (context, given) => {
     if (Object.values(given).every((each) => each === undefined))
       throw nothingGiven(CANNOT, 'See Get-Help Set-OpenIdProvider');
-    mustWriteLevel(await context.register(), neededLevel[given.TrustAddress ? 'trustedAddresses' : 'signIn'], CANNOT);
     const before = await storedProvider(context);
     const {
       Issuer: issuer = before?.issuer,

@@ -1,8 +1,6 @@
 /** Set-OrganizationConfig: changes the settings for all accounts. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { setAccountPolicy } from '../../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { type AccountPolicy, accountPolicySettings } from '../../../settings/account-policy.ts';
 import { declareCommand } from '../../command.ts';
 import {
@@ -30,7 +28,6 @@ export const setOrganizationConfig = declareCommand({
     const cannot = 'Cannot change the account policy';
     const settings = givenSettings(accountPolicySettings, parameters) as Partial<AccountPolicy>;
     if (Object.keys(settings).length === 0) throw nothingGiven(cannot, 'See Get-Help Set-OrganizationConfig');
-    mustWriteLevel(await context.register(), neededLevel.accountPolicy, cannot);
     const allowed = allowedSettings(await context.register(), accountPolicySettings, settings, cannot);
     await context.changeRegister((document) => setAccountPolicy(document, allowed as Partial<AccountPolicy>));
     await untilSettingsApplied(context);

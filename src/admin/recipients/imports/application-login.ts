@@ -1,11 +1,8 @@
 /** The parameters of Import-Mailbox by which one registered application logs in to all mailboxes of a server. */
 import type { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { ClientCredentials } from '../../../mail/oauth/access-tokens.ts';
 import { MICROSOFT_CLOUDS, MICROSOFT_IMAP_HOST, parseTokenEndpoint } from '../../../mail/oauth/token-endpoints.ts';
-import type { AdminContext } from '../../context.ts';
 import { lineOfText, password, SECRET_FORMAT } from '../../parameters/schemas.ts';
 
 const CHARACTERS = 1_000;
@@ -43,12 +40,8 @@ export interface ApplicationLogin {
   readonly credentials: ClientCredentials;
 }
 
-/** Undefined if its parameters are not given. Problem('ParameterInvalid' | 'FormatLevelTooLow') */
-export async function applicationLogin(
-  context: AdminContext,
-  from: string | undefined,
-  given: Given,
-): Promise<ApplicationLogin | undefined> {
+/** Undefined if its parameters are not given. Problem('ParameterInvalid') */
+export function applicationLogin(from: string | undefined, given: Given): ApplicationLogin | undefined {
   const { TenantId: tenant, OAuthTokenEndpoint: endpoint, OAuthScope: scope } = given;
   const { OAuthClientId: clientId, OAuthClientSecret: clientSecret } = given;
   if ((tenant ?? endpoint ?? clientId ?? clientSecret ?? scope) === undefined) return undefined;
@@ -66,7 +59,6 @@ export async function applicationLogin(
     throw invalid(`with -TenantId, the server must be one of ${[...MICROSOFT_CLOUDS.keys()].join(', ')}`);
   const url = parseTokenEndpoint(endpoint ?? `https://${cloud?.loginHost}/${tenant}/oauth2/v2.0/token`);
   if (url === undefined) throw invalid('-OAuthTokenEndpoint is not an https URL without a login');
-  mustWriteLevel(await context.register(), neededLevel.applicationLogin, "Cannot import with an application's login");
   const credentials = { tokenEndpoint: url.href, clientId, clientSecret, scope: scope ?? cloud?.scope ?? null };
   return { server, credentials };
 }

@@ -1,10 +1,6 @@
-/** Parses the source of Import-Mailbox: a path on a host, or the address of an IMAP server. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import type { RequestOf } from '../../../base/wire/method.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../../mail/uidl-format.ts';
-import type { AdminContext } from '../../context.ts';
 import type { transferMethods } from '../../transfer-methods.ts';
 import { type ApplicationLogin, credentialsFor } from './application-login.ts';
 
@@ -62,8 +58,8 @@ interface GivenIds {
   readonly TargetFolder?: string | undefined;
 }
 
-/** Undefined if the defaults apply. Problem('ParameterInvalid' | 'FormatLevelTooLow') */
-export async function idOptions(context: AdminContext, given: GivenIds): Promise<IdOptions> {
+/** Undefined if the defaults apply. Problem('ParameterInvalid') */
+export function idOptions(given: GivenIds): IdOptions {
   const { Mirror: mirrors, Pop3UidlFormat: format, Pop3ReuseXUidl: reusesXUidl } = given;
   if (!mirrors && !reusesXUidl && format === undefined) return undefined;
   const names = '-Mirror, -Pop3UidlFormat and -Pop3ReuseXUidl';
@@ -71,9 +67,7 @@ export async function idOptions(context: AdminContext, given: GivenIds): Promise
     throw invalid(`${names} have no effect below a -TargetFolder, where no ids are kept`);
   const uidlFormat = format ?? DEFAULT_UIDL_FORMAT;
   parseUidlFormat(uidlFormat);
-  if (formatLevelOf(await context.register()) >= neededLevel.importedIds) return { uidlFormat, reusesXUidl, mirrors };
-  const state = `${names} need format level ${neededLevel.importedIds}`;
-  throw new Problem('FormatLevelTooLow', `Cannot run Import-Mailbox: ${state}. Run Set-ClusterVersion first.`);
+  return { uidlFormat, reusesXUidl, mirrors };
 }
 
 /**

@@ -1,9 +1,5 @@
-/** Reads the X.500 names of Exchange's recipients, with their mail addresses, from an exported list. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { parseAddress } from '../../../mail/address.ts';
-import type { AdminContext } from '../../context.ts';
 import { readTable, refuseList } from '../user-lists/csv-table.ts';
 import { ADDRESS_NAMES, addressAmong } from '../user-lists/user-list.ts';
 
@@ -42,16 +38,12 @@ interface GivenLists {
   readonly place: string | undefined;
 }
 
-/**
- * The entries of -AddressCsv come last, and so take precedence.
- * Problem('ListInvalid' | 'ParameterInvalid' | 'FormatLevelTooLow')
- */
-export async function givenX500Addresses(context: AdminContext, { list, addressList, place }: GivenLists) {
+/** The entries of -AddressCsv come last, and so take precedence. Problem('ListInvalid' | 'ParameterInvalid') */
+export function givenX500Addresses({ list, addressList, place }: GivenLists) {
   const ofUsers = list !== undefined && /\/o=/i.test(list) ? x500AddressesIn(list) : [];
   if (addressList === undefined) return ofUsers;
   if (/^imaps?:/i.test(place ?? ''))
     throw new Problem('ParameterInvalid', 'Cannot run Import-Mailbox: -AddressCsv is only for Outlook files. Omit it.');
-  mustWriteLevel(await context.register(), neededLevel.outlookFiles, 'Cannot use -AddressCsv');
   const found = x500AddressesIn(addressList);
   const fault =
     'no row has a mail address and an X.500 name. Export the columns PrimarySmtpAddress and LegacyExchangeDN';

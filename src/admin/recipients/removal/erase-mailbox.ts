@@ -1,8 +1,6 @@
 /** Remove-Mailbox -Permanent: finds every storage group that has, or has had, the mailbox, and erases it there. */
 import * as v from 'valibot';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { formatLevelOf, mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { mailboxGuid } from '../../../copy-api/copy-protocol.ts';
 import { retentionMethods } from '../../../copy-api/mailboxes/retention-methods.ts';
 import { foldedName } from '../../../copy-api/recipients/mailbox-names.ts';
@@ -14,7 +12,6 @@ import { mailboxesCalled, noMailbox, selectNamed } from '../mailboxes.ts';
 
 /** A name must mean exactly one mailbox, whether in use or removed. Problem('MailboxNotFound' | 'ParameterInvalid') */
 export async function guidToErase(context: AdminContext, identity: string): Promise<string> {
-  mustWriteLevel(await context.register(), neededLevel.retention, `Cannot erase ${identity}`);
   if (v.is(mailboxGuid, foldedName(identity))) return foldedName(identity);
   const live = selectNamed(await listAll(context, mailboxesCalled([identity]), false), identity);
   const removed = selectNamed(await listAll(context, removedMailboxesIn, false), identity);
@@ -63,7 +60,6 @@ export async function eraseMailbox(context: AdminContext, guid: string): Promise
 /** For a restore that has copied the mail of mailbox `guid` into `target`. */
 export async function warnOfErasure(context: AdminContext, guid: string, target: string): Promise<void> {
   const document = await context.register();
-  if (formatLevelOf(document) < neededLevel.retention) return;
   const { answers, silent } = await askEach(storageGroupsOf(document), ({ name }) =>
     context.askActiveCopy(name, retentionMethods.erasures, { guid }),
   );

@@ -1,7 +1,4 @@
-/** What the removal of a mailbox does about the meetings that its owner has organised, and about a room's bookings. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, temporaryProblem } from '../../../base/problem.ts';
-import { formatLevelOf, mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { davMethods } from '../../../dav/protocol.ts';
 import type { AdminContext } from '../../context.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
@@ -13,9 +10,6 @@ export async function leaveMeetings(
   cancels: boolean,
 ): Promise<string | undefined> {
   const { group, mailbox } = found;
-  const document = await context.register();
-  if (cancels) mustWriteLevel(document, neededLevel.meetingChecks, `Cannot cancel the meetings of ${mailbox.address}`);
-  if (formatLevelOf(document) < neededLevel.meetingChecks) return undefined;
   const access = { user: { guid: mailbox.guid, address: mailbox.address }, owner: mailbox.guid };
   if (cancels) await cancelMeetings(context, found, access);
   try {

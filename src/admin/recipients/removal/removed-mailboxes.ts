@@ -2,7 +2,7 @@
  * Mailboxes that are not in use: those that an administrator has removed, and what a move has left at its source. The
  * latter is an outdated copy of a mailbox that lives on elsewhere, under the same GUID.
  */
-import { isProblem, Problem } from '../../../base/problem.ts';
+import { Problem } from '../../../base/problem.ts';
 import type { RequestOf } from '../../../base/wire/method.ts';
 import { moveMethods } from '../../../copy-api/mailboxes/move-methods.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
@@ -15,33 +15,21 @@ import { type FoundRemoved, removedMailboxesIn } from '../mailbox-requests.ts';
 import { type FoundMailbox, listing, mailboxesCalled } from '../mailboxes.ts';
 
 export const moveSourcesIn = listing((context, { name }) =>
-  noneIfUnknown(context.askActiveCopy(name, moveMethods.departedMailboxes, undefined)),
+  context.askActiveCopy(name, moveMethods.departedMailboxes, undefined),
 );
 
 /** The mailboxes that have left their source for `target` and have not arrived, each with its source. */
 export async function unfinishedMovesTo(context: AdminContext, target: StorageGroup): Promise<FoundMailbox[]> {
   const groups = storageGroupsOf(await context.register());
   const found: FoundMailbox[] = [];
-  for (const { from, guid, address, displayName = '' } of await arrivingIn(context, target)) {
+  const arriving = await context.askActiveCopy(target.name, moveMethods.arrivingMailboxes, undefined);
+  for (const { from, guid, address, displayName = '' } of arriving) {
     const group = groups.find(({ name }) => name === from);
     if (group === undefined) continue;
     const { leftFor } = await context.askActiveCopy(from, moveMethods.departure, { guid });
     if (leftFor === target.name) found.push({ group, mailbox: { guid, address, displayName, createdMs: 0 } });
   }
   return found;
-}
-
-function arrivingIn(context: AdminContext, { name }: StorageGroup) {
-  return noneIfUnknown(context.askActiveCopy(name, moveMethods.arrivingMailboxes, undefined));
-}
-
-async function noneIfUnknown<T>(response: Promise<readonly T[]>): Promise<readonly T[]> {
-  try {
-    return await response;
-  } catch (error) {
-    if (isProblem(error, 'UnknownMethod')) return [];
-    throw error;
-  }
 }
 
 /** Problem('MailboxExists') */

@@ -1,7 +1,4 @@
-/** Shows a user's app passwords, each of which belongs to one device. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import type { ResponseOf } from '../../../base/wire/method.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import type { Column, Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -21,6 +18,5 @@ export function appPasswordRow({ mailbox }: FoundMailbox, listed: Listed[number]
 }
 
 export async function appPasswordsOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<Listed> {
-  if (formatLevelOf(await context.register()) < neededLevel.mailboxAccess) return [];
   return await context.askActiveCopy(group.name, accessMethods.appPasswords, { address: mailbox.address });
 }

@@ -1,5 +1,3 @@
-/** Reads the settings of the LDAP directory, and has a host query it. */
-import { isProblem } from '../../../base/problem.ts';
 import type { ResponseOf } from '../../../base/wire/method.ts';
 import { type DirectorySettings, settingsMethods } from '../../../copy-api/mailflow/settings-methods.ts';
 import type { AdminContext } from '../../context.ts';
@@ -8,15 +6,10 @@ import { askOrganisation } from '../../organisation.ts';
 
 export type DirectoryResponse = ResponseOf<typeof hostMethods.askDirectory>;
 
-/** Null if no directory is configured. A storage group whose copy runs an earlier version has none. */
+/** Null if no directory is configured. */
 export async function directorySettings(context: AdminContext): Promise<DirectorySettings | null> {
-  try {
-    const responses = await askOrganisation(context, settingsMethods.userDirectorySettings);
-    return responses.find(({ settings }) => settings !== null)?.settings ?? null;
-  } catch (error) {
-    if (!isProblem(error, 'UnknownMethod')) throw error;
-    return null;
-  }
+  const responses = await askOrganisation(context, settingsMethods.userDirectorySettings);
+  return responses.find(({ settings }) => settings !== null)?.settings ?? null;
 }
 
 /** Queries the directory from `host`. Without an address, it only tests the connection. Problem('Unreachable' | …) */

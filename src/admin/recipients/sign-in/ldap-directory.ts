@@ -3,9 +3,8 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { z } from 'zod';
-import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
+import { messageOf, Problem } from '../../../base/problem.ts';
 import { type DirectorySettings, settingsMethods } from '../../../copy-api/mailflow/settings-methods.ts';
-import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import type { Column, Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { quoted } from '../../objects.ts';
@@ -135,17 +134,4 @@ export function directoryRow({ authority, ...settings }: DirectorySettings): Row
     RequireTLS: settings.requiresTls,
     CertificateAuthority: authority === null ? null : authorityName(authority),
   };
-}
-
-/** With `address` null, unbinds all mailboxes of the storage group. A copy of an earlier version has bound none. */
-export async function unbindMailbox(
-  context: AdminContext,
-  storageGroup: string,
-  address: string | null,
-): Promise<void> {
-  try {
-    await context.askActiveCopy(storageGroup, recipientMethods.unbindMailbox, { address });
-  } catch (error) {
-    if (!isProblem(error, 'UnknownMethod')) throw error;
-  }
 }

@@ -25,11 +25,10 @@ export type LastLogin = Checked<typeof loginSchema>;
 /** The timeout with which a host queries each of its front ends. */
 export const LAST_LOGINS_MS = 1_000;
 
-/** Takes GUIDs and addresses, and responds in their order. A host of an earlier version knows addresses only. */
+/** Takes GUIDs and addresses, and responds in their order. */
 export const lastLoginsMethod = defineMethod('last-logins', {
   callers: commandHosts,
   timeoutMs: 2 * LAST_LOGINS_MS,
-  level: 7,
   request: v.array(v.string()),
   response: v.array(v.nullable(loginSchema)),
 });
@@ -43,7 +42,6 @@ export const RECENT_LOGINS = 20;
 export const recentLoginsMethod = defineMethod('recent-logins', {
   callers: ['access'],
   timeoutMs: 2 * LAST_LOGINS_MS,
-  level: 7,
   request: accountSchema,
   response: v.array(loginSchema),
 });

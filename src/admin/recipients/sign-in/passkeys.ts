@@ -1,7 +1,4 @@
-/** Shows the passkeys with which a user logs in to the self-service page. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import type { ResponseOf } from '../../../base/wire/method.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import type { AdminContext } from '../../context.ts';
 import type { FoundMailbox } from '../mailboxes.ts';
@@ -9,6 +6,5 @@ import type { FoundMailbox } from '../mailboxes.ts';
 type Listed = ResponseOf<typeof accessMethods.passkeys>;
 
 export async function passkeysOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<Listed> {
-  if (formatLevelOf(await context.register()) < neededLevel.selfService) return [];
   return await context.askActiveCopy(group.name, accessMethods.passkeys, { address: mailbox.address });
 }

@@ -41,7 +41,7 @@ function namesOf(mailbox: ListedMailbox): readonly string[] {
   return [mailbox.guid, ...addressesOf(mailbox)];
 }
 
-/** A login below format level 7 has only its address. One older than the mailbox is an earlier owner's. */
+/** An old record of a login has no GUID. If it is older than the mailbox, it is an earlier owner's. */
 function isLoginOf({ guid, createdMs }: ListedMailbox, login: LastLogin): boolean {
   return login.guid === undefined ? login.atMs >= createdMs : login.guid === guid;
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { temporaryProblem } from '../../../base/problem.ts';
 import { DAY_MS } from '../../../base/units.ts';
 import { call } from '../../../base/wire/method.ts';
@@ -12,7 +11,7 @@ const COUNT = 2_200;
 const addressOf = (number: number) => `u${String(number).padStart(5, '0')}@${number % 10 ? 'own' : 'rival'}.test`;
 
 test('user list: more users than a copy sends at once: filters and orders hold over all pages', async (t) => {
-  const { cluster, first, second, hoster, customer } = hostingWorld(HIGHEST_LEVEL);
+  const { cluster, first, second, hoster, customer } = hostingWorld();
   // FakeCluster would answer each request for a page from the complete list.
   const handlers = [handlersOver(first), handlersOver(second)];
   cluster.askActiveCopy = (group, method, request) => {

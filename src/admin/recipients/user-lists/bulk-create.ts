@@ -3,9 +3,7 @@
  * so a list can be run again after a failure or with new users.
  */
 
-import { neededLevel } from '../../../base/format-levels.ts';
 import { abbreviatedList, isProblem, Problem } from '../../../base/problem.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../../mail/address.ts';
@@ -30,7 +28,7 @@ import {
   mailboxesIn,
   mayLogIn,
 } from '../mailboxes.ts';
-import { refuseShortPasswords, updatePasswords, warnOfOpenAccounts, withoutHashes } from './import-passwords.ts';
+import { refuseShortPasswords, updatePasswords, warnOfOpenAccounts } from './import-passwords.ts';
 import { type ListedUser, refuseUserList, type UserList } from './user-list.ts';
 
 /** Each password hash occupies a processor. */
@@ -50,11 +48,9 @@ interface Plan extends Place {
  */
 export async function makeMailboxes(
   context: AdminContext,
-  list: UserList,
+  { people, unused, notes }: UserList,
   { storageGroup, updatesPasswords }: { storageGroup: string | undefined; updatesPasswords: boolean },
 ): Promise<readonly FoundMailbox[]> {
-  const takesHashes = formatLevelOf(await context.register()) >= neededLevel.importedHashes;
-  const { people, unused, notes } = takesHashes ? list : withoutHashes(list);
   if (context.caller.domains !== undefined && people.some((person) => person.storageGroup !== undefined))
     refuseUserList(['your role may not choose storage groups, so remove the column StorageGroup']);
   const plans = await planOf(context, people, storageGroup);

@@ -1,6 +1,3 @@
-/** What New-Mailbox does about the passwords of a list, other than storing those of new mailboxes. */
-import { neededLevel } from '../../../base/format-levels.ts';
-import { abbreviatedList } from '../../../base/problem.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import { passwordLength } from '../../../settings/account-policy.ts';
@@ -8,24 +5,12 @@ import type { AdminContext } from '../../context.ts';
 import type { StorageGroup } from '../../objects.ts';
 import type { ListedMailbox } from '../mailboxes.ts';
 import { minPasswordLength } from '../sign-in/minimum-length.ts';
-import { type ListedUser, refuseUserList, type UserList } from './user-list.ts';
+import { type ListedUser, refuseUserList } from './user-list.ts';
 
 interface Listed {
   readonly person: ListedUser;
   readonly group: StorageGroup;
   readonly known: ListedMailbox | undefined;
-}
-
-/** Front ends of an earlier version cannot check hashes, so such users are created without a password. */
-export function withoutHashes(list: UserList): UserList {
-  const isDropped = ({ password, isLocked }: ListedUser): boolean => typeof password === 'object' || isLocked === true;
-  const dropped = list.people.filter(isDropped).map(({ address }) => address);
-  if (dropped.length === 0) return list;
-  const people = list.people.map((each) =>
-    isDropped(each) ? { ...each, password: undefined, isLocked: false } : each,
-  );
-  const note = `no password is set for ${abbreviatedList(dropped, 3)}: hashes need format level ${neededLevel.importedHashes}. Run Set-ClusterVersion, then this command with -UpdatePasswords`;
-  return { ...list, people, notes: [...list.notes, note] };
 }
 
 /** The length of a hashed password is unknown, so only clear passwords are checked. Problem('ListInvalid') */

@@ -1,9 +1,7 @@
 /** Search-Mailbox: finds messages in one mailbox or all, and counts, exports or deletes them. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
-import { formatLevelOf, mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { MAX_CRITERION_CHARACTERS } from '../../../mail/limits.ts';
 import { foldForSearch } from '../../../mail/search/search-fold.ts';
 import { declareCommand } from '../../command.ts';
@@ -123,14 +121,13 @@ async function orderOf(context: AdminContext, given: Given): Promise<SearchOrder
   const scope = given.DeleteContent && (subject ?? text ?? from ?? messageId) === undefined && { isMailOnly: true };
   const criteria = { from, subject, messageId, text, ...periodOf(given.Start, given.End), ...scope };
   const document = await context.register();
-  mustWriteLevel(document, neededLevel.mailboxSearch, 'Cannot search mailboxes');
   const found = given.Identity === undefined ? undefined : await findEvenIfRemoved(context, given.Identity);
   return {
     storageGroups: storageGroupsOf(document).map((group) => group.name),
     only: found && { guid: found.mailbox.guid, storageGroup: found.group.name },
     criteria,
     deletes: given.DeleteContent,
-    isFinal: given.DeleteContent && formatLevelOf(document) >= neededLevel.hiddenItems,
+    isFinal: given.DeleteContent,
     maxRows: given.ResultSize,
   };
 }
