@@ -124,7 +124,8 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     ...(life.slowness > 1 ? { networks: ['Public'] } : {}),
     ...(bug === undefined ? {} : { ports: bug.ports }),
     ...(hasArchive ? { archive: planArchive(seed, life) } : {}),
-    ...(isUpdate ? { software: earlierSoftware } : planKeeper(planned, world, bug)),
+    ...(isUpdate ? { software: earlierSoftware } : {}),
+    ...planKeeper(planned, world, bug),
     ...(register === 'etcd' ? planEtcd(seed, world) : { movesVotes: movesVotes(seed, world) }),
   });
   if (truncation !== undefined) limitDisks(cluster);
@@ -134,7 +135,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const plan = options.only === undefined ? whole : { ...whole, faults: chosen(whole, options.only) };
   const held = new HeldDatabases(cluster);
   cluster.watch(...allCheckers(cluster), held);
-  const hasJmap = bug === undefined ? !isUpdate && !isSlow && drawsJmap(seed, planned.mode) : bug.hasJmap === true;
+  const hasJmap = bug === undefined ? !isSlow && drawsJmap(seed, planned.mode) : bug.hasJmap === true;
   const jmap = hasJmap ? new JmapClients(cluster, life.slowness) : undefined;
   let core: CoreOutcome | undefined;
   const inCore = world === undefined ? planCore(seed) : world.livesInCore === true;
@@ -182,8 +183,7 @@ function planFaults(cluster: SimulatedCluster, random: SeededRandom, sources: Fa
   const ofCluster = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
   if (bug !== undefined) return ofCluster;
   const whole = withFaultsOfStores(withFaultsOfKeeper(ofCluster, cluster), cluster, truncation?.isTight === true);
-  // An upgrade starts at a format level that has no maintenance.
-  if (update.length > 0 || hasFailedWithoutMaintenance(seed)) return whole;
+  if (hasFailedWithoutMaintenance(seed)) return whole;
   return withFaults(whole, planApart('node in maintenance', whole.durationMs, new SeededRandom(seed ^ 0x3a17)));
 }
 
