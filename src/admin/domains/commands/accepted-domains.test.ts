@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../../cluster/limits.ts';
 import type { Row } from '../../command.ts';
 import { mustCarryMail } from '../../mailflow/relay-domains.ts';
 import { execute } from '../../registry.ts';
@@ -9,11 +10,17 @@ async function run(cluster: FakeCluster, command: string, parameters: object = {
   return (await execute(cluster, { command, parameters: { ...parameters } }, 'Server Administrator')).rows;
 }
 
-test('accepted domains: added: every host hears of it, and nobody does while one is silent', async () => {
+test('accepted domains: too many for the register: every host hears of a new one, and nobody does while one is silent', async () => {
   const cluster = new FakeCluster();
+  const acceptedDomains = Array.from(
+    { length: MAX_ACCEPTED_DOMAINS_BYTES / 32 },
+    (_, index) => `${'d'.repeat(32)}${index}.test`,
+  );
+  cluster.answers['learn-description'] = { acceptedDomains, listsNetworks: false, faults: [] };
+  const changes = () => cluster.asked.filter(({ method }) => method !== 'learn-description');
   await run(cluster, 'Add-AcceptedDomain', { DomainName: 'example.org.' });
   assert.deepEqual(
-    cluster.asked.map(({ to, method, body }) => [to, method, body]),
+    changes().map(({ to, method, body }) => [to, method, body]),
     ['mbx01-node1', 'mbx01-node2', 'hub1'].map((host) => [
       host,
       'change-accepted-domains',
@@ -22,7 +29,7 @@ test('accepted domains: added: every host hears of it, and nobody does while one
   );
   cluster.silentHosts.add('mbx01-node2');
   await assert.rejects(run(cluster, 'Add-AcceptedDomain', { DomainName: 'example.net' }), { code: 'HostsSilent' });
-  assert.equal(cluster.asked.length, 3);
+  assert.equal(changes().length, 3);
 });
 
 test('accepted domains: what is no domain is refused by name; the name of Exchange leads to ours', async () => {
@@ -35,6 +42,7 @@ test('accepted domains: what is no domain is refused by name; the name of Exchan
 test('accepted domains: removed: not the default one, and not while somebody has an address in it', async () => {
   const cluster = new FakeCluster();
   cluster.acceptedDomains = ['example.test', 'bücher.test'];
+  cluster.described = { acceptedDomains: cluster.acceptedDomains };
   assert.deepEqual(
     (await run(cluster, 'Get-AcceptedDomain')).map((row) => [row['DomainName'], row['Default']]),
     [
@@ -52,7 +60,7 @@ test('accepted domains: removed: not the default one, and not while somebody has
   await assert.rejects(remove('bücher.test'), { message: /anna@xn--bcher-kva\.test would get no more mail/ });
   cluster.mailboxes.pop();
   await remove('xn--bcher-kva.test');
-  assert.deepEqual(cluster.asked.at(-1)?.body, { what: 'remove', domain: 'bücher.test' });
+  assert.deepEqual(cluster.document().acceptedDomains, ['example.test']);
 });
 
 test('accepted domains: an internal relay: only then a connector may be for it alone', async () => {

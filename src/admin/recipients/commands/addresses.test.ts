@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
 import type { Row } from '../../command.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster } from '../../testing/fake-cluster.ts';
@@ -46,6 +47,7 @@ test('addresses: two mailboxes of an earlier release that differ in the form alo
 
 test('postmaster: nobody reads its mail: the health check says so, until somebody is named or it has a password', async () => {
   const cluster = new FakeCluster();
+  cluster.copyAnswers[accessMethods.delegates.name] = [];
   const fault = async () => {
     const rows = await run(cluster, 'Test-ReplicationHealth', {});
     return rows.find((row) => row['Check'] === 'PostmasterMailbox')?.['Error'];

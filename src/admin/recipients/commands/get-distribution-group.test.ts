@@ -26,10 +26,10 @@ test('groups: a search and a page: sorted by name, with the number of all matche
   assert.deepEqual(await list({ Anr: 'alias1' }), ['sales of 1']);
 });
 
-test('groups: of a member: the copy is asked for all addresses of the member', async () => {
+test('groups: of a member: the copy is asked for all addresses and the GUID of the member', async () => {
   const { cluster, list } = clusterWithGroups();
   cluster.copyAnswers['groups-with'] = ['1'];
   assert.deepEqual(await list({ Member: 'Anna' }), ['sales of 1']);
   const { body } = cluster.asked.find(({ method }) => method === 'groups-with') ?? assert.fail();
-  assert.deepEqual(body, { members: ['anna@example.test', 'ab@example.test'] });
+  assert.deepEqual(body, { members: ['anna@example.test', 'ab@example.test', 'a anna@example.test'] });
 });

@@ -18,6 +18,7 @@ const NOBODY = { fault: null, isInvalid: false, found: null };
 function clusterWith(settings: object | null): FakeCluster {
   const cluster = new FakeCluster();
   cluster.copyAnswers['people-settings'] = { settings };
+  cluster.copyAnswers['settings-version'] = { version: 0, stamp: '' };
   cluster.answers['ask-directory'] = NOBODY;
   return cluster;
 }
@@ -107,5 +108,6 @@ test('LDAP directory: Get- and Test-: no password is shown; each front end says 
 test('LDAP directory: Remove-LdapDirectory: gone from every storage group', async () => {
   const cluster = clusterWith(SETTINGS);
   await run(cluster, 'Remove-LdapDirectory');
-  assert.deepEqual(cluster.asked.at(-1)?.body, { settings: null });
+  assert.deepEqual(cluster.asked.findLast(({ method }) => method === 'set-people-settings')?.body, { settings: null });
+  assert.equal(cluster.asked.at(-1)?.method, 'settle-organisation');
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeBody } from '../../../base/wire/method.ts';
+import { davMethods } from '../../../dav/protocol.ts';
 import { handlersOver } from '../../../mailbox/testing/handlers.ts';
 import { makeWorld } from '../../../store/testing/store-world.ts';
 import { execute } from '../../registry.ts';
@@ -16,7 +17,9 @@ async function story() {
   const warnings: string[] = [];
   cluster.onProgress = (line) => void warnings.push(line);
   cluster.answerCopy = async (_group, method, body) =>
-    JSON.parse(String(await handlers[method]?.(encodeBody(body), 'node1')) || '{}');
+    method === davMethods.announceRemoval.name
+      ? { meetings: 0 }
+      : JSON.parse(String(await handlers[method]?.(encodeBody(body), 'node1')) || '{}');
   const run = async (command: string, parameters: Record<string, unknown>) =>
     (await execute(cluster, { command, parameters }, 'Recipient Administrator')).rows;
   for (const Identity of [ANNA, BO]) await run('New-Mailbox', { Identity, Password: 'secret' });

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Problem } from '../../../base/problem.ts';
+import { addressIn, referenceTo } from '../../../mail/transit/recipient-reference.ts';
 import type { Row } from '../../command.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP } from '../../testing/fake-cluster.ts';
+
+const guidOf = (serial: number): string => String(serial).padStart(32, '0');
+const reference = (serial: number, address: string): string => referenceTo({ guid: guidOf(serial), address });
 
 async function run(
   cluster: FakeCluster,
@@ -15,7 +19,7 @@ async function run(
 
 function clusterWithAnna(): FakeCluster {
   const cluster = new FakeCluster();
-  const guid = '1'.padStart(32, '0');
+  const guid = guidOf(1);
   const otherAddresses = ['info@example.test'];
   cluster.mailboxes.push({ guid, address: 'anna@example.test', displayName: 'Anna', createdMs: 0, otherAddresses });
   return cluster;
@@ -170,11 +174,27 @@ class TwoGroups extends FakeCluster {
   override async answerCopy(storageGroup: string, method: string, body: object): Promise<unknown> {
     const isSecond = storageGroup === 'Second';
     if (isSecond && this.isDismounted) throw new Problem('NotActive', 'Cannot ask Second: it is dismounted.');
-    const facts = { guid: '2', displayName: 'Carla', createdMs: 0, otherAddresses: [] };
+    const facts = { guid: guidOf(2), displayName: 'Carla', createdMs: 0, otherAddresses: [] };
     if (isSecond && method === 'list-mailboxes') return [{ ...facts, address: 'carla@example.test' }];
-    if (isSecond && method === 'groups') return [{ ...facts, guid: '3', address: 'all@example.test', members: 1 }];
+    if (isSecond && method === 'groups')
+      return [{ ...facts, guid: guidOf(3), address: 'all@example.test', members: 1 }];
     if (isSecond && method === 'group-members') return this.members.map((address) => ({ address, isElsewhere: true }));
+    if (method === 'reference-targets')
+      return (body as string[]).map((each) => this.#targetsOf(isSecond, addressIn(each)));
     return super.answerCopy(storageGroup, method, body);
+  }
+
+  #targetsOf(isSecond: boolean, address: string) {
+    if (isSecond)
+      return (
+        { 'carla@example.test': { address, targets: [] }, 'all@example.test': { address, targets: this.members } }[
+          address
+        ] ?? null
+      );
+    const mailbox: { address: string; forwarding?: { to: string } } | undefined = this.mailboxes.find(
+      (each) => each.address === address,
+    );
+    return mailbox ? { address, targets: mailbox.forwarding ? [mailbox.forwarding.to] : [] } : null;
   }
 }
 
@@ -188,8 +208,8 @@ test('forwarding: to people and groups of another storage group: its copy is tol
   };
   const address = 'anna@example.test';
   const [carla, all] = ['carla@example.test', 'all@example.test'];
-  assert.deepEqual(await forward('Carla@Example.test'), { address, to: carla, elsewhere: [carla] });
-  assert.deepEqual(await forward('all'), { address, to: all, elsewhere: [all] });
+  assert.deepEqual(await forward('Carla@Example.test'), { address, to: carla, elsewhere: [reference(2, carla)] });
+  assert.deepEqual(await forward('all'), { address, to: all, elsewhere: [reference(3, all)] });
   cluster.members = [address];
   await assert.rejects(forward(all), { code: 'MailLoop' });
   const [member] = await run(cluster, 'Get-DistributionGroupMember', { Identity: 'all' });
@@ -215,7 +235,7 @@ test('forwarding: to people and groups of another storage group: its copy is tol
 
 test('forwarding and groups: somebody else closes the circle at the same moment: the change is taken back', async () => {
   const [anna, all] = ['anna@example.test', 'all@example.test'];
-  const facts = { guid: '1', address: anna, displayName: 'Anna', createdMs: 0 };
+  const facts = { guid: guidOf(1), address: anna, displayName: 'Anna', createdMs: 0 };
   class Raced extends TwoGroups {
     override answerCopy(storageGroup: string, method: string, body: object): Promise<unknown> {
       if (method === 'forward-mailbox') this.members = [anna];
@@ -226,7 +246,11 @@ test('forwarding and groups: somebody else closes the circle at the same moment:
   }
   for (const [command, parameters, undone] of [
     ['Set-Mailbox', { Identity: anna, ForwardingAddress: all }, { address: anna, to: null }],
-    ['Add-DistributionGroupMember', { Identity: all, Member: [anna] }, { address: all, added: [], removed: [anna] }],
+    [
+      'Add-DistributionGroupMember',
+      { Identity: all, Member: [anna] },
+      { address: all, added: [], removed: [reference(1, anna)] },
+    ],
   ] as const) {
     const cluster = new Raced();
     cluster.mailboxes.push({ ...facts });
