@@ -41,7 +41,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'forwarding targets are stored by address',
     breaks: ['receives'],
-    seed: 20,
+    seed: 809,
     plant: () => [targetsByAddress('mailbox')],
   },
   {
@@ -169,7 +169,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'a move leaves a kind of data behind',
     breaks: ['listing', 'reads'],
-    seed: 15,
+    seed: 40,
     plant: () => [
       intercept(moveMethods.describeMailbox, async (request, ask) => {
         const description = await ask(moveMethods.describeMailbox, request);
@@ -196,7 +196,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: 'an erasure leaves the source of an earlier move',
     breaks: ['erasure'],
-    seed: 15,
+    seed: 36,
     plant: () => [
       intercept(retentionMethods.erase, async (request, ask) => {
         if (request.isHome) await ask(retentionMethods.erase, request);
