@@ -94,7 +94,7 @@ function warningsAbout({ address: owner, isGroup, elsewhere }: ReferenceOwner): 
 }
 
 export function unresolvedWarning(owner: string, isGroup: boolean, address: string): string {
-  const state = `no recipient had ${address} at the upgrade to format level 8`;
+  const state = `no recipient had ${address} at the upgrade`;
   return isGroup
     ? `Warning: a member of ${owner} gets no mail: ${state}. Run Remove-DistributionGroupMember ${owner} -Member ${address}.`
     : `Warning: ${owner} keeps its mail instead of forwarding it: ${state}. Run Set-Mailbox ${owner} -ForwardingAddress with a new target, or none.`;
