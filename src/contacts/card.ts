@@ -13,8 +13,8 @@ export interface Card {
 const MEDIA = new Set(['PHOTO', 'LOGO', 'SOUND']);
 
 /** The Problem's code is the precondition of RFC 6352 6.3.2.1. */
-export function parseCard(text: string, maxBytes: number = contactLimits.cardBytes): Card {
-  if (Buffer.byteLength(text) > maxBytes) throw tooLarge(`${maxBytes} bytes`);
+export function parseCard(text: string): Card {
+  if (Buffer.byteLength(text) > contactLimits.cardBytes) throw tooLarge(`${contactLimits.cardBytes} bytes`);
   const lines = text
     .replace(/^\ufeff/, '')
     .replace(/\r\r?\n?/g, '\n')

@@ -1,5 +1,4 @@
 /** The calendar service of a copy's process. Its methods (protocol.ts) share the channels of the mail service. */
-import { neededLevel } from '../base/format-levels.ts';
 import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { handler, type Method, type MethodHandler } from '../base/wire/method.ts';
 import type { MailStore } from '../store/mail-store.ts';
@@ -40,12 +39,8 @@ export class DavService {
   async #handle(name: keyof DavMethods, request: unknown): Promise<unknown> {
     const { handlers } = await import('./handlers.ts');
     const served = this.#served;
-    if (served === undefined || served.store.formatLevel < neededLevel.calendars)
-      throw temporaryProblem(
-        'NotActive',
-        `Cannot serve calendars: this copy is not active, or its format level is below ${neededLevel.calendars}. ` +
-          'Try again, or check the level with Get-ClusterVersion.',
-      );
+    if (served === undefined)
+      throw temporaryProblem('NotActive', 'Cannot serve calendars: this copy is not active. Try again.');
     const { owner } = request as { readonly owner?: string };
     const ownerId = (): number | undefined => (owner ? served.store.recipients.withGuid(owner)?.id : 0);
     const wasHere = ownerId() !== undefined;

@@ -5,7 +5,6 @@
  * 'ObjectNameInvalid', 'SyncTokenInvalid', 'RoomBooked', and the store's (store/collections/collections.ts).
  */
 import * as v from 'valibot';
-import { neededLevel } from '../base/format-levels.ts';
 import { commandHosts } from '../base/wire/callers.ts';
 import { type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, mailAddress, matching, text } from '../base/wire/schemas.ts';
@@ -65,7 +64,7 @@ const listedCollection = v.object({
   access: accessLevel,
   /** It changes whenever an object does. */
   syncToken: v.string(),
-  /** The size that a contact may have. Absent: `contactLimits.textBytes`. */
+  /** In an address book, the size that a contact may have. */
   cardBytes: v.optional(count),
 });
 export type ListedCollection = Checked<typeof listedCollection>;
@@ -176,8 +175,7 @@ const publishedState = v.object({
 });
 export type PublishedState = Checked<typeof publishedState>;
 
-const common = { callers: commandHosts, timeoutMs: davLimits.callTimeoutMs, level: neededLevel.calendars } as const;
-const publishing = { ...common, level: neededLevel.publishedCalendars } as const;
+const common = { callers: commandHosts, timeoutMs: davLimits.callTimeoutMs } as const;
 
 export const davMethods = {
   /** A mailbox or group of the user's customer, by address. Null if there is none in this storage group. */
@@ -214,7 +212,6 @@ export const davMethods = {
   /** In the user's own mailbox. Null removes a property. */
   changePersonal: defineMethod('dav-change-personal', {
     ...common,
-    level: neededLevel.personalProperties,
     request: v.object({ ...access, subject: text(64), properties: v.record(v.string(), v.nullable(v.string())) }),
   }),
   deleteCollection: defineMethod('dav-delete-collection', { ...common, request: v.object({ ...target, ...attempt }) }),
@@ -226,10 +223,10 @@ export const davMethods = {
     request: v.object({ ...target, grantee: v.object({ ...share.entries, level: v.nullable(shareLevel) }) }),
   }),
   /** For the calendar's owner. Null if it is not published. */
-  publication: defineMethod('dav-publication', { ...publishing, request: v.object(target), response: publication }),
+  publication: defineMethod('dav-publication', { ...common, request: v.object(target), response: publication }),
   /** A null `change` unpublishes the calendar. A published calendar keeps its secret, unless `renews` is set. */
   publish: defineMethod('dav-publish', {
-    ...publishing,
+    ...common,
     request: v.object({
       ...target,
       change: v.nullable(v.object({ detail: publishedDetail, secret, renews: v.boolean() })),
@@ -239,7 +236,7 @@ export const davMethods = {
   }),
   /** For a subscriber, who has only the secret. Null if the secret gives access to no calendar. */
   publishedState: defineMethod('dav-published-state', {
-    ...publishing,
+    ...common,
     request: v.object({ owner: mailboxGuid, secret }),
     response: v.nullable(publishedState),
   }),
@@ -248,7 +245,7 @@ export const davMethods = {
    * that `publishedState` returned.
    */
   publishedPage: defineMethod('dav-published-page', {
-    ...publishing,
+    ...common,
     request: v.object({ owner: mailboxGuid, secret, detail: publishedDetail, after: count }),
     response: v.nullable(
       v.object({ events: v.array(v.object({ id: v.string(), text: v.string() })), next: v.nullable(count) }),
@@ -290,10 +287,7 @@ export const davMethods = {
       ...target,
       key: attempt.key,
       mayReplace: v.boolean(),
-      /**
-       * Only for an administrator's import: the answers in meetings count, and their rooms are booked. Copies of
-       * earlier versions ignore it.
-       */
+      /** Only for an administrator's import: the answers in meetings count, and their rooms are booked. */
       isMigration: v.optional(v.boolean()),
       texts: list(v.string(), davLimits.importedObjects),
     }),
@@ -371,7 +365,6 @@ export const davMethods = {
    */
   announceRemoval: defineMethod('dav-announce-removal', {
     ...common,
-    level: neededLevel.meetingChecks,
     request: v.object(access),
     response: v.object({ meetings: count }),
   }),
@@ -381,7 +374,6 @@ export const davMethods = {
    */
   cancelMeetings: defineMethod('dav-cancel-meetings', {
     ...common,
-    level: neededLevel.meetingChecks,
     request: v.object({ ...access, ...attempt }),
     response: v.object({ cancelled: count, isDone: v.boolean() }),
   }),

@@ -1,6 +1,5 @@
 /** The JMAP service of a copy's process. It serves front ends (core/protocol.ts) while the copy is active. */
 import { decode } from '../base/binary.ts';
-import { neededLevel } from '../base/format-levels.ts';
 import { messageOf, temporaryProblem } from '../base/problem.ts';
 import { handler, handlersOf, type MethodHandler } from '../base/wire/method.ts';
 import type { Channel } from '../base/wire/network.ts';
@@ -41,12 +40,8 @@ export class JmapService {
   /** The caller has checked that the channel comes from an access host. Problem('NotActive') */
   join(channel: Channel): void {
     const [activation, ports] = [this.#activation, this.#ports];
-    if (activation === undefined || activation.store.formatLevel < neededLevel.jmap)
-      throw temporaryProblem(
-        'NotActive',
-        `Cannot serve JMAP: this copy is not active, or its format level is below ${neededLevel.jmap}. ` +
-          'Try again, or check the level with Get-ClusterVersion.',
-      );
+    if (activation === undefined)
+      throw temporaryProblem('NotActive', 'Cannot serve JMAP: this copy is not active. Try again.');
     const frontEnd: Rpc = new Rpc(channel, {
       clock: ports.clock,
       handlers: handlersOf(

@@ -29,7 +29,6 @@ export type CopyStore = Pick<
   | 'arriving'
   | 'imported'
   | 'discovery'
-  | 'formatLevel'
   | 'mailboxById'
   | 'mailboxByAddress'
   | 'createMailbox'

@@ -48,7 +48,12 @@ test('copy service: mailboxes and passwords: made, found, changed', async () => 
   });
   await ask(recipientMethods.setCredential.name, { address: 'NEW@example.com', credential: 'other' });
   assert.deepEqual(await ask(mailMethods.credential.name, { address: 'new@example.com' }), {
-    found: { mailboxId: 2, address: 'new@example.com', phc: 'other' },
+    found: {
+      mailboxId: 2,
+      address: 'new@example.com',
+      phc: 'other',
+      access: { guid: '2'.padStart(32, '0'), isShared: false, appPasswords: [], isOpen: false, generation: 0 },
+    },
   });
   assert.deepEqual(await ask(mailMethods.credential.name, { address: 'nobody@example.com' }), { found: null });
   const code = (expected: string) => (error: unknown) => isProblem(error, expected);

@@ -5,7 +5,7 @@
 
 import { decode } from '../base/binary.ts';
 import type { Clock } from '../base/clock.ts';
-import { isProblem, Problem } from '../base/problem.ts';
+import { Problem } from '../base/problem.ts';
 import { call, type Method } from '../base/wire/method.ts';
 import type { Network } from '../base/wire/network.ts';
 import { Rpc } from '../base/wire/rpc.ts';
@@ -57,22 +57,14 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
     call(rpc, method, body, responseTimeoutMs + transferTimeMs(rpc, body.length));
   return {
     deliver: async (delivery) => decodeDeliveryResults(await ask(mailMethods.deliver, encodeDelivery(delivery))),
-    put: async ({ guid, address, folderName, properties }, { returnId, ...message }) => {
+    put: async ({ guid, folderName, properties }, { returnId, ...message }) => {
       const collection = collectionOf(folderName);
       if (collection !== undefined && properties) {
         const request = { address: guid, collection, properties: JSON.parse(properties) as CollectionProperties };
         await call(rpc, messageMethods.restoreObjects, { ...request, objects: [] }, responseTimeoutMs);
       }
-      const send = (name: string) =>
-        ask(
-          messageMethods.returnMessage,
-          Buffer.concat([returnId, encodeImport({ address: name, folderName, messages: [message] })]),
-        );
-      await send(guid).catch((error: unknown) => {
-        // Only a copy of the previous release responds to a GUID with MailboxNotFound, so retry with the address.
-        if (!isProblem(error, 'MailboxNotFound')) throw error;
-        return send(address);
-      });
+      const encoded = encodeImport({ address: guid, folderName, messages: [message] });
+      await ask(messageMethods.returnMessage, Buffer.concat([returnId, encoded]));
     },
     renewUidValidity: ({ guid, folderName }) =>
       call(rpc, messageMethods.renewUidValidity, { address: guid, folderName }, responseTimeoutMs),

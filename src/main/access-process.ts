@@ -8,7 +8,6 @@ import type { ClusterOverview } from '../admin/monitoring/cluster-overview.ts';
 import { isServingMail } from '../admin/monitoring/host-checks.ts';
 import { LiveOverviews } from '../admin/monitoring/live-overviews.ts';
 import type { AdminResponse } from '../admin/registry.ts';
-import { FIRST_LEVEL } from '../base/format-levels.ts';
 import { encodeBody } from '../base/wire/method.ts';
 import { domainCertificates } from '../platform/certificates/domain-certificates.ts';
 import { hostFiles } from '../platform/config/cluster-files.ts';
@@ -93,7 +92,6 @@ export async function runAccess(dataFolder: string): Promise<void> {
  */
 async function startFronts(parts: RoleParts, dataFolder: string, onChange: () => void) {
   const { config, clients, logger, copies, groups, certificate, loginsBy } = parts;
-  const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   const shared: Omit<FrontOptions, 'protocol' | 'listeners' | 'limits' | 'verify'> = {
     certificate,
     allowPlaintextLogin: config.allowPlaintextLogin,
@@ -101,7 +99,6 @@ async function startFronts(parts: RoleParts, dataFolder: string, onChange: () =>
     network: copies,
     clock: machineClock,
     logger,
-    formatLevel: () => written().level,
     prepare: (server) => parts.proxied.before(server),
   };
   const imap = await startFront({

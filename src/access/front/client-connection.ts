@@ -23,7 +23,6 @@ export interface ClientConnectionOptions extends RelayParts {
   readonly implicitTls: boolean;
   readonly secureContext: tls.SecureContext;
   readonly allowPlaintextLogin: boolean;
-  readonly formatLevel?: () => number;
   readonly verify: Logins;
   readonly finders: readonly CopyFinder[];
 }
@@ -56,7 +55,6 @@ export class ClientConnection {
       startTls: !implicitTls,
       allowPlaintext: allowPlaintextLogin,
       offersScram: () => verify.scram?.isOffered() === true,
-      formatLevel: options.formatLevel?.(),
     });
     this.#cancelLoginTimeout = clock.after(connectionLimits.loginTimeoutMs, () => {
       // The client may have sent half a command, but no response is in progress.

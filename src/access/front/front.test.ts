@@ -330,18 +330,6 @@ test('imap front: the copy falls silent and another takes over: the client does 
   await story.stop();
 });
 
-test('imap front: a copy of an earlier version: each session has a connection of its own', async () => {
-  const story = await new FrontStory().start();
-  story.copies.knowsLanes = false;
-  await story.activate('node1');
-  const [first, second] = [await story.loggedIn(), await story.loggedIn()];
-  first.joined.channel.close('logout');
-  await first.client.untilEnd();
-  second.joined.channel.send(Buffer.from('a1 OK done\r\n'));
-  await second.client.until(() => second.client.heard.endsWith('a1 OK done\r\n'));
-  await story.stop();
-});
-
 test('imap front: the session ends: its last words reach the client before the end', async () => {
   const story = await new FrontStory().start();
   await story.activate('node1');

@@ -35,9 +35,8 @@ export interface FrontOptions {
   readonly network: Network;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** `limits` and the cluster's `formatLevel` are read for each new connection. */
+  /** Read for each new connection. */
   readonly limits: () => ConnectionLimits;
-  readonly formatLevel?: () => number;
   /** Called with each server before it listens. */
   readonly prepare?: (server: net.Server) => void;
 }

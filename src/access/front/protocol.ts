@@ -17,8 +17,6 @@ export interface GreetingOptions {
   /** Accepts passwords without TLS, for loopback only. */
   readonly allowPlaintext: boolean;
   readonly offersScram?: () => boolean;
-  /** The cluster's format level; the first level by default. */
-  readonly formatLevel?: number | undefined;
 }
 
 export interface LoginHandover {

@@ -45,7 +45,7 @@ export interface RelayOptions extends RelayParts {
   readonly client: RelayedClient;
   readonly finder: CopyFinder;
   readonly mailboxId: number;
-  /** The mailbox's GUID. Absent below format level 7. */
+  /** The mailbox's GUID. */
   readonly guid?: string | undefined;
   /** Whether the user has opened another user's mailbox. */
   readonly isDelegate?: boolean;

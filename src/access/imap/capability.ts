@@ -1,20 +1,15 @@
 /** The capabilities that the server advertises. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { appendLimitBytes } from '../limits.ts';
 import type { SessionContext } from './session-context.ts';
 
 const ALWAYS = ['IMAP4rev1', 'LITERAL+', 'ID'];
 
 /** Without TLS, LOGINDISABLED tells the client not to send its password (RFC 3501 6.2.3, 7.2.1). */
-export function capabilitiesBeforeLogin(
-  state: { startTls: boolean; login: boolean; scram: boolean },
-  formatLevel: number,
-): string {
-  // A client that supports only IMAP4rev2 looks for it in the greeting.
-  const rev2 = formatLevel >= neededLevel.imapExtensions ? ['IMAP4rev2'] : [];
+export function capabilitiesBeforeLogin(state: { startTls: boolean; login: boolean; scram: boolean }): string {
   const methods = ['AUTH=PLAIN', ...(state.scram ? ['AUTH=SCRAM-SHA-256'] : [])];
   const login = state.login ? ['SASL-IR', ...methods] : ['LOGINDISABLED'];
-  return [...ALWAYS, ...rev2, ...(state.startTls ? ['STARTTLS'] : []), ...login].join(' ');
+  // A client that supports only IMAP4rev2 looks for it in the greeting.
+  return [...ALWAYS, 'IMAP4rev2', ...(state.startTls ? ['STARTTLS'] : []), ...login].join(' ');
 }
 
 const AFTER_LOGIN = [
@@ -41,9 +36,6 @@ const AFTER_LOGIN = [
   'QUOTA=RES-MESSAGE',
   'METADATA', // RFC 5464
   `APPENDLIMIT=${appendLimitBytes}`, // RFC 7889
-].join(' ');
-
-const SEARCH_EXTENSIONS = [
   'SEARCHRES', // RFC 5182
   'WITHIN', // RFC 5032
   'SORT', // RFC 5256
@@ -52,10 +44,6 @@ const SEARCH_EXTENSIONS = [
   'SORT=DISPLAY', // RFC 5957
   'ESORT', // RFC 5267
   'PREVIEW', // RFC 8970
-].join(' ');
-
-/** Earlier versions lack these, and such a copy may become active until the format level is raised. */
-const FROM_LEVEL = [
   'IMAP4rev2', // RFC 9051
   'UTF8=ACCEPT', // RFC 9755
   'BINARY', // RFC 3516
@@ -63,15 +51,9 @@ const FROM_LEVEL = [
   'SAVEDATE', // RFC 8514
   'NOTIFY', // RFC 5465
   'CREATE-SPECIAL-USE', // RFC 6154
-];
+].join(' ');
 
-export function capabilitiesAfterLogin({ store, frontCompresses }: SessionContext): string {
-  const names = [AFTER_LOGIN];
-  if (store.formatLevel >= neededLevel.searchExtensions) names.push(SEARCH_EXTENSIONS);
-  if (store.formatLevel >= neededLevel.imapExtensions) {
-    names.push(...FROM_LEVEL);
-    if (frontCompresses) names.push('COMPRESS=DEFLATE'); // RFC 4978
-  }
-  if (store.messageIdentities.isOffered) names.push('OBJECTID'); // RFC 8474
-  return names.join(' ');
+export function capabilitiesAfterLogin({ frontCompresses }: SessionContext): string {
+  const compress = frontCompresses ? ['COMPRESS=DEFLATE'] : []; // RFC 4978
+  return [AFTER_LOGIN, ...compress, 'OBJECTID'].join(' '); // RFC 8474
 }

@@ -1,5 +1,4 @@
 /** How an IMAP command is defined. Each command has a file in commands/, and dispatch.ts lists them. */
-import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import type { SessionLimits } from '../limits.ts';
 import type { SessionContext } from './session-context.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
@@ -17,8 +16,6 @@ export type Announcement = 'all' | 'withoutExpunge' | 'nothing';
 
 export interface CommandDefinition {
   readonly name: string;
-  /** Below this format level the command is unknown, because a copy of an earlier version may become active. */
-  readonly level: number;
   readonly needsSelected: boolean;
   readonly announcement: Announcement;
   /** Parses all arguments or throws ImapSyntaxError. The returned function executes the command. */
@@ -30,7 +27,6 @@ export interface CommandDefinition {
 
 interface CommandParts<Arguments> {
   readonly name: string;
-  readonly level?: number;
   readonly needsSelected?: boolean;
   readonly announcement?: Announcement;
   readonly parse: (args: ArgumentReader, limits: SessionLimits) => Arguments;
@@ -42,7 +38,6 @@ interface CommandParts<Arguments> {
 export function defineCommand<Arguments>(parts: CommandParts<Arguments>): CommandDefinition {
   return {
     name: parts.name,
-    level: parts.level ?? FIRST_LEVEL,
     needsSelected: parts.needsSelected ?? false,
     announcement: parts.announcement ?? 'all',
     prepare: (args, limits) => {

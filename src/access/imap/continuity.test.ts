@@ -5,7 +5,7 @@ import type { ReportedResumeState } from './resume-state.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
 
 test('continuity: a command was done and is forgotten, and the next copy dies too: the third does not do it again', async () => {
-  const world = await makeWorld({ formatLevel: 5 });
+  const world = await makeWorld();
   const told: ReportedResumeState[] = [];
   const options = { connectionId: Buffer.alloc(16, 3), onRest: (state: ReportedResumeState) => told.push(state) };
   const first = new Client(world, options);
@@ -28,7 +28,7 @@ test('continuity: a command was done and is forgotten, and the next copy dies to
 });
 
 test('continuity: the next copy takes no change when it hears an APPEND again: the client hears BYE, and not NO', async () => {
-  const world = await makeWorld({ formatLevel: 5 });
+  const world = await makeWorld();
   const told: ReportedResumeState[] = [];
   const options = { connectionId: Buffer.alloc(16, 3), onRest: (state: ReportedResumeState) => told.push(state) };
   await new Client(world, options).say('a NOOP');

@@ -16,18 +16,18 @@ interface Snapshot extends Pick<SessionContext, 'enabled' | 'selected' | 'notifi
 
 export class Continuity {
   readonly #store: MailQueries;
-  readonly #connectionId: Buffer | undefined;
+  readonly #connectionId: Buffer;
   readonly #input: { readonly pendingBytes: number };
   #receivedBytes = 0;
   /** The input position and LSN at which this session was resumed. */
-  #before: ImapResumeState['commands'];
+  #before: ImapResumeState['commands'] = { position: 0, lsn: 0 };
   #repeatedBytes = 0;
   /** The previous copy has already sent the continuation request for this many literals. */
   #invited = 0;
   /** The state that the front end holds. Output without a state clears it. */
   #reportedState: ReportedResumeState | undefined;
 
-  constructor(store: MailQueries, connectionId: Buffer | undefined, input: { readonly pendingBytes: number }) {
+  constructor(store: MailQueries, connectionId: Buffer, input: { readonly pendingBytes: number }) {
     this.#store = store;
     this.#connectionId = connectionId;
     this.#input = input;
@@ -54,11 +54,9 @@ export class Continuity {
   }
 
   /** The current command's key, derived from the connection and the command's position in its input. */
-  get once(): IdempotencyKey | undefined {
-    if (this.#connectionId === undefined || this.#store.commandsRecordedAt === undefined) return undefined;
+  get once(): IdempotencyKey {
     const id = commandId(this.#connectionId, this.#position);
-    if (!this.isReplayed) return { id };
-    return this.#before && { id, saidSinceLsn: this.#before.lsn };
+    return this.isReplayed ? { id, saidSinceLsn: this.#before.lsn } : { id };
   }
 
   /** Undefined if the selected folder's state cannot be resumed. */
@@ -66,15 +64,14 @@ export class Continuity {
     const notify = notifier.resumeState();
     const folder = selected?.resumeState();
     if (selected !== undefined && folder === undefined) return undefined;
-    const notedAt = this.#connectionId && this.#store.commandsRecordedAt;
     // Commands that are still to be replayed may have been executed at any time since the earlier state's LSN.
-    const lsn = notedAt !== undefined && this.hasMoreToReplay ? this.#before?.lsn : notedAt;
+    const lsn = this.hasMoreToReplay ? this.#before.lsn : (this.#store.commandsRecordedAt ?? 0);
     return {
       ...enabled,
       idleTag: idleTag ?? null,
       folder: folder ?? null,
       ...(notify !== undefined && { notify }),
-      ...(lsn !== undefined && { commands: { position: this.#position, lsn } }),
+      commands: { position: this.#position, lsn },
       ...(this.#invited > 0 && { invited: this.#invited }),
       heardBytes: this.#consumedBytes,
     };
@@ -102,7 +99,7 @@ export class Continuity {
   }
 
   get #position(): number {
-    return (this.#before?.position ?? 0) + this.#consumedBytes;
+    return this.#before.position + this.#consumedBytes;
   }
 
   /** Includes the command that is being executed. */

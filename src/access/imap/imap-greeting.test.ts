@@ -24,7 +24,7 @@ function say(options: GreetingOptions, text: string): string {
 
 test('greeting: without TLS: no login is announced and none is taken', () => {
   const greeting = told(new ImapGreeting(plain).greet());
-  assert.equal(greeting, '* OK [CAPABILITY IMAP4rev1 LITERAL+ ID STARTTLS LOGINDISABLED] Holdfast ready\r\n');
+  assert.equal(greeting, '* OK [CAPABILITY IMAP4rev1 LITERAL+ ID IMAP4rev2 STARTTLS LOGINDISABLED] Holdfast ready\r\n');
   for (const login of ['a LOGIN u p', 'a AUTHENTICATE PLAIN', 'a AUTHENTICATE PLAIN AHUAcA==']) {
     assert.equal(say(plain, `${login}\r\n`), 'a NO [PRIVACYREQUIRED] Passwords need TLS\r\n');
   }
@@ -34,7 +34,7 @@ test('greeting: without TLS: no login is announced and none is taken', () => {
 test('greeting: CAPABILITY, NOOP, ID, LOGOUT: answered', () => {
   assert.equal(
     say(tls, 'a CAPABILITY\r\nb NOOP\r\nc ID ("name" "x" "version" NIL)\r\nd ID NIL\r\ne LOGOUT\r\nf NOOP\r\n'),
-    '* CAPABILITY IMAP4rev1 LITERAL+ ID SASL-IR AUTH=PLAIN\r\na OK CAPABILITY completed\r\nb OK NOOP completed\r\n' +
+    '* CAPABILITY IMAP4rev1 LITERAL+ ID IMAP4rev2 SASL-IR AUTH=PLAIN\r\na OK CAPABILITY completed\r\nb OK NOOP completed\r\n' +
       '* ID ("name" "Holdfast")\r\nc OK ID completed\r\n* ID ("name" "Holdfast")\r\nd OK ID completed\r\n' +
       '* BYE Logging out\r\ne OK LOGOUT completed\r\n<close>',
   );

@@ -1,7 +1,6 @@
 /** IMAP before login (RFC 3501 6.1, 6.2). The protocol-independent part is in front/login-greeting.ts. */
 
 import { assert } from '../../base/assert.ts';
-import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { IMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { LoginGreeting, type LoginResponses, type Refusal } from '../front/login-greeting.ts';
 import type { FrontProtocol, GreetingOptions } from '../front/protocol.ts';
@@ -31,11 +30,9 @@ const imapResponses: LoginResponses = {
 
 export class ImapGreeting extends LoginGreeting {
   protected readonly input: CommandReader;
-  readonly #formatLevel: number;
 
   constructor(options: GreetingOptions & { readonly limits?: GreetingLimits }) {
     super(options, imapResponses);
-    this.#formatLevel = options.formatLevel ?? FIRST_LEVEL;
     this.input = new CommandReader(this.limits.command);
   }
 
@@ -127,10 +124,7 @@ export class ImapGreeting extends LoginGreeting {
 
   #capabilities(): string {
     const { startTls, mechanisms } = this.offer;
-    return capabilitiesBeforeLogin(
-      { startTls, login: mechanisms.length > 0, scram: mechanisms.length > 1 },
-      this.#formatLevel,
-    );
+    return capabilitiesBeforeLogin({ startTls, login: mechanisms.length > 0, scram: mechanisms.length > 1 });
   }
 }
 

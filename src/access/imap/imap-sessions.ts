@@ -50,7 +50,7 @@ const resumeStateSchema = v.strictObject({
       digest: text(DIGEST_CHARACTERS),
     }),
   ),
-  commands: v.exactOptional(v.strictObject({ position: count, lsn: count })),
+  commands: v.strictObject({ position: count, lsn: count }),
 });
 
 /** Fits the output that is buffered before a flush, plus one message or piece of a message. */

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { IMPORTED_IDS } from '../../store/limits.ts';
 import { newMessage } from '../../store/testing/store-world.ts';
 import { pop3Sessions } from '../pop3/pop3-session.ts';
@@ -11,7 +10,7 @@ import { Client, makeWorld } from './testing/imap-world.ts';
 const OLD = { uidValidity: 77, uidNext: 10, highestModseq: 0 };
 
 async function story(old = OLD) {
-  const world = await makeWorld({ formatLevel: neededLevel.importedIds });
+  const world = await makeWorld();
   const { store, mailboxId } = world;
   await store.migrate();
   const importInto = async (name: string): Promise<void> => {

@@ -26,7 +26,6 @@ export function replayActionFor(
 
 function lookUp({ store, once }: SessionContext, definition: CommandDefinition): ReplayAction {
   if (isRepeatable(definition)) return 'run';
-  if (once === undefined) return 'unknown';
   try {
     return store.responseTo(once)?.pairs.length === 0 ? 'done' : 'run';
   } catch (error) {
@@ -42,7 +41,7 @@ function lookUp({ store, once }: SessionContext, definition: CommandDefinition):
 function mayRemoveMore({ store, selected, once }: SessionContext, definition: CommandDefinition): boolean {
   if (definition === deleteFolder) return true;
   if (selected === undefined || ![close, expunge, uidExpunge].includes(definition)) return false;
-  const sinceModseq = once?.saidSinceLsn ?? 0;
+  const sinceModseq = once.saidSinceLsn ?? 0;
   const changed = store.changes.messages(selected.folder.id, { afterUid: 0, sinceModseq }, accountLimits.pageRows);
   return changed.length >= accountLimits.pageRows || changed.some(({ flags }) => (flags & FLAG_DELETED) !== 0);
 }
@@ -50,5 +49,5 @@ function mayRemoveMore({ store, selected, once }: SessionContext, definition: Co
 /** Whether a failed command may have succeeded on the previous copy, in which case NO would be wrong. */
 export function wasAlreadyExecuted({ store, once }: SessionContext, error: unknown): boolean {
   if (isProblem(error, 'CommandForgotten') || isProblem(error, 'CommandDone')) return true;
-  return once?.saidSinceLsn !== undefined && store.responseTo(once) !== undefined;
+  return once.saidSinceLsn !== undefined && store.responseTo(once) !== undefined;
 }

@@ -126,9 +126,9 @@ test('session at rest: in IDLE: it hears at once what came meanwhile, and DONE e
  */
 async function sayAgain(
   line: string,
-  { heard = Number.MAX_SAFE_INTEGER, formatLevel = 5, meanwhile = [] as readonly string[] } = {},
+  { heard = Number.MAX_SAFE_INTEGER, meanwhile = [] as readonly string[] } = {},
 ): Promise<{ answers: readonly [string, string]; world: ImapWorld }> {
-  const world = await makeWorld({ formatLevel });
+  const world = await makeWorld();
   let atRest: ImapResumeState | undefined;
   const connectionId = Buffer.alloc(16, 3);
   const onRest = (state: ImapResumeState): void => {
@@ -184,7 +184,7 @@ test('session at rest: a command was done and not answered: the next copy answer
 });
 
 test('session at rest: many commands at once: the next copy goes on behind each answer that the client has', async () => {
-  const world = await makeWorld({ formatLevel: 5 });
+  const world = await makeWorld();
   const connectionId = Buffer.alloc(16, 4);
   const told: { readonly rest: ReportedResumeState; readonly answers: string }[] = [];
   let answers = '';
@@ -244,19 +244,11 @@ test('session at rest: a test and set, and somebody else was faster: the next co
   assert.match((await sayAgain(line)).answers[0], /^c OK \[MODIFIED 1\]/m);
 });
 
-test('session at rest: before commands are noted: what may have been done is not done again', async () => {
-  for (const line of [`c APPEND INBOX ${literal('x')}`, 'c COPY 1 INBOX', 'c UID MOVE 1 INBOX', 'c CREATE New']) {
-    const { answers, world } = await sayAgain(line, { formatLevel: 4 });
-    assert.match(answers[0], /^\* BYE The outcome of this /m);
-    assert.equal((await countOf(world)) === '3', !/MOVE|CREATE/.test(line));
-  }
-});
-
 test('session at rest: a literal was asked for: the next copy does not ask again, unless nobody has', async () => {
   const message = 'Subject: x\r\n\r\nx';
   const line = `c APPEND INBOX {${message.length}}\r\n`;
   for (const isAsked of [true, false]) {
-    const world = await makeWorld({ formatLevel: 5 });
+    const world = await makeWorld();
     const connectionId = Buffer.alloc(16, 3);
     let told: ReportedResumeState | undefined;
     const onRest = (state: ReportedResumeState): void => {
@@ -278,7 +270,7 @@ test('session at rest: a literal was asked for: the next copy does not ask again
 });
 
 test('session at rest: with QRESYNC: what another copy has removed is told with a MODSEQ, too', async () => {
-  const world = await makeWorld({ formatLevel: 5 });
+  const world = await makeWorld();
   const told: ReportedResumeState[] = [];
   const first = new Client(world, { onRest: (state) => told.push(state) });
   await first.say(`a APPEND INBOX (\\Deleted) ${literal('x')}`, 'b ENABLE QRESYNC', 'c SELECT INBOX');
@@ -293,7 +285,7 @@ test('session at rest: with QRESYNC: what another copy has removed is told with 
 });
 
 test('session at rest: LOGOUT: nobody is told to go on, so the connection ends', async () => {
-  const world = await makeWorld({ formatLevel: 5 });
+  const world = await makeWorld();
   const told: ReportedResumeState[] = [];
   const client = new Client(world, { onRest: (state) => told.push(state) });
   await client.say('a NOOP');
@@ -303,8 +295,6 @@ test('session at rest: LOGOUT: nobody is told to go on, so the connection ends',
 });
 
 test('session at rest: only half of a command was said to the copy before: it is carried out', async () => {
-  for (const formatLevel of [4, 5]) {
-    const { answers } = await sayAgain('c STORE 1 +FLAGS (\\Flagged)', { heard: 'c STORE 1'.length, formatLevel });
-    assert.match(answers[0], /^c OK /m);
-  }
+  const { answers } = await sayAgain('c STORE 1 +FLAGS (\\Flagged)', { heard: 'c STORE 1'.length });
+  assert.match(answers[0], /^c OK /m);
 });

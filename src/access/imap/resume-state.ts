@@ -11,7 +11,7 @@ export interface FolderResumeState extends ViewMark {
   readonly saved?: string;
 }
 
-/** Flags that earlier versions do not know are absent while off, and cannot be enabled below their format level. */
+/** The optional flags are absent while off. */
 export interface EnabledExtensions {
   condstore: boolean;
   /** Expunges are reported by UID. */
@@ -36,8 +36,8 @@ export interface ImapResumeState extends Readonly<EnabledExtensions> {
   readonly idleTag: string | null;
   readonly folder: FolderResumeState | null;
   readonly notify?: NotifyResumeState;
-  /** Absent if the store does not remember commands (store/idempotency/command-history.ts). */
-  readonly commands?: {
+  /** Identifies replayed commands in the store's history (store/idempotency/command-history.ts). */
+  readonly commands: {
     /** The number of bytes that the client has sent since its login. */
     readonly position: number;
     /** No command after `position` was executed before this LSN. */

@@ -41,8 +41,7 @@ export async function selectFolder(
   out.text(untagged('OK', 'UIDs are valid', `UIDVALIDITY ${folder.uidValidity}`));
   out.text(untagged('OK', 'Predicted next UID', `UIDNEXT ${folder.uidNext}`));
   out.text(untagged('OK', 'Highest mod-sequence', `HIGHESTMODSEQ ${folder.highestModseq}`));
-  const mailboxId = mailboxIdCode(session.store, folder);
-  if (mailboxId !== undefined) out.text(untagged('OK', 'Mailbox ID', mailboxId));
+  out.text(untagged('OK', 'Mailbox ID', mailboxIdCode(session.store, folder)));
   if (isNearlyFull(session, folder)) out.text(untagged('NO', 'The mailbox is nearly full', 'OVERQUOTA'));
   const unseen = enabled.rev2 ? undefined : await firstUnseen(session, folder, selected);
   if (unseen !== undefined) out.text(untagged('OK', 'First unseen', `UNSEEN ${unseen}`));

@@ -25,7 +25,7 @@ export interface SessionContextOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits?: SessionLimits;
-  /** Front ends of earlier versions do not support COMPRESS. */
+  /** Whether the front end can compress the client's connection. */
   readonly frontCompresses?: boolean;
 }
 
@@ -70,8 +70,8 @@ export class SessionContext implements SessionServices {
     this.#parts = parts;
   }
 
-  /** Lets the store recognise the current command if it is replayed. Undefined if the store could not. */
-  get once(): IdempotencyKey | undefined {
+  /** Lets the store recognise the current command if it is replayed. */
+  get once(): IdempotencyKey {
     return this.#parts.continuity.once;
   }
 

@@ -22,7 +22,10 @@ async function deliver(world: ImapWorld, count = 1): Promise<void> {
 test('session: a login handed over: is answered with its tag and the capabilities', async () => {
   const client = new Client(await makeWorld());
   await client.session.start('a7');
-  assert.match(client.heard(), /^a7 OK \[CAPABILITY IMAP4rev1 [^\]]*APPENDLIMIT=52428800\] Logged in\n$/);
+  assert.match(
+    client.heard(),
+    /^a7 OK \[CAPABILITY IMAP4rev1 [^\]]*APPENDLIMIT=52428800 [^\]]* OBJECTID\] Logged in\n$/,
+  );
 });
 
 test('session: commands in one piece and byte by byte: the same answers in the same order', async () => {
@@ -180,7 +183,7 @@ test('session: an exception in the store: logged, the client hears only SERVERBU
     child: () => logger,
   };
   const store = Object.create(world.store, {
-    formatLevel: { value: 2 },
+    commandsRecordedAt: { value: 0 },
     subscriptions: { value: () => assert.fail('secret') },
   });
   Object.defineProperty(store, 'folders', { value: () => assert.fail('secret') });

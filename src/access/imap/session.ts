@@ -30,7 +30,9 @@ import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
 import { type Command, ImapSyntaxError } from './wire/token.ts';
 
-type Link = Pick<SessionLink<ReportedResumeState>, 'send' | 'close' | 'onRest' | 'connectionId'>;
+type FullLink = SessionLink<ReportedResumeState>;
+/** A benchmark resumes no session, and omits the optional parts. */
+type Link = Pick<FullLink, 'send' | 'close'> & Partial<Pick<FullLink, 'onRest' | 'connectionId'>>;
 
 export interface ImapSessionOptions extends SessionContextOptions, Link {
   /** Shared by all sessions of the process, as `responseMemory` is. */
@@ -61,7 +63,7 @@ export class ImapSession {
     const { account, clock, limits = sessionLimits } = options;
     this.#link = options;
     this.#reader = new CommandReader(limits.command);
-    this.#continuity = new Continuity(account.store, options.connectionId, this.#reader);
+    this.#continuity = new Continuity(account.store, options.connectionId ?? Buffer.alloc(16), this.#reader);
     const evict = (): void => void this.bye('The message upload timed out');
     this.#upload = new Upload(options.uploads, { mailboxId: account.mailboxId, evict });
     this.#out = new Output({
@@ -146,7 +148,6 @@ export class ImapSession {
 
   /** If the last output carried no resume state, reports one after a short silence. */
   #scheduleStateReport(): void {
-    if (this.#link.onRest === undefined) return;
     this.#cancelStateReport();
     if (this.#isClosed || this.#continuity.isStateReported) return;
     this.#cancelStateReport = this.#context.clock.after(this.#context.limits.restMs, () => {
@@ -163,7 +164,6 @@ export class ImapSession {
 
   /** Valid only between two commands, when the first one's output has been sent or is sent with this state. */
   #resumeState(): ReportedResumeState | undefined {
-    if (this.#link.onRest === undefined) return undefined;
     const { enabled, selected, notifier } = this.#context;
     return this.#continuity.stateOf({ enabled, selected, notifier, idleTag: this.#idleTag });
   }
@@ -246,8 +246,7 @@ export class ImapSession {
     context.tag = command.tag;
     const args = new ArgumentReader(command.arguments, context.enabled.utf8);
     const definition = findCommand(command.name, args);
-    if (definition === undefined || definition.level > context.store.formatLevel)
-      throw new ImapSyntaxError('Unknown command');
+    if (definition === undefined) throw new ImapSyntaxError('Unknown command');
     const action = replayActionFor(context, definition, this.#continuity.isReplayed);
     if (action === 'unknown') {
       await this.#endWithUnknownOutcome(definition.name);

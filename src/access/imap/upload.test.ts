@@ -96,7 +96,7 @@ test('upload: the disk runs full in the middle: NO, none of the rest is taken fo
 });
 
 test('upload: the disk is full for a command that the copy before has heard: BYE, since NO could be wrong', async () => {
-  const world = await makeWorld({ formatLevel: 5 });
+  const world = await makeWorld();
   const told: ReportedResumeState[] = [];
   const connection = { connectionId: Buffer.alloc(16, 5), onRest: (state: ReportedResumeState) => told.push(state) };
   await new Client(world, connection).say('a NOOP');
@@ -135,28 +135,27 @@ test('upload: the client is gone while its file is opened: the file is closed', 
 const LINES = `Subject: large\n\n${'a line of an old archive\n'.repeat(130_000)}`;
 const MENDED = LINES.replaceAll('\n', '\r\n');
 
-for (const formatLevel of [3, 4])
-  test(`upload: large messages at format level ${formatLevel}, one to be mended: they leave their file in pieces, and are whole`, async () => {
-    const world = await makeWorld({ formatLevel });
-    const { disk, uploads } = diskOf(world);
-    const client = new Client(world, { uploads });
-    assert.match(await client.say(`a APPEND INBOX ${[LINES, MENDED, 'A: b\n'].map(literal).join(' ')}`), /^a OK/);
-    assert.ok(disk.longestRead < 1.01 * BYTES_PER_TURN, `${disk.longestRead} bytes at once`);
-    const { id } = world.store.folderByName(world.mailboxId, 'INBOX') ?? assert.fail();
-    const rows = world.store.messages(id, 1, 3, 3);
-    assert.ok(rows.map(({ bodyId }) => world.store.body(bodyId)).join('|') === `${MENDED}|${MENDED}|A: b\r\n`);
-    assert.equal(world.store.structure(rows[0]?.bodyId ?? 0).root.lines, 130_000);
-    assert.deepEqual([disk.files, uploads.bytes], [0, 0]);
-  });
+test('upload: large messages, one to be mended: they leave their file in pieces, and are whole', async () => {
+  const world = await makeWorld();
+  const { disk, uploads } = diskOf(world);
+  const client = new Client(world, { uploads });
+  assert.match(await client.say(`a APPEND INBOX ${[LINES, MENDED, 'A: b\n'].map(literal).join(' ')}`), /^a OK/);
+  assert.ok(disk.longestRead < 1.01 * BYTES_PER_TURN, `${disk.longestRead} bytes at once`);
+  const { id } = world.store.folderByName(world.mailboxId, 'INBOX') ?? assert.fail();
+  const rows = world.store.messages(id, 1, 3, 3);
+  assert.ok(rows.map(({ bodyId }) => world.store.body(bodyId)).join('|') === `${MENDED}|${MENDED}|A: b\r\n`);
+  assert.equal(world.store.structure(rows[0]?.bodyId ?? 0).root.lines, 130_000);
+  assert.deepEqual([disk.files, uploads.bytes], [0, 0]);
+});
 
 test('upload: a large message does not fit into the mailbox: all of its size counts, not what is in memory', async () => {
-  const world = await makeWorld({ formatLevel: 4 });
+  const world = await makeWorld();
   await world.store.settings.setLimits(world.mailboxId, { storageBytes: MENDED.length - 1 });
   assert.match(await new Client(world).say(`a APPEND INBOX ${literal(MENDED)}`), /^a NO \[OVERQUOTA\]/);
 });
 
 test('upload: the file cannot be read back, sooner or later: NO, nothing is there, and the next attempt works', async () => {
-  const world = await makeWorld({ formatLevel: 4 });
+  const world = await makeWorld();
   const { disk, uploads } = diskOf(world);
   const client = new Client(world, { uploads });
   for (const readsLeft of [0, 4, 10, 20, 30]) {
@@ -170,7 +169,7 @@ test('upload: the file cannot be read back, sooner or later: NO, nothing is ther
 });
 
 test('upload: a thousand messages leave their file in one command: the pack is not gone through for each', async (t) => {
-  const world = await makeWorld({ formatLevel: 4 });
+  const world = await makeWorld();
   const read = t.mock.method(world.packs, 'read');
   const mails = Array.from({ length: 1_000 }, (_, index) => mailOf(4_000, `m${index}`));
   const client = new Client(world);

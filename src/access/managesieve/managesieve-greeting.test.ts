@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { GreetingOptions } from '../front/protocol.ts';
 import { told } from '../testing/dialogue-client.ts';
 import { ManageSieveGreeting } from './managesieve-greeting.ts';
@@ -24,9 +23,8 @@ test('managesieve greeting: without TLS: no mechanism until STARTTLS, and then t
   assert.match(greeted().say('STARTTLS', 'NOOP'), /^NO .*\nBYE .*\n<close>$/);
 });
 
-test('managesieve greeting: enotify and its method: are announced once every copy can run them', () => {
-  assert.match(greeted({ formatLevel: neededLevel.sieveExtensions }).first, / enotify .*\n"NOTIFY" "mailto"\n/);
-  assert.doesNotMatch(greeted({ formatLevel: neededLevel.sieveExtensions - 1 }).first, /notify|imapflags/i);
+test('managesieve greeting: enotify and its method: are announced', () => {
+  assert.match(greeted().first, / enotify .*\n"NOTIFY" "mailto"\n/);
 });
 
 test('managesieve greeting: AUTHENTICATE: given up, in one line, as a literal, and in several steps', () => {

@@ -1,6 +1,5 @@
 /** ManageSieve before a login (RFC 5804 2.1 to 2.4). */
 
-import { FIRST_LEVEL } from '../../base/format-levels.ts';
 import { MANAGESIEVE_SERVICE } from '../../copy-api/copy-protocol.ts';
 import { LoginGreeting } from '../front/login-greeting.ts';
 import type { FrontProtocol, GreetingOptions } from '../front/protocol.ts';
@@ -13,16 +12,14 @@ const TAG = '*';
 
 export class ManageSieveGreeting extends LoginGreeting {
   protected readonly input = new SieveCommandReader(manageSieveLimits.beforeLogin);
-  readonly #formatLevel: number;
 
   constructor(options: GreetingOptions) {
     super(options, manageSieveResponses);
-    this.#formatLevel = options.formatLevel ?? FIRST_LEVEL;
   }
 
   /** The capabilities are also sent unsolicited after STARTTLS. */
   protected firstWords(): string {
-    return capabilities(this.offer, this.#formatLevel);
+    return capabilities(this.offer);
   }
 
   protected readResponse(): { readonly response: string } | 'tooLong' | undefined {

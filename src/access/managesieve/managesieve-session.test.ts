@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
-import { neededLevel } from '../../base/format-levels.ts';
 import { sampled } from '../../base/testing/sample.ts';
 import { sieveLimits } from '../../mail/sieve/limits.ts';
 import { makeWorld } from '../imap/testing/imap-world.ts';
@@ -16,7 +15,7 @@ const put = (name: string, text = 'keep;'): string => `PUTSCRIPT "${name}" ${lit
 const statuses = (heard: string): string[] => heard.match(/^(OK|NO|BYE)( \([^)]*\))?/gm) ?? [];
 
 async function story() {
-  const world = await makeWorld({ formatLevel: neededLevel.rules });
+  const world = await makeWorld();
   const login = () => DialogueClient.login(world, manageSieveSessions);
   return { world, login, client: await login() };
 }

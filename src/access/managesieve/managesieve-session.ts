@@ -25,7 +25,6 @@ import { capabilities, literal, noop, response, string } from './responses.ts';
 const codeByProblem = new Map([
   ['ScriptInvalid', undefined],
   ['ScriptNameInvalid', undefined],
-  ['FormatLevelTooLow', undefined],
   ['ScriptNotFound', 'NONEXISTENT'],
   ['ScriptExists', 'ALREADYEXISTS'],
   ['ScriptActive', 'ACTIVE'],
@@ -75,7 +74,7 @@ class ManageSieveInterpreter implements CommandInterpreter<SieveCommand> {
     const [first, second] = command.arguments;
     switch (shapeOf(command)) {
       case 'CAPABILITY':
-        return capabilities({ owner: store.mailboxById(mailboxId)?.address ?? '' }, store.formatLevel);
+        return capabilities({ owner: store.mailboxById(mailboxId)?.address ?? '' });
       case 'NOOP':
       case 'NOOP s':
         return noop(first);

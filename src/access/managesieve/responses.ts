@@ -1,6 +1,6 @@
 /** Formats ManageSieve responses (RFC 5804 1.3, 1.7, 4). */
 import { sieveLimits } from '../../mail/sieve/limits.ts';
-import { extensionsAt } from '../../mail/sieve/signatures.ts';
+import { sieveExtensions } from '../../mail/sieve/signatures.ts';
 import type { LoginOffer, LoginResponses, Refusal } from '../front/login-greeting.ts';
 import { manageSieveLimits } from '../limits.ts';
 
@@ -25,12 +25,11 @@ export function noop(tag: Buffer | number | undefined): string {
 }
 
 /** `state` is the login offer before a login, and the owner of the scripts after it. */
-export function capabilities(state: LoginOffer | { readonly owner: string }, formatLevel: number): string {
-  const extensions = extensionsAt(formatLevel);
+export function capabilities(state: LoginOffer | { readonly owner: string }): string {
   const pairs = [
     ['IMPLEMENTATION', 'Holdfast'],
-    ['SIEVE', extensions.join(' ')],
-    ...(extensions.includes('enotify') ? [['NOTIFY', 'mailto']] : []),
+    ['SIEVE', sieveExtensions.join(' ')],
+    ['NOTIFY', 'mailto'],
     ['MAXREDIRECTS', `${sieveLimits.redirects}`],
     ...('owner' in state ? [['OWNER', state.owner]] : [['SASL', state.mechanisms.join(' ')]]),
     ...('startTls' in state && state.startTls ? [['STARTTLS']] : []),

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { Client, makeWorld } from '../imap/testing/imap-world.ts';
@@ -13,12 +12,8 @@ import { pop3Sessions } from './pop3-session.ts';
 
 const mail = (word: string): string => `Subject: ${word}\r\n\r\n${word}\r\n`;
 
-async function story(
-  messages: readonly string[] = ['one', 'two', 'three'].map(mail),
-  commitsAtOnce = true,
-  formatLevel = 5,
-) {
-  const world = await makeWorld({ formatLevel, commitsAtOnce });
+async function story(messages: readonly string[] = ['one', 'two', 'three'].map(mail), commitsAtOnce = true) {
+  const world = await makeWorld({ commitsAtOnce });
   const inbox = present(world.store.folderByName(world.mailboxId, 'INBOX'), 'There is an inbox');
   const add = async (text: string): Promise<void> => {
     const bytes = Buffer.from(text, 'latin1');
@@ -53,7 +48,7 @@ test('pop3: a whole visit: lists, reads and deletes; nothing is changed before Q
 });
 
 test('pop3: a litigation hold: a deleted message is kept until the hold is lifted', async () => {
-  const { world, client, uids } = await story(undefined, true, neededLevel.retention);
+  const { world, client, uids } = await story();
   const { settings, deletedItems } = world.store;
   await settings.set(world.mailboxId, { isOnHold: true });
   await client.say('DELE 2', 'QUIT');

@@ -6,11 +6,13 @@ import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { searchHere } from '../../mailbox/testing/search-here.ts';
 import type { MailStore } from '../../store/mail-store.ts';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../../store/testing/store-world.ts';
 import { allSessions } from '../all-sessions.ts';
 import { sessionLimits } from '../limits.ts';
 import type { CopySessions } from './copy-sessions.ts';
+
+const restMark = 'a1'.repeat(16);
+const HELLO = { service: 'imap', tag: 'a', restMark, invited: 0 };
 
 function sessionsOf(store: MailStore, clock = new ManualClock()): CopySessions {
   const sessions = allSessions({
@@ -31,10 +33,10 @@ test('imap sessions: the mailbox is removed: its sessions end, others go on, and
   const sessions = sessionsOf(store);
   const network = new MemoryNetwork();
   const refused: string[] = [];
-  const open = async (mailboxId: number, guid?: string) => {
+  const open = async (mailboxId: number, guid: string) => {
     const close = network.host('node1').listen('node1/imap', (channel) => {
       try {
-        sessions.join(channel, { service: 'imap', mailboxId, guid, tag: 'a' });
+        sessions.join(channel, { ...HELLO, mailboxId, guid });
       } catch (error) {
         refused.push((error as { code: string }).code);
       }
@@ -48,51 +50,42 @@ test('imap sessions: the mailbox is removed: its sessions end, others go on, and
     await settle();
     return seen;
   };
-  const [hers, his] = [await open(anna.mailbox.id), await open(bo.mailbox.id, bo.mailbox.guid)];
+  const [hers, his] = [await open(anna.mailbox.id, anna.mailbox.guid), await open(bo.mailbox.id, bo.mailbox.guid)];
   assert.deepEqual([hers.isClosed, his.isClosed], [false, false]);
   await store.recipients.remove(anna.mailbox.id);
   await settle();
   assert.deepEqual([hers.isClosed, his.isClosed], [true, false]);
-  await open(anna.mailbox.id);
+  await open(anna.mailbox.id, anna.mailbox.guid);
   // After a loss or a restore, the id from her login can be another mailbox's.
   await open(bo.mailbox.id, anna.mailbox.guid);
   assert.deepEqual(refused, ['MailboxNotFound', 'MailboxNotFound']);
 });
 
-test('imap sessions: how another copy can go on: leaves in one frame with the answer, for an earlier front end in one of its own', async () => {
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }) });
+test('imap sessions: how another copy can go on: leaves in one frame with the answer', async () => {
+  const { store } = makeWorld();
   const { mailbox } = await makeMailbox(store, 'anna@example.test');
   const clock = new ManualClock();
   const sessions = sessionsOf(store, clock);
   const network = new MemoryNetwork();
-  const restMark = 'a1'.repeat(16);
-  const framesFor = async (frontEnd: object): Promise<string[]> => {
-    const close = network.host('node1').listen('node1/imap', (channel) => {
-      sessions.join(channel, { service: 'imap', mailboxId: mailbox.id, tag: 'a', restMark, ...frontEnd });
-    });
-    const channel = await network.host('client').connect('node1/imap', 1_000);
-    close();
-    const frames: string[] = [];
-    channel.onFrame((frame) => frames.push(frame.toString('latin1')));
-    await settle();
-    channel.send(Buffer.from('b NOOP\r\n'));
-    await settle();
-    await clock.advance(sessionLimits.restMs);
-    await settle();
-    return frames;
-  };
+  network.host('node1').listen('node1/imap', (channel) => {
+    sessions.join(channel, { ...HELLO, mailboxId: mailbox.id, guid: mailbox.guid });
+  });
+  const channel = await network.host('client').connect('node1/imap', 1_000);
+  const frames: string[] = [];
+  channel.onFrame((frame) => frames.push(frame.toString('latin1')));
+  await settle();
+  channel.send(Buffer.from('b NOOP\r\n'));
+  await settle();
+  await clock.advance(sessionLimits.restMs);
+  await settle();
   const state = new RegExp(`^${restMark}\\{.*"heardBytes":8\\}\\n`);
-  const [, together, ...more] = await framesFor({ invited: 0 });
+  const [, together, ...more] = frames;
   assert.match(together ?? '', new RegExp(`${state.source}b OK NOOP completed\\r\\n$`));
   assert.deepEqual(more, []);
-  const [login, , response, apart] = await framesFor({});
-  assert.match(login ?? '', /^a OK /);
-  assert.equal(response, 'b OK NOOP completed\r\n');
-  assert.match(apart ?? '', new RegExp(`${state.source}$`));
 });
 
 test('imap sessions: uploads, cut into frames of any size: each frame is given back, and what is stored is whole', async () => {
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }) });
+  const { store } = makeWorld();
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
   const sessions = sessionsOf(store);
   const network = new MemoryNetwork();
@@ -102,7 +95,7 @@ test('imap sessions: uploads, cut into frames of any size: each frame is given b
       frame.fill(0xde);
       framesOut -= 1;
     };
-    sessions.join(channel, { service: 'imap', mailboxId: mailbox.id, tag: 'a' });
+    sessions.join(channel, { ...HELLO, mailboxId: mailbox.id, guid: mailbox.guid });
   });
   const channel = await network.host('client').connect('node1/imap', 1_000);
   let heard = '';

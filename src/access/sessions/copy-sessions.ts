@@ -23,16 +23,15 @@ import type { Session, SessionLink, SessionProtocol } from './session-protocol.t
 
 const helloSchema = v.looseObject({
   mailboxId: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
-  /** Absent if the front end is of an earlier version, and below format level 7. */
   guid: v.optional(v.string()),
   isDelegate: v.optional(v.boolean()),
   tag: v.pipe(v.string(), v.minLength(1), v.maxLength(1_024)),
-  /** Marks a frame that starts with a resume state. Absent if the front end cannot resume sessions. */
-  restMark: v.optional(v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/))),
+  /** Marks a frame that starts with a resume state. */
+  restMark: v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/)),
   resume: v.optional(v.unknown()),
   repeatedBytes: v.optional(count, 0),
-  /** See SessionLink. An earlier front end omits it, and expects a response and its state in separate frames. */
-  invited: v.optional(count),
+  /** See SessionLink. */
+  invited: count,
 });
 
 /** The channel is paused when more input than this waits for a busy session. */
@@ -105,25 +104,21 @@ export class CopySessions {
     channel: Channel,
     { tag, restMark, repeatedBytes, invited }: v.InferOutput<typeof helloSchema>,
   ): Omit<SessionLink, 'account' | 'hello'> {
-    const responses = new ResponseBatcher({ channel, yieldTurn: this.#options.yieldTurn, restMark: restMark ?? '' });
+    const responses = new ResponseBatcher({ channel, yieldTurn: this.#options.yieldTurn, restMark });
     return {
       tag,
       repeatedBytes,
-      invited: invited ?? 0,
+      invited,
       send: (parts, taken, rest) => {
-        const isEarlierFrontEnd = invited === undefined;
-        responses.send(parts, taken, isEarlierFrontEnd ? undefined : rest);
-        if (rest !== undefined && isEarlierFrontEnd && rest.invited === undefined) responses.sendState(rest);
+        responses.send(parts, taken, rest);
         return channel.drained();
       },
       close: () => {
         responses.flush();
         channel.close('the session ended');
       },
-      ...(restMark !== undefined && {
-        onRest: (rest) => responses.sendState(rest),
-        connectionId: Buffer.from(restMark, 'hex'),
-      }),
+      onRest: (rest) => responses.sendState(rest),
+      connectionId: Buffer.from(restMark, 'hex'),
     };
   }
 }

@@ -76,7 +76,7 @@ export class Dialogue<Command> implements Session {
       const rest = this.#resumeState();
       if (words !== undefined) this.#write(words);
       // The front end waits for a first frame.
-      else if (rest !== undefined) this.#options.link.onRest?.(rest);
+      else if (rest !== undefined) this.#options.link.onRest(rest);
       await this.#flush(rest);
     });
   }
@@ -164,8 +164,7 @@ export class Dialogue<Command> implements Session {
   }
 
   #resumeState(): ResumeState | undefined {
-    const { speaker, link } = this.#options;
-    const state = link.onRest && speaker.state();
+    const state = this.#options.speaker.state();
     return state && { ...state, heardBytes: this.#answeredBytes };
   }
 

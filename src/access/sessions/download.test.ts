@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { present } from '../../base/assert.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { KIB } from '../../base/units.ts';
 import { parseMessage } from '../../mail/message/mime.ts';
 import { encodeStructure } from '../../mail/message/structure/structure-codec.ts';
@@ -37,7 +36,7 @@ const fetched = (all: readonly number[], status = 'OK FETCH completed'): string 
   `${all.map((number) => printed(number)).join('')}f ${status}\n`;
 
 async function story() {
-  const world = await makeWorld({ formatLevel: HIGHEST_LEVEL });
+  const world = await makeWorld();
   const { store, packs } = world;
   await store.migrate();
   const inbox = present(store.folderByName(world.mailboxId, 'INBOX'), 'There is an inbox');

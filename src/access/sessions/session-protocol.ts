@@ -32,10 +32,10 @@ export interface SessionLink<State = ResumeState> {
    */
   readonly send: (parts: readonly Buffer[], taken: () => void, rest?: State) => Promise<void>;
   readonly close: () => void;
-  /** Sends a state without a response. It is absent, as `connectionId` is, if the front end cannot resume. */
-  readonly onRest?: (rest: State) => void;
+  /** Sends a state without a response. */
+  readonly onRest: (rest: State) => void;
   /** 16 bytes that identify the client's connection across failovers. */
-  readonly connectionId?: Buffer;
+  readonly connectionId: Buffer;
 }
 
 export interface Session {

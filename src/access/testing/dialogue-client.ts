@@ -104,6 +104,7 @@ export class DialogueClient {
       tag,
       repeatedBytes,
       invited: 0,
+      connectionId: Buffer.alloc(16),
       send: (parts, _taken, rest) => {
         hear(parts, rest);
         return this.room;

@@ -25,7 +25,7 @@ const answersOf = (meeting: Meeting, ids = WEEKS): string =>
 /** Her copy after the PUT, and the organiser's after the reply. Both were `stored` before. */
 function put(stored: string[], written: string[]) {
   const [before, organiser] = [meetingOf(...stored), meetingOf(...stored)];
-  const attendee = { self: BO, addresses: [BO, ALIAS], nowMs: at('2027-03-05'), takesNotes: true };
+  const attendee = { self: BO, addresses: [BO, ALIAS], nowMs: at('2027-03-05') };
   const after = meetingOf(...written);
   const change = changeAttendeeCopy(before, after, attendee);
   const [reply] = replyMessages(before, change, BO);

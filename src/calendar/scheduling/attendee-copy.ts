@@ -58,8 +58,6 @@ export interface Attendee {
   /** All of the attendee's addresses. A client may answer under any of them. */
   readonly addresses: readonly string[];
   readonly nowMs: number;
-  /** Whether the format level allows her copy to record that she has left the series or single occurrences. */
-  readonly takesNotes: boolean;
 }
 
 /**
@@ -96,7 +94,7 @@ export function changeAttendeeCopy(before: Meeting, written: Meeting, attendee: 
   const master = parts.get(MASTER);
   const excluded = removed.difference(parts);
   if (master) exclude(before, master, excluded);
-  if (master && attendee.takesNotes && excluded.size > 0) {
+  if (master && excluded.size > 0) {
     const all = [...removedIn(master), ...excluded.values().map((id) => [id, sequenceOf(before.at(id))])];
     setText(master, REMOVED, all.map((each) => each.join(':')).join(' '));
   }
@@ -151,7 +149,7 @@ function leaveSeries(
   before: Meeting,
   change: { readonly parts: Parts; readonly answered: ReadonlySet<Jcal>; readonly removed: ReadonlySet<number> },
   leftMs: number,
-  { self, nowMs, takesNotes }: Attendee,
+  { self, nowMs }: Attendee,
 ): AttendeeChange {
   const master = change.parts.get(MASTER) as Jcal;
   const answered = new Set([declined(master, self), ...change.answered, ...change.parts.values()]);
@@ -164,7 +162,7 @@ function leaveSeries(
     answered.add(part);
     change.parts.set(id, part);
   }
-  if (takesNotes) setText(master, LEFT, 'TRUE');
+  setText(master, LEFT, 'TRUE');
   const { isDate = false, zone } = before.series.timing?.start ?? {};
   // UNTIL is in UTC, unless the start is a date or floating (RFC 5545 3.3.10).
   const until = zone ? utcProperty('until', leftMs - SECOND_MS)[3] : printWall(leftMs - SECOND_MS, isDate);

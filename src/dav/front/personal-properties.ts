@@ -1,6 +1,5 @@
 /** Reads and changes a user's own properties of homes and of shared collections (service/personal-objects.ts). */
 import { sha256 } from '../../base/checksum.ts';
-import { isProblem } from '../../base/problem.ts';
 import { davLimits } from '../limits.ts';
 import type { DavUser } from '../protocol.ts';
 import type { DavClient } from './dav-client.ts';
@@ -16,25 +15,19 @@ export function keyOf({ owner, kind, name = '' }: Subject): string {
   return sha256(Buffer.from(`${owner} ${kind} ${name}`)).toString('hex', 0, 16);
 }
 
-/** Returns the properties of each subject, in order. A copy that runs an earlier release returns none. */
+/** Returns the properties of each subject, in order. */
 export async function readPersonal(dav: DavClient, user: DavUser, subjects: readonly Subject[]) {
   if (subjects.length === 0) return [];
   const personal = subjects.slice(0, davLimits.personalSubjects).map(keyOf);
   return (await dav.call('home', { user, owner: user.guid, personal })).personal ?? [];
 }
 
-/** Null removes a property. False if the cluster's format level is too low. Problem('PropertiesTooLarge') */
+/** Null removes a property. Problem('PropertiesTooLarge') */
 export async function changePersonal(
   dav: DavClient,
   user: DavUser,
   subject: Subject,
   properties: Readonly<Record<string, string | null>>,
-): Promise<boolean> {
-  try {
-    await dav.call('changePersonal', { user, owner: user.guid, subject: keyOf(subject), properties });
-    return true;
-  } catch (error) {
-    if (isProblem(error, 'NotPermitted') || isProblem(error, 'UnknownMethod')) return false;
-    throw error;
-  }
+): Promise<void> {
+  await dav.call('changePersonal', { user, owner: user.guid, subject: keyOf(subject), properties });
 }

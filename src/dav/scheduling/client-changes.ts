@@ -1,5 +1,4 @@
 /** Decides what is stored and sent when a client writes or deletes a calendar object (RFC 6638 3.2). */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { CalendarObject } from '../../calendar/calendar-object.ts';
 import { type Jcal, refusal } from '../../calendar/jcal.ts';
@@ -184,8 +183,12 @@ export async function asOrganiser(write: Write, { before, after, text, memory }:
   if (!addresses.includes(former)) readdress(after.parts.values(), former, context.owner.address);
   memory.self = after.organiser;
   if (before && !isServerScheduled(after.organiserLine)) keepServerScheduling(before, after);
-  const mayAskAgain = !isOver && context.store.formatLevel >= neededLevel.askedAgain;
-  completeOrganiserCopy(before, after, { own, lowestSequence, mayAskAgain, isCurrent: write.isCurrent === true });
+  completeOrganiserCopy(before, after, {
+    own,
+    lowestSequence,
+    mayAskAgain: !isOver,
+    isCurrent: write.isCurrent === true,
+  });
   const messages = isOver ? [] : organiserMessages(before, after, own);
   const mails = await mailsOf(context, messages, occasionOf(write, memory, [after, before ?? after]));
   return { text: JSON.stringify([...after.parts]) === given ? text : after.print(undefined, [before ?? after]), mails };
@@ -204,12 +207,7 @@ async function asAttendee(write: Write, { before, after, text, memory }: Version
   const given = JSON.stringify([...after.parts]);
   const isOld = before === undefined && after.isOver(context.served.clock.wallMs());
   const answered = [...after.parts.values()].filter((part) => !isOld && answerIn(part, self) !== UNANSWERED);
-  const attendee = {
-    self,
-    addresses: ownAddresses(context),
-    nowMs: context.served.clock.wallMs(),
-    takesNotes: context.store.formatLevel >= neededLevel.leftSeries,
-  };
+  const attendee = { self, addresses: ownAddresses(context), nowMs: context.served.clock.wallMs() };
   const change = before ? changeAttendeeCopy(before, after, attendee) : { parts: after.parts, answered };
   if (context.owner.type === 'room') makeOpaque(change.parts.values());
   const mails = await mailsOf(
@@ -262,7 +260,7 @@ async function keepCancelled(context: MailboxContext, stored: StoredMeeting): Pr
  */
 export async function endWithCalendar(context: MailboxContext, folder: Folder): Promise<void> {
   const [{ store, served }, index] = [context, await context.index({ folder })];
-  if (index === undefined || store.formatLevel < neededLevel.meetingChecks) return;
+  if (index === undefined) return;
   const future = index.entries(0, { startMs: served.clock.wallMs(), endMs: Infinity });
   const entries = future.filter((entry) => localPartiesOf(entry).length > 0).toArray();
   const organised = entries.filter(({ scheduling }) => scheduling?.['invited'] === undefined);

@@ -3,7 +3,6 @@
  * Rooms may be in other storage groups, so they are booked first, while the mailbox's lock is not held.
  */
 import { sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { parameterOf } from '../../calendar/jcal.ts';
@@ -173,15 +172,6 @@ export class ImportedMeetings {
     const missing = wantedRooms(context, meeting).filter((address) => this.#guids.get(address) === null);
     return [...refused, ...missing.map((address) => notBooked(address, 'it has no mailbox here'))];
   }
-}
-
-/** Below the format level of meeting checks, a meeting is imported like any event. */
-export function lowLevelWarnings(context: MailboxContext, collection: OpenCollection, text: string): string[] {
-  const meeting = meetingIn(context, collection, text);
-  const rooms =
-    meeting && roleIn(context, meeting, new MeetingMemory())?.isOrganiser ? wantedRooms(context, meeting) : [];
-  const reason = `that needs format level ${neededLevel.importedMeetings}. Run Set-ClusterVersion, and import again`;
-  return rooms.map((address) => notBooked(address, reason));
 }
 
 const notBooked = (room: string, reason: string): string => `its room ${room} is not booked: ${reason}`;

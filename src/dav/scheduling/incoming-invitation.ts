@@ -1,5 +1,4 @@
 /** Stores what an organiser's REQUEST or CANCEL changes in an attendee's mailbox. A room also answers it. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { printCalendar } from '../../calendar/calendar-object.ts';
 import { PRODUCT_ID } from '../../calendar/content-lines.ts';
@@ -77,8 +76,7 @@ export async function receiveFromOrganiser(context: MailboxContext, incoming: In
     if (stored && !isFromOwnAddress(stored, incoming)) memory.follow(organiser, senderNote(sender));
     else memory.remember(organiser, sender.identity);
     memory.setCandidate(organiser, undefined);
-    if (isFromLocalCalendar(incoming) && !isCancel && context.store.formatLevel >= neededLevel.meetingChecks)
-      memory.invited = listed === undefined ? 'indirectly' : 'by name';
+    if (isFromLocalCalendar(incoming) && !isCancel) memory.invited = listed === undefined ? 'indirectly' : 'by name';
     if (place === undefined) memory.isUntouched = !incoming.isColleague;
     if (context.owner.type === 'room' && !isCancel) askAgain(update, aligned, self);
     if (stored && !isCancel && (!incoming.isColleague || sender.isNeighbour))

@@ -31,9 +31,9 @@ export class MeetingMemory {
   isUntouched: boolean;
   /** A hash of the place from which a client's PUT has moved it (taken-copies.ts). */
   movedFrom: string | undefined;
-  /** From format level 9 on: how a meeting in a local calendar has invited the owner, 'by name' or 'indirectly'. */
+  /** How a meeting in a local calendar has invited the owner, 'by name' or 'indirectly'. */
   invited: string | undefined;
-  /** From format level 9 on: a hash of the content that Import-Mailbox last imported (imported-meetings.ts). */
+  /** A hash of the content that Import-Mailbox last imported (imported-meetings.ts). */
   source: string | undefined;
   /** An import has written it, and the owner has sent no message about it since. */
   isAsImported: boolean;

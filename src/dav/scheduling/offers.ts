@@ -6,7 +6,6 @@
  * programs later send only the text that the user accepts, and the offer tells whose text it is. That sender is then
  * trusted for this UID and this ORGANIZER.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Jcal } from '../../calendar/jcal.ts';
 import { MASTER, Meeting } from '../../calendar/scheduling/meeting.ts';
 import {
@@ -62,7 +61,7 @@ export async function noteOffer(
   stored: StoredMeeting | undefined,
 ): Promise<void> {
   const { organiser = '', main, object } = message;
-  if (context.store.formatLevel < neededLevel.followedSenders || isGuid(sender.identity) || sender.isNeighbour) return;
+  if (isGuid(sender.identity) || sender.isNeighbour) return;
   if (!isOutside(context, message) || (stored && !isOpenToOffers(context, stored))) return;
   const [id = MASTER] = message.parts.keys();
   const note: Note = {

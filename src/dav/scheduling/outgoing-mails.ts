@@ -1,6 +1,5 @@
 /** Turns the messages of one change into the mails that the store queues with it. */
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { type Jcal, propertyOf, refusal } from '../../calendar/jcal.ts';
 import { printMail } from '../../calendar/scheduling/imip-mail.ts';
 import { type Meeting, type Message, printMessage } from '../../calendar/scheduling/meeting.ts';
@@ -40,12 +39,9 @@ export async function mailsOf(
   const written = own.includes(self) || own.includes(withoutTag(self, served.site?.tagSeparator)) ? self : sender;
   const sentBy = user.guid === owner.guid ? undefined : user.address;
   const nowMs = Math.floor(served.clock.wallMs());
-  const masks =
-    context.store.formatLevel >= neededLevel.privateMail && versions.some(({ object }) => isPrivate(object));
+  const masks = versions.some(({ object }) => isPrivate(object));
   const author = { address: sender, name: owner.name };
   const facts = { nowMs, from: author, sentBy, isAutomatic, isPrivate: masks, zoneName };
-  const isChecked = context.store.formatLevel >= neededLevel.meetingChecks;
-  const meeting = isChecked && { meetingUid: versions[0].object.uid };
   if (!isAutomatic && messages.length > 0) context.store.meetingChecks.checkRoomLeft();
   const mails: SchedulingMail[] = [];
   let [sizeBytes, stampMs] = [0, 0];
@@ -76,7 +72,7 @@ export async function mailsOf(
         recipients,
         userGuid: user.guid,
         remoteAddress: user.remoteAddress ?? '127.0.0.1',
-        ...meeting,
+        meetingUid: versions[0].object.uid,
       });
       await context.slice.step();
     }

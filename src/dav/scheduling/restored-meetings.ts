@@ -3,7 +3,6 @@
  * out of the deleted items wants it back, so she invites or answers again. A restore from a backup brings back every
  * meeting that was ever deleted, so it sends nothing, and shows each as cancelled or declined.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { answerParts, replyMessages } from '../../calendar/scheduling/attendee-copy.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
 import {
@@ -32,7 +31,7 @@ export async function planReturn(
   const { mailboxId, calendar, object, isUndeleted } = returning;
   const [mailbox, nowMs] = [served.store.mailboxById(mailboxId), served.clock.wallMs()];
   const isFuture = (object.summary?.endMs ?? 0) > nowMs;
-  if (!mailbox || !isFuture || served.store.formatLevel < neededLevel.meetingChecks) return undefined;
+  if (!mailbox || !isFuture) return undefined;
   if (!/^ORGANIZER/im.test(object.text)) return undefined;
   const context = new MailboxContext(served, mailbox, mailbox);
   const meeting = Meeting.parse(object.text);

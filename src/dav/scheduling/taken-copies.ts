@@ -6,7 +6,6 @@
  * when it answers from the scheduling inbox, and Thunderbird when the user accepts a mail before the calendar is
  * synchronised.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { type CalendarObject, parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { Meeting } from '../../calendar/scheduling/meeting.ts';
 import { keepServerScheduling } from '../../calendar/scheduling/organiser-copy.ts';
@@ -57,7 +56,7 @@ export async function takeOver(
   object: CalendarObject,
 ): Promise<void> {
   const { context, collection, key } = write;
-  const { collections, formatLevel } = context.store;
+  const { collections } = context.store;
   const seen = Meeting.parse(visibleText(collection, taken.index, taken.entry));
   const whole = completed(seen, new Meeting(object));
   const text = textToStore(collection, whole, taken.index, taken.entry);
@@ -66,8 +65,7 @@ export async function takeOver(
   const planned = await planPut(source, taken, parseCalendarObject(text), text);
   const removal = { name: taken.entry.name, previous: taken.entry, next: undefined };
   const isHere = taken.index.folderId === index.folderId;
-  const isNoted = !isHere && formatLevel >= neededLevel.movedMeetings;
-  const movedFrom = isNoted && { movedFrom: placeKey(taken.collection, removal.name) };
+  const movedFrom = !isHere && { movedFrom: placeKey(taken.collection, removal.name) };
   const next = { ...planned.next, scheduling: { ...planned.next.scheduling, ...movedFrom }, requestKey: key };
   const written = { name, previous: undefined, next };
   if (!isHere) await checkRoom(context, collection, next);

@@ -1,6 +1,7 @@
 /** Handles the requests that list, create, change and share calendars and address books. */
 
 import { Problem } from '../../base/problem.ts';
+import { contactLimits } from '../../contacts/limits.ts';
 import { displayNameOf } from '../../mail/collection-names.ts';
 import { levelOfRights, SHARE_RIGHTS } from '../../mail/share-levels.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
@@ -101,7 +102,7 @@ export const collectionHandlers = {
 
 function listed(context: MailboxContext): ListedCollection[] {
   return context.collections().map((collection) => {
-    const { kind, name, folder, access, cardBytes } = collection;
+    const { kind, name, folder, access } = collection;
     const syncToken = tokenFor(collection, folder ? context.store.collections.syncToken(folder) : EMPTY_TOKEN);
     return {
       kind,
@@ -110,7 +111,7 @@ function listed(context: MailboxContext): ListedCollection[] {
       properties: visibleProperties(collection),
       access,
       syncToken,
-      cardBytes,
+      cardBytes: kind === 'addressBook' ? contactLimits.cardBytes : undefined,
     };
   });
 }

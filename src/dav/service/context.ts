@@ -2,11 +2,9 @@
 
 import type { KeyedSemaphore } from '../../base/async/keyed-semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
-import { contactLimits } from '../../contacts/limits.ts';
 import {
   type CollectionName,
   DEFAULT_ADDRESS_BOOK,
@@ -60,10 +58,8 @@ export interface OpenCollection extends CollectionName {
   /** Which calendar objects the user sees only as times. */
   readonly masked: 'none' | 'private' | 'all';
   readonly isRoom: boolean;
-  /** Whose alarms the user sees in a calendar (calendar/user-alarms.ts). Undefined: all users share them. */
+  /** Whose alarms the user sees in a calendar (calendar/user-alarms.ts). Undefined in other collections. */
   readonly alarms: { readonly user: string | undefined } | undefined;
-  /** The size that a contact may have in an address book. */
-  readonly cardBytes: number | undefined;
 }
 
 const LEVELS: readonly AccessLevel[] = [...SHARE_LEVELS, 'manage'];
@@ -151,21 +147,8 @@ export class MailboxContext {
     // A room's calendar holds other users' meetings, so it is masked for its managers too.
     const seesPrivate = this.role === 'owner' || (this.role === 'delegate' && this.owner.type === 'shared');
     const masked = kind === 'addressBook' || seesPrivate ? 'none' : access === 'freeBusy' ? 'all' : 'private';
-    const { formatLevel } = this.store;
-    const isPersonal = kind === 'calendar' && formatLevel >= neededLevel.personalProperties;
-    const alarms = isPersonal ? { user: this.isManager ? undefined : this.user.guid } : undefined;
-    const largest = formatLevel >= neededLevel.largeContacts ? contactLimits.cardBytes : contactLimits.textBytes;
-    return {
-      kind,
-      name,
-      isRoom: this.owner.type === 'room',
-      folder,
-      properties,
-      access,
-      masked,
-      alarms,
-      cardBytes: kind === 'addressBook' ? largest : undefined,
-    };
+    const alarms = kind === 'calendar' ? { user: this.isManager ? undefined : this.user.guid } : undefined;
+    return { kind, name, isRoom: this.owner.type === 'room', folder, properties, access, masked, alarms };
   }
 
   /** Problem('CollectionNotFound' | 'NotPermitted') */

@@ -11,7 +11,7 @@ import { notPermitted, type OpenCollection } from './context.ts';
 export function newObject(collection: OpenCollection, text: string): NewObject {
   if (collection.kind === 'scheduling') throw notPermitted();
   if (collection.kind === 'calendar') return checkedCalendarObject(collection, parseCalendarObject(text), text);
-  const card = parseCard(text, collection.cardBytes);
+  const card = parseCard(text);
   return { text, uid: card.uid, subject: displayName(contactOf(card)) };
 }
 

@@ -90,10 +90,7 @@ async function send(batch: readonly FileObject[], store: StoreBatch, report: Imp
   }
 }
 
-/**
- * Retries a large contact without its photo. Below the format level of large contacts, a copy refuses the whole
- * contact. An earlier import may also have stored it without the photo.
- */
+/** Retries a refused large contact without its photo, because an earlier import may have stored it that way. */
 async function storeWithoutPhoto({ line, name, text }: FileObject, store: StoreBatch, report: ImportReport) {
   if (!text.startsWith('BEGIN:VCARD') || Buffer.byteLength(text) <= contactLimits.textBytes) return false;
   const [outcome] = await store([joinCard(parseCard(text).properties.filter((each) => each.name !== 'PHOTO'))]);

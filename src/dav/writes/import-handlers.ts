@@ -1,6 +1,5 @@
 /** Stores a batch of imported objects in the active copy. An import sends no mail. */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { type CalendarObject, parseCalendarObject } from '../../calendar/calendar-object.ts';
 import { isScheduled } from '../../mail/collection-names.ts';
@@ -10,7 +9,7 @@ import { etagOf, type NewObject } from '../../store/collections/object-message.t
 import type { ObjectWrite } from '../../store/collections/plan-objects.ts';
 import type { ImportOutcome } from '../protocol.ts';
 import { checkNotEnded } from '../scheduling/client-changes.ts';
-import { ImportedMeetings, lowLevelWarnings, type PlannedImport } from '../scheduling/imported-meetings.ts';
+import { ImportedMeetings, type PlannedImport } from '../scheduling/imported-meetings.ts';
 import { checkRoom } from '../scheduling/room-bookings.ts';
 import { asWriter, type Handlers, type MailboxContext, type OpenCollection, openMailbox } from '../service/context.ts';
 import { checkedCalendarObject, newObject } from '../service/new-objects.ts';
@@ -21,14 +20,13 @@ export const importHandlers = {
   async importObjects(served, request) {
     const unlocked = openMailbox(served, request);
     const isMigration = request.isMigration === true && unlocked.role === 'owner' && isScheduled(request.collection);
-    const meetings =
-      isMigration && served.store.formatLevel >= neededLevel.importedMeetings ? new ImportedMeetings() : undefined;
+    const meetings = isMigration ? new ImportedMeetings() : undefined;
     await meetings?.prepare(unlocked, unlocked.open(request.collection, 'write'), request.texts);
     return await asWriter(served, request, async (context) => {
       const collection = context.open(request.collection, 'write');
       if (request.texts.length === 0) return [];
       const index = await context.writableIndex(collection);
-      const batch: Batch = { ...request, isMigration, context, collection, index, meetings, writes: new Map() };
+      const batch: Batch = { ...request, context, collection, index, meetings, writes: new Map() };
       const outcomes: ImportOutcome[] = [];
       for (const text of request.texts) {
         try {
@@ -51,7 +49,6 @@ interface Batch {
   readonly index: CollectionIndex;
   readonly key: string;
   readonly mayReplace: boolean;
-  readonly isMigration: boolean;
   readonly meetings: ImportedMeetings | undefined;
   /** By UID. They are stored together. */
   readonly writes: Map<string, ObjectWrite>;
@@ -78,7 +75,7 @@ async function importOne(batch: Batch, given: string): Promise<ImportOutcome> {
     } else writes.set(next.uid, write);
   }
   const outcome = previous?.requestKey === key ? 'added' : planned.outcome;
-  const warnings = batch.isMigration && !meetings ? lowLevelWarnings(context, collection, text) : planned.warnings;
+  const { warnings } = planned;
   return warnings.length === 0 ? outcome : { outcome, warnings };
 }
 

@@ -1,5 +1,4 @@
 /** Handles the request that changes a user's own properties (service/personal-objects.ts). */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { PERSONAL_PROPERTIES } from '../../mail/collection-names.ts';
 import { davLimits } from '../limits.ts';
@@ -10,7 +9,7 @@ import { personalProperties } from '../service/personal-objects.ts';
 export const personalHandlers = {
   changePersonal: (served, { subject, properties, ...access }) =>
     asWriter(served, access, async (context) => {
-      if (context.role !== 'owner' || served.store.formatLevel < neededLevel.personalProperties) throw notPermitted();
+      if (context.role !== 'owner') throw notPermitted();
       const [earlier] = await personalProperties(context, [subject]);
       const kept = Object.entries({ ...earlier, ...properties }).filter(([, value]) => value !== null);
       const text = JSON.stringify(Object.fromEntries(kept));

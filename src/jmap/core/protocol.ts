@@ -1,7 +1,6 @@
 /** The requests between a front end and the JMAP service of an active copy. Neither end holds a session. */
 import * as v from 'valibot';
 import * as b from '../../base/binary.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { BYTES, type Checked, defineMethod, type RequestOf } from '../../base/wire/method.ts';
 import { count, mailAddress } from '../../base/wire/schemas.ts';
@@ -44,7 +43,7 @@ export const uploadChunk = b.struct({
 });
 export const downloadChunk = b.struct({ sizeBytes: b.varint, bytes: b.rest });
 
-const toCopy = { callers: ['access'], timeoutMs: jmapLimits.callTimeoutMs, level: neededLevel.jmap } as const;
+const toCopy = { callers: ['access'], timeoutMs: jmapLimits.callTimeoutMs } as const;
 const toFrontEnd = { ...toCopy, callers: ['mailbox'] } as const;
 
 /** All can be repeated. Problem('AccountNotFound' | 'JmapDisabled' | 'MailboxMoved') */

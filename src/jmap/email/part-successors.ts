@@ -4,7 +4,6 @@
  * are among the mailbox's temporary results, so they survive a failover and a move, and last for a day.
  */
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { ownValue } from '../core/json.ts';
 import type { AccountContext } from '../core/method.ts';
 import type { DraftPart } from '../mime/draft.ts';
@@ -18,7 +17,6 @@ const keyOf = (blobId: string): string => sha256(Buffer.from(`parts ${emailBlobI
 /** `blobId` is that of the email that was written from `root`. */
 export async function noteSuccessors(context: AccountContext, root: DraftPart, blobId: string): Promise<void> {
   const { store, mailbox } = context;
-  if (store.formatLevel < neededLevel.lastingParts) return;
   const pairs = leafBodies(root).flatMap((body, index) =>
     'blobId' in body && body.blobId.startsWith('B') ? [[body.blobId, `${blobId}_${index + 1}`] as const] : [],
   );

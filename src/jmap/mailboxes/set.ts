@@ -1,6 +1,5 @@
 /** Mailbox/set (RFC 8621 2.5). */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { HIERARCHY_SEPARATOR, isOthers, normaliseMailboxName, specialUseCalled } from '../../mail/mailbox-name.ts';
 import { openEmails } from '../../mailbox/account/emails.ts';
@@ -208,11 +207,10 @@ function specialUseOf(role: string | null): SpecialUse | undefined {
   return role === null ? undefined : specialUseCalled(`\\${role}`);
 }
 
-function checkRole({ tree, store, role: userRole }: Call, role: string | null = null): void {
+function checkRole({ tree, role: userRole }: Call, role: string | null = null): void {
   if (role === null) return;
   if (tree.hasRole(role)) throw invalid('role', 'another one has this role');
-  const isOffered = userRole !== 'grantee' && store.formatLevel >= neededLevel.furtherRoles;
-  const further = isOffered ? FURTHER_ROLES : [];
+  const further = userRole === 'grantee' ? [] : FURTHER_ROLES;
   if (specialUseOf(role) === undefined && !further.includes(role))
     throw invalid(
       'role',

@@ -1,6 +1,5 @@
 /** Finds the mailboxes and groups whose addresses a user may send from. Only a front end reaches them all. */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { defineMethod, type ResponseOf } from '../../base/wire/method.ts';
 import type { CopyFinder } from '../../copy-api/client/copy-finder.ts';
 import { tryActive } from '../../copy-api/client/try-active.ts';
@@ -12,7 +11,6 @@ import { membershipsOf } from '../../directory/group-membership.ts';
 /** The user is among the senders. `isComplete` is false if a storage group did not respond. */
 export const sendersMethod = defineMethod('jmap-senders', {
   callers: ['mailbox'],
-  level: neededLevel.jmap,
   timeoutMs: 20_000,
   request: mailboxGuid,
   response: v.object({ senders: v.array(senderSchema), isComplete: v.boolean() }),

@@ -3,7 +3,6 @@
 import type { TestContext } from 'node:test';
 import { setImmediate as yieldTurn } from 'node:timers/promises';
 import { present } from '../../base/assert.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { type Logger, silentLogger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -69,7 +68,7 @@ class Group {
 
   #activate(records: readonly StoredRecord[], epoch: number, lostRecords = 0): void {
     const host = epoch % 2 === 1 ? 'node1' : 'node2';
-    const journal = new MemoryJournal({ epoch, formatLevel: HIGHEST_LEVEL });
+    const journal = new MemoryJournal({ epoch });
     for (const record of records) journal.records.push(record);
     const previous = { previousEndLsn: records.at(-1)?.lsn ?? 0, previousChain: 0 };
     const started = encodeFact({

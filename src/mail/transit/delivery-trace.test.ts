@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { deliveryLimits } from './delivery.ts';
 import { decodeTrace, encodeTrace } from './delivery-trace.ts';
 
-test('delivery trace: names of the envelope: come back; what older hubs write is a Received field alone', () => {
+test('delivery trace: names of the envelope: come back; the oldest stored mail has a Received field alone', () => {
   const trace = { received: 'from a by b; today', names: new Map([['anna@c.test', '"anna+a shop"@c.test']]) };
   assert.deepEqual(decodeTrace(encodeTrace(trace)), trace);
   assert.deepEqual(decodeTrace('from a by b; today'), { ...trace, names: new Map() });

@@ -1,8 +1,8 @@
 /**
  * The `trace` that accompanies a message. It has the value of the Received field, and then one line each for the
  * origin, the checks of the sender, and every mailbox that the envelope named by another address than its own (a tag,
- * postmaster, or another form of the domain). It is a single text because it passes through hubs, queues and copies of
- * every version, and the first version knew only the Received field.
+ * postmaster, or another form of the domain). It is a single text, and the oldest stored mail has only the Received
+ * value in it.
  */
 
 import * as v from 'valibot';
@@ -10,7 +10,7 @@ import { MAX_LIST_FINDINGS_BYTES } from '../limits.ts';
 import { type Delivery, deliveryLimits } from './delivery.ts';
 import { type Origin, origins } from './origin.ts';
 
-/** What the store needs to apply sender lists to each mailbox. From format level 8 on. */
+/** What the store needs to apply sender lists to each mailbox. */
 export interface ListFindings {
   /** The recipients' domains whose lists name the sender. */
   readonly blocked?: readonly string[] | undefined;
@@ -40,19 +40,19 @@ export interface DeliveryTrace {
   readonly redirects?: number | undefined;
   /**
    * The GUID of the account that logged in to submit the message; for a delegate, the delegate's own. It stays with the
-   * message through groups, forwardings and redirects (see also responseTrace). Absent without a login, below format
-   * level 7, and in mail that an earlier version accepted or forwarded.
+   * message through groups, forwardings and redirects (see also responseTrace). Absent without a login, and in mail
+   * that was stored before format level 7.
    */
   readonly submitter?: string | undefined;
-  /** For submitted mail, from format level 8 on: the mailbox or group that had the envelope sender's address then. */
+  /** For submitted mail: the mailbox or group that had the envelope sender's address then. */
   readonly senderGuid?: string | undefined;
   /** The submitter may use that address only on its owner's behalf, or because she may write the owner's calendar. */
   readonly isActing?: true | undefined;
-  /** For one of several versions of a message, from format level 8 on: `ID:ID`, its delivery id and the message's. */
+  /** For one of several versions of a message: `ID:ID`, its delivery id and the message's. */
   readonly version?: string | undefined;
   /**
    * The members and forwarding targets that the store must leave to a hub, because the mail policy may treat them
-   * differently: all, or those in another domain. This and the following are from format level 9 on.
+   * differently: all, or those in another domain.
    */
   readonly checks?: OnwardChecks | undefined;
   /** The marks of the transport rules that have acted (transport-rules/onward-rules.ts). */
@@ -66,11 +66,10 @@ export interface DeliveryTrace {
 
 export type OnwardChecks = 'all' | 'domains';
 
-/** Keys that no mailbox can have. An earlier version reads them as names of mailboxes that it never looks up. */
+/** Keys that no mailbox can have. */
 const RESULTS = '';
 const SPAM = ' ';
 
-/** The line has no tab, so an earlier version skips it. */
 const ORIGIN = 'origin=';
 const REDIRECTS = /^redirects=(\d+)$/;
 /** A sender cannot forge this line: the Received value has no line break, and its other lines contain a tab. */
@@ -104,7 +103,7 @@ export function encodeTrace(trace: DeliveryTrace): string {
   const { received, origin, names, results, spam, redirects, submitter, senderGuid } = trace;
   let text = origin === undefined ? received : `${received}\n${ORIGIN}${origin}`;
   if (redirects) text += `\nredirects=${redirects}`;
-  // Earlier versions look for the two lines above by position.
+  // decodeTrace looks for the two lines above by position.
   if (submitter !== undefined) text += `\nsubmitter=${submitter}`;
   if (senderGuid !== undefined) text += `\nsender=${senderGuid}`;
   if (trace.version !== undefined) text += `\nversion=${trace.version}`;

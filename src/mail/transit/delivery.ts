@@ -26,7 +26,7 @@ export interface Delivery {
   readonly remote?: RemoteBytes | undefined;
   /** encodeStructure(parseMessage(bytes)), computed by the hub. */
   readonly structure: Buffer;
-  /** From format level 9 on, for mailboxes: transport-rules/undo.ts. The outbox keeps it for forwarded mail. */
+  /** For mailboxes: transport-rules/undo.ts. The outbox keeps it for forwarded mail. */
   readonly undo?: Buffer | undefined;
   /** Its recipients are in other domains: it goes to the outbox of its sender's storage group. */
   readonly isOutgoing?: true;
@@ -78,10 +78,7 @@ export function maxRecipientsAt(formatLevel: number): number {
 }
 
 const FORMAT = 1;
-/**
- * The same fields, for outgoing mail. The format differs so that an earlier version does not look for its recipients'
- * mailboxes.
- */
+/** The same fields, for outgoing mail. */
 const OUTGOING_FORMAT = 2;
 /** As FORMAT, with an undo before the structure. */
 const UNDO_FORMAT = 3;

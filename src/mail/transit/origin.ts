@@ -15,7 +15,7 @@ export type Origin = (typeof origins)[number];
 /** As transport/reception/trace.ts writes it. A client cannot forge it, because its HELO name has no space. */
 const LOGIN = /^(from \S* \(\[[^\]]*\]), logged in as ([^()\n]*)(?=\))/;
 
-/** Up to format level 6, the origin can be derived only from the Received field. */
+/** For a trace without an origin, such as one stored before format level 7, the Received field decides. */
 export function originOf({
   origin,
   received,

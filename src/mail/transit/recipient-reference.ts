@@ -1,6 +1,6 @@
 /**
  * How a recipient is written in a group, a forwarding, a queue or a delivery. An address can pass to another person, so
- * from format level 8 on it is resolved once, where it enters, and the GUID travels with it:
+ * it is resolved once, where it enters, and the GUID travels with it:
  *
  *   anna@example.test            an external address, or one that is resolved on delivery
  *   GUID anna@example.test       this mailbox or group, whatever its addresses are by now

@@ -58,7 +58,7 @@ export interface TrackedMessage {
 
 /**
  * Delivery ids change when a message is forwarded, queued for some recipients or follows a moved mailbox. Its time and
- * its Received field do not, in any format level.
+ * its Received field do not.
  */
 export function trackingIdOf({ acceptedMs, trace }: Omit<TrackedMessage, 'sender'>): string {
   const end = trace.indexOf('\n');

@@ -29,7 +29,7 @@ function message(subject: string, flags = 0) {
 /** Jo has one message, and a colleague. */
 async function office({ commitsAtOnce = true } = {}) {
   const clock = new ManualClock();
-  const journal = new MemoryJournal({ commitsAtOnce, formatLevel: 2 });
+  const journal = new MemoryJournal({ commitsAtOnce });
   const database = new Database({ path: ':memory:', signature: Buffer.alloc(16, 1) });
   const packs = new Packs(new MemoryPacks());
   const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(1) });

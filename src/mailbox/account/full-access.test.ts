@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { searchHere } from '../testing/search-here.ts';
 import { Account } from './account.ts';
@@ -11,7 +10,7 @@ const NOT_PERMITTED = { code: 'NotPermitted' };
 
 /** Anna has full access to info, and Bo to Anna's mailbox. */
 async function story() {
-  const { store, clock } = makeWorld({ journal: new MemoryJournal({ formatLevel: 7 }) });
+  const { store, clock } = makeWorld();
   const { access } = store.recipients;
   const [anna, bo] = [await makeMailbox(store, 'anna@example.test'), await makeMailbox(store, 'bo@example.test')];
   const info = await access.createShared({ address: 'info@example.test', displayName: '' });

@@ -24,7 +24,6 @@ export type MailQueries = Pick<
   | 'messageIdentities'
   | 'emailIndex'
   | 'listenToFolders'
-  | 'formatLevel'
   | 'commandsRecordedAt'
   | 'responseTo'
 > & {

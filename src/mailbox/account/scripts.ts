@@ -1,7 +1,6 @@
 /** The Sieve scripts of an account. Throws the Problems of mail/sieve/script-set.ts and of MailStore. */
 import {
   checkCapacity,
-  checkExtensions,
   checkScript,
   type ScriptSet,
   scriptCalled,
@@ -13,10 +12,10 @@ import {
 import type { MailStore } from '../../store/mail-store.ts';
 
 export class AccountScripts {
-  readonly #store: Pick<MailStore, 'scripts' | 'formatLevel'>;
+  readonly #store: Pick<MailStore, 'scripts'>;
   readonly #mailboxId: number;
 
-  constructor(store: Pick<MailStore, 'scripts' | 'formatLevel'>, mailboxId: number) {
+  constructor(store: Pick<MailStore, 'scripts'>, mailboxId: number) {
     this.#store = store;
     this.#mailboxId = mailboxId;
   }
@@ -32,7 +31,6 @@ export class AccountScripts {
 
   check(text: string): void {
     checkScript(text);
-    checkExtensions(text, this.#store.formatLevel);
   }
 
   haveSpace(name: string, sizeBytes: number): void {
@@ -56,7 +54,7 @@ export class AccountScripts {
     return this.change((scripts) => withoutScript(scripts, name));
   }
 
-  /** Writes the change as one record. Throws Problem('FormatLevelTooLow') before Set-ClusterVersion. */
+  /** Writes the change as one record. */
   change(next: (scripts: ScriptSet) => ScriptSet): Promise<void> {
     return this.#store.scripts.change(this.#mailboxId, next, 'managesieve');
   }

@@ -3,7 +3,6 @@
  * because scripts have to be parsed and the same thread serves mail.
  */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { type AccessEntry, reviewMethods } from '../../copy-api/accounts/review-methods.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
@@ -91,8 +90,7 @@ function userEntries(store: CopyStore, mailbox: Mailbox, scope: Scope): readonly
 
 /** The details have every entry, so that the user can add her own again after a revocation. */
 function senderListEntries(store: CopyStore, { id, address }: Mailbox): readonly AccessEntry[] {
-  const lists = store.formatLevel < neededLevel.revokedLists ? undefined : store.settings.of(id).senderLists;
-  return Object.entries(lists ?? {}).flatMap(([name, entries]) =>
+  return Object.entries(store.settings.of(id).senderLists ?? {}).flatMap(([name, entries]) =>
     entries.length === 0 ? [] : { type: 'SenderList', mailbox: address, name, details: entries.join(', ') },
   );
 }

@@ -1,6 +1,5 @@
 /** The active copy's side of copy-api/mailboxes/import-methods.ts. */
-import { neededLevel } from '../../base/format-levels.ts';
-import { Problem, temporaryProblem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import { importMethods } from '../../copy-api/mailboxes/import-methods.ts';
 import { type CopyHandler, type CopyStore, committed, mailboxAt } from '../committed.ts';
 import { folderFor } from './merge-handlers.ts';
@@ -12,8 +11,6 @@ interface NamedFolder {
 
 export const importHandlers: readonly CopyHandler[] = [
   committed(importMethods.folderIds, (store, { address }) => {
-    if (store.formatLevel < neededLevel.importedIds)
-      throw new Problem('FormatLevelTooLow', 'Cannot keep UIDs: the format level is too low. Run Set-ClusterVersion.');
     return store.folders(mailboxAt(store, address).id).map((folder) => {
       const { id, name, uidValidity, uidNext } = folder;
       const shown = store.imported.rows.shownBy(folder);

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import { TEMPORARY } from '../../store/limits.ts';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { handlersOver } from '../testing/handlers.ts';
 
@@ -19,7 +17,7 @@ const addressOf = (number: number): string => `user${String(number).padStart(4, 
 
 /** Many mailboxes, made in the reverse order of their addresses. */
 async function crowd(context: TestContext) {
-  const { store, database, clock } = makeWorld({ journal: new MemoryJournal({ formatLevel: HIGHEST_LEVEL }) });
+  const { store, database, clock } = makeWorld();
   await store.migrate();
   // Until then, a purge leaves temporary data out.
   clock.nowMs += TEMPORARY.steadyClockMs;

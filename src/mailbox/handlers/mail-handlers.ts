@@ -1,7 +1,6 @@
 /** Handles the requests of hubs and front ends (copy-api/mailflow/mail-methods.ts). */
 
 import { sha256 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { handler, type ResponseOf } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -60,7 +59,7 @@ export const mailHandlers: readonly CopyHandler[] = [
     return { verdict: limits.recipientsPerHour || limits.recipientsPerDay ? 'later' : 'allowed' } as const;
   }),
   committed(mailMethods.holders, (store, { identity, addresses }) => ({
-    isKept: store.recipients.identities.isKept(),
+    isKept: true,
     own: (identity === null ? undefined : store.recipients.identities.addressOf(identity)) ?? null,
     holders: addresses.flatMap((each) => holderOf(store, each)),
   })),
@@ -78,7 +77,7 @@ export const mailHandlers: readonly CopyHandler[] = [
     await admitRenamed(store, renamed, { address, room }, () => identities[change](address, identity));
   }),
   committed(mailMethods.unboundMailboxes, async ({ recipients: { identities } }, { afterId }) => ({
-    mailboxes: identities.isKept() ? await identities.unbound(afterId, directoryLimits.usersAtOnce) : null,
+    mailboxes: await identities.unbound(afterId, directoryLimits.usersAtOnce),
   })),
 ];
 
@@ -98,18 +97,17 @@ export async function listAddresses({ recipients }: CopyStore, known: { readonly
   return { digest, addresses: digest === known.digest ? null : addresses };
 }
 
-/** Omits new fields that have their default value, because an earlier version could not decode them. */
 function credentialOf(store: CopyStore, mailbox: Mailbox, userGuid: string | undefined) {
-  const { recipients, outbox, settings } = store;
+  const { recipients, settings } = store;
   const { id, guid, address, credential } = mailbox;
   const { generation, lockedMs } = recipients.account(id);
   const others = recipients.addressesOf(id);
-  const access = recipients.access.isKept() && {
+  const access = {
     guid,
     isShared: recipients.access.isShared(id),
     appPasswords: recipients.access.appPasswords(id).map(({ name, hash }) => ({ name, hash })),
     isOpen: userGuid !== undefined && recipients.access.isDelegate(id, userGuid),
-    ...(outbox.formatLevel >= neededLevel.loginGenerations && { generation }),
+    generation,
     ...protocolsField(settings, id),
     ...(needsSecondFactor(store, id) && { needsSecondFactor: true }),
     ...(isProviderOnly(store, mailbox) && { isProviderOnly: true }),
@@ -120,7 +118,7 @@ function credentialOf(store: CopyStore, mailbox: Mailbox, userGuid: string | und
     phc: credential,
     ...(lockedMs !== null && { isLocked: true }),
     ...(others.length > 0 && { others }),
-    ...(access && { access }),
+    access,
   };
 }
 

@@ -43,7 +43,7 @@ const importFields = {
 export const messageImport = b.struct(importFields);
 const uidl = b.checked('a POP3 id', b.string, (text) => !UIDL.test(text) && 'it is not visible ASCII');
 const wantedIds = b.struct({ uid, uidKind, uidl: b.optional(uidl, null) });
-/** `ids`: one for each message. A copy below format level 8 cannot read them. */
+/** `ids`: one for each message. Absent if no message has any. */
 const importWithIds = b.struct({ ...importFields, ids: b.added(b.list(b.optional(wantedIds, undefined)), []) });
 
 export type MailboxContents = ResponseOf<typeof messageMethods.contents>;

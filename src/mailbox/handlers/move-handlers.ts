@@ -12,20 +12,14 @@ import { listedAsRemoved } from './listed-mailboxes.ts';
 type Place = Checked<typeof placeSchema>;
 
 const contents = b.optional(b.struct({ ...contentFields, ...sourceFields }), undefined);
-const pageFields = {
+const page = b.struct({
   from: b.mapped(b.string, JSON.stringify, (json): Place => decodeBody(placeSchema, Buffer.from(json))),
   throughUid: b.mapped(b.varint, Number, (through) => Math.min(MAX_UID, through)),
   messages: b.list(b.struct({ uid, ...flagFields, internalDateMs: date, removedMs: b.varint, contents })),
-};
-/**
- * The page layout for earlier versions. They run only until the format level is raised, and until then no message has a
- * save date.
- */
-const undatedPage = b.struct(pageFields);
-const datedFields = { ...pageFields, saveDates: b.added(b.list(b.optional(b.varint, undefined)), []) };
-/** Likewise, the layout for the versions that know save dates but no imported ids. */
-const datedPage = b.struct(datedFields);
-const page = b.struct({ ...datedFields, imports: b.added(b.list(b.optional(importedMessage, undefined)), []) });
+  // Release 0.5.0 omits trailing lists that have no values.
+  saveDates: b.added(b.list(b.optional(b.varint, undefined)), []),
+  imports: b.added(b.list(b.optional(importedMessage, undefined)), []),
+});
 
 export const moveHandlers: readonly CopyHandler[] = [
   committed(moveMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
@@ -82,11 +76,7 @@ function encodeMessages(from: Place, { messages, throughUid }: MovedMessages): B
   const roomBytes = messages.reduce((sum, { contents }) => sum + 256 + lengthOf(contents), 4_096);
   const saveDates = messages.map(({ savedSeconds }) => savedSeconds);
   const imports = messages.map(({ imported }) => imported);
-  if (imports.some((each) => each !== undefined))
-    return b.encode(page, { from, throughUid, messages, saveDates, imports }, roomBytes);
-  if (saveDates.every((each) => each === undefined))
-    return b.encode(undatedPage, { from, throughUid, messages }, roomBytes);
-  return b.encode(datedPage, { from, throughUid, messages, saveDates }, roomBytes);
+  return b.encode(page, { from, throughUid, messages, saveDates, imports }, roomBytes);
 }
 
 function lengthOf(contents: MovedMessage['contents']): number {

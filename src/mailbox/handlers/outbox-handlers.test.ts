@@ -74,14 +74,12 @@ async function world() {
 }
 
 test('outgoing service: no connector, no way out; with one there is, and its password goes to hubs alone', async () => {
-  const { ask, store, take, send } = await world();
+  const { ask, take, send } = await world();
   const isOpen = async () =>
     ((await ask(outgoingMethods.outboundRoute.name, { address: BO })) as { isOpen: boolean }).isOpen;
   assert.equal(await isOpen(), false);
   await ask(settingsMethods.setSendConnector.name, { name: 'Out', connector: CONNECTOR });
   assert.equal(await isOpen(), true);
-  store.outbox.isOpen = false;
-  assert.equal(await isOpen(), false, 'an earlier version may have to lead');
   const shown = JSON.stringify(await ask(settingsMethods.sendConnectors.name, {}));
   assert.match(shown, /"user":"relay"/);
   assert.doesNotMatch(shown, /secret/);
@@ -151,7 +149,7 @@ test('outgoing service: when senders get reports: 4 hours and 2 days, until it i
 test('outgoing service: a domain as people write it and as DNS has it: one queue, held and resumed by either name', async () => {
   const { store, ask, take, send } = await world();
   await ask(settingsMethods.setSendConnector.name, { name: 'Out', connector: CONNECTOR });
-  // As an earlier version kept it.
+  // As an earlier release has stored it.
   await store.outbox.settings.set('held/xn--bcher-kva.test', Buffer.from('held'));
   await send(1, ['bo@Bücher.test', 'cy@xn--bcher-kva.test']);
   const queues = async () =>

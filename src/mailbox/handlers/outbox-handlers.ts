@@ -12,7 +12,7 @@ import { sendConnectors, signingKeys } from './settings-handlers.ts';
 
 export const outboxHandlers: readonly CopyHandler[] = [
   committed(outgoingMethods.outboundRoute, (store, { address }) => ({
-    isOpen: store.outbox.isOpen && connectorFor(sendConnectors(store), domainOf(address)) !== undefined,
+    isOpen: connectorFor(sendConnectors(store), domainOf(address)) !== undefined,
   })),
   committed(outgoingMethods.take, async (store, request, { outgoing, caller }) => {
     const work = outgoing();

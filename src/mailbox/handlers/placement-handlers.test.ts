@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { directoryLimits as limits } from '../../copy-api/limits.ts';
 import { PlacementClaims } from '../../copy-api/recipients/placement-claims.ts';
 import { placementMethods } from '../../copy-api/recipients/placement-methods.ts';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, newMessage } from '../../store/testing/store-world.ts';
 import { handlersOver } from '../testing/handlers.ts';
 
 test('census: mailboxes by domain in any form, without groups; a removed one takes room and is not counted', async () => {
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: HIGHEST_LEVEL }) });
+  const { store } = makeWorld();
   await store.migrate();
   const make = (address: string) => store.createMailbox({ address, displayName: '', credential: null });
   for (const address of ['anna@Bücher.test', 'bo@xn--bcher-kva.test', '"c@y"@a.test']) await make(address);

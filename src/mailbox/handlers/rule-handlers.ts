@@ -1,6 +1,5 @@
 /** Handles the requests about Sieve scripts (copy-api/mailboxes/rule-methods.ts). */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/mailboxes/rule-methods.ts';
@@ -115,11 +114,6 @@ function checked(absence: Absence): Absence {
 
 /** A rule that is unchanged passes, so that a later ban on forwarding does not block changes to other rules. */
 function checkForwardingRules(served: Served, mailbox: Mailbox, before: SimpleRules, after: SimpleRules): void {
-  if (served.store.formatLevel < neededLevel.ruleTargets && after.rules.some(({ forwardTo }) => forwardTo))
-    throw new Problem(
-      'FormatLevelTooLow',
-      `Cannot forward by a rule: that needs format level ${neededLevel.ruleTargets}. An administrator must run Set-ClusterVersion.`,
-    );
   for (const { forwardTo: to = [] } of newForwardingRules(before.rules, after.rules))
     checkForwarding(served, mailbox, { to });
   const always = after.forwarding.isOn ? after.forwarding.to : [];

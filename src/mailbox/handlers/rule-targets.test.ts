@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { call } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/mailboxes/rule-methods.ts';
-import { checkExtensions } from '../../mail/sieve/script-set.ts';
 import { NO_RULES, newForwardingRules, type Rule, withSimpleRules } from '../../mail/sieve/simple-rules.ts';
 import { ANNA, idOf, letter, mailOf, outboxOf, rulesWorld, setScript } from '../../store/testing/rules-world.ts';
 import { folderObjectId } from '../account/object-ids.ts';
@@ -62,7 +61,7 @@ test('simple rules: a rule without an id: follows a rename, and not a move into 
   assert.deepEqual(mailOf(world, ANNA).toSorted(), ['B: letter 12', 'Trash/B: letter 10', 'Trash/B: letter 11']);
 });
 
-test("mailboxid: another mailbox's id and an unknown one: fall back to the name; level 8 refuses it", async () => {
+test("mailboxid: another mailbox's id and an unknown one: fall back to the name", async () => {
   const { world, store, id } = await start();
   const own = folderObjectId(store, await store.createFolder(id, 'Own'));
   const other = own.replace(/^F./, 'Fx');
@@ -71,7 +70,6 @@ test("mailboxid: another mailbox's id and an unknown one: fall back to the name;
   await setScript(world, ANNA, script);
   await store.deliver(letter(1));
   assert.deepEqual(mailOf(world, ANNA), ['Archive: letter 1']);
-  assert.throws(() => checkExtensions('require "mailboxid";', 8), /needs format level 9/);
 });
 
 test('simple rules: a rule forwards: only matching mail, with a copy, and within the limits', async () => {

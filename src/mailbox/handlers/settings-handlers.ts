@@ -78,7 +78,7 @@ export const settingsHandlers: readonly CopyHandler[] = [
   committed(settingsMethods.userDirectorySettings, (store) => {
     const { version } = store.outbox.settings.version();
     const settings = (settingsOf(store, DIRECTORY_SETTING)[0] as DirectorySettings | undefined) ?? null;
-    // An earlier version rejects additional fields.
+    // Without a version, the caller does not rely on this storage group alone (user-directory/directory-settings.ts).
     return version === 0 ? { settings } : { settings, version };
   }),
   committed(settingsMethods.setUserDirectorySettings, (store, { settings }) => set(store, DIRECTORY_SETTING, settings)),

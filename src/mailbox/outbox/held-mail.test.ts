@@ -1,20 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { DAY_MS } from '../../base/units.ts';
-import { moveMailbox } from '../../directory/testing/login-world.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery } from '../../store/testing/store-world.ts';
 import { OutgoingWork } from './outgoing-work.ts';
 
 const ANNA = 'anna@example.test';
 
-/** Anna has two messages in the outbox: an earlier version has accepted the first. The third is Bo's. */
-async function begin(formatLevel: number) {
-  const { store, clock } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
-  await store.migrate();
+/** Anna has two messages in the outbox: the first has an old trace without a submitter. The third is Bo's. */
+async function begin() {
+  const { store, clock } = makeWorld();
   const { mailbox: anna } = await makeMailbox(store, ANNA);
   const work = new OutgoingWork({ store, clock, logger: silentLogger, host: 'node1' });
   const messages = [{ login: ANNA }, { login: ANNA, submitter: anna.guid }, { login: 'bo@example.test' }];
@@ -34,24 +30,22 @@ async function begin(formatLevel: number) {
 }
 
 test('held mail: an account is locked: its mail waits, whoever gets its address, until it is back and unlocked', async () => {
-  for (const level of [neededLevel.accounts, HIGHEST_LEVEL]) {
-    const { store, clock, anna, ids } = await begin(level);
-    await store.recipients.setLocked(anna.id, true);
-    await store.recipients.rename(anna.id, { address: 'berg@example.test' });
-    await store.recipients.access.setShared(anna.id, true);
-    await store.recipients.remove(anna.id);
-    clock.nowMs += 1;
-    const { mailbox: newcomer } = await makeMailbox(store, ANNA);
-    assert.deepEqual(await ids(), [3]);
-    await store.recipients.bringBack(anna.id, 'berg@example.test');
-    await store.recipients.setLocked(newcomer.id, true);
-    await store.recipients.setLocked(anna.id, false);
-    assert.deepEqual(await ids(), [1, 2, 3]);
-  }
+  const { store, clock, anna, ids } = await begin();
+  await store.recipients.setLocked(anna.id, true);
+  await store.recipients.rename(anna.id, { address: 'berg@example.test' });
+  await store.recipients.access.setShared(anna.id, true);
+  await store.recipients.remove(anna.id);
+  clock.nowMs += 1;
+  const { mailbox: newcomer } = await makeMailbox(store, ANNA);
+  assert.deepEqual(await ids(), [3]);
+  await store.recipients.bringBack(anna.id, 'berg@example.test');
+  await store.recipients.setLocked(newcomer.id, true);
+  await store.recipients.setLocked(anna.id, false);
+  assert.deepEqual(await ids(), [1, 2, 3]);
 });
 
 test('held mail: an account without a lock is removed: its mail leaves, although the newcomer is locked', async () => {
-  const { store, clock, anna, ids } = await begin(HIGHEST_LEVEL);
+  const { store, clock, anna, ids } = await begin();
   await store.recipients.remove(anna.id);
   clock.nowMs += 1;
   await store.recipients.setLocked((await makeMailbox(store, ANNA)).mailbox.id, true);
@@ -59,7 +53,7 @@ test('held mail: an account without a lock is removed: its mail leaves, although
 });
 
 test('held mail: the account gives up its address and is purged: the hub must find it before it sends', async () => {
-  const { store, clock, anna, taken, ids } = await begin(HIGHEST_LEVEL);
+  const { store, clock, anna, taken, ids } = await begin();
   await store.recipients.setLocked(anna.id, true);
   for (let round = 0; round < 2; round++) assert.deepEqual(await ids(), [3]);
   await store.recipients.rename(anna.id, { address: 'berg@example.test' });
@@ -76,12 +70,4 @@ test('held mail: the account gives up its address and is purged: the hub must fi
     (await taken()).map(({ checks }) => checks?.accounts),
     [[anna.guid], [anna.guid], undefined],
   );
-});
-
-test('held mail: a locked account moves while hubs cannot ask for it: its mail stays held', async () => {
-  const { store, anna, ids } = await begin(neededLevel.accounts);
-  const journal = new MemoryJournal({ epoch: 2, formatLevel: neededLevel.accounts });
-  await store.recipients.setLocked(anna.id, true);
-  await moveMailbox(anna.guid, store, makeWorld({ seed: 2, journal }).store);
-  assert.deepEqual(await ids(), [3]);
 });

@@ -6,7 +6,6 @@
  * storage group, the hub asks there before it sends (transport/sending/clearance.ts), and reports a hold to this copy.
  */
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import type { OutgoingWorkItem } from '../../copy-api/mailflow/outgoing-methods.ts';
@@ -61,7 +60,7 @@ export class HeldMail {
     if (held.has(writer) || (countsFor && this.#isReported(countsFor.guid))) return { recipients: [] };
     const recipients = (first.length > 0 ? first : due).filter((address) => !held.has(owners.get(address)));
     const accounts = this.#elsewhere(distinct([writer, ...recipients.map((address) => owners.get(address))]));
-    const hasChecks = this.#hubsCheck && (accounts.length > 0 || countsFor !== undefined);
+    const hasChecks = accounts.length > 0 || countsFor !== undefined;
     return { recipients, ...(hasChecks && { checks: { accounts, countsFor } }) };
   }
 
@@ -70,12 +69,12 @@ export class HeldMail {
     const waiting = message.recipients.filter(({ state }) => state === 'waiting');
     const guids = distinct([this.#responsibleFor(id, message).writer, ...waiting.map(({ ruleOwner }) => ruleOwner)]);
     const [hold] = guids.flatMap((guid) => this.#localHold(guid) ?? []);
-    return hold === undefined ? { accountsElsewhere: this.#hubsCheck ? this.#elsewhere(guids) : [] } : { hold };
+    return hold === undefined ? { accountsElsewhere: this.#elsewhere(guids) } : { hold };
   }
 
   /**
-   * Stores the submitters that were found for messages of an earlier version, because the address in a Received field
-   * may lead to nobody after a rename or a purge.
+   * Stores the submitters that were found for messages whose trace names none, because the address in a Received
+   * field may lead to nobody after a rename or a purge.
    */
   async storeSubmitters(): Promise<void> {
     const found = [...this.#unstored];
@@ -92,7 +91,7 @@ export class HeldMail {
     const trace = decodeTrace(text);
     const stored = trace.submitter ?? message.submitter;
     const guid = stored ?? formerOwner(this.#store, text, message);
-    if (stored === undefined && guid !== undefined && this.#hubsCheck) this.#unstored.set(id, guid);
+    if (stored === undefined && guid !== undefined) this.#unstored.set(id, guid);
     const isGenerated = originOf(trace) === 'ourselves';
     const { originalId, acceptedMs } = message;
     // Direct recipients were counted at submission.
@@ -105,8 +104,8 @@ export class HeldMail {
 
   #localHold(guid: string): HoldReason | undefined {
     const account = this.#store.recipients.sending.find(guid);
-    // If hubs cannot ask a moved mailbox's new storage group, use the lock that it had when it left.
-    if (account === undefined || !account.isLocked || (account.place === 'moved' && this.#hubsCheck)) return undefined;
+    // For a moved mailbox, the hub asks its new storage group.
+    if (account === undefined || !account.isLocked || account.place === 'moved') return undefined;
     return account.place === 'removed' ? 'removed' : 'locked';
   }
 
@@ -117,10 +116,6 @@ export class HeldMail {
   #elsewhere(guids: readonly string[]): readonly string[] {
     return guids.filter((guid) => (this.#store.recipients.sending.find(guid)?.place ?? 'moved') === 'moved');
   }
-
-  get #hubsCheck(): boolean {
-    return this.#store.outbox.formatLevel >= neededLevel.senderAccounts;
-  }
 }
 
 function distinct(guids: readonly (string | undefined)[]): readonly string[] {
@@ -129,7 +124,7 @@ function distinct(guids: readonly (string | undefined)[]): readonly string[] {
 
 /** The GUID of the mailbox that had the login's address when the message was accepted. */
 function formerOwner(store: Store, trace: string, { sender, acceptedMs }: OutgoingMessage): string | undefined {
-  const login = store.outbox.formatLevel < neededLevel.accounts ? undefined : loginIn(trace);
+  const login = loginIn(trace);
   if (login === undefined) return undefined;
   // A trace has '?' for brackets in an address.
   return store.recipients.sending.ownerAt(login.includes('?') ? sender : login, acceptedMs);

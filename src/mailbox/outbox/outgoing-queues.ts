@@ -42,7 +42,7 @@ export function heldDomains(outbox: Outbox): ReadonlySet<string> {
   return new Set(namesOfHeld(outbox).map(canonicalDomain));
 }
 
-/** The domains of the suspended queues. An earlier version stored them as they were typed, without normalising. */
+/** The domains of the suspended queues. Old entries are stored as they were typed, without normalising. */
 function namesOfHeld(outbox: Outbox): readonly string[] {
   return outbox.settings.all().flatMap(({ name }) => (name.startsWith(HELD) ? [name.slice(HELD.length)] : []));
 }

@@ -6,7 +6,6 @@
 import { runToEnd } from '../../base/async/turns.ts';
 import { sha256 } from '../../base/checksum.ts';
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
@@ -157,11 +156,7 @@ export class OutgoingWork {
       const extras = { ...(message.fallbacks && { hasFallbacks: true }), ...(outbox.undo(id) && { hasUndo: true }) };
       return { arrival: { deliveryId: originalId, acceptedMs, trace, ...extras } };
     }
-    if (departureOf(decodeTrace(trace), sender).isWrittenHere) return {};
-    // A hub of an earlier version reads only `arrival`, which it does not use if all recipients are external.
-    return outbox.formatLevel >= neededLevel.origin
-      ? { trace }
-      : { arrival: { deliveryId: message.id, acceptedMs, trace } };
+    return departureOf(decodeTrace(trace), sender).isWrittenHere ? {} : { trace };
   }
 
   /**

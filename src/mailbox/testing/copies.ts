@@ -23,8 +23,6 @@ export class Copies {
   readonly services: ReadonlyMap<CopyHost, CopyService>;
   /** For channels whose hello names another service than mail. */
   onOther: ((hello: CopyHello, channel: Channel, host: CopyHost) => void) | undefined;
-  /** Set this to false to simulate an earlier version, which does not support lanes. */
-  knowsLanes = true;
   readonly storageGroup: string;
   readonly #clock: Clock;
   #epoch = 0;
@@ -78,8 +76,7 @@ export class Copies {
       channel.onFrame((frame) => {
         const hello = decodeHello(frame);
         if (hello.service === 'mail') service.serve(channel, hello);
-        else if (hello.service === LANES_SERVICE && this.knowsLanes) acceptLanes(channel, accept);
-        else if (hello.service === LANES_SERVICE) channel.close('there is no such service');
+        else if (hello.service === LANES_SERVICE) acceptLanes(channel, accept);
         else this.onOther?.(hello, channel, host);
       });
     this.network.host(host).listen(copyEndpoint(host, this.storageGroup), accept);

@@ -22,9 +22,8 @@ const PIECE_BYTES = 100_000;
 const NO_LIMITS = { retentionMs: null, warningBytes: null, storageBytes: null, messages: null };
 export class MemoryStore implements CopyStore {
   readonly #mailboxes: Mailbox[] = [];
-  readonly formatLevel = 1;
   readonly outbox = new MemoryOutbox();
-  /** This store's format level has no submissions. */
+  /** This store has no submissions. */
   readonly submissions = {
     nextDue: () => [],
     held: () => [],

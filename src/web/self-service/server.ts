@@ -41,15 +41,13 @@ addEventListener('storage', ({ key }) => {
 });
 
 export function keptSession(): string {
-  return sessionStorage.getItem(SESSION) ?? localStorage.getItem(SESSION) ?? '';
+  return localStorage.getItem(SESSION) ?? '';
 }
 
 export function keepSession(session: string): void {
   // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API is asynchronous, and older browsers lack it.
   document.cookie = `${MARKER}; Secure; SameSite=Lax`;
-  sessionStorage.removeItem(SESSION);
-  // Below format level 8 a token has no dot, and stays in its tab.
-  (/^[^.]+$/.test(session) ? sessionStorage : localStorage).setItem(SESSION, session);
+  localStorage.setItem(SESSION, session);
   sessionEvents.dispatchEvent(new Event('change'));
 }
 
@@ -81,7 +79,7 @@ export async function logOut(): Promise<void> {
 
 /** The request outlives the page, because the front end may have to wait for a failover. */
 async function endSession(token: string): Promise<void> {
-  for (const storage of [sessionStorage, localStorage]) storage.removeItem(SESSION);
+  localStorage.removeItem(SESSION);
   await request('POST', '/my/log-out', { body: {}, secret: token, keepalive: true }).catch(() => undefined);
 }
 

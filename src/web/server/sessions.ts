@@ -97,11 +97,11 @@ export class Sessions {
   }
 }
 
-export function newSession(random: Random): string {
+function newSession(random: Random): string {
   return random.bytes(32).toString('base64url');
 }
 
 /** Sessions are stored by the hash of their secret, so that lookup times do not reveal a partly correct guess. */
-export function keyOfSession(session: string): string {
+function keyOfSession(session: string): string {
   return createHash('sha256').update(session).digest('base64');
 }

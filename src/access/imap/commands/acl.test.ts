@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { folderFor } from '../../../mailbox/handlers/merge-handlers.ts';
 import { Client, type ImapWorld, literal, makeWorld } from '../testing/imap-world.ts';
 
@@ -182,7 +181,7 @@ test('acl: metadata and quota of a folder of another mailbox: shared values need
 });
 
 test('acl: the user has moved, and a newcomer has the address: the entry is shown as inactive and can only be deleted', async () => {
-  const world = await makeWorld({ formatLevel: neededLevel.grantedRights });
+  const world = await makeWorld();
   const { store } = world;
   const jo = new Client(world);
   const create = () => store.createMailbox({ address: ANN, displayName: '', credential: null });

@@ -1,7 +1,6 @@
 /** BINARY (RFC 3516). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
@@ -11,7 +10,7 @@ const multipart = (...parts: string[]): string =>
   `Content-Type: multipart/mixed; boundary=b\r\n\r\n${parts.join('')}--b--\r\n`;
 
 async function clientWith(...literals: string[]): Promise<Client> {
-  const client = new Client(await makeWorld({ formatLevel: neededLevel.imapExtensions }));
+  const client = new Client(await makeWorld());
   assert.match(await client.say(`a APPEND INBOX ${literals.join(' ')}`, 'b SELECT INBOX'), /^a OK /);
   return client;
 }

@@ -6,7 +6,6 @@ import { Duplex } from 'node:stream';
 import { test } from 'node:test';
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { ImapFlow } from 'imapflow';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { CompressedStream } from '../../front/compressed-stream.ts';
 import { connectionLimits } from '../../limits.ts';
@@ -16,8 +15,8 @@ import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
 const SYNC = { finishFlush: constants.Z_SYNC_FLUSH };
 
-test('COMPRESS: a front end of an earlier version: is neither announced nor done', async () => {
-  const client = new Client(await makeWorld({ formatLevel: neededLevel.imapExtensions }));
+test('COMPRESS: a connection that the front end cannot compress: is neither announced nor done', async () => {
+  const client = new Client(await makeWorld());
   const heard = await client.say('a CAPABILITY', 'b COMPRESS DEFLATE');
   assert.doesNotMatch(heard, /COMPRESS=/);
   assert.match(heard, /^b BAD /m);

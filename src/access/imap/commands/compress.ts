@@ -1,12 +1,10 @@
 /** COMPRESS (RFC 4978). The front end compresses, starting where the resume state says so. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { ImapSyntaxError } from '../wire/token.ts';
 
 export const compress = defineCommand({
   name: 'COMPRESS',
-  level: neededLevel.imapExtensions,
   announcement: 'nothing',
   parse: (args) => {
     if (args.keyword() !== 'DEFLATE') throw new ImapSyntaxError('Unknown compression algorithm');

@@ -36,7 +36,7 @@ export const create = defineCommand({
     return created(session, folder);
   },
   done: (session, { name }) => {
-    const uidValidity = session.once && session.store.responseTo(session.once)?.uidValidity;
+    const uidValidity = session.store.responseTo(session.once)?.uidValidity;
     if (!uidValidity) return {};
     sendRespelled(session, newFolderName(name));
     return created(session, { mailboxId: session.account.newFolderPlace(newFolderName(name)).mailboxId, uidValidity });
@@ -45,6 +45,5 @@ export const create = defineCommand({
 
 /** RFC 8474 4.1 */
 function created({ store }: SessionContext, folder: Pick<Folder, 'mailboxId' | 'uidValidity'>): Completion {
-  const code = mailboxIdCode(store, folder);
-  return code === undefined ? {} : { code };
+  return { code: mailboxIdCode(store, folder) };
 }

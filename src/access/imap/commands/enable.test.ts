@@ -1,27 +1,13 @@
 /** IMAP4rev2 (RFC 9051) and UTF8=ACCEPT (RFC 9755). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
-import type { ReportedResumeState } from '../resume-state.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 import { LastingClient } from '../testing/lasting-client.ts';
 
-const formatLevel = neededLevel.imapExtensions;
 const utf8 = (text: string): string => Buffer.from(text).toString('latin1');
 
-test('extensions: while a copy of an earlier version may take over: none is announced or on, and it reads the state', async () => {
-  const told: ReportedResumeState[] = [];
-  const client = new Client(await makeWorld({ formatLevel: formatLevel - 1 }), { onRest: (state) => told.push(state) });
-  assert.doesNotMatch(await client.say('a CAPABILITY'), /rev2|UTF8|BINARY|REPLACE|SAVEDATE|NOTIFY|CREATE-/);
-  assert.match(await client.say('a ENABLE IMAP4rev2 UTF8=ACCEPT'), /^\* ENABLED\n/);
-  await client.say('a SELECT INBOX');
-  for (const line of ['NOTIFY NONE', `REPLACE 1 INBOX ${literal('x')}`])
-    assert.match(await client.say(`a ${line}`), /^a BAD /);
-  assert.deepEqual(Object.keys(told.at(-1) ?? {}), ['condstore', 'qresync', 'idleTag', 'folder', 'heardBytes']);
-});
-
 test('UTF8=ACCEPT: names: are UTF-8 in every command, also after a takeover, and the same folders as in modified UTF-7', async () => {
-  const world = await makeWorld({ formatLevel });
+  const world = await makeWorld();
   const client = new LastingClient(world);
   assert.match(await client.say('a ENABLE utf8=accept'), /^\* ENABLED UTF8=ACCEPT\n/);
   await client.takeover();
@@ -42,7 +28,7 @@ test('UTF8=ACCEPT: names: are UTF-8 in every command, also after a takeover, and
 });
 
 test('UTF8=ACCEPT: APPEND as RFC 6855 had it: is taken', async () => {
-  const client = new Client(await makeWorld({ formatLevel }));
+  const client = new Client(await makeWorld());
   const message = utf8('From: jö@example.org\r\n\r\nx\r\n');
   assert.match(
     await client.say('a ENABLE UTF8=ACCEPT', `b APPEND INBOX (\\Seen) UTF8 (~${literal(message)})`),
@@ -52,7 +38,7 @@ test('UTF8=ACCEPT: APPEND as RFC 6855 had it: is taken', async () => {
 });
 
 test('IMAP4rev2: a session, with a takeover: LIST and CLOSED at SELECT, ESEARCH, UIDs with changes, and nothing is recent', async () => {
-  const world = await makeWorld({ formatLevel });
+  const world = await makeWorld();
   const [client, other] = [new LastingClient(world), new Client(world)];
   await other.say(`a APPEND Sent ${literal('x')}`);
   assert.match(await client.say('a ENABLE IMAP4rev2', 'b SELECT INBOX'), /^\* ENABLED IMAP4rev2\n/);
@@ -68,7 +54,7 @@ test('IMAP4rev2: a session, with a takeover: LIST and CLOSED at SELECT, ESEARCH,
 });
 
 test('IMAP4rev2: a name that is not composed: is created composed, and the client is told', async () => {
-  const client = new Client(await makeWorld({ formatLevel }));
+  const client = new Client(await makeWorld());
   await client.say('a ENABLE IMAP4rev2');
   const told = (letter: string) =>
     utf8(`* LIST () "/" "${`${letter}\u0308`.normalize()}" ("OLDNAME" ("${letter}\u0308"))\n`);
@@ -78,7 +64,7 @@ test('IMAP4rev2: a name that is not composed: is created composed, and the clien
 });
 
 test('IMAP4rev2: a message/global: has a message in it, and for IMAP4rev1 none, whoever asks first', async () => {
-  const world = await makeWorld({ formatLevel });
+  const world = await makeWorld();
   const [rev1, rev2] = [new Client(world), new Client(world)];
   const inner = 'Content-Type: message/global\r\n\r\nSubject: in\r\n\r\ntext';
   await rev1.say(
@@ -100,7 +86,7 @@ test('IMAP4rev2: a message/global: has a message in it, and for IMAP4rev1 none, 
 });
 
 test('CREATE-SPECIAL-USE: a use that is free is given, and for any other no folder is made', async () => {
-  const client = new Client(await makeWorld({ formatLevel }));
+  const client = new Client(await makeWorld());
   await client.say('a DELETE Sent', 'b DELETE Junk');
   for (const uses of ['\\Trash', '\\All', '\\Sent \\Junk'])
     assert.match(await client.say(`a CREATE X (USE (${uses}))`), /^a NO \[USEATTR\]/);

@@ -1,5 +1,4 @@
 /** ENABLE (RFC 5161). Unknown names are ignored. It is accepted after SELECT too, which section 3.1 allows. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
 import { enableCondstore } from '../selected-folder.ts';
 
@@ -21,12 +20,11 @@ export const enable = defineCommand({
       told.push('QRESYNC');
       enabled.qresync = true;
     }
-    const isOffered = session.store.formatLevel >= neededLevel.imapExtensions;
-    if (isOffered && names.has('UTF8=ACCEPT')) {
+    if (names.has('UTF8=ACCEPT')) {
       told.push('UTF8=ACCEPT');
       enabled.utf8 = true;
     }
-    if (isOffered && names.has('IMAP4REV2')) {
+    if (names.has('IMAP4REV2')) {
       told.push('IMAP4rev2');
       enabled.utf8 = enabled.rev2 = true;
     }

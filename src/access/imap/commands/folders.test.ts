@@ -104,13 +104,6 @@ test('folders: RENAME to another spelling of the same name: it is listed so from
   assert.match(await client.say('a RENAME Entw&APw-rfe Entwu&Awg-rfe'), /^a NO \[ALREADYEXISTS\]/);
 });
 
-test('folders: an earlier version may have to lead: names are kept in its form, folders with others below them stay', async () => {
-  const client = new Client(await makeWorld({ formatLevel: 1 }));
-  await client.say('a CREATE Entwu&Awg-rfe/alt');
-  assert.deepEqual(await names(client, 'LIST "" E%'), ['(\\HasChildren) Entw&APw-rfe']);
-  assert.match(await client.say('a DELETE Entw&APw-rfe'), /^a NO \[HASCHILDREN\]/);
-});
-
 test('folders: DELETE with folders below: only the name stays, until the last of them goes', async () => {
   const client = new Client(await makeWorld());
   await client.say('a CREATE work/x/y', `b APPEND work ${literal('x')}`, 'c DELETE work/x');

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { notifyLimits } from '../../limits.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 import { LastingClient } from '../testing/lasting-client.ts';
@@ -13,7 +12,7 @@ const short = (heard: string): string => heard.replace(/ UIDVALIDITY \d+|^\* \d+
 
 /** `after`: what the client hears by itself when another session of the same person has done that. */
 async function story(...first: string[]) {
-  const world = await makeWorld({ formatLevel: neededLevel.imapExtensions });
+  const world = await makeWorld();
   const [client, other] = [new LastingClient(world), new Client(world)];
   const does = async (...lines: string[]): Promise<void> => {
     assert.doesNotMatch(await other.say(...lines.map((line) => `o ${line}`)), /^o (NO|BAD)/m);
@@ -142,7 +141,7 @@ test('NOTIFY: news while a literal comes: wait for its command, also one that is
 });
 
 test('NOTIFY: what is not committed: is not told', async () => {
-  const world = await makeWorld({ formatLevel: neededLevel.imapExtensions, commitsAtOnce: false });
+  const world = await makeWorld({ commitsAtOnce: false });
   const client = new Client(world);
   world.journal.commit();
   await client.say('a NOTIFY SET (PERSONAL (MailboxName))');

@@ -1,11 +1,9 @@
 /** NOTIFY (RFC 5465 3.1). Pending updates of the selected folder are sent before its OK. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { defineCommand } from '../command.ts';
 import { readEventFilters } from '../notify/event-filters.ts';
 
 export const notify = defineCommand({
   name: 'NOTIFY',
-  level: neededLevel.imapExtensions,
   parse: (args, limits) => ({ wishes: readEventFilters(args, limits), said: args.spelled() }),
   run: async ({ notifier }, { wishes, said }) => {
     await notifier.set(wishes, said);

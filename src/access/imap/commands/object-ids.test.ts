@@ -1,22 +1,18 @@
 /** OBJECTID (RFC 8474). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import type { ReportedResumeState } from '../resume-state.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
-const formatLevel = neededLevel.messageIdentities;
 const idsIn = (text: string, name: string): string[] =>
   [...text.matchAll(new RegExp(`${name} \\(([\\w-]+)\\)`, 'g'))].map(([, id]) => id ?? '');
 
-test('OBJECTID: while a copy of an earlier version may take over: is not announced', async () => {
-  const earlier = new Client(await makeWorld({ formatLevel: formatLevel - 1 }));
-  assert.doesNotMatch(await earlier.say('a CAPABILITY', 'b CREATE New', 'c SELECT New'), /OBJECTID|MAILBOXID/);
-  assert.match(await new Client(await makeWorld({ formatLevel })).say('a CAPABILITY'), / OBJECTID\n/);
+test('OBJECTID: CAPABILITY: announces it', async () => {
+  assert.match(await new Client(await makeWorld()).say('a CAPABILITY'), / OBJECTID\n/);
 });
 
 test('OBJECTID: a folder: keeps its id when it is renamed, and another one of its name has another', async () => {
-  const client = new Client(await makeWorld({ formatLevel }));
+  const client = new Client(await makeWorld());
   const lines = ['a CREATE One', 'b RENAME One Two', 'c SELECT Two', 'd STATUS Two (MAILBOXID)', 'e CREATE One'];
   const [created, selected, status, again] = idsIn(await client.say(...lines), 'MAILBOXID');
   assert.deepEqual([selected, status], [created, created]);
@@ -25,13 +21,13 @@ test('OBJECTID: a folder: keeps its id when it is renamed, and another one of it
 });
 
 test('OBJECTID: RENAME of the inbox: the new folder has an id of its own', async () => {
-  const client = new Client(await makeWorld({ formatLevel }));
+  const client = new Client(await makeWorld());
   const lines = ['a RENAME INBOX Old', 'b STATUS INBOX (MAILBOXID)', 'c STATUS Old (MAILBOXID)'];
   assert.equal(new Set(idsIn(await client.say(...lines), 'MAILBOXID')).size, 2);
 });
 
 test('OBJECTID: messages: keep their ids when they are copied and moved, and are found by them', async () => {
-  const client = new Client(await makeWorld({ formatLevel }));
+  const client = new Client(await makeWorld());
   for (const header of ['Message-ID: <a@x>', 'Message-ID: <b@x>\r\nIn-Reply-To: <a@x>', 'Message-ID: <c@x>'])
     await client.say(`a APPEND INBOX ${literal(`${header}\r\n\r\nText\r\n`)}`);
   const fetched = await client.say('b SELECT INBOX', 'c FETCH 1:3 (EMAILID THREADID)');
@@ -45,7 +41,7 @@ test('OBJECTID: messages: keep their ids when they are copied and moved, and are
 });
 
 test('OBJECTID: a CREATE was done by a copy that died: the next one answers with the same id', async () => {
-  const world = await makeWorld({ formatLevel });
+  const world = await makeWorld();
   const told: ReportedResumeState[] = [];
   const options = { connectionId: Buffer.alloc(16, 9), onRest: (state: ReportedResumeState) => told.push(state) };
   const first = new Client(world, options);
@@ -59,7 +55,7 @@ test('OBJECTID: a CREATE was done by a copy that died: the next one answers with
 });
 
 test('OBJECTID: a reply names only its parent: FETCH and SEARCH each put it into the thread of the first message', async () => {
-  const world = await makeWorld({ formatLevel: neededLevel.threadLinks });
+  const world = await makeWorld();
   await world.store.migrate();
   const client = new Client(world);
   const append = (id: string, parent: string) =>

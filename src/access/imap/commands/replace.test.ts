@@ -1,12 +1,11 @@
 /** REPLACE (RFC 8508). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 import { LastingClient } from '../testing/lasting-client.ts';
 
 async function story() {
-  const world = await makeWorld({ formatLevel: neededLevel.imapExtensions });
+  const world = await makeWorld();
   const client = new LastingClient(world);
   await client.say(`a APPEND Drafts (\\Flagged) ${literal('old')} (\\Deleted) ${literal('other')}`, 'b SELECT Drafts');
   const textsIn = (name: string): string[] => {

@@ -1,5 +1,4 @@
 /** REPLACE and UID REPLACE (RFC 8508): a new message and the removal of an old one, in one change. */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { type CommandDefinition, defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { type MessageSet, type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
@@ -19,7 +18,6 @@ function readOne(args: ArgumentReader, numbering: Numbering): MessageSet {
 function define(name: string, numbering: Numbering): CommandDefinition {
   return defineCommand({
     name,
-    level: neededLevel.imapExtensions,
     needsSelected: true,
     parse: (args) => ({ set: readOne(args, numbering), target: readFolderName(args), message: readMessage(args) }),
     run: async (session, { set, target, message }) => {

@@ -2,12 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { DAY_MS } from '../../../base/units.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
 test('SAVEDATE: appended with an old date, copied and moved on later days: each has the day on which it came, and is found by it', async () => {
-  const world = await makeWorld({ formatLevel: neededLevel.saveDates });
+  const world = await makeWorld();
   const say = (...lines: string[]) => new Client(world).say(...lines);
   const old = `"01-Feb-2001 00:00:00 +0000" ${literal('x')}`;
   await say(`a APPEND INBOX ${old} ${old}`, `b APPEND Trash ${literal('y')}`);

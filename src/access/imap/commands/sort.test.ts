@@ -2,16 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
-const formatLevel = neededLevel.searchExtensions;
 const mail = (...fields: string[]): string => literal(`${fields.join('\r\n')}\r\n\r\ntext\r\n`);
 const firstLine = async (client: Client, command: string) => (await client.say(`a ${command}`)).split('\n')[0];
 
 async function withMail(messages: readonly string[]) {
-  const world = await makeWorld({ formatLevel });
+  const world = await makeWorld();
   const client = new Client(world);
   for (let at = 0; at < messages.length; at += 1_000)
     await client.say(`a APPEND INBOX ${messages.slice(at, at + 1_000).join(' ')}`);

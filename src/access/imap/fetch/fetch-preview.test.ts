@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
 test('PREVIEW: a short and a large message: LAZY leaves the large one out, and neither is seen by it', async () => {
-  const client = new Client(await makeWorld({ formatLevel: neededLevel.searchExtensions }));
+  const client = new Client(await makeWorld());
   const [short, large] = ['Subject: a\r\n\r\nGr\xfc\xdfe', `Subject: b\r\n\r\n"Hi"${'\r\n'.repeat(200_000)}`];
   await client.say(`a APPEND INBOX ${literal(short)} ${literal(large)}`, 'b SELECT INBOX');
   const first = '* 1 FETCH (PREVIEW {7}\nGr\xc3\xbc\xc3\x9fe UID 1)\n';

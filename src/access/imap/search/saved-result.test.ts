@@ -1,17 +1,15 @@
 /** SEARCHRES (RFC 5182) and WITHIN (RFC 5032). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { sessionLimits } from '../../limits.ts';
 import type { ReportedResumeState } from '../resume-state.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
 
-const formatLevel = neededLevel.searchExtensions;
 const connectionId = Buffer.alloc(16, 5);
 
 /** Every second one is flagged. */
 async function withMessages(count: number) {
-  const world = await makeWorld({ formatLevel });
+  const world = await makeWorld();
   const told: ReportedResumeState[] = [];
   const connect = (): Client => new Client(world, { connectionId, onRest: (state) => told.push(state) });
   const client = connect();
@@ -107,11 +105,8 @@ test('SEARCHRES: said again with commands behind it: they get the same result, o
   }
 });
 
-test('SEARCHRES: while a copy of an earlier version may take over: is not announced, and nothing is saved', async () => {
-  const earlier = new Client(await makeWorld({ formatLevel: formatLevel - 1 }));
-  assert.doesNotMatch(await earlier.say('a CAPABILITY', 'b SELECT INBOX'), /SEARCHRES|WITHIN/);
-  assert.match(await earlier.say('c SEARCH RETURN (SAVE) ALL'), /^c NO \[NOTSAVED\]/);
-  assert.match(await new Client(await makeWorld({ formatLevel })).say('a CAPABILITY'), / SEARCHRES WITHIN\b/);
+test('SEARCHRES: CAPABILITY: announces it', async () => {
+  assert.match(await new Client(await makeWorld()).say('a CAPABILITY'), / SEARCHRES WITHIN\b/);
 });
 
 test('WITHIN: messages a second apart: the one on the limit is both older and younger', async () => {

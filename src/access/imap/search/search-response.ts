@@ -2,12 +2,10 @@
  * Runs SEARCH or SORT, which differ only in the order, and prints the result: as a plain list, or according to RETURN
  * (RFC 4731, RFC 5267 3), whose option SAVE keeps the result for later commands (RFC 5182).
  */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import { hasKey, type SearchKey } from '../../../mail/search/search.ts';
 import { searchFolder } from '../../../mailbox/account/folder-search.ts';
 import { messageRows } from '../../../mailbox/account/message-rows.ts';
-import { CommandRefused } from '../errors.ts';
 import type { Numbering } from '../message-set.ts';
 import { enableCondstore } from '../selected-folder.ts';
 import type { SessionContext } from '../session-context.ts';
@@ -65,8 +63,6 @@ async function findAndSave(session: SessionContext, wish: SearchRequest): Promis
   const folder = session.selectedFolder();
   let saved = SavedResult.EMPTY;
   try {
-    if (session.store.formatLevel < neededLevel.searchExtensions)
-      throw new CommandRefused('NOTSAVED', 'Results cannot be saved until the whole cluster is upgraded');
     if (session.hasMoreToReplay && mayDiffer(session, keyOf(session, wish.criteria)))
       throw new Problem('CommandForgotten', 'Cannot search again: later commands may have used another result.');
     const found = await find(session, wish);
@@ -84,7 +80,7 @@ async function findAndSave(session: SessionContext, wish: SearchRequest): Promis
  */
 function mayDiffer(session: SessionContext, key: SearchKey): boolean {
   const modseq = session.store.folderById(session.selectedFolder().folder.id)?.highestModseq ?? 0;
-  return modseq > (session.once?.saidSinceLsn ?? 0) || hasKey(key, ['older', 'younger', 'recent', 'new', 'old']);
+  return modseq > (session.once.saidSinceLsn ?? 0) || hasKey(key, ['older', 'younger', 'recent', 'new', 'old']);
 }
 
 async function find(session: SessionContext, { criteria, numbering, returns, order }: SearchRequest): Promise<Found> {

@@ -7,7 +7,7 @@ export function printMailboxId(store: MailQueries, folder: NamedFolder): string 
   return `(${folderObjectId(store, folder)})`;
 }
 
-/** For the OK of CREATE and SELECT; undefined while OBJECTID is not announced. */
-export function mailboxIdCode(store: MailQueries, folder: NamedFolder): string | undefined {
-  return store.messageIdentities.isOffered ? `MAILBOXID ${printMailboxId(store, folder)}` : undefined;
+/** For the OK of CREATE and SELECT. */
+export function mailboxIdCode(store: MailQueries, folder: NamedFolder): string {
+  return `MAILBOXID ${printMailboxId(store, folder)}`;
 }

@@ -2,7 +2,6 @@
 import type { TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import getTlsOptions from 'smtp-server/lib/tls-options.js';
-import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../../base/testing/hang-limit.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
@@ -22,7 +21,7 @@ export interface FrontWorld extends ImapWorld {
 }
 
 export async function startFrontWorld(context: TestContext): Promise<FrontWorld> {
-  const world = await makeWorld({ formatLevel: HIGHEST_LEVEL });
+  const world = await makeWorld();
   const { store, mailboxId } = world;
   const machine = { clock: stallProofClock, logger: silentLogger };
   const sessions = allSessions({ ...machine, openFile: openMemoryFile, searchReader: searchHere, yieldTurn: nextTurn });
@@ -46,7 +45,6 @@ export async function startFrontWorld(context: TestContext): Promise<FrontWorld>
     certificate: { certificate: cert as string, key: key as string },
     allowPlaintextLogin: true,
     verify: async ({ user }) => ({ outcome: 'ok', mailboxId, address: user, storageGroup: STORAGE_GROUP }),
-    formatLevel: () => store.formatLevel,
     finders: [finder],
     network: copies.network.host('access'),
     limits: () => defaultImapSettings,

@@ -12,7 +12,7 @@ import { SessionScheduler } from '../../../mailbox/account/session-scheduler.ts'
 import type { GreetingEffect } from '../../front/protocol.ts';
 import { ImapGreeting } from '../imap-greeting.ts';
 import { ImapSession } from '../session.ts';
-import type { ImapWorld } from './imap-world.ts';
+import { type ImapWorld, newConnectionId } from './imap-world.ts';
 
 class Connection {
   readonly #socket: Socket;
@@ -67,6 +67,8 @@ class Connection {
           await Promise.race([once(this.#socket, 'drain'), once(this.#socket, 'close')]);
       },
       close: () => this.#socket.end(),
+      onRest: () => undefined,
+      connectionId: newConnectionId(),
     });
     this.#session = session;
     void session.start(tag);

@@ -14,9 +14,10 @@ import { searchHere } from '../../../mailbox/testing/search-here.ts';
 import { Packs } from '../../../store/bodies/packs.ts';
 import { Database } from '../../../store/database/database.ts';
 import type { MailStore } from '../../../store/mail-store.ts';
-import { StorageGroup } from '../../../store/storage-group.ts';
+import type { StorageGroup } from '../../../store/storage-group.ts';
 import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
+import { mountStore } from '../../../store/testing/mount-store.ts';
 import { type SessionLimits, sessionLimits } from '../../limits.ts';
 import { StructureCache } from '../fetch/structure-cache.ts';
 import { RecentRegistry } from '../recent.ts';
@@ -43,21 +44,12 @@ interface MadeWorld extends ImapWorld {
 }
 
 export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?: number } = {}): Promise<MadeWorld> {
-  const journal = new MemoryJournal({
-    commitsAtOnce: options.commitsAtOnce ?? true,
-    formatLevel: options.formatLevel ?? 2,
-  });
+  const journal = new MemoryJournal({ commitsAtOnce: options.commitsAtOnce ?? true });
   const packs = new MemoryPacks();
   const clock = new ManualClock();
   const database = new Database({ path: ':memory:', signature: Buffer.alloc(16, 1) });
   const bodies = new Packs(packs);
-  const store = new StorageGroup({
-    database,
-    packs: bodies,
-    journal,
-    clock,
-    random: new SeededRandom(1),
-  });
+  const store = mountStore({ database, packs: bodies, journal, clock, random: new SeededRandom(1) });
   const mailbox = await store.createMailbox({ address: 'jo@example.org', displayName: 'Jo', credential: null });
   return {
     store,
@@ -90,6 +82,12 @@ export interface ClientOptions {
   readonly send?: (bytes: Buffer) => Promise<void>;
 }
 
+let connections = 0;
+
+export function newConnectionId(): Buffer {
+  return Buffer.from(String(++connections).padStart(32, '0'), 'hex');
+}
+
 export class Client {
   readonly session: ImapSession;
   isClosed = false;
@@ -110,8 +108,8 @@ export class Client {
       clock: world.clock,
       logger: options.logger ?? silentLogger,
       ...(options.limits === undefined ? {} : { limits: options.limits }),
-      ...(options.onRest === undefined ? {} : { onRest: options.onRest }),
-      ...(options.connectionId === undefined ? {} : { connectionId: options.connectionId }),
+      onRest: options.onRest ?? (() => undefined),
+      connectionId: options.connectionId ?? newConnectionId(),
       uploads: options.uploads ?? world.uploads,
       responseMemory: new BufferPool(2 * sessionLimits.outputBytes, 1),
       send: async (parts, taken, rest) => {

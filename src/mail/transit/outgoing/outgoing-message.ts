@@ -21,15 +21,15 @@ export interface OutgoingRecipient {
   readonly told: 'nothing' | 'delayed' | 'failed';
   /** The recipient has failed because no mailbox or group has its address any more (fallbacks.ts). */
   readonly isGone?: true;
-  /** The recipient has failed because of the mail policy. From format level 9 on. */
+  /** The recipient has failed because of the mail policy. */
   readonly isStopped?: true;
-  /** The GUID of the mailbox whose script has queued the redirect or reply, from format level 8 on. */
+  /** The GUID of the mailbox whose script has queued the redirect or reply. */
   readonly ruleOwner?: string;
   /** A redirect that no user's script has sent to another domain. Sending limits do not stop it. */
   readonly isUncounted?: true;
   /**
    * The address of the mailbox or group that added this recipient, or `@DOMAIN` for a copy by that domain's rule. A hub
-   * checks such a recipient against the mail policy. From format level 9 on.
+   * checks such a recipient against the mail policy.
    */
   readonly passedBy?: string;
 }
@@ -51,7 +51,7 @@ export interface OutgoingMessage {
   readonly originalId?: string;
   /** The submitter's GUID, for held mail whose trace has none (mailbox/outbox/held-mail.ts). */
   readonly submitter?: string;
-  /** For mail that groups, forwardings and redirects pass on, from format level 8 on. */
+  /** For mail that groups, forwardings and redirects pass on. */
   readonly fallbacks?: readonly Fallback[];
 }
 

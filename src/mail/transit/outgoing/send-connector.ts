@@ -19,7 +19,7 @@ export interface OAuthClient {
 
 export type IpVersion = 4 | 6;
 
-/** The optional fields need format level 8, and are absent while they have their defaults. */
+/** The optional fields are absent while they have their defaults. */
 export interface SendConnector {
   readonly name: string;
   /** `*`, `*.example.org` (all below it) or `example.org`. */

@@ -29,10 +29,6 @@ export const t = defineTexts({
   ],
   authenticator: ['Authenticator app', 'Authenticator-App'],
   noFactor: ['You have no second factor.', 'Sie haben keinen zweiten Faktor.'],
-  factorUnavailable: [
-    'This is available after the upgrade of the server is finished, from your next login.',
-    'Das ist nach dem Abschluss des Server-Upgrades ab Ihrer nächsten Anmeldung möglich.',
-  ],
   setUp: ['Set up', 'Einrichten'],
   scan: [
     'Scan this code with an authenticator app, or enter the key below it.',

@@ -22,8 +22,7 @@ export function SecondFactorView({ mailbox }: { mailbox: Mailbox }) {
       <PageHead title={t.secondFactor} about={t.factorAbout} />
       <Panel title={t.authenticator}>
         <Answered asked={asked}>
-          {({ factor, isRequired, isAvailable }) => {
-            if (!isAvailable) return <p class="empty">{t.factorUnavailable}</p>;
+          {({ factor, isRequired }) => {
             if (codes !== undefined) return <RecoveryCodes codes={codes} onDone={() => setCodes(undefined)} />;
             if (factor === null) return <Setup mailbox={mailbox} onChanged={onChanged} />;
             return <Enabled factor={factor} isRequired={isRequired} onChanged={onChanged} />;

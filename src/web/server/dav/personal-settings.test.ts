@@ -108,21 +108,17 @@ test('contacts: a photo of several MB: is stored, but as much text is not', asyn
   assert.deepEqual(await read(anna, anna.book, ['CARD:max-resource-size']), [String(contactLimits.cardBytes)]);
 });
 
-test('format level 8: stores no personal settings and no large contact, and an import leaves out the photo', async (t) => {
-  const { world, anna, ben, shared } = await start(t);
+test('contacts: an import has left out a large photo: a repeated import that may only add finds the contact', async (t) => {
+  const { world } = await serveDav(t);
   const cy = await world.addUser('cy@a.test');
-  for (const { store } of [cy, await world.addUser('dag@a.test', 1)]) t.mock.getter(store, 'formatLevel', () => 8);
-  assert.equal(await patch(ben, shared, { [ORDER]: '7' }), '403');
-  await ben.send('PUT', `${shared}e.ics`, eventText('e', alarm(30)));
-  assert.equal(await alarmsAt(anna, `${anna.calendar}e.ics`), '30');
   const text = cardText('k', 'Kim', photo(2 * MIB));
-  assert.equal((await anna.send('PUT', `${anna.book}k.vcf`, text)).outcome, '403 CARD:max-resource-size');
   const store = (texts: readonly string[]) =>
-    world.client.call('importObjects', { ...targetOf(cy, DEFAULT_ADDRESS_BOOK), texts, mayReplace: true });
-  const { added, warnings } = await importItems(
+    world.client.call('importObjects', { ...targetOf(cy, DEFAULT_ADDRESS_BOOK), texts, mayReplace: false });
+  await store([text.replace(/^PHOTO.*\r\n/m, '')]);
+  const { unchanged, warnings } = await importItems(
     readFile(Buffer.from(text), 'addressBook'),
     store,
     async () => undefined,
   );
-  assert.deepEqual([added, warnings.length], [1, 1]);
+  assert.deepEqual([unchanged, warnings.length], [1, 1]);
 });

@@ -12,8 +12,8 @@ import type { PublicSite } from '../public/public-routes.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace } from '../session-routes.ts';
 import type { OpenIdClient } from './openid-client.ts';
+import type { SessionUser } from './session-user.ts';
 import type { UserLogins } from './user-logins.ts';
-import type { SessionUser } from './user-sessions.ts';
 
 export interface ActionParts {
   readonly logins: UserLogins;
@@ -35,7 +35,6 @@ export interface Visit extends ActionParts, SessionUser {
   readonly place: BrowserPlace;
   /** Writes to the host's log, with the user and the remote address. */
   readonly log: (what: string, fields?: object) => void;
-  readonly logOut: () => Promise<void>;
 }
 
 export const action = declaring<Visit>();

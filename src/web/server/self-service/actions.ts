@@ -10,6 +10,7 @@ import { recentLogins } from '../../../admin/recipients/sign-in/login-methods.ts
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { count, list, text } from '../../../base/wire/schemas.ts';
 import { ownerMethods as methods } from '../../../copy-api/accounts/owner-methods.ts';
+import { signInMethods } from '../../../copy-api/accounts/sign-in-methods.ts';
 import { appToken } from '../../../directory/sign-in/tokens.ts';
 import { MAX_ADDRESS_BYTES } from '../../../mail/limits.ts';
 import { listNames } from '../../../mail/policy/sender-lists.ts';
@@ -72,10 +73,10 @@ const mailActions = {
       hasOwnPassword: mailbox.owner.phc !== null,
       leastPasswordCharacters: logins.minPasswordLength,
       isJmapEnabled: settings().isJmapEnabled,
-      isDavEnabled: settings().isDavEnabled && !stored?.account.disabledProtocols?.includes('DAV'),
+      isDavEnabled: settings().isDavEnabled && !stored.account.disabledProtocols?.includes('DAV'),
       passwordUrl: settings().passwordUrl,
-      isProviderOnly: stored?.account.isProviderOnly === true,
-      confirmsPassword: settings().confirmsPassword && !stored?.account.isProviderOnly,
+      isProviderOnly: stored.account.isProviderOnly === true,
+      confirmsPassword: settings().confirmsPassword && !stored.account.isProviderOnly,
       /** '' if the cluster has no public name. */
       server: site.settings().fqdn,
       ports: { imap, imaps, submission, submissions, pop3s, sieve },
@@ -145,14 +146,15 @@ const mailActions = {
 };
 
 const accountActions = {
-  'log-out': action({}, async ({ logOut }) => logOut()),
+  'log-out': action({}, async ({ stored }) => {
+    await stored.call(signInMethods.end, { ended: stored.hash });
+  }),
   'change-password': action({ current: typed, next: typed }, async (visit, given): Promise<Entered> => {
     const { logins, mailbox, place } = visit;
     const { address } = await mailbox.read(methods.mailbox, {});
     await logins.changePassword(visit, given, place);
     visit.log('the password was changed');
-    if (visit.stored === undefined) await visit.logOut();
-    const isVerified = visit.stored?.stage === 'verified';
+    const isVerified = visit.stored.stage === 'verified';
     return await logins
       .byPassword({ name: address, password: given.next }, place, isVerified)
       .catch((error: unknown) => {

@@ -4,11 +4,10 @@ import type { Cancel } from '../../../base/clock.ts';
 import { isProblem } from '../../../base/problem.ts';
 import type { LoginRequest } from '../../../directory/login/authentication.ts';
 import { parseAppToken } from '../../../directory/sign-in/tokens.ts';
-import type { StoredSession } from '../../../directory/sign-in/web-sessions.ts';
+import type { StoredSession, WebSessions } from '../../../directory/sign-in/web-sessions.ts';
 import type { LoginProtocol } from '../../../settings/protocol-settings.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import type { UserLoginsOptions } from './user-logins.ts';
-import type { UserSessions } from './user-sessions.ts';
 
 export interface HttpUser {
   readonly outcome: 'ok';
@@ -30,8 +29,8 @@ export type Authenticate = (
   protocol: LoginProtocol,
 ) => Promise<HttpLogin>;
 
-/** Accepts Basic with a password or an app password, and Bearer with a stored session or an app password's token. */
-export function httpLogins(options: UserLoginsOptions, { stored }: UserSessions): Authenticate {
+/** Accepts Basic with a password or an app password, and Bearer with a session or an app password's token. */
+export function httpLogins(options: UserLoginsOptions, sessions: WebSessions): Authenticate {
   const byPassword = passwordLogins(options);
   const authenticate: Authenticate = async (authorization, remoteAddress, protocol) => {
     const [, scheme, value = ''] = /^(Basic|Bearer) +(\S+)$/i.exec(authorization ?? '') ?? [];
@@ -42,8 +41,8 @@ export function httpLogins(options: UserLoginsOptions, { stored }: UserSessions)
       return await byPassword({ user, password: rest.join(':'), remoteAddress }, protocol);
     }
     const token = parseAppToken(value);
-    if (token === undefined) return bySession(await stored.use(value, remoteAddress), protocol);
-    const account = await stored.accounts.find(token.guid);
+    if (token === undefined) return bySession(await sessions.use(value, remoteAddress), protocol);
+    const account = await sessions.accounts.find(token.guid);
     const user = typeof account === 'string' ? '' : account.address;
     return await byPassword({ user, password: token.password, remoteAddress }, protocol);
   };
@@ -63,7 +62,7 @@ function bySession(session: StoredSession | undefined, protocol: LoginProtocol):
 }
 
 function passwordLogins({ authenticator, clock, onLogin, watch }: UserLoginsOptions) {
-  const countedUntilMs = new BoundedMap<string, number>(limits.sessions);
+  const countedUntilMs = new BoundedMap<string, number>(limits.httpClients);
   return async (request: LoginRequest, protocol: LoginProtocol): Promise<HttpLogin> => {
     // After a 503, Thunderbird never sends a new contact again.
     const verified = await authenticator.verify({ ...request, outlastsFailover: protocol === 'DAV' });

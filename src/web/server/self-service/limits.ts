@@ -1,12 +1,6 @@
 /** The bounds of the self-service page, in one place. */
-import { HOUR_MS, KIB, MINUTE_MS } from '../../../base/units.ts';
+import { KIB, MINUTE_MS } from '../../../base/units.ts';
 export const selfServiceLimits = {
-  /** Below format level 8, a session ends after this time without a request, and after a working day in any case. */
-  idleMs: 30 * MINUTE_MS,
-  sessionMs: 12 * HOUR_MS,
-  /** The oldest sessions are evicted first, and from the same mailbox, so that nobody can evict those of others. */
-  sessionsOfMailbox: 10,
-  sessions: 10_000,
   /**
    * To the port, which also serves JMAP and DAV. After a failover every webmail tab reconnects at once, and none can
    * be authenticated before its storage group is active again. A whole office may share one address.
@@ -31,6 +25,8 @@ export const selfServiceLimits = {
   providerLoginAgeSeconds: { usual: 365 * 86_400, fresh: 60 },
   /** An HTTP client sends its password with each request. That counts as one login in this time. */
   httpLoginMs: MINUTE_MS,
+  /** The HTTP clients whose last counted login is remembered. */
+  httpClients: 10_000,
   /** Requests to the OpenID provider, how long its metadata is cached, and the logins that wait for it. */
   providerRequest: { timeoutMs: 8_000, maxResponseBytes: 512 * KIB },
   providerMetadataMs: 10 * MINUTE_MS,

@@ -17,7 +17,7 @@ interface Peculiarities {
 
 async function start(t: TestContext, users: Record<string, object>, peculiarities: Peculiarities = {}) {
   const client = await startIdentityProvider(t, `https://${HOST}/`, users, peculiarities.client);
-  const world = await pageWorld(8, async (request) => {
+  const world = await pageWorld(async (request) => {
     const { url, method, headers = {}, body = null } = request;
     const intercepted = peculiarities.intercept?.(request);
     if (intercepted !== undefined) return intercepted;

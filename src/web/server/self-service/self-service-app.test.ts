@@ -226,7 +226,7 @@ test('self-service: logins: those of all hosts, the newest of each kind, and tha
 });
 
 test('self-service: the webmail is off: a session can neither export nor import contacts', async () => {
-  const { app, done, enter } = await pageWorld(8);
+  const { app, done, enter } = await pageWorld();
   const headers = { host: HOST, origin: `https://${HOST}`, authorization: `Bearer ${await enter(ANNA)}` };
   for (const [method, path] of [
     ['GET', 'export'],

@@ -14,6 +14,7 @@ import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { Random } from '../../../base/random.ts';
 import { AddressList, type AddressListOptions } from '../../../dav/directory/address-list.ts';
 import { DavClient } from '../../../dav/front/dav-client.ts';
+import { WebSessions } from '../../../directory/sign-in/web-sessions.ts';
 import type { LoginProtocol } from '../../../settings/protocol-settings.ts';
 import { addDavRoutes } from '../dav/dav-routes.ts';
 import { addPublishedRoutes } from '../dav/published-routes.ts';
@@ -34,8 +35,8 @@ import { davUser } from './calendar/dav-user.ts';
 import { httpLogins } from './http-logins.ts';
 import { selfServiceLimits as limits } from './limits.ts';
 import { OpenIdClient, type OpenIdOptions } from './openid-client.ts';
+import { type SessionUser, sessionUserOf } from './session-user.ts';
 import { UserLogins, type UserLoginsOptions } from './user-logins.ts';
-import { type SessionUser, UserSessions } from './user-sessions.ts';
 
 export interface SelfServiceOptions
   extends UserLoginsOptions,
@@ -58,15 +59,14 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
   const own = { ...place, scheme: 'https', publicName: () => site.settings().fqdn } as const;
   const servesDav = ({ host }: FastifyRequest): boolean => foreignRequest({ host }, own) === undefined;
   const { app, bounds } = openApp({ ...place, site, logger, servesDav });
-  const sessions = new UserSessions(options);
+  const sessions = new WebSessions(options);
   const logins = new UserLogins(options, sessions);
   const dav = new DavClient(options);
   const clients = { openId: new OpenIdClient(options), dav, addressList: new AddressList(options) };
-  const parts = { ...options, ...clients, logins, webSessions: sessions.stored };
+  const parts = { ...options, ...clients, logins, webSessions: sessions };
   app.addHook('onRequest', (request, _reply, done) =>
     done(isPublic(request) ? undefined : foreignRequest(request.headers, own)),
   );
-  app.addHook('onClose', async () => sessions.endAll());
   app.addHook('onClose', async () => dav.close());
   app.setNotFoundHandler(() => {
     throw new Problem('NotFound', 'Cannot find this page.');
@@ -82,13 +82,13 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
       return answer(entrance, { ...parts, place: placeOf(request), log }, request, logger);
     });
   const userOf = async (request: FastifyRequest): Promise<SessionUser> => {
-    const person = await orTryAgain(sessions.use(bearerTokenOf(request), request.ip), request, logger);
+    const person = await orTryAgain(sessionUserOf(sessions, bearerTokenOf(request), request.ip), request, logger);
     if (person === undefined)
       throw new Problem('Unauthorized', 'Cannot continue: the session has ended. Log in again.');
     bounds.trusted(connectionKey(request.raw.socket));
     return person;
   };
-  addActions(app, parts, sessions, userOf);
+  addActions(app, parts, userOf);
   addTransferRoutes(app, {
     ...parts,
     authenticate: async (request) => davUser({ ...options, ...(await userOf(request)), place: placeOf(request) }),
@@ -120,7 +120,6 @@ export function createSelfService(options: SelfServiceOptions, place: Place): Fa
 function addActions(
   app: FastifyInstance,
   { logger, ...parts }: ActionParts & { readonly logger: Logger },
-  sessions: UserSessions,
   userOf: (request: FastifyRequest) => Promise<SessionUser>,
 ): void {
   const people = new WeakMap<FastifyRequest, SessionUser>();
@@ -133,20 +132,14 @@ function addActions(
     const person = present(people.get(request), 'The session was looked up');
     const who = { mailbox: person.address, remoteAddress: request.ip };
     const log = (what: string, fields?: object): void => logger.info({ ...who, ...fields }, `self-service: ${what}`);
-    const logOut = () => sessions.end(bearerTokenOf(request), person);
-    return { ...parts, ...person, place: placeOf(request), log, logOut };
+    return { ...parts, ...person, place: placeOf(request), log };
   };
   for (const [name, action] of Object.entries(actions))
     app.post(`/my/${name}`, { onRequest, bodyLimit: limits.requestBytes }, async (request) => {
       const visit = visitOf(request);
       // A change that fails temporarily may still have been applied, so its log line names the user.
       const own = logger.child({ mailbox: visit.address, remoteAddress: request.ip });
-      try {
-        return await amongFew(underWay, visit.mailbox.owner.guid, () => answer(action, visit, request, own));
-      } catch (error) {
-        if (isProblem(error, 'Unauthorized') && visit.stored === undefined) await visit.logOut();
-        throw error;
-      }
+      return await amongFew(underWay, visit.mailbox.owner.guid, () => answer(action, visit, request, own));
     });
 }
 

@@ -45,48 +45,43 @@ export const signInEntrances = {
 
 export const signInActions = {
   'second-factor': action({}, async ({ stored, accountPolicy }) => {
-    const { factor = null, isRequired = false } = (await stored?.call(methods.status, {})) ?? {};
-    return {
-      factor,
-      isRequired: isRequired || accountPolicy().requiresSecondFactor,
-      isAvailable: stored !== undefined,
-    };
+    const { factor, isRequired } = await stored.call(methods.status, {});
+    return { factor, isRequired: isRequired || accountPolicy().requiresSecondFactor };
   }),
-  'offer-second-factor': action({}, async (visit) => await offer(storedOf(visit), visit.random)),
+  'offer-second-factor': action({}, async (visit) => await offer(visit.stored, visit.random)),
   'add-second-factor': action(
     { ...enrolment, password: v.optional(text(4_096)) },
     async (visit, { password, ...given }) => {
-      const session = storedOf(visit);
       // Otherwise a minute at an unlocked computer would be enough to lock the owner out.
       await visit.logins.confirm(visit, password, visit.place);
-      return await enrol(visit, session, given);
+      return await enrol(visit, visit.stored, given);
     },
   ),
   'renew-recovery-codes': action({ code }, async (visit, given) => {
-    const session = storedOf(visit);
+    const session = visit.stored;
     const renewed = accepted(visit, session, await session.call(methods.useCode, { ...given, purpose: 'renew' }));
     visit.log('the recovery codes were replaced');
     return renewed;
   }),
   /** If a second factor is required, this ends the session, and the next login adds a new one. */
   'remove-second-factor': action({ code }, async (visit, given) => {
-    const session = storedOf(visit);
+    const session = visit.stored;
     const isRequired = visit.accountPolicy().requiresSecondFactor;
     accepted(visit, session, await session.call(methods.useCode, { ...given, purpose: 'remove', isRequired }));
     visit.log('the second factor was removed');
   }),
 
   sessions: action({}, async ({ stored, webSessions }) => {
-    const { sessions = [] } = (await stored?.call(methods.status, {})) ?? {};
+    const { sessions } = await stored.call(methods.status, {});
     return sessions
       .filter((session) => webSessions.isAllowed(session))
       .sort((a, b) => b.createdMs - a.createdMs)
       .map(({ hash: id, stage, method, remoteAddress, createdMs }) => {
-        return { id, method, remoteAddress, createdMs, isPending: stage === 'pending', isOwn: id === stored?.hash };
+        return { id, method, remoteAddress, createdMs, isPending: stage === 'pending', isOwn: id === stored.hash };
       });
   }),
   'end-session': action({ id: text(64) }, async (visit, { id }) => {
-    await storedOf(visit).call(methods.end, { ended: id });
+    await visit.stored.call(methods.end, { ended: id });
     visit.log('a session was ended');
   }),
 };
@@ -133,10 +128,4 @@ async function sessionOf({ webSessions, place }: Pick<Visit, 'webSessions' | 'pl
 
 function expired(): Problem {
   return new Problem('LoginRefused', 'Cannot continue: this login has expired. Go back and log in again.');
-}
-
-function storedOf({ stored }: Visit): StoredSession {
-  if (stored !== undefined) return stored;
-  const state = "this session began before the server's upgrade was finished. Log in again, or ask your administrator.";
-  throw new Problem('FormatLevelTooLow', `Cannot make this change: ${state}`);
 }

@@ -41,7 +41,7 @@ async function watched({ http, clock }: World, authorization: string) {
 }
 
 test('web sessions: another front end, a failover and a move: the session stays, with 503 in between', async () => {
-  const { enter, newFrontEnd, groups, first, second, anna } = await pageWorld(8);
+  const { enter, newFrontEnd, groups, first, second, anna } = await pageWorld();
   const session = await enter(ANNA);
   const { post, http } = newFrontEnd();
   const state = async () => [(await post(session, 'mailbox')).statusCode, (await http(`Bearer ${session}`)).outcome];
@@ -60,7 +60,7 @@ test('web sessions: another front end, a failover and a move: the session stays,
 });
 
 test('web sessions: each way to end one: every front end refuses it, and its event stream ends', async () => {
-  const world = await pageWorld(8);
+  const world = await pageWorld();
   const { ask, enter, isOpen, first, anna, accountPolicy } = world;
   const { store } = first;
   const [other, bos] = [world.newFrontEnd(), await enter(BO)];
@@ -101,7 +101,7 @@ test('web sessions: each way to end one: every front end refuses it, and its eve
 });
 
 test('web sessions: a directory user: the session ends for good with the entry, and the log has no password', async () => {
-  const { enter, newFrontEnd, directory, clock, first, second } = await pageWorld(8);
+  const { enter, newFrontEnd, directory, clock, first, second } = await pageWorld();
   directory.people.push(CARA);
   const [session, { post }] = [await enter('cara'), newFrontEnd()];
   const later = () => clock.advance(61_000).then(async () => (await post(session, 'mailbox')).statusCode);
@@ -115,7 +115,7 @@ test('web sessions: a directory user: the session ends for good with the entry, 
 });
 
 test('HTTP logins: Basic and tokens: one hash for many requests, and neither opens the settings', async (t) => {
-  const { ask, enter, http, post, first, anna, bo } = await pageWorld(8);
+  const { ask, enter, http, post, first, anna, bo } = await pageWorld();
   const session = await enter(ANNA);
   const { password, token } = await ask(session, 'add-app-password', { name: 'Script' });
   const hashes = t.mock.method(PasswordCheck.prototype, 'isRight');
@@ -134,7 +134,7 @@ test('HTTP logins: Basic and tokens: one hash for many requests, and neither ope
 });
 
 test('HTTP logins: CalDAV and CardDAV: follow their switches, and need an app password beside a second factor', async () => {
-  const world = await pageWorld(8);
+  const world = await pageWorld();
   const { app, done, pageSettings, site, first, anna } = world;
   const ask = async (url: string, authorization = basic(ANNA, PASSWORD)) => {
     const response = await done(app.inject({ method: 'OPTIONS', url, headers: { host: HOST, authorization } }));
@@ -160,7 +160,7 @@ test('HTTP logins: CalDAV and CardDAV: follow their switches, and need an app pa
 });
 
 test('second factor: added: other protocols take only app passwords, also of delegates and directory users', async () => {
-  const world = await pageWorld(8);
+  const world = await pageWorld();
   const { ask, enter, opens, logIn, http, first, anna, bo, directory } = world;
   directory.people.push(CARA);
   await first.store.recipients.access.setDelegate(bo.id, anna.guid, true);
@@ -180,7 +180,7 @@ test('second factor: added: other protocols take only app passwords, also of del
 });
 
 test('second factor: codes: each works once, guesses are throttled across front ends, and a ticket opens nothing', async () => {
-  const world = await pageWorld(8);
+  const world = await pageWorld();
   const { ask, enter, isOpen, http, first, logged } = world;
   const [session, other] = [await enter(ANNA), world.newFrontEnd()];
   const {
@@ -217,7 +217,7 @@ test('second factor: codes: each works once, guesses are throttled across front 
 });
 
 test('second factor: required for all: open sessions end, the next login enrols, and a passkey needs no code', async () => {
-  const world = await pageWorld(8);
+  const world = await pageWorld();
   const { ask, enter, isOpen, logIn, opens, accountPolicy } = world;
   const [before, imap] = [await enter(ANNA), world.session(await logIn(ANNA))];
   const unconfirmed = { secret: 'A'.repeat(32), code: codeOf(world, 'A'.repeat(32)) };
@@ -243,10 +243,4 @@ test('second factor: required for all: open sessions end, the next login enrols,
   await ask(ticket, 'remove-second-factor', { code: codeOf(world, secret, 1) });
   accountPolicy.requiresSecondFactor = false;
   assert.equal(await isOpen(ticket), false, 'it ended with the required factor');
-});
-
-test('second factor: required while a copy is still at level 7: the password opens no session', async () => {
-  const { enter, accountPolicy } = await pageWorld(7);
-  accountPolicy.requiresSecondFactor = true;
-  await assert.rejects(enter(ANNA), /503/);
 });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { moveMailbox, PASSWORD } from '../../../directory/testing/login-world.ts';
-import { selfServiceLimits } from './limits.ts';
 import { ANNA, BO, HOST, pageWorld } from './testing/page-world.ts';
 import { softwarePasskey } from './testing/software-passkey.ts';
 
@@ -51,7 +50,7 @@ test('self-service: new password: needs the old one, ends the other sessions, an
   assert.doesNotMatch(JSON.stringify(logged), new RegExp(`größer|${PASSWORD}|${app.password}`));
 });
 
-test('self-service: sessions: end with a lock, a logout, silence, a working day, and too many of one mailbox', async () => {
+test('self-service: sessions: end with a lock and a logout', async () => {
   const { ask, enter, isOpen, first, anna, clock } = await pageWorld();
   const locked = await enter(ANNA);
   await clock.advance(1_000);
@@ -61,26 +60,6 @@ test('self-service: sessions: end with a lock, a logout, silence, a working day,
   const left = await enter(ANNA);
   await ask(left, 'log-out');
   assert.equal(await isOpen(left), false);
-
-  const bos = await enter(BO);
-  const many = [];
-  for (let count = 0; count <= selfServiceLimits.sessionsOfMailbox; count++) many.push(await enter(ANNA));
-  const [oldest = '', busy = '', silent = ''] = many;
-  assert.deepEqual([await isOpen(oldest), await isOpen(busy), await isOpen(bos)], [false, true, true]);
-  // Shorter ones: accounts are asked about every second, and the test would go through half a day of that.
-  const { idleMs, sessionMs } = selfServiceLimits;
-  const limits = Object.assign(selfServiceLimits, { idleMs: 4_000, sessionMs: 10_000 });
-  try {
-    const short = await enter(BO);
-    const seen = [await isOpen(silent)];
-    for (let step = 0; step < 4; step++) {
-      await clock.advance(3_000);
-      seen.push(await isOpen(short));
-    }
-    assert.deepEqual([...seen, await isOpen(silent)], [true, true, true, true, false, false]);
-  } finally {
-    Object.assign(limits, { idleMs, sessionMs });
-  }
 });
 
 test('self-service: a user of a directory: is sent there for his password, and his passkey ends with his entry', async () => {
@@ -148,7 +127,7 @@ test("self-service: passkey: an answer counts once, and nobody's question serves
 });
 
 test("self-service: password confirmation: a credential or a forwarding needs the owner's own password", async () => {
-  const { ask, post, enter, isOpen, pageSettings, first, anna, clock, logged } = await pageWorld(9);
+  const { ask, post, enter, isOpen, pageSettings, first, anna, clock, logged } = await pageWorld();
   const session = await enter(ANNA);
   const app = await ask(session, 'add-app-password', { name: 'Phone', password: 'ignored while it is off' });
   pageSettings.confirmsPassword = true;

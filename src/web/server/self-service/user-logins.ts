@@ -3,10 +3,11 @@
  * wrong guesses count together. An app password does not open the page, because a stolen phone must not create further
  * ones. Nor does full access, which covers a mailbox's mail and not its account.
  */
+import { present } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { accessMethods } from '../../../copy-api/accounts/access-methods.ts';
-import { type Owner, ownerMethods } from '../../../copy-api/accounts/owner-methods.ts';
+import { ownerMethods } from '../../../copy-api/accounts/owner-methods.ts';
 import type { OpenIdProvider } from '../../../copy-api/accounts/sign-in-methods.ts';
 import { tryActive } from '../../../copy-api/client/try-active.ts';
 import { isGone, locateGuid } from '../../../directory/guid-locator.ts';
@@ -16,15 +17,14 @@ import { networkOf } from '../../../directory/login/failure-delays.ts';
 import { HashScheduler } from '../../../directory/login/hash-scheduler.ts';
 import type { LoginResult } from '../../../directory/login/login-result.ts';
 import { MAX_PASSWORD_BYTES } from '../../../directory/login/password-hash.ts';
-import { OwnMailbox } from '../../../directory/own-mailbox.ts';
 import { unreachable } from '../../../directory/sign-in/account-finder.ts';
 import { type LinkRefusal, linkedAccount, type ProviderUser } from '../../../directory/sign-in/provider-links.ts';
-import type { SessionOrigin } from '../../../directory/sign-in/web-sessions.ts';
+import type { SessionOrigin, WebSessions } from '../../../directory/sign-in/web-sessions.ts';
 import { type AccountPolicy, passwordLength } from '../../../settings/account-policy.ts';
 import type { SecurityKeys } from '../security-keys.ts';
 import type { BrowserPlace, KeyChallenge } from '../session-routes.ts';
 import { selfServiceLimits as limits } from './limits.ts';
-import type { SessionUser, UserSessions } from './user-sessions.ts';
+import type { SessionUser } from './session-user.ts';
 
 export interface UserLoginsOptions extends KnownGroups {
   readonly authenticator: Authenticator;
@@ -63,10 +63,10 @@ const linkRefusals: Readonly<Record<LinkRefusal, string>> = {
 /** All throw Problems: 'LoginRefused', 'KeyRefused', and temporary ones. */
 export class UserLogins {
   readonly #options: UserLoginsOptions;
-  readonly #sessions: UserSessions;
+  readonly #sessions: WebSessions;
   readonly #hashes = new HashScheduler(limits.hashes);
 
-  constructor(options: UserLoginsOptions, sessions: UserSessions) {
+  constructor(options: UserLoginsOptions, sessions: WebSessions) {
     this.#options = options;
     this.#sessions = sessions;
   }
@@ -95,7 +95,7 @@ export class UserLogins {
 
   /** `user` comes from a verified ID token. */
   async byProvider(user: ProviderUser, provider: OpenIdProvider, { remoteAddress }: BrowserPlace): Promise<Entered> {
-    const account = await linkedAccount(this.#options, this.#sessions.stored.accounts, user);
+    const account = await linkedAccount(this.#options, this.#sessions.accounts, user);
     if (typeof account === 'string') {
       const subject = account === 'former' || account === 'private' ? ` ${JSON.stringify(user.subject)}` : '';
       throw new Problem('LoginRefused', `Cannot log in as ${user.address}: ${linkRefusals[account]}${subject}.`);
@@ -141,10 +141,7 @@ export class UserLogins {
     if (guid === undefined) return undefined;
     const found = await locateGuid(finders, { guid }, authenticationLimits.waitForActiveMs);
     if (isGone(found)) return undefined;
-    // Below format level 8, a copy may not know the query by GUID.
-    const candidates = found === 'undecided' ? finders : [found.finder];
-    const owners = await Promise.all(candidates.map((each) => tryActive(each, accessMethods.passkeyOwner, { guid })));
-    const owner = owners.find(Boolean);
+    const owner = found !== 'undecided' && (await tryActive(found.finder, accessMethods.passkeyOwner, { guid }));
     if (!owner) throw unreachable();
     try {
       return { guid, address: owner.address, passkey: await keys.check(asked, owner.passkeys, response, place) };
@@ -174,7 +171,7 @@ export class UserLogins {
 
   /** Proves that the user at the keyboard owns the session. Problem('PasswordNeeded' | 'PasswordRefused') */
   async confirm(person: SessionUser, password: string | undefined, place: BrowserPlace): Promise<void> {
-    if (person.stored?.account.isProviderOnly) {
+    if (person.stored.account.isProviderOnly) {
       const { authenticatedMs } = person.stored;
       if (this.#options.clock.wallMs() - (authenticatedMs ?? -Infinity) < limits.recentLoginMs) return;
       const next =
@@ -193,10 +190,10 @@ export class UserLogins {
   }
 
   /** An app password does not count. A wrong password is delayed like a failed login. */
-  async #isOwnPassword({ mailbox, directoryName }: SessionUser, password: string, { remoteAddress }: BrowserPlace) {
+  async #isOwnPassword({ mailbox, stored }: SessionUser, password: string, { remoteAddress }: BrowserPlace) {
     const { authenticator } = this.#options;
     // A directory may accept only the user name, and the address of the login may be another user's by now.
-    const user = directoryName ?? (await mailbox.read(ownerMethods.mailbox, {})).address;
+    const user = stored.directoryName ?? (await mailbox.read(ownerMethods.mailbox, {})).address;
     const login = await authenticator.verify({ user, password, remoteAddress, isForPage: true });
     if (login.outcome === 'unavailable') throw unreachable();
     const [held] = login.outcome === 'ok' && login.appPassword === undefined ? authenticator.heldBy(login) : [];
@@ -204,23 +201,10 @@ export class UserLogins {
   }
 
   async #begin(login: LoginResult, whyNot: string, origin: SessionOrigin): Promise<Entered> {
-    const { authenticator, finders } = this.#options;
     if (login.outcome !== 'ok') throw login.outcome === 'wrong' ? refused(whyNot) : unreachable();
-    const [account] = authenticator.heldBy(login);
-    if (account?.guid === undefined) throw unreachable(); // Its copy does not know the new format level yet.
-    const { guid, phc, generation } = account;
-    // A copy reports the generation from format level 8 on, which also has stored sessions.
-    if (generation !== undefined) {
-      const { token, next } = await this.#sessions.stored.begin(account, origin);
-      return next === 'done' ? { session: token } : { session: '', pending: { ticket: token, next } };
-    }
-    // The copy has not learnt the format level yet, and a session in memory would skip the second factor.
-    if (this.#options.accountPolicy().requiresSecondFactor) throw unreachable();
-    const [passkey, name] = typeof origin.proof === 'string' ? [origin.proof] : [undefined, origin.proof.user];
-    const owner: Owner = { guid, phc, passkey };
-    const mailbox = new OwnMailbox(owner, () => finders.find((each) => each.storageGroup === login.storageGroup));
-    const person = { address: login.address, mailbox, directoryName: phc === null ? name : undefined };
-    return { session: this.#sessions.begin(person, (end) => this.#options.watch(login, end)) };
+    const [account] = this.#options.authenticator.heldBy(login);
+    const { token, next } = await this.#sessions.begin(present(account, 'An accepted login holds an account'), origin);
+    return next === 'done' ? { session: token } : { session: '', pending: { ticket: token, next } };
   }
 }
 

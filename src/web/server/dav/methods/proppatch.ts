@@ -58,11 +58,11 @@ async function change(
     instructions,
     false,
   );
-  if (failures.size > 0 || (await changePersonal(exchange.dav, exchange.user, subject, stored))) return failures;
-  return failing(instructions, 403, 'D:need-privileges');
+  if (failures.size === 0) await changePersonal(exchange.dav, exchange.user, subject, stored);
+  return failures;
 }
 
-/** `subject` is undefined for the owner. Below the format level of personal properties, all are the collection's. */
+/** `subject` is undefined for the owner. */
 async function changeManaged(
   exchange: Exchange,
   collection: Collection,
@@ -76,8 +76,10 @@ async function changeManaged(
   if (suffix && name?.endsWith(suffix)) properties['displayName'] = name.slice(0, -suffix.length) || null;
   const personal = instructions.filter((each) => subject && APPEARANCE.test(each.name));
   const { stored: hers } = await planChanges(collection.kind, personal, false);
-  if (subject && personal.length > 0 && (await changePersonal(dav, user, subject, hers)))
+  if (subject && personal.length > 0) {
+    await changePersonal(dav, user, subject, hers);
     for (const key of Object.keys(hers)) delete properties[key];
+  }
   if (Object.keys(properties).length > 0)
     await dav.call('changeCollection', { ...targetAt(exchange, path), properties });
   return failures;

@@ -30,7 +30,7 @@ export function davUser({
   address,
   place,
 }: Pick<Visit, 'settings' | 'stored' | 'mailbox' | 'address' | 'place'>): DavUser {
-  if (!settings().isJmapEnabled || stored === undefined || stored.account.disabledProtocols?.includes('JMAP'))
+  if (!settings().isJmapEnabled || stored.account.disabledProtocols?.includes('JMAP'))
     throw new Problem(
       'PermissionDenied',
       'Cannot open calendars and contacts: the webmail is off. Ask an administrator.',

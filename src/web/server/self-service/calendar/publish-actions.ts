@@ -1,6 +1,6 @@
 /** The webmail's actions that show, set, renew and end the secret URL of a calendar. All can be repeated. */
 import * as v from 'valibot';
-import { isProblem, Problem } from '../../../../base/problem.ts';
+import { Problem } from '../../../../base/problem.ts';
 import { text } from '../../../../base/wire/schemas.ts';
 import { publishedDetail } from '../../../../dav/protocol.ts';
 import { publishedPath, SECRET_BYTES } from '../../../../dav/publishing/published-path.ts';
@@ -19,8 +19,8 @@ export const publishActions = {
   /** The URL gives lasting access, so a session alone does not get it where passwords have to be confirmed. */
   publication: action({ collection }, async (visit, given) => {
     const target = targetOf(visit, given.collection);
-    const found = await visit.dav.call('publication', target).catch(belowLevel);
-    const confirmsPassword = visit.settings().confirmsPassword && !visit.stored?.account.isProviderOnly;
+    const found = await visit.dav.call('publication', target);
+    const confirmsPassword = visit.settings().confirmsPassword && !visit.stored.account.isProviderOnly;
     const isAllowed = visit.accountPolicy().allowsPublishing;
     const isShown = isAllowed && !visit.settings().confirmsPassword;
     const published: ShownPublication | null = found && {
@@ -50,9 +50,3 @@ export const publishActions = {
     visit.log('a calendar is no longer published', { ...given.collection });
   }),
 };
-
-/** A copy of the previous release has published nothing. */
-function belowLevel(error: unknown): null {
-  if (isProblem(error, 'UnknownMethod')) return null;
-  throw error;
-}

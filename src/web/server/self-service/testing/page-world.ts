@@ -2,25 +2,25 @@
 
 import assert from 'node:assert/strict';
 import type { LastLogin } from '../../../../admin/recipients/sign-in/login-methods.ts';
+import { HIGHEST_LEVEL } from '../../../../base/format-levels.ts';
 import { silentLogger } from '../../../../base/logger.ts';
 import { SeededRandom } from '../../../../base/random.ts';
 import { MemoryNetwork } from '../../../../base/testing/memory-network.ts';
 import { loginCredential } from '../../../../directory/login/login-credential.ts';
+import { WebSessions } from '../../../../directory/sign-in/web-sessions.ts';
 import { loginWorld, makeUser, PASSWORD } from '../../../../directory/testing/login-world.ts';
 import { defaultInternetSettings } from '../../../../settings/internet-settings.ts';
 import { SecurityKeys } from '../../security-keys.ts';
 import type { ActionName, InputOf, OutputOf } from '../actions.ts';
 import { httpLogins } from '../http-logins.ts';
 import { createSelfService, type SelfServiceOptions } from '../self-service-app.ts';
-import { UserSessions } from '../user-sessions.ts';
 
 export const [ANNA, BO] = ['anna@example.test', 'bo@example.test'];
 export const HOST = 'mail.example.test:444';
 
-export async function pageWorld(formatLevel = 7, webRequest: SelfServiceOptions['webRequest'] = () => assert.fail()) {
-  const world = await loginWorld(formatLevel);
+export async function pageWorld(webRequest: SelfServiceOptions['webRequest'] = () => assert.fail()) {
+  const world = await loginWorld(HIGHEST_LEVEL);
   const { clock, authenticator, groups, done, accountPolicy } = world;
-  for (const { store } of [world.first, world.second]) await store.migrate();
   const [anna, bo] = [await makeUser(world.first.store, ANNA), await makeUser(world.first.store, BO)];
   const random = new SeededRandom(3);
   const logged: { event: string; fields: object }[] = [];
@@ -66,7 +66,7 @@ export async function pageWorld(formatLevel = 7, webRequest: SelfServiceOptions[
 
 function frontEnd(options: SelfServiceOptions, done: <T>(work: Promise<T>) => Promise<T>) {
   const app = createSelfService(options, { port: 444, isOurs: () => false });
-  const authenticate = httpLogins(options, new UserSessions(options));
+  const authenticate = httpLogins(options, new WebSessions(options));
   const http = (authorization?: string) => done(authenticate(authorization, '192.0.2.1', 'JMAP'));
   const post = (session: string, name: string, payload: object = {}, headers: object = {}) => {
     const own = { host: HOST, origin: `https://${HOST}`, authorization: `Bearer ${session}`, ...headers };
