@@ -40,7 +40,7 @@ const failedWithSlowHosts: readonly number[] = [
 
 const failedWithoutMaintenance = [...failedWithoutSlowHosts, ...failedWithSlowHosts];
 /** Seeds that failed with node maintenance. Those above run without it, so a new seed belongs here. */
-const failedWithMaintenance: readonly number[] = [];
+const failedWithMaintenance: readonly number[] = [1_004_053];
 
 export const everyFailedSeed: readonly number[] = [...failedWithoutMaintenance, ...failedWithMaintenance];
 

@@ -6,10 +6,12 @@
  * 1. The order of the log shows which batches are far wrong (clock-outliers.ts).
  * 2. Each sender's monotonic clock shows by how much, and exposes small errors too (sender-clock.ts).
  * 3. Small jumps back that remain are evened out here.
+ * 4. If errors overlap, the times before the first one keep their dates (first-occurrence.ts).
  */
 import { archiveLimits } from '../limits.ts';
 import type { Batch } from '../stream.ts';
 import { findOutliers, SKEW_MS } from './clock-outliers.ts';
+import { beginningThrough, isBlamedInDoubt, keepDates } from './first-occurrence.ts';
 import { alignOutliers, correctSender, type SentBatch } from './sender-clock.ts';
 
 const { clockToleranceMs: TOLERANCE_MS } = archiveLimits;
@@ -38,13 +40,15 @@ export function hasJumpBack(readings: readonly Reading[], nowMs: number): boolea
 export function correctedTimes(readings: readonly Reading[], timeMs: number, nowMs: number): number[] {
   const entries = readings.map(entryOf);
   const dated = entries.filter(({ notBeforeMs }) => notBeforeMs > 0);
+  const beginning = beginningThrough(entries, timeMs);
+  const isInOrder = jumpsOf(beginning.filter(({ notBeforeMs }) => notBeforeMs > 0)).every(({ ms }) => ms > 0);
   const outliers = findOutliers(dated, timeMs, nowMs);
   for (const entry of dated) entry.isOutlier = outliers.has(entry);
   const bySender = Map.groupBy(entries, ({ sender }) => sender);
   bySender.delete(undefined);
   for (const batches of bySender.values()) alignOutliers(batches);
   setBounds(entries, nowMs);
-  for (const batches of bySender.values()) correctSender(batches, nowMs);
+  const wrong = [...bySender.values()].flatMap((batches) => correctSender(batches, nowMs));
   // The batches of the first base have no `notBeforeMs`, but restore points begin with them.
   const [first, firstDated] = [entries[0], dated[0]];
   const isStart = first !== firstDated && Math.abs((first?.sentMs ?? 0) - (firstDated?.sentMs ?? 0)) <= SKEW_MS;
@@ -52,6 +56,7 @@ export function correctedTimes(readings: readonly Reading[], timeMs: number, now
     (entry) => !entry.isGuessed && (entry.notBeforeMs > 0 || (isStart && entry === first)),
   );
   evenOut(ordered, timeMs, nowMs);
+  if (isInOrder && isBlamedInDoubt(beginning, entries, wrong)) keepDates(beginning, entries, timeMs);
   let floorMs = 0;
   return entries.map(({ sentMs, notBeforeMs, shiftMs, isGuessed }) => {
     if (notBeforeMs === 0 || isGuessed) return Math.max(floorMs, sentMs + shiftMs);

@@ -29,6 +29,12 @@ interface Stretch {
   offsetMs: number;
 }
 
+export interface WrongStretch {
+  readonly batches: readonly SentBatch[];
+  /** The clock was already wrong when this error began. */
+  readonly isSetAgain: boolean;
+}
+
 /** The batches of a stretch have the same error, also those that contradict no others. */
 export function alignOutliers(batches: readonly SentBatch[]): void {
   for (const stretch of stretchesOf(batches)) {
@@ -38,15 +44,26 @@ export function alignOutliers(batches: readonly SentBatch[]): void {
   }
 }
 
-export function correctSender(batches: readonly SentBatch[], nowMs: number): void {
+/** Returns the stretches whose clock was far wrong. */
+export function correctSender(batches: readonly SentBatch[], nowMs: number): WrongStretch[] {
   const stretches = stretchesOf(batches);
   const right = stretches.filter((stretch) => !isWrong(stretch, nowMs));
+  const wrong = stretches.flatMap((stretch, index) => {
+    const before = stretches[index - 1];
+    if (right.includes(stretch)) return [];
+    const isAfterWrong = before !== undefined && !right.includes(before);
+    return {
+      batches: stretch.batches,
+      isSetAgain: isAfterWrong && Math.abs(stretch.offsetMs - before.offsetMs) > SKEW_MS,
+    };
+  });
   undoExcursions(right);
   let passed = 0;
   for (const stretch of stretches) {
     if (stretch === right[passed]) passed++;
     else placeOutlier(stretch, right.slice(Math.max(0, passed - 1), passed + 1), nowMs);
   }
+  return wrong;
 }
 
 function stretchesOf(batches: readonly SentBatch[]): Stretch[] {
