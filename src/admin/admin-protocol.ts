@@ -14,5 +14,5 @@ export function outcomeUnknown(command: string, host: string, cause?: Problem): 
 /** The notice in which a host reports a command's progress. Its body is one line of UTF-8. */
 export const PROGRESS_NOTICE = 'admin-progress';
 
-/** The notice in which a shell sends its login name before a command. Earlier versions ignore it. */
+/** The notice in which a shell sends its login name before a command. */
 export const USER_NOTICE = 'admin-user';

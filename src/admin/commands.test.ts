@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Row } from './command.ts';
 import { execute } from './registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from './testing/fake-cluster.ts';
+import { emptyQueue, noTraffic } from './testing/fake-responses.ts';
 
 async function run(
   cluster: FakeCluster,
@@ -44,14 +45,15 @@ test('copy status: -DumpsterStatistics: what each hub keeps of delivered mail, a
     const [row] = await run(cluster, 'Get-StorageGroupCopyStatus', parameters);
     return [row?.['DumpsterStatistics'], row?.['DumpsterServersNotAvailable']];
   };
-  const queue = { storageGroup: GROUP, messages: 0, bytes: 0, dumpsterMessages: 12, dumpsterBytes: 3_000 };
-  const traffic = {
-    sessions: 0,
-    logins: { right: 0, wrong: 0, unavailable: 0 },
-    messages: { accepted: 12, deferred: 0, refused: 0, unanswered: 0 },
-    replyTimes: { upTo: [], sumSeconds: 0 },
-    queues: [queue, { ...queue, storageGroup: 'Second' }],
+  const queue = {
+    ...emptyQueue,
+    storageGroup: GROUP,
+    messages: 0,
+    bytes: 0,
+    dumpsterMessages: 12,
+    dumpsterBytes: 3_000,
   };
+  const traffic = { ...noTraffic, queues: [queue, { ...queue, storageGroup: 'Second' }] };
   cluster.conditions = { hub1: { doors: [{ role: 'hub', faults: [], lost: [], traffic }] } };
   assert.deepEqual(await statistics(), [['hub1: 12 messages, 3000 bytes'], []]);
   cluster.silentHosts.add('hub1');

@@ -60,7 +60,7 @@ export interface CopyReport {
   readonly logs: LogMarks | null;
   readonly maintenance?: CopyMaintenanceReport | null;
   readonly upkeep?: HousekeepingReport | null;
-  /** Event loop latency of the copy's process. Earlier versions omit it. */
+  /** Event loop latency of the copy's process. */
   readonly turns?: TurnTimes | null;
   /** Messages that the copy's process submitted to train the spam filter. */
   readonly lessons?: TrainingCounts | null;
@@ -68,14 +68,16 @@ export interface CopyReport {
   readonly waitReason?: string;
 }
 
-/** A copy's view of backups, content index, seeding, quarantine, disk space and archive. */
+/**
+ * A copy's view of backups, content index, seeding, quarantine, disk space and archive. An administrator who is bound
+ * to domains gets only `room`.
+ */
 export interface HousekeepingReport {
   readonly backups: { readonly latestFullMs: number | null; readonly latestIncrementalMs: number | null };
   readonly contentIndex: {
     readonly state: string;
     /** Messages that are not in the index yet. */
     readonly backlog: number;
-    /** Earlier versions omit it. */
     readonly secondsLeft?: number | null;
     readonly indexedLsn: number;
     readonly databaseLsn: number;
@@ -85,16 +87,15 @@ export interface HousekeepingReport {
   readonly seed?: SeedReport | null;
   /** Committed changes that no other copy has confirmed as durable in this epoch. Null on a passive copy. */
   readonly exposedChanges?: number | null;
-  /** Null on a passive copy; absent from a host of an earlier version. */
+  /** Null on a passive copy. */
   readonly commitTimes?: CommitTimeFacts | null;
   readonly quarantine?: QuarantineFacts;
-  /** Space on the copy's disk. Earlier versions omit it. */
+  /** Space on the copy's disk. */
   readonly room?: DiskSpaceFacts;
-  /** Null without an archive; absent from a host of an earlier version. */
+  /** Null without an archive. */
   readonly archive?: ArchiveFacts | null;
-  /** How long the storage group has been in service. Null on a passive copy; earlier versions omit it. */
+  /** How long the storage group has been in service. Null on a passive copy. */
   readonly servedMs?: number | null;
-  /** Earlier versions omit it. */
   readonly wiped?: WipedFiles;
 }
 
@@ -112,11 +113,11 @@ export interface HostReport {
   readonly roles: readonly string[];
   /** Absent if the host is unreachable or sends no heartbeats. */
   readonly links?: readonly LinkStatus[];
-  /** How far its wall clock is ahead of this host's; negative if it is behind. Absent if it is not reported. */
+  /** How far its wall clock is ahead of this host's; negative if it is behind. Absent if it is unreachable. */
   readonly clockAheadMs?: number;
-  /** From its holdfast.yaml. Absent if the host is unreachable or runs an earlier version. */
+  /** From its holdfast.yaml. Absent for this host, and for one that is unreachable. */
   readonly storageGroups?: readonly string[];
-  /** The highest format level that it reads. Absent if the host is unreachable or too old to report it. */
+  /** The highest format level that it reads. Absent if the host is unreachable. */
   readonly highestLevel?: number | undefined;
 }
 
@@ -140,13 +141,13 @@ export interface QueueTraffic {
   readonly storageGroup: string;
   readonly messages: number;
   readonly bytes: number;
-  /** Queued messages that are on no other reachable disk. Absent from earlier versions, which keep no second copy. */
-  readonly exposedMessages?: number;
+  /** Queued messages that are on no other reachable disk. */
+  readonly exposedMessages: number;
   /** Delivered messages that are kept for a lossy failover. */
-  readonly dumpsterMessages?: number;
-  readonly dumpsterBytes?: number;
-  /** Dumpster messages that this hub accepted and no other reachable hub keeps. Earlier versions omit it. */
-  readonly exposedDumpsterMessages?: number;
+  readonly dumpsterMessages: number;
+  readonly dumpsterBytes: number;
+  /** Dumpster messages that this hub accepted and no other reachable hub keeps. */
+  readonly exposedDumpsterMessages: number;
 }
 
 /** A front end's counters since its process started. A falling number indicates a restart. */
@@ -156,12 +157,11 @@ export interface FrontEndTraffic {
   readonly logins: Readonly<Record<'right' | 'wrong' | 'unavailable', number>>;
   /** By the reply to the sender. `unanswered` messages got none, so the sender retries. */
   readonly messages: Readonly<Record<'accepted' | 'deferred' | 'refused' | 'unanswered', number>>;
-  /** Transfers that another server accepted, and permanent refusals at any SMTP command. Earlier versions omit both. */
-  readonly sent?: number;
-  readonly rejected?: number;
-  /** Earlier versions omit both. */
-  readonly jmapRequests?: Readonly<Record<'answered' | 'refused' | 'failed', number>>;
-  readonly davRequests?: FrontEndTraffic['jmapRequests'];
+  /** Transfers that another server accepted, and permanent refusals at any SMTP command. */
+  readonly sent: number;
+  readonly rejected: number;
+  readonly jmapRequests: Readonly<Record<'answered' | 'refused' | 'failed', number>>;
+  readonly davRequests: FrontEndTraffic['jmapRequests'];
   /** A cumulative histogram of the time from a message's last byte to its reply. */
   readonly replyTimes: {
     readonly upTo: readonly (readonly [seconds: number, count: number])[];
@@ -236,29 +236,29 @@ export interface HostCondition {
   readonly wallMs: number;
   /** Free space on the data folder's disk; null if unknown. */
   readonly freeBytes: number | null;
-  /** Available memory. Earlier versions omit it. */
-  readonly freeMemoryBytes?: number;
+  /** Available memory. */
+  readonly freeMemoryBytes: number;
   readonly certificates: readonly CertificateReport[];
   readonly doors: readonly FrontEndReport[];
   readonly alarm?: AlarmReport | undefined;
-  /** Only from a witness. Earlier versions omit it. */
+  /** Only from a witness. */
   readonly keeper?: KeeperCondition | undefined;
-  /** Edits of its holdfast.yaml that the cluster has not applied, with reasons. Earlier versions omit it. */
-  readonly configFaults?: readonly string[];
+  /** Edits of its holdfast.yaml that the cluster has not applied, with reasons. */
+  readonly configFaults: readonly string[];
   /** Why its keys or certificates do not agree with the register. */
   readonly keyFault?: string | undefined;
   /** Why this host cannot use etcd, if the register is stored there. */
   readonly etcdFault?: string;
   /** The size of etcd, as reported by the nodes that survey it. */
   readonly etcdSpace?: EtcdSpaceReport | undefined;
-  /** Event loop latency of the service. Earlier versions omit it. */
-  readonly turns?: TurnTimes;
+  /** Event loop latency of the service. */
+  readonly turns: TurnTimes;
   /** Present while the host has a job process. */
   readonly jobTurns?: TurnTimes;
   /** Why it lacks a floating address that it should hold, or is not its only holder (Set-ClusteredMailboxServer). */
   readonly addressFault?: string;
   /** True if a log line has been waiting for the disk for seconds. */
-  readonly isLogHung?: boolean;
+  readonly isLogHung: boolean;
   /** Why the systemd unit that runs the service will not start at the next boot. */
   readonly unitObstacle?: 'disabled' | 'masked';
   /** Set while a node is too slow to keep its lease. */
@@ -357,9 +357,9 @@ export interface AdminContext {
   /** One for each copy that the register names, the unreachable ones included. */
   copyReports(): Promise<readonly CopyReport[]>;
   hostReports(): Promise<readonly HostReport[]>;
-  /** The hosts' reports, by default of all hosts. Omits those that are unreachable or too old to report. */
+  /** The hosts' reports, by default of all hosts. Omits those that are unreachable. */
   hostConditions(hosts?: readonly string[]): Promise<readonly HostCondition[]>;
-  /** Has these hosts probe these storage groups now. Omits hosts that are unreachable or too old. */
+  /** Has these hosts probe these storage groups now. The front ends of an unreachable host count as failed. */
   probe(hosts: readonly string[], storageGroups: readonly string[]): Promise<readonly HostProbe[]>;
   acceptorReports(): Promise<readonly AcceptorReport[]>;
   /**

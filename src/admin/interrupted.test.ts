@@ -6,10 +6,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem, Problem } from '../base/problem.ts';
 import { endStandby, resumeCopy, suspendCopy } from '../cluster/register/configuration/configuration-changes.ts';
+import { portsOf } from '../cluster/register/configuration/description.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { ClusterConfiguration } from './context.ts';
 import { execute } from './registry.ts';
-import type { StorageGroupList } from './storage/storage-group-list.ts';
 import { FakeCluster, GROUP } from './testing/fake-cluster.ts';
 
 const [FIRST, PASSIVE, THIRD, SECOND] = ['mbx01-node1', 'mbx01-node2', 'mbx01-node3', 'Second'];
@@ -27,24 +27,19 @@ interface Order {
   readonly from?: string | null;
   readonly to?: string | null;
   readonly manualResume?: boolean;
-  readonly what?: string;
-  readonly domain?: string;
   readonly sharedToken?: string;
 }
 
 /** Its hosts remember what they were told, as far as the commands here depend on it. */
 class MortalCluster extends FakeCluster {
   override hostName = FIRST as 'hub1';
-  override formatLevel: number | undefined = 3;
   /** The step at which the host dies: an even one before it is taken, an odd one after. */
   deathAt = Number.POSITIVE_INFINITY;
   #steps = 0;
   #isDead = false;
-  readonly #lists: Record<string, object> = {};
-  readonly #domains: Record<string, readonly string[]> = {};
-  readonly #networks: Record<string, object> = {};
+  /** By host: the register that its holdfast.yaml follows. */
+  readonly #learned: Record<string, RegisterDocument> = {};
   readonly #seeded = new Set<string>();
-  readonly #sending = new Set<string>([GROUP]);
   /** Where files of copies are; null: in the data folder. */
   readonly #files = new Set<string>(['null']);
   readonly #cameFrom: Record<string, string | null> = {};
@@ -93,10 +88,7 @@ class MortalCluster extends FakeCluster {
     const { storageGroup, copy = host } = order;
     const change = (next: (document: RegisterDocument) => RegisterDocument | undefined) => super.changeRegister(next);
     if (method === 'prepare-copy') return this.#prepare(order);
-    if (method === 'change-storage-groups') this.#lists[host] = order;
-    if (method === 'change-networks') this.#networks[host] = order;
-    if (method === 'change-accepted-domains') this.#domains[host] = this.#domainsAfter(host, order);
-    if (method === 'copy-sending-settings') this.#sending.add((order as unknown as { to: string }).to);
+    if (method === 'learn-description') this.#learned[host] = this.document();
     if (method === 'suspend-copy') {
       await change((document) => suspendCopy(document, storageGroup, order.host ?? '', order.comment ?? ''));
     }
@@ -115,7 +107,7 @@ class MortalCluster extends FakeCluster {
     await super.changeRegister((document) => endStandby(document, GROUP, copy) ?? document);
     this.group = { ...this.group, epoch: this.group.epoch + 1, active: copy, inSync: [copy] };
     for (const other of this.group.copies) this.changeView(other, { state: other === copy ? 'active' : 'passive' });
-    return {};
+    return { archive: null };
   }
 
   /** As service/supervision/move-copy-files.ts, which has a test of its own. */
@@ -139,33 +131,28 @@ class MortalCluster extends FakeCluster {
     return { folder, port: 3345, isSameDisk: false, isShared: true };
   }
 
-  #domainsAfter(host: string, { what, domain = '' }: Order): readonly string[] {
-    const others = (this.#domains[host] ?? this.acceptedDomains).filter((each) => each !== domain);
-    return what === 'add' ? [...others, domain] : others;
-  }
-
   override async hostReports() {
     const reports = await super.hostReports();
-    return reports.map((report) => ({ ...report, storageGroups: this.#listOf(report.host)?.storageGroups ?? [GROUP] }));
+    return reports.map((report) => ({ ...report, storageGroups: this.#storageGroupsOn(report.host) }));
   }
 
-  #listOf(host: string): StorageGroupList | undefined {
-    return this.#lists[host] as StorageGroupList | undefined;
+  #storageGroupsOn(host: string): readonly string[] {
+    return Object.keys(this.#learned[host]?.storageGroups ?? { [GROUP]: this.group });
   }
 
   override get configuration(): ClusterConfiguration {
     const { hosts, ...others } = super.configuration;
-    const list = this.#listOf(this.hostName);
-    if (list === undefined) return { hosts, ...others };
-    const known = hosts.map((host) => ({ ...host, copyPorts: list.copyPorts[host.name] ?? host.copyPorts }));
-    return { ...others, hosts: known, storageGroups: list.storageGroups };
+    const learned = this.#learned[this.hostName];
+    if (learned === undefined) return { hosts, ...others };
+    const known = hosts.map((host) => ({ ...host, copyPorts: { ...host.copyPorts, ...portsOf(learned, host.name) } }));
+    return { ...others, hosts: known, storageGroups: this.#storageGroupsOn(this.hostName) };
   }
 
-  /** All that a command leaves behind. */
+  /** All that a command leaves behind. The hosts' files are left out, because they follow the register. */
   state(): object {
-    const { version: _version, ...document } = this.document();
-    const sets = [this.#seeded, this.#sending, this.#files].map((set) => [...set].toSorted());
-    return structuredClone({ document, sets, hosts: [this.#lists, this.#domains, this.#networks] });
+    const { version: _version, domainIds = {}, ...document } = this.document();
+    const sets = [this.#seeded, this.#files].map((set) => [...set].toSorted());
+    return structuredClone({ document, sets, domainsWithId: Object.keys(domainIds) });
   }
 }
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { settingsMethods } from '../copy-api/mailflow/settings-methods.ts';
 import { helpText, overview } from './help/help.ts';
 import { nearestNames } from './help/nearest-names.ts';
@@ -68,7 +67,7 @@ test('registry: the commands that were promised are there, and each is whole', (
 
 function withInternet(cluster: FakeCluster): void {
   const internet = { fqdn: 'mail.example.test', acme: { directory: '', contact: '', thumbprint: '' } };
-  cluster.register = async () => ({ ...cluster.document(), internet, formatLevel: HIGHEST_LEVEL });
+  cluster.register = async () => ({ ...cluster.document(), internet });
   const origin = { id: '1', atMs: 0, host: 'hub1', caller: 'ada', source: 'Shell', address: null };
   Object.assign(cluster.answers, {
     'source-addresses': ['192.0.2.1'],
@@ -189,7 +188,7 @@ test('registry: a name with blanks around it: is the same name to the command', 
   const cluster = new FakeCluster();
   const request = { command: 'Suspend-Queue', parameters: { Identity: ' example.org ' } };
   await execute(cluster, request, 'Server Administrator');
-  assert.deepEqual(cluster.asked.at(-1)?.body, { domain: 'example.org', isHeld: true });
+  assert.deepEqual(cluster.lastCopyRequest(), { domain: 'example.org', isHeld: true });
 });
 
 test('registry: a name in any case is found; a mistyped one is refused with the nearest', () => {

@@ -1,6 +1,5 @@
 /** The RPC methods by which commands manage a storage group's copy on a host. */
 import * as v from 'valibot';
-import { neededLevel } from '../base/format-levels.ts';
 import { defineMethod } from '../base/wire/method.ts';
 import { count, unchecked } from '../base/wire/schemas.ts';
 import type { ArchiveFetch } from '../cluster/register/archive-record.ts';
@@ -19,8 +18,8 @@ const fetchOrder = {
   /** The parameter -FromArchive. */
   fromArchive: v.optional(truth),
 };
-/** Null if the archive has no part in the activation. An earlier version omits it. */
-const fetched = v.object({ archive: v.optional(unchecked<ArchiveFetch | null>()) });
+/** Null if the archive has no part in the activation. */
+const fetched = v.object({ archive: unchecked<ArchiveFetch | null>() });
 const backupType = v.picklist(['Full', 'Incremental']);
 
 const DEFRAGMENTED = [
@@ -33,8 +32,8 @@ const DEFRAGMENTED = [
 ] as const;
 
 export const storageMethods = {
-  release: defineMethod('release-copy', { ...quickCall, level: 7, request: ofCopy }),
-  kill: defineMethod('kill-copy', { ...quickCall, level: 6, request: ofCopy }),
+  release: defineMethod('release-copy', { ...quickCall, request: ofCopy }),
+  kill: defineMethod('kill-copy', { ...quickCall, request: ofCopy }),
   /** Suspends the copy both in the register and on its host. */
   suspend: defineMethod('suspend-copy', {
     ...quickCall,
@@ -59,7 +58,6 @@ export const storageMethods = {
   /** Only the fetch from the archive, without the activation: as a preview, or before a forced quorum. */
   fetchFromArchive: defineMethod('fetch-from-archive', {
     ...longCall,
-    level: 9,
     request: v.object({
       ...fetchOrder,
       /** The newest register that the command knows. */
@@ -72,7 +70,6 @@ export const storageMethods = {
   /** Before a forced quorum: the copy fetches what a witness log has beyond its end. */
   fetchWitnessLog: defineMethod('fetch-witness-log', {
     ...longCall,
-    level: neededLevel.witnessLog,
     request: v.object({ ...copy, log: v.object({ id: text, keeper: text }) }),
   }),
   seed: defineMethod('update-copy', {
@@ -82,15 +79,13 @@ export const storageMethods = {
       deleteExistingFiles: truth,
       manualResume: truth,
       maxBytesPerSecond: v.nullable(number),
-      /** Absent from a host of an earlier version. */
-      network: v.nullish(text),
-      /** Sent only with an archive, which needs format level 7. */
+      network: v.nullable(text),
+      /** Sent only with an archive. */
       fromArchive: v.optional(truth),
     }),
   }),
   prepare: defineMethod('prepare-copy', {
     ...quickCall,
-    level: 6,
     request: v.object({
       storageGroup: text,
       copy: text,
@@ -120,7 +115,6 @@ export const storageMethods = {
   }),
   moveFiles: defineMethod('move-copy', {
     ...longCall,
-    level: 6,
     request: v.object({
       storageGroup: text,
       copy: text,
@@ -137,7 +131,6 @@ export const storageMethods = {
   }),
   lockStorage: defineMethod('lock-storage', {
     ...quickCall,
-    level: 6,
     request: v.object({ folder: text, step: v.picklist(['hold', 'try', 'release']) }),
     response: v.object({ isHeld: truth }),
   }),
@@ -169,7 +162,6 @@ export const storageMethods = {
     request: ofCopy,
     response: v.object(v.entriesFromList(DEFRAGMENTED, number)),
   }),
-  /** From format level 8 on. */
   compress: defineMethod('compress-copy', {
     ...longCall,
     request: ofCopy,
@@ -177,7 +169,6 @@ export const storageMethods = {
   }),
   measure: defineMethod('measure-copy', {
     ...slowCall,
-    level: 8,
     request: ofCopy,
     response: v.object(v.entriesFromList(['logicalBytes', 'storedBytes', 'unframedBodies', 'unframedBytes'], count)),
   }),

@@ -1,6 +1,5 @@
 /** The RPC methods that import, export, restore and move mail. Paths are absolute, on the host that is called. */
 import * as v from 'valibot';
-import { neededLevel } from '../base/format-levels.ts';
 import { defineMethod } from '../base/wire/method.ts';
 import { count } from '../base/wire/schemas.ts';
 import { longCall, slowCall } from './host-methods.ts';
@@ -18,7 +17,7 @@ export const imapAccount = v.object({
   password: v.optional(text),
   /** In place of the password: for OAUTHBEARER (RFC 7628) or XOAUTH2, whichever the server offers. */
   accessToken: v.optional(text),
-  /** In place of both, from format level 9 on: the import requests its own tokens. */
+  /** In place of both: the import requests its own tokens. */
   application: v.optional(
     v.object({ tokenEndpoint: text, clientId: text, clientSecret: text, scope: v.nullable(text) }),
   ),
@@ -29,11 +28,11 @@ export const transferMethods = {
   /** `source` is the mailbox's name in the backup. `path` is the one given to Backup-StorageGroup. */
   restoreMailbox: defineMethod('restore-mailbox', {
     ...longCall,
-    /** With `path` null, the source is the cluster's archive, which needs format level 7. */
+    /** With `path` null, the source is the cluster's archive. */
     request: v.object({
       ...mergeTarget,
       source: text,
-      /** In place of `source`, for a host that knows the field. */
+      /** In place of `source`. */
       sourceGuid: v.optional(text),
       /** Storage groups whose backups are searched if that of `storageGroup` lacks the mailbox. */
       otherGroups: v.optional(v.array(text)),
@@ -42,33 +41,30 @@ export const transferMethods = {
       sourceGroup: v.optional(text),
       path: v.nullable(text),
       until: v.nullable(text),
-      /** From format level 9 on. */
       skipsPurged: v.optional(v.boolean()),
     }),
-    /** `sourceGuid`: the mailbox of the backup. Earlier versions omit it. */
+    /** `sourceGuid`: the mailbox of the backup. */
     response: v.object({
       restored: count,
       alreadyThere: count,
       inBackup: count,
       lsn: count,
-      sourceGuid: v.optional(text),
+      sourceGuid: text,
     }),
   }),
   importMailbox: defineMethod('import-mailbox', {
     ...longCall,
-    level: 6,
     request: v.object({
       storageGroup: text,
       from: v.union([v.object({ path: text }), v.object({ account: imapAccount })]),
       target: v.object(mergeTarget),
-      /** Sent from format level 8 on. */
+      /** Absent if the defaults apply. */
       ids: v.optional(v.object({ uidlFormat: text, reusesXUidl: v.boolean(), mirrors: v.boolean() })),
       /** For Outlook files: X.500 names, each with its mail address. */
       x500Addresses: v.optional(v.array(v.tuple([text, text]))),
     }),
     response: v.object({
-      /** Earlier versions omit it. */
-      inSource: v.optional(number),
+      inSource: number,
       imported: number,
       alreadyThere: number,
       leftOut: number,
@@ -78,14 +74,12 @@ export const transferMethods = {
   /** The Outlook files in a directory, each with the user that it is named after. */
   siteFiles: defineMethod('site-files', {
     ...slowCall,
-    level: neededLevel.outlookFiles,
     request: v.object({ path: text }),
     response: v.array(v.object({ user: text, path: text })),
   }),
   /** `path` must be new or an empty folder. The default `format` is Maildir. */
   exportMailbox: defineMethod('export-mailbox', {
     ...longCall,
-    level: 6,
     request: v.object({
       storageGroup: text,
       address: text,
@@ -104,20 +98,17 @@ export const transferMethods = {
   /** Exports a queued message. `path` must not exist. */
   exportMessage: defineMethod('export-message', {
     ...slowCall,
-    level: 6,
     request: v.object({ storageGroup: text, messageId: text, path: text }),
     response: v.object({ sizeBytes: count }),
   }),
   /** `endsTies` allows ending what works only within one storage group. `pauseMs` is the mailbox's downtime. */
   moveMailbox: defineMethod('move-mailbox', {
     ...longCall,
-    level: 6,
     request: v.object({ guid: text, from: text, to: text, endsTies: truth }),
     response: v.object({ address: text, pauseMs: number }),
   }),
   copySendingSettings: defineMethod('copy-sending-settings', {
     ...slowCall,
-    level: 6,
     request: v.object({ from: text, to: text }),
   }),
 };

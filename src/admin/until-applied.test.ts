@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../base/format-levels.ts';
 import { execute } from './registry.ts';
 import { FakeCluster, GROUP } from './testing/fake-cluster.ts';
 
@@ -51,11 +52,12 @@ test('until obeyed: waiting cannot help: a warning says why, at once', async () 
 
 for (const command of [
   ['Set-StorageGroup', { Identity: GROUP, ReplicationMode: 'sync-strict' }],
-  ['Set-ClusterVersion', { FormatLevel: 2 }],
+  ['Set-ClusterVersion', { FormatLevel: HIGHEST_LEVEL }],
 ] as const) {
   test(`until obeyed: ${command[0]}: returns when the next epoch is served`, async () => {
     const cluster = new FakeCluster();
-    const formats = { lowest: 1, highest: 2, software: '0.2.0' };
+    cluster.formatLevel = PREVIOUS_LEVEL;
+    const formats = { lowest: 1, highest: HIGHEST_LEVEL, software: '1.1.0' };
     cluster.nodes = Object.fromEntries([ACTIVE, PASSIVE].map((host) => [host, { incarnation: 1, lease: 1, formats }]));
     const beginEpoch = (): void => {
       cluster.group = { ...cluster.group, epoch: 2 };

@@ -14,14 +14,13 @@ const test = {
   response: v.array(v.object({ destination: v.string(), error: v.nullable(v.string()) })),
 };
 
-export const testAlertMethod = defineMethod('test-alert', { ...test, level: 8 });
-export const testWitnessAlertMethod = defineMethod('test-witness-alert', { ...test, level: 9 });
+export const testAlertMethod = defineMethod('test-alert', { ...test });
+export const testWitnessAlertMethod = defineMethod('test-witness-alert', { ...test });
 
 /** A witness that reaches no node asks the other hosts whether they report that. */
 export const alertSenderMethod = defineMethod('alert-sender', {
   callers: ['witness'],
   timeoutMs: 2_500,
-  level: 9,
   response: v.object({ sendsAlerts: v.boolean(), hasAlertFile: v.boolean(), hasRaised: v.boolean() }),
 });
 
@@ -29,7 +28,6 @@ export const alertSenderMethod = defineMethod('alert-sender', {
 export const alertSettingsMethod = defineMethod('alert-settings', {
   callers: ['witness'],
   timeoutMs: 2_500,
-  level: 9,
   response: unchecked<AlertSettings>(),
 });
 

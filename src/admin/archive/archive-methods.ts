@@ -3,7 +3,6 @@
  * write to it: the host that runs the command may have neither the share nor the route.
  */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import { count } from '../../base/wire/schemas.ts';
@@ -22,7 +21,7 @@ const access = {
 };
 const ofHistory = v.object({ ...access, history: text });
 /** The call's timeout is long, because each request to a store has its own. */
-const order = { callers: commandHosts, timeoutMs: LONG_CALL_MS, level: neededLevel.archive };
+const order = { callers: commandHosts, timeoutMs: LONG_CALL_MS };
 
 export const archiveMethods = {
   /** Seals the key in `fileText`, the text of a key file. `isSame` says whether it equals the key in `sealedKey`. */

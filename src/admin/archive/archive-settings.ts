@@ -1,12 +1,10 @@
 /** The settings that Enable-Archive and Set-Archive share, from parameters to the register. */
 
 import { z } from 'zod';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import { withArchive } from '../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { parseDuration, printDuration } from '../parameters/quantities.ts';
@@ -62,14 +60,10 @@ function isWithin(text: string, bounds: { readonly leastMs: number; readonly mos
   return ms >= bounds.leastMs && ms <= bounds.mostMs;
 }
 
-/** Returns only the settings that were given. Problem('FormatLevelTooLow') */
-export async function givenSettings(context: AdminContext, parameters: SettingParameters): Promise<Partial<Settings>> {
+/** Returns only the settings that were given. */
+export function givenSettings(context: AdminContext, parameters: SettingParameters): Partial<Settings> {
   const token = parameters.SessionToken?.trim();
   const drillIntervalMs = parseDuration(parameters.DrillInterval ?? '', DAY_MS);
-  if ((token ?? drillIntervalMs) !== undefined) {
-    const cannot = `Cannot set the archive's ${token === undefined ? 'drill interval' : 'session token'}`;
-    mustWriteLevel(await context.register(), neededLevel.archiveSettings, cannot);
-  }
   const { Endpoint: endpoint, Region: region, AccessKeyId: accessKeyId, SecretAccessKey: secret } = parameters;
   const keepMs = parseDuration(parameters.Keep ?? '', DAY_MS);
   return {

@@ -1,12 +1,12 @@
 /**
- * Validates and applies a change of the cluster's networks. Their settings go into the register. Addresses, and
- * everything below format level 5, are sent to every host.
+ * Validates and applies a change of the cluster's networks. Their settings go into the register. Addresses are sent to
+ * every host.
  */
 import { Problem } from '../../base/problem.ts';
 import { checkNetworks } from '../../cluster/networks/check-networks.ts';
 import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
 import { changeNetworks, type NetworkChange } from '../../cluster/networks/network-changes.ts';
-import { describesCluster, networksToLearn, setNetworks } from '../../cluster/register/configuration/description.ts';
+import { networksToLearn, setNetworks } from '../../cluster/register/configuration/description.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { notifyHosts, spreadDescription, syncDescription } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
@@ -14,10 +14,7 @@ import { descriptionMethods } from '../host-methods.ts';
 
 /** Returns whether every host has already applied the change. Problem('NetworksUnfit' | 'HostsSilent' | 'NoQuorum') */
 export async function setNetwork(context: AdminContext, change: NetworkChange): Promise<boolean> {
-  if (
-    !describesCluster(await context.register()) ||
-    !(await syncDescription(context, context.hostName)).listsNetworks
-  ) {
+  if (!(await syncDescription(context, context.hostName)).listsNetworks) {
     await applyToNetworks(context, change);
     return true;
   }

@@ -1,12 +1,11 @@
 /** The RPC methods for etcd. service/handlers/host-handlers.ts has the handlers. */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import { unchecked } from '../../base/wire/schemas.ts';
 import { type EtcdSettings, isEtcdSettings } from '../../cluster/register/etcd-settings.ts';
 
-const order = { callers: commandHosts, timeoutMs: 15_000, level: neededLevel.etcd };
+const order = { callers: commandHosts, timeoutMs: 15_000 };
 
 export const etcdMethods = {
   /** Fails, with the reason, unless this host may write to etcd. */
@@ -14,7 +13,6 @@ export const etcdMethods = {
   /** What an administrator must know before the register moves there. A host asks only itself. */
   warnings: defineMethod('etcd-warnings', {
     ...order,
-    level: 8,
     request: v.custom<EtcdSettings>(isEtcdSettings),
     response: v.array(v.string()),
   }),

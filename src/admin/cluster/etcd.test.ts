@@ -12,15 +12,14 @@ async function run(cluster: FakeCluster, command: string, parameters: Record<str
   return (await execute(cluster, { command, parameters }, 'Server Administrator')).rows;
 }
 
-function clusterAtLevel7(): FakeCluster {
+function newCluster(): FakeCluster {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 7;
   cluster.answers['etcd-warnings'] = [];
   return cluster;
 }
 
 test('etcd: URLs with spaces, and a prefix without its slash: every host tries them, and etcd is the only vote', async () => {
-  const cluster = clusterAtLevel7();
+  const cluster = newCluster();
   const login = { EtcdUser: 'holdfast', EtcdPasswordFile: '/etc/password' };
   await run(cluster, 'Set-ClusterQuorum', { Etcd: `${URL}, http://[::1]:2379/,`, EtcdPrefix: '/mail', ...login });
   const etcd = {
@@ -36,14 +35,14 @@ test('etcd: URLs with spaces, and a prefix without its slash: every host tries t
 });
 
 test('etcd: it denies a right: the register moves there, with a warning', async () => {
-  const cluster = clusterAtLevel7();
+  const cluster = newCluster();
   cluster.answers['etcd-warnings'] = ['Warning: etcd refuses'];
   await run(cluster, 'Set-ClusterQuorum', { Etcd: URL });
   assert.deepEqual([cluster.progress[0], cluster.acceptorPlaces?.[0]?.kind], ['Warning: etcd refuses', 'etcd']);
 });
 
 test('etcd: wrong settings, or a host that cannot use them: refused with the cause, and the votes stay', async () => {
-  const cluster = clusterAtLevel7();
+  const cluster = newCluster();
   const before = cluster.acceptorPlaces;
   const refused = (parameters: object, message: RegExp) =>
     assert.rejects(run(cluster, 'Set-ClusterQuorum', { Etcd: URL, ...parameters }), { message });
@@ -60,14 +59,12 @@ test('etcd: wrong settings, or a host that cannot use them: refused with the cau
     if (to === 'mbx01-node2') throw new Problem('EtcdNotAsked', 'Cannot read /etc/ca.pem.');
   };
   await refused({}, /mbx01-node2 cannot use it\. Cannot read/);
-  cluster.formatLevel = 6;
-  await refused({}, /needs format level 7/);
   assert.equal(cluster.acceptorPlaces, before);
 });
 
 /** Each host answers with its entry; one without an entry has kept nothing. */
 async function lostEtcd(kept: Readonly<Record<string, object>>): Promise<FakeCluster> {
-  const cluster = clusterAtLevel7();
+  const cluster = newCluster();
   await run(cluster, 'Set-ClusterQuorum', { Etcd: URL });
   cluster.acceptorFailures.set('etcd', 'it holds no state');
   cluster.onAskHost = ({ to }) => {

@@ -1,10 +1,8 @@
 /** What the quorum commands do for etcd: its settings from parameters, the check before a move, and the restore. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { newestKept } from '../../cluster/etcd/register-memory.ts';
 import { parseRegisterDocument } from '../../cluster/register/document-schema.ts';
 import { DEFAULT_PREFIX, type EtcdSettings } from '../../cluster/register/etcd-settings.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { etcdMethods } from './etcd-methods.ts';
@@ -39,12 +37,8 @@ export function parametersOf(settings: EtcdSettings): Readonly<Record<string, st
   return { Etcd: settings.endpoints.join(','), EtcdPrefix: settings.prefix, ...Object.fromEntries(given) };
 }
 
-/**
- * A host that cannot use etcd would lose the register with the move. Problem('EtcdNotReached'), or
- * Problem('FormatLevelTooLow').
- */
+/** A host that cannot use etcd would lose the register with the move. Problem('EtcdNotReached') */
 export async function mustReachEtcd(context: AdminContext, settings: EtcdSettings): Promise<void> {
-  mustWriteLevel(await context.register(), neededLevel.etcd, 'Cannot move the register to etcd');
   for (const { host, reachable } of await context.hostReports()) {
     if (!reachable) {
       context.reportProgress(`Warning: ${host} does not respond. It needs access to etcd when it returns`);

@@ -1,11 +1,9 @@
 /** The parameters, checks and change of floating addresses, for a clustered mailbox server or the cluster. */
 import { z } from 'zod';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { setAddresses } from '../../cluster/addresses/address-changes.ts';
 import { addressOwner, addressOwners, CLUSTER } from '../../cluster/addresses/address-owners.ts';
 import { bareAddress } from '../../cluster/addresses/floating-address.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { FloatingAddresses, RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { adminLimits } from '../limits.ts';
@@ -41,7 +39,6 @@ export async function changeMovingAddresses(
   const document = await context.register();
   const called = callOwner(owner);
   const cannot = `Cannot change the addresses of ${called}`;
-  mustWriteLevel(document, neededLevel.movingAddresses, cannot);
   const record = addressOwner(document, owner);
   if (record === undefined) throw new Problem('ServerNotFound', `${cannot}: it no longer exists.`);
   const isNone = given?.length === 1 && given[0]?.toLowerCase() === 'none';

@@ -1,12 +1,11 @@
 /** The RPC methods of Start-ClusterNode -ForceQuorum. service/register/forced-quorum.ts has the handlers. */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { commandHosts } from '../../base/wire/callers.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import { count, unchecked } from '../../base/wire/schemas.ts';
 import type { SurvivingCopy } from '../../cluster/quorum/forced-register.ts';
 
-const order = { callers: commandHosts, level: neededLevel.forcedQuorum };
+const order = { callers: commandHosts };
 
 export const logNamesSchema = v.array(v.object({ storageGroup: v.string(), id: v.string() }));
 
@@ -29,7 +28,6 @@ export const forcedQuorumMethods = {
   /** The witness logs of a keeper, according to the last register that it has read. */
   witnessLogs: defineMethod('name-witness-logs', {
     ...order,
-    level: neededLevel.witnessLog,
     timeoutMs: 15_000,
     response: logNamesSchema,
   }),

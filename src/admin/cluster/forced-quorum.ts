@@ -155,10 +155,7 @@ async function surveyOf(context: AdminContext, host: string) {
     return { ...survey, host, document: document === null ? undefined : parseRegisterDocument(document) };
   } catch (error) {
     if (!isProblem(error)) throw error;
-    const state =
-      error.code === 'UnknownMethod'
-        ? `${host} runs an earlier version. Update it, or stop it`
-        : `${host} does not report its state (${error.message}). Try again, or stop it`;
+    const state = `${host} does not report its state (${error.message}). Try again, or stop it`;
     throw new Problem('SurvivorUnfit', `${CANNOT}: ${state}. Nothing was changed.`, { cause: error });
   }
 }

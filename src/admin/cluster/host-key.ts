@@ -2,10 +2,8 @@
  * Registers the key that identifies a host (cluster/register/configuration/host-keys.ts). Recreating its folder changes
  * the key.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
 import { setKey } from '../../cluster/register/configuration/host-keys.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { AdminContext } from '../context.ts';
 import { descriptionMethods } from '../host-methods.ts';
 
@@ -16,9 +14,7 @@ import { descriptionMethods } from '../host-methods.ts';
 export async function registerHostKey(context: AdminContext, host: string): Promise<boolean> {
   const key = await context.keyShownBy(host);
   if (key === undefined) return false;
-  const isNew = await context.changeRegister((document) =>
-    formatLevelOf(document) < neededLevel.nodeCertificates ? undefined : setKey(document, host, key),
-  );
+  const isNew = await context.changeRegister((document) => setKey(document, host, key));
   if (isNew) await spreadKey(context, host);
   return context.untilHostAnswers(host);
 }

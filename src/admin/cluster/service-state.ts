@@ -100,7 +100,7 @@ function frontEndFault(facts: ServiceFacts, group: StorageGroup): string | undef
   return faults.length === 0 ? undefined : faults.join('; ');
 }
 
-/** Covers each role of which no front end could read. A host of an earlier version is not probed, and passes. */
+/** Covers each role of which no front end could read. */
 function readFaults(facts: ServiceFacts, group: StorageGroup, holder: string | undefined): readonly string[] {
   const used = facts.hosts.filter(({ host, reachable }) => reachable && (holder ?? host) === host);
   const probes = frontEndProbes(facts, group);

@@ -8,7 +8,7 @@ import type { RegisterDocument } from '../../cluster/register/register-document.
 import { LONG_CALL_MS } from '../host-methods.ts';
 
 const text = v.string();
-const common = { callers: commandHosts, level: 7, timeoutMs: 10_000 };
+const common = { callers: commandHosts, timeoutMs: 10_000 };
 
 const certificateState = v.object({
   name: text,

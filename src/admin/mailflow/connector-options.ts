@@ -1,9 +1,7 @@
 /** What providers ask of a send connector: a connection limit, one IP version, and a login by OAuth. */
 import { isIP } from 'node:net';
 import { z } from 'zod';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { parseTokenEndpoint, WORLDWIDE_CLOUD } from '../../mail/oauth/token-endpoints.ts';
 import { DEFAULT_MAX_CONNECTIONS, type OAuthClient } from '../../mail/transit/outgoing/send-connector.ts';
 import type { Column, Row } from '../command.ts';
@@ -50,7 +48,7 @@ const ipVersions = { Any: undefined, IPv4: 4, IPv6: 6 } as const;
 /** Without a password or client secret, the stored one is kept. */
 export type GivenConnector = ShownConnector & { readonly password?: string | null; readonly clientSecret?: string };
 
-/** `connector` with the given options. Defaults are left out, so that they need no format level. */
+/** `connector` with the given options. Defaults are left out. */
 export function withOptions(connector: GivenConnector, given: GivenOptions): GivenConnector {
   const { maxConnections: limitBefore, ipVersion: versionBefore, oauth: _, ...rest } = connector;
   const maxConnections = given.MaxOutboundConnections ?? limitBefore ?? DEFAULT_MAX_CONNECTIONS;
@@ -112,12 +110,8 @@ function incomplete(state: string): Problem {
   return new Problem('ParameterInvalid', `Cannot set OAuth for the send connector: ${state}.`);
 }
 
-/** Warns of a limit that the hubs cannot keep. Problem('FormatLevelTooLow') */
-export async function checkOptions(context: AdminContext, connector: ShownConnector): Promise<void> {
-  const { maxConnections, ipVersion, oauth, smartHosts } = connector;
-  if ((maxConnections ?? ipVersion ?? oauth) === undefined) return;
-  const cannot = 'Cannot set a connection limit, an IP version or OAuth for a send connector';
-  mustWriteLevel(await context.register(), neededLevel.connectorOptions, cannot);
+/** Warns of a limit that the hubs cannot keep. */
+export function checkOptions(context: AdminContext, { maxConnections, smartHosts }: ShownConnector): void {
   if (maxConnections === undefined) return;
   const hubs = context.configuration.hosts.filter(({ roles }) => roles.includes('hub')).length;
   if (smartHosts.length === 0)

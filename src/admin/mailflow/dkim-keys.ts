@@ -1,7 +1,7 @@
 /** Creates and shows DKIM keys, which are organisation settings. The private key is never shown. */
 import { generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { Problem } from '../../base/problem.ts';
 import { settingsMethods } from '../../copy-api/mailflow/settings-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import {
@@ -17,7 +17,7 @@ import {
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { isoTime, quoted } from '../objects.ts';
-import { askOrganisation, changeOrganisation, hasHome } from '../organisation.ts';
+import { askOrganisation, changeOrganisation } from '../organisation.ts';
 
 const RSA_BITS = 2_048;
 /** The length of the raw Ed25519 key, which is the part of its encoding that DNS gets (RFC 8463 4, RFC 8410). */
@@ -47,20 +47,6 @@ export async function findKey(context: AdminContext, domain: string, selector: s
 export async function changeKey(context: AdminContext, key: DkimKey, next: DkimKey | SigningKey | null): Promise<void> {
   const { domain, selector } = key;
   await changeOrganisation(context, settingsMethods.setDkimKey, { domain, selector, key: next });
-}
-
-/** Adds the key in every storage group, or in none. */
-export async function addKey(context: AdminContext, key: SigningKey): Promise<void> {
-  try {
-    await changeKey(context, key, key);
-  } catch (error) {
-    if (!isProblem(error) || hasHome(await context.register())) throw error;
-    await changeKey(context, key, null).catch((failure: unknown) => {
-      if (!isProblem(failure)) throw failure;
-      context.reportProgress(`Warning: a part of key ${key.selector} may remain. Remove-DkimKey removes it.`);
-    });
-    throw error;
-  }
 }
 
 /** The public and the private key, in the formats that DNS and the signer need. */

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { moveMailbox } from '../../directory/testing/login-world.ts';
 import { withActive, withScript } from '../../mail/sieve/script-set.ts';
 import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
@@ -12,7 +11,7 @@ import { holdTexts } from './outgoing-mail.ts';
 const ANNA = 'anna@own.test';
 
 test('Get-Message: mail of a locked account: shows why it is held, also when the account is in another storage group', async () => {
-  const { first, second, hoster, customer } = hostingWorld(HIGHEST_LEVEL);
+  const { first, second, hoster, customer } = hostingWorld();
   await first.migrate();
   const { mailbox } = await makeMailbox(first, ANNA);
   const received = `from pc ([192.0.2.1], logged in as ${ANNA}) by hub1`;
@@ -37,7 +36,7 @@ test('Get-Message: mail of a locked account: shows why it is held, also when the
 });
 
 test("held mail: a customer's help desk: can remove what her user sent without a sender, or redirected", async () => {
-  const { first, as, hoster } = hostingWorld(HIGHEST_LEVEL);
+  const { first, as, hoster } = hostingWorld();
   await first.migrate();
   await first.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(CONNECTOR)));
   for (const [index, address] of [ANNA, 'max@rival.test', 'cy@rival.test'].entries()) {
@@ -64,7 +63,7 @@ test("held mail: a customer's help desk: can remove what her user sent without a
 });
 
 test("Remove-Message -Sender: a customer: removes her users' mail of that sender, and nobody else's", async () => {
-  const { first, customer, hoster } = hostingWorld(HIGHEST_LEVEL);
+  const { first, customer, hoster } = hostingWorld();
   await first.migrate();
   const queue = (id: number, login: string, sender: string) => {
     const trace = `from pc ([192.0.2.1], logged in as ${login}) by hub1`;

@@ -1,9 +1,7 @@
 /** Lists and changes the queued mail for other domains, by requests to the active copies. */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Method, ResponseOf } from '../../base/wire/method.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { outgoingMethods } from '../../copy-api/mailflow/outgoing-methods.ts';
 import { type HoldReason, senderMethods } from '../../copy-api/mailflow/sender-methods.ts';
@@ -49,13 +47,6 @@ export interface MessageSelection {
   readonly domain: string | null;
   readonly messageId: string | null;
   readonly from?: string;
-}
-
-/** The part of a selection for -Sender. */
-export async function bySender(context: AdminContext, from: string | undefined): Promise<{ from?: string }> {
-  if (from === undefined) return {};
-  mustWriteLevel(await context.register(), neededLevel.mailboxSearch, 'Cannot select messages by sender');
-  return { from };
 }
 
 /** Sorted oldest first. */

@@ -1,10 +1,8 @@
 /**
  * Accepted domains that are internal relays (transport/reception/internal-relay.ts). They are a setting of all hubs.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { setTransport } from '../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
 import type { DomainType } from './mailflow-parameters.ts';
@@ -14,13 +12,11 @@ export async function relayDomains(context: AdminContext): Promise<readonly stri
   return (await context.register()).transport?.relayDomains ?? [];
 }
 
-/** Problem('FormatLevelTooLow') */
-export async function mustAllowType(context: AdminContext, domain: string, type: DomainType): Promise<void> {
-  if (type === 'InternalRelay')
-    mustWriteLevel(await context.register(), neededLevel.relayDomains, `Cannot make ${domain} an internal relay`);
+export async function mustAllowType(_context: AdminContext, _domain: string, _type: DomainType): Promise<void> {
+  // Every type is allowed.
 }
 
-/** Call mustAllowType first. Problem('NoQuorum') */
+/** Problem('NoQuorum') */
 export async function setDomainType(context: AdminContext, domain: string, type: DomainType): Promise<void> {
   const [name, isRelay] = [canonicalDomain(domain), type === 'InternalRelay'];
   if ((await relayDomains(context)).includes(name) === isRelay) return;

@@ -62,7 +62,7 @@ export async function setConnector(
   connectorName: string,
   connector: GivenConnector | null,
 ): Promise<void> {
-  if (connector !== null) await checkOptions(context, connector);
+  if (connector !== null) checkOptions(context, connector);
   await changeOrganisation(context, settingsMethods.setSendConnector, { name: connectorName, connector });
 }
 

@@ -1,8 +1,6 @@
 /** The health check that accounts have limits on recipients in other domains, and that none has reached its limit. */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { abbreviatedList, isProblem } from '../../base/problem.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { recipientMethods } from '../../copy-api/recipients/recipient-methods.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';
 import type { CheckResult } from '../check-result.ts';
@@ -12,10 +10,9 @@ import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 
 const MOST_NAMED = 10;
 
-/** One check for each clustered mailbox server, if the format level supports limits. */
+/** One check for each clustered mailbox server. */
 export async function sendingLimitChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
   const { document } = facts;
-  if (formatLevelOf(document) < neededLevel.accounts) return [];
   const error = document.transport?.sendingLimits === undefined ? advice() : await limitedFault(context, facts);
   return Object.keys(document.clusteredMailboxServers).map((server) => ({ server, check: 'SendingLimits', error }));
 }

@@ -3,18 +3,13 @@ import { test } from 'node:test';
 import { execute } from '../registry.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 
-test('spam filter: settings: wait for format level 7; the password is sealed, and goes with its controller', async () => {
+test('spam filter: settings: the password is sealed, and goes with its controller', async () => {
   const cluster = new FakeCluster();
+  cluster.transport = undefined;
   const set = (parameters: Record<string, string>) =>
     execute(cluster, { command: 'Set-TransportConfig', parameters }, 'Server Administrator');
   const kept = async () => (await cluster.register()).transport;
   const SpamFilterController = 'http://127.0.0.1:11334';
-  cluster.formatLevel = 6;
-  for (const given of [{ SpamFilterController }, { SpamFilterFailureAction: 'Defer' }])
-    await assert.rejects(set(given), { code: 'FormatLevelTooLow' });
-  await set({ SpamFilterFailureAction: 'Pass', SpamFilterController: 'none' });
-  assert.deepEqual(await kept(), {});
-  cluster.formatLevel = 7;
   await assert.rejects(set({ SpamFilterPassword: 'secret' }), /Add -SpamFilterController/);
   await assert.rejects(set({ SpamFilterController, SpamFilterPassword: 'ö'.repeat(129) }), /at most 256 bytes/);
   await set({ SpamFilterController, SpamFilterPassword: 'secret', SpamFilterFailureAction: 'Defer' });

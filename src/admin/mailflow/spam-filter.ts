@@ -1,14 +1,10 @@
 /** The spam filter as administrators see it: the password of its controller, and its checks. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { HubSettings } from '../../cluster/register/register-document.ts';
 import type { CheckResult } from '../check-result.ts';
 import type { AdminContext, FrontEndReport } from '../context.ts';
 
-/**
- * Removing the controller also removes its password. Problem('FormatLevelTooLow' | 'ParameterInvalid' | 'KeyMissing')
- */
+/** Removing the controller also removes its password. Problem('ParameterInvalid' | 'KeyMissing') */
 export async function sealedSpamPassword(
   context: AdminContext,
   { controller, secret }: { readonly controller: string | null | undefined; readonly secret: string | undefined },
@@ -16,7 +12,6 @@ export async function sealedSpamPassword(
 ): Promise<HubSettings> {
   if (secret === undefined) return controller === '' ? { sealedSpamPassword: '' } : {};
   const document = await context.register();
-  mustWriteLevel(document, neededLevel.spamFilterSettings, cannot);
   if (!(controller ?? document.transport?.spamController))
     throw new Problem('ParameterInvalid', `${cannot}: the password is for a controller. Add -SpamFilterController.`);
   return { sealedSpamPassword: context.sealSetting(secret) };

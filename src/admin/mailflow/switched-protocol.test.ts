@@ -11,14 +11,10 @@ import { FakeCluster } from '../testing/fake-cluster.ts';
 const run = (cluster: FakeCluster, command: string, parameters: Record<string, unknown> = {}) =>
   execute(cluster, { command, parameters }, 'Server Administrator');
 
-test('pop settings: off at first; the register stays as an earlier version reads it until format level 7', async () => {
+test('pop settings: off at first, and a change keeps the other values', async () => {
   const cluster = new FakeCluster();
   const shown = async () => (await run(cluster, 'Get-PopSettings')).rows[0];
-  cluster.formatLevel = 6;
   assert.equal((await shown())?.['Enabled'], false);
-  await assert.rejects(run(cluster, 'Set-PopSettings', { Enabled: true }), { code: 'FormatLevelTooLow' });
-  assert.equal((await cluster.register()).pop, undefined);
-  cluster.formatLevel = 7;
   await assert.rejects(run(cluster, 'Set-PopSettings'), { code: 'NothingToSet' });
   await run(cluster, 'Set-PopSettings', { Enabled: true });
   await run(cluster, 'Set-PopSettings', { MaxConnections: 9 });
@@ -47,7 +43,6 @@ test('self-service settings: the link for passwords is one of the web, or none',
   const cluster = new FakeCluster();
   const set = (ChangePasswordUrl: string) => run(cluster, 'Set-SelfServiceSettings', { ChangePasswordUrl });
   const shown = async () => (await run(cluster, 'Get-SelfServiceSettings')).rows[0];
-  cluster.formatLevel = 7;
   for (const url of ['javascript:alert(1)', 'id.example.test', 'https://a b', 'https://['])
     await assert.rejects(set(url), { code: 'ParameterInvalid' });
   await set('https://id.example.test/password?next=1');
@@ -62,24 +57,18 @@ test('self-service settings: the link for passwords is one of the web, or none',
   assert.equal((await shown())?.['ChangePasswordUrl'], null);
 });
 
-test('self-service settings: JMAP: needs format level 8, and stays off until it is turned on', async () => {
+test('self-service settings: JMAP: stays off until it is turned on', async () => {
   const cluster = new FakeCluster();
   const set = () => run(cluster, 'Set-SelfServiceSettings', { JmapEnabled: true });
   const shown = async () => (await run(cluster, 'Get-SelfServiceSettings')).rows[0]?.['JmapEnabled'];
-  cluster.formatLevel = 7;
-  await assert.rejects(set(), { code: 'FormatLevelTooLow' });
-  cluster.formatLevel = 8;
   assert.equal(await shown(), false);
   await set();
   assert.equal(await shown(), true);
 });
 
-test('self-service settings: password confirmation: needs format level 8, because earlier hosts would ignore it', async () => {
+test('self-service settings: password confirmation: is stored and shown', async () => {
   const cluster = new FakeCluster();
   const set = () => run(cluster, 'Set-SelfServiceSettings', { RequirePasswordConfirmation: true });
-  cluster.formatLevel = 7;
-  await assert.rejects(set(), { code: 'FormatLevelTooLow' });
-  cluster.formatLevel = 8;
   await set();
   assert.equal((await run(cluster, 'Get-SelfServiceSettings')).rows[0]?.['RequirePasswordConfirmation'], true);
 });

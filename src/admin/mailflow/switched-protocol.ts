@@ -1,7 +1,5 @@
 /** What the commands for POP3, ManageSieve and the self-service page have in common. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { setSwitched, withoutWebSessions } from '../../cluster/register/configuration/configuration-changes.ts';
-import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { selfServiceSettings } from '../../settings/self-service-settings.ts';
 import {
   protocolLabels,
@@ -10,7 +8,7 @@ import {
   switchedSettings,
 } from '../../settings/switched-protocols.ts';
 import type { AdminContext } from '../context.ts';
-import { givenSettings, nothingGiven } from '../parameters/setting-parameters.ts';
+import { allowedSettings, givenSettings, nothingGiven } from '../parameters/setting-parameters.ts';
 import { untilSettingsApplied } from '../until-applied.ts';
 
 const commands = {
@@ -27,17 +25,13 @@ export async function changeSwitched(context: AdminContext, protocol: SwitchedPr
   const label = protocolLabels[protocol];
   const cannot = `Cannot change the ${label} settings`;
   const declared = protocol === 'selfService' ? selfServiceSettings : switchedSettings;
-  const settings = givenSettings(declared, parameters) as NonNullable<SwitchedProtocols[SwitchedProtocol]>;
-  if (Object.keys(settings).length === 0) throw nothingGiven(cannot, `See Get-Help ${commands[protocol]}`);
-  mustWriteLevel(await context.register(), neededLevel.switchedProtocols, cannot);
-  if ('confirmsPassword' in settings)
-    mustWriteLevel(await context.register(), neededLevel.passwordConfirmation, cannot);
-  if ('isJmapEnabled' in settings) mustWriteLevel(await context.register(), neededLevel.jmap, cannot);
-  if ('isDavEnabled' in settings) mustWriteLevel(await context.register(), neededLevel.calendars, cannot);
+  const given = givenSettings(declared, parameters);
+  if (Object.keys(given).length === 0) throw nothingGiven(cannot, `See Get-Help ${commands[protocol]}`);
+  const allowed = allowedSettings(await context.register(), declared, given, cannot);
+  const settings = allowed as NonNullable<SwitchedProtocols[SwitchedProtocol]>;
   await context.changeRegister((document) => {
     const closesPage = protocol === 'selfService' && settings.isEnabled === false;
-    const endsSessions = closesPage && formatLevelOf(document) >= neededLevel.signIn;
-    return setSwitched(endsSessions ? withoutWebSessions(document) : document, protocol, settings);
+    return setSwitched(closesPage ? withoutWebSessions(document) : document, protocol, settings);
   });
   await untilSettingsApplied(context);
   const turnedOn = [

@@ -41,7 +41,6 @@ export const trackingMethods = {
   search: defineMethod('search-tracking-log', {
     callers: commandHosts,
     timeoutMs: 30_000,
-    level: 7,
     request: querySchema,
     response: unchecked<FoundEvents>(),
   }),

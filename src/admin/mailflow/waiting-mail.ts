@@ -14,7 +14,7 @@ export async function waitingMail(context: AdminContext): Promise<readonly Row[]
   );
 }
 
-function waitingRow(host: string, { storageGroup, messages, exposedMessages = 0 }: QueueTraffic): Row {
+function waitingRow(host: string, { storageGroup, messages, exposedMessages }: QueueTraffic): Row {
   const why = 'no copy has accepted it yet, or a mailbox is full';
   return {
     Identity: `${host}\\${storageGroup}`,

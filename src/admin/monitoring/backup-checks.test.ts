@@ -57,7 +57,7 @@ test("archive checks: the cluster's description is behind on every node, or the 
   assert.deepEqual(others, {});
 });
 
-test('backup check: a host of an earlier version, or no copy serves: no verdict', async () => {
+test('backup check: the copies send no housekeeping report, or no copy serves: no verdict', async () => {
   assert.deepEqual(await failed(new FakeCluster()), {});
   const cluster = new BackedUpCluster().withArchive({ behindSeconds: 500 });
   cluster.changeView('mbx01-node1', { state: 'passive' });

@@ -1,7 +1,5 @@
 /** The checks on the shared keys and on an unfinished Update-ClusterCredentials. They appear only if they fail. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { hasReached, REPLACEMENT_COMMAND } from '../../cluster/credentials/replacement.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { CheckResult } from '../check-result.ts';
 import type { HostCondition } from '../context.ts';
@@ -29,6 +27,6 @@ function unfinishedReplacement({ credentialReplacement: record }: RegisterDocume
 }
 
 function missingSecretsKey(document: RegisterDocument): string | undefined {
-  if (formatLevelOf(document) < neededLevel.secretsKey || document.secretsKeyId !== undefined) return undefined;
+  if (document.secretsKeyId !== undefined) return undefined;
   return "the cluster has no secrets.key yet, so a witness's disk opens the register's secrets. It is created once every node, hub and access host runs";
 }

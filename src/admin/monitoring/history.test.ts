@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as v from 'valibot';
 import { MINUTE_MS } from '../../base/units.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
+import { emptyQueue, noTraffic } from '../testing/fake-responses.ts';
 import { overviewOf } from '../testing/overview-of.ts';
 import type { ClusterOverview } from './cluster-overview.ts';
 import {
@@ -78,13 +79,14 @@ test('history: readings: what hubs counted since the last picture, also when one
 function trafficOf(accepted: number) {
   const none = { deferred: 0, refused: 0, unanswered: 0 };
   return {
+    ...noTraffic,
     sessions: 0,
     logins: { right: 0, wrong: 0, unavailable: 0 },
     messages: { accepted, ...none },
     sent: accepted / 2,
     rejected: accepted * 2,
     replyTimes: { upTo: [], sumSeconds: accepted / 50 },
-    queues: [{ storageGroup: 'First', messages: 2, bytes: 1, dumpsterMessages: 0, dumpsterBytes: 0 }],
+    queues: [{ ...emptyQueue, storageGroup: 'First', messages: 2, bytes: 1, dumpsterMessages: 0, dumpsterBytes: 0 }],
   };
 }
 
@@ -124,6 +126,6 @@ test('history: takeovers: one that goes on is told again, and what the register 
   assert.deepEqual(
     v.parse(historySchema, { hour: [], day: [], month: [] }),
     noHistory,
-    'as an earlier version wrote it',
+    'an old file without the newer values',
   );
 });

@@ -50,7 +50,7 @@ const pointSchema = v.object({
   values: v.object({
     messages: value,
     replyMs: value,
-    /** The optional ones are not in the file of an earlier version. */
+    /** The optional ones are absent in old files. */
     sent: v.optional(value, null),
     rejected: v.optional(value, null),
     commitMs: v.optional(value, null),
@@ -83,7 +83,7 @@ export const historySchema = v.object({
   hour: v.pipe(v.array(pointSchema), v.maxLength(periods.hour.points)),
   day: v.pipe(v.array(pointSchema), v.maxLength(periods.day.points)),
   month: v.pipe(v.array(pointSchema), v.maxLength(periods.month.points)),
-  /** Absent in the file of an earlier version. */
+  /** Absent in old files. */
   takeOvers: v.optional(v.pipe(v.array(takeOverSchema), v.maxLength(MAX_TAKEOVERS)), []),
 });
 
@@ -209,7 +209,7 @@ function countedIn({ hosts }: ClusterOverview): ReadonlyMap<string, Counted> {
     hosts.flatMap(({ name, doors: frontEnds }) => {
       const traffic = frontEnds.find(({ role }) => role === 'hub')?.traffic;
       if (traffic === undefined || traffic === null) return [];
-      const { messages, replyTimes, sent = 0, rejected = messages.refused } = traffic;
+      const { messages, replyTimes, sent, rejected } = traffic;
       const counted = {
         messages: messages.accepted,
         sent,

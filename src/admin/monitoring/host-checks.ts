@@ -39,7 +39,7 @@ export function hostChecks(
       ...moveChecks(condition),
       ...overloadChecks(condition),
       ...startChecks(condition),
-      ...(condition.isLogHung === true ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
+      ...(condition.isLogHung ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
     ];
   });
 }
@@ -55,7 +55,7 @@ function directoryChecks(server: string, frontEnds: readonly FrontEndReport[]): 
   ];
 }
 
-function configurationChecks({ host: server, configFaults = [] }: HostCondition): readonly CheckResult[] {
+function configurationChecks({ host: server, configFaults }: HostCondition): readonly CheckResult[] {
   if (configFaults.length === 0) return [];
   const error = joined(["holdfast.yaml differs from the cluster's settings", ...configFaults]);
   return [{ server, check: 'HostConfiguration', error }];
@@ -106,16 +106,16 @@ function startChecks({ host: server, unitObstacle }: HostCondition): readonly Ch
 function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostCondition): readonly CheckResult[] {
   const space = { server, check: 'QueueDiskSpace', error: lowDiskSpace(freeBytes) };
   const traffic = frontEnds.find(({ role }) => role === 'hub')?.traffic;
-  // A hub of an earlier version keeps no shadow copies, and one that is just starting has no report yet.
+  // A hub that is just starting has no report yet.
   if (traffic?.otherHubs === undefined) return [space];
   return [space, { server, check: 'QueueRedundancy', error: loneQueue(traffic) }];
 }
 
 /** Mail that waits for a copy, or is kept for a lossy failover, should be on the disks of two hubs. */
 function loneQueue({ queues, otherHubs }: FrontEndTraffic): string | undefined {
-  const messages = queues.reduce((sum, { exposedMessages = 0 }) => sum + exposedMessages, 0);
+  const messages = queues.reduce((sum, { exposedMessages }) => sum + exposedMessages, 0);
   if (messages > 0) return `accepted mail is queued on this disk only (messages: ${messages})`;
-  const delivered = queues.reduce((sum, { exposedDumpsterMessages = 0 }) => sum + exposedDumpsterMessages, 0);
+  const delivered = queues.reduce((sum, { exposedDumpsterMessages }) => sum + exposedDumpsterMessages, 0);
   if (delivered > 0) return `delivered mail is in the transport dumpster of this hub alone (messages: ${delivered})`;
   if (otherHubs === undefined || otherHubs.known === 0 || otherHubs.reached > 0) return undefined;
   return 'no other hub can keep a shadow of the mail queued here: check that one runs, and the port below the cluster port';

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import type { FrontEndTraffic } from '../context.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
+import { emptyQueue, noTraffic } from '../testing/fake-responses.ts';
 import { overviewOf } from '../testing/overview-of.ts';
 import { metricNames, metricsPage } from './metrics.ts';
 
@@ -11,11 +12,12 @@ const root = new URL('../../../', import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
 
 const traffic: FrontEndTraffic = {
+  ...noTraffic,
   sessions: 3,
   logins: { right: 7, wrong: 1, unavailable: 0 },
   messages: { accepted: 5, deferred: 0, refused: 2, unanswered: 0 },
   replyTimes: { upTo: [[0.1, 6]], sumSeconds: 0.7 },
-  queues: [{ storageGroup: 'First Storage Group', messages: 4, bytes: 4_000 }],
+  queues: [{ ...emptyQueue, storageGroup: 'First Storage Group', messages: 4, bytes: 4_000 }],
 };
 
 async function pageOf(cluster: FakeCluster): Promise<string> {

@@ -5,12 +5,10 @@
 
 import { Semaphore } from '../../base/async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, temporaryProblem } from '../../base/problem.ts';
 import { isOpenToMailboxes } from '../../cluster/placement/choose-storage-groups.ts';
 import type { Measures } from '../../cluster/placement/measures.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { placingLimits as limits } from './limits.ts';
@@ -33,11 +31,8 @@ export class DirectoryPlaces {
     this.#logger = options.logger;
   }
 
-  /**
-   * Null means that the address alone decides, as in front ends of an earlier version.
-   * Problem('NoStorageGroupOpen' | 'NotActive' | 'NoQuorum' | …)
-   */
-  async place(address: string): Promise<string | null> {
+  /** Problem('NoStorageGroupOpen' | 'NotActive' | 'NoQuorum' | …) */
+  async place(address: string): Promise<string> {
     try {
       const storageGroup = await this.#turns.run(() => this.#choose(address));
       this.#fault = '';
@@ -51,10 +46,9 @@ export class DirectoryPlaces {
     }
   }
 
-  async #choose(address: string): Promise<string | null> {
+  async #choose(address: string): Promise<string> {
     const context = this.#context();
     const document = await context.register();
-    if (formatLevelOf(document) < neededLevel.placement) return null;
     const [only = '', other] = Object.keys(document.storageGroups);
     if (other === undefined && isOpenToMailboxes(document, only)) return only;
     const tally = await this.#measured(context, document);

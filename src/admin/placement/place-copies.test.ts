@@ -41,15 +41,13 @@ test('New-StorageGroup -Copies: more than nodes, or than usable ones, or a node 
   assert.deepEqual(cluster.groupOf('Second').copies, ['n2', 'n0']);
 });
 
-test('eviction: nothing is owed with -NoReplacement, without a spare node, or below level 7', async () => {
+test('eviction: nothing is owed with -NoReplacement, or without a spare node', async () => {
   const cluster = new PlacingCluster({ First: ['n0', 'n1', 'n2', 'n3'] });
   await cluster.evict('n3');
   assert.match(cluster.progress.join(), /Not replaced, as every other node has a copy/);
-  const [unwanted, old] = [1, 2].map(() => new PlacingCluster({ First: ['n0', 'n1'] }));
-  await unwanted!.evict('n1', { NoReplacement: true });
-  await old!.changeRegister((document) => ({ ...document, formatLevel: 6 }));
-  await old!.evict('n1');
-  for (const each of [cluster, unwanted!, old!]) assert.equal(each.groupOf().wantedCopies, undefined);
+  const unwanted = new PlacingCluster({ First: ['n0', 'n1'] });
+  await unwanted.evict('n1', { NoReplacement: true });
+  for (const each of [cluster, unwanted]) assert.equal(each.groupOf().wantedCopies, undefined);
 });
 
 test('eviction: the node has the only copy with all mail: refused, and nothing is owed', async () => {

@@ -1,11 +1,9 @@
 /** The number of copies in commands: choosing nodes for a new storage group, and copies that are still to be added. */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import { chooseNodes, type NodeChoice } from '../../cluster/placement/choose-nodes.ts';
 import { sharedBy } from '../../cluster/placement/measures.ts';
 import { countedCopies, plannedCopies, spareNodes, unplacedCopies } from '../../cluster/placement/wanted-copies.ts';
-import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
@@ -40,14 +38,13 @@ export function describeUnfit({ unfit }: NodeChoice): string {
   return [...unfit].map(([node, reason]) => `${node} ${reason}`).join(', ');
 }
 
-/** For Set-StorageGroup -Copies. Problem('FormatLevelTooLow' | 'CopyRefused' | 'TooFewNodes') */
+/** For Set-StorageGroup -Copies. Problem('CopyRefused' | 'TooFewNodes') */
 export function mustAllowCopies(
   document: RegisterDocument,
   { name, identity, record }: StorageGroup,
   count: number,
 ): void {
   const cannot = `Cannot give ${identity} ${count} ${count === 1 ? 'copy' : 'copies'}`;
-  mustWriteLevel(document, neededLevel.placement, cannot, 'Until then, use Enable-StorageGroupCopy.');
   if (record.sharedStorage)
     throw new Problem(
       'CopyRefused',
@@ -67,8 +64,7 @@ export function replacementLines(before: RegisterDocument, after: RegisterDocume
     const isReplaced = now !== undefined && unplacedCopies(now) > 0 && plannedCopies(now) >= plannedCopies(record);
     if (!countedCopies(record).includes(host)) return 'Not replaced, as a standby copy';
     if (isReplaced) return 'Replaced on other nodes in the background (see Get-StorageGroupCopyStatus)';
-    if (spareNodes(after, name).length === 0) return 'Not replaced, as every other node has a copy';
-    return formatLevelOf(after) < neededLevel.placement ? 'Not replaced below format level 7' : 'Not replaced';
+    return spareNodes(after, name).length === 0 ? 'Not replaced, as every other node has a copy' : 'Not replaced';
   };
   const lost = storageGroupsOf(before).filter(
     ({ record }) => !record.sharedStorage && record.copies.some((copy) => isOn(copy, host)),

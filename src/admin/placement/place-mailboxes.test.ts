@@ -93,16 +93,13 @@ test('directory: the first mail to a large group: one measurement for all, in wh
   assert.equal(cluster.count('census'), 4);
 });
 
-test('directory: a storage group is in a failover: the choice waits for it; below level 7 the address decides', async () => {
+test('directory: a storage group is in a failover: the choice waits for it', async () => {
   const cluster = twoGroups();
   const places = directoryOf(cluster);
   cluster.silentHosts.add('n2');
   await assert.rejects(places.place('anna@a.test'), { temporary: true });
   cluster.silentHosts.clear();
   assert.equal(await places.place('anna@a.test'), 'First');
-  await cluster.changeRegister((document) => ({ ...document, formatLevel: 6 }));
-  assert.equal(await places.place('anna@a.test'), null);
-  await assert.rejects(exclude(cluster, 'First'), { code: 'FormatLevelTooLow' });
 });
 
 test('New-Mailbox: by the administrator of a domain: placed like any other, and he hears nothing of full storage groups', async () => {

@@ -88,7 +88,7 @@ test('protection: an unfit keeper beside a healthy pair: a warning before it is 
   const cluster = pairWithKeeper();
   for (const [conditions, error] of [
     [roomOf(100 * MIB), 'hub1 has only 100 MiB of room left for witness logs'],
-    [{ [KEEPER]: { keeper: undefined } }, 'hub1 runs an earlier version, which keeps no witness log'],
+    [{ [KEEPER]: { keeper: undefined } }, 'hub1 does not run as a witness, so it keeps no witness log'],
     [
       { [KEEPER]: { keeper: { logs: 0, usedBytes: 0, roomBytes: GIB, fault: 'EIO' } } },
       "the keeper's process on hub1 has exited: EIO",

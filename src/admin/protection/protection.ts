@@ -113,7 +113,7 @@ export function roomNote(keeper: KeeperStatus | undefined): string {
 }
 
 function keeperFault({ host, keeper }: HostCondition): string | undefined {
-  if (keeper === undefined) return `${host} runs an earlier version, which keeps no witness log`;
+  if (keeper === undefined) return `${host} does not run as a witness, so it keeps no witness log`;
   if (keeper.fault !== undefined) return `the keeper's process on ${host} has exited: ${keeper.fault}`;
   if (keeper.roomBytes === null || keeper.roomBytes >= adminLimits.lowKeeperRoomBytes) return undefined;
   return `${host} has only ${printRoom(keeper.roomBytes)} of room left for witness logs`;

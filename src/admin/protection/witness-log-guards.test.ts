@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
 import { execute } from '../registry.ts';
 import { degraded, KEEPER, ownerDead, pairWithKeeper, SECOND, turnLogsOff } from '../testing/degraded-cluster.ts';
 import { type FakeCluster, IDENTITY } from '../testing/fake-cluster.ts';
@@ -19,15 +18,13 @@ function withSecondHub(cluster: FakeCluster): FakeCluster {
   return Object.defineProperty(cluster, 'configuration', { value });
 }
 
-test('Set-Cluster -WitnessLog: on and off: Get-Cluster shows it; below its format level it is refused', async () => {
+test('Set-Cluster -WitnessLog: on and off: Get-Cluster shows it', async () => {
   const cluster = pairWithKeeper();
   for (const WitnessLog of [false, true]) {
     await run(cluster, 'Set-Cluster', { WitnessLog });
     assert.equal((await run(cluster, 'Get-Cluster')).rows[0]?.['WitnessLog'], WitnessLog);
   }
   assert.equal(cluster.progress.at(-1), 'hub1 can keep logs (10 GiB of room left)');
-  cluster.formatLevel = neededLevel.witnessLog - 1;
-  await assert.rejects(run(cluster, 'Set-Cluster', { WitnessLog: true }), { code: 'FormatLevelTooLow' });
 });
 
 test('Set-Cluster -WitnessLog: no witness host: it is turned on, says how to add one, and fails no check', async () => {
@@ -42,21 +39,6 @@ test('Set-Cluster -WitnessLog: no witness host: it is turned on, says how to add
   assert.match(cluster.progress.at(-1) ?? '', /^Warning: no host has the role witness.*file share.*--roles witness/);
   assert.equal((await run(cluster, 'Get-StorageGroup')).rows[0]?.['WitnessLog'], 'NoKeeper');
   assert.deepEqual((await run(cluster, 'Test-ReplicationHealth', { Quiet: true })).rows, []);
-});
-
-test('Set-ClusterVersion: it reaches the level of witness logs: it names the command that turns them on', async () => {
-  const cluster = pairWithKeeper();
-  turnLogsOff(cluster);
-  cluster.formatLevel = neededLevel.witnessLog - 1;
-  const reads = {
-    incarnation: 1,
-    lease: 1,
-    formats: { lowest: 1, highest: neededLevel.witnessLog, software: '0.5.0' },
-  };
-  cluster.nodes = Object.fromEntries(Object.keys(cluster.nodes).map((node) => [node, reads]));
-  cluster.answers['introduce-secrets-key'] = [];
-  await run(cluster, 'Set-ClusterVersion', { Force: true });
-  assert.match(cluster.progress.at(-1) ?? '', /Set-Cluster -WitnessLog:true$/);
 });
 
 test("a dead owner's mail is in the witness log: no command discards the log, its keeper or its holder", async () => {

@@ -1,6 +1,5 @@
 /** Shows and finds administrators, and maps Exchange's role names to those of the register. */
 
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { MAX_ADMINISTRATORS, MAX_DOMAIN_ADMINISTRATORS } from '../../cluster/limits.ts';
 import {
@@ -10,7 +9,6 @@ import {
 } from '../../cluster/register/configuration/administrators.ts';
 import { customersOf } from '../../cluster/register/configuration/customers.ts';
 import type { AdministratorRecord, AdministratorRole } from '../../cluster/register/document-records.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { Column, Row } from '../command.ts';
@@ -37,14 +35,13 @@ export const permissionOf: Readonly<Record<AdministratorRole, Permission>> = {
   view: 'View-Only Administrator',
 };
 
-/** The canonical domains, or undefined for `all`. Problem('DomainRefused' | 'FormatLevelTooLow') */
+/** The canonical domains, or undefined for `all`. Problem('DomainRefused') */
 export async function boundDomains(
   context: AdminContext,
   given: readonly string[],
 ): Promise<readonly string[] | undefined> {
   if (given.length === 1 && given[0]?.toLowerCase() === 'all') return undefined;
   const document = await context.register();
-  mustWriteLevel(document, neededLevel.hosting, 'Cannot bind an administrator to domains');
   // This host's own list may still have a domain that was just removed.
   const { acceptedDomains = context.acceptedDomains } = document;
   const unknown = given.find((domain) => knownDomain({ acceptedDomains }, domain) === undefined);

@@ -32,7 +32,7 @@ export const auditRecordSchema = v.object({
   object: v.nullable(word),
   result: v.optional(v.picklist(['Succeeded', 'Failed'])),
   error: v.optional(word),
-  /** Set together with `result`: the mailboxes and groups that its names meant. Earlier releases ignore it. */
+  /** Set together with `result`: the mailboxes and groups that its names meant. */
   guids: v.optional(list(text(64), AUDIT_GUIDS)),
 });
 export type AuditRecord = Checked<typeof auditRecordSchema>;
@@ -57,7 +57,7 @@ export type AuditQuery = Checked<typeof querySchema>;
 
 /** A digest for each day. */
 const digests = v.record(v.string(), v.string());
-const common = { callers: commandHosts, level: 7, timeoutMs: 30_000 };
+const common = { callers: commandHosts, timeoutMs: 30_000 };
 
 export const auditMethods = {
   /** The records are synced before the response. Those that the host already has are skipped. */

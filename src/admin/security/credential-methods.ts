@@ -1,6 +1,5 @@
 /** The work on keys and certificates that a command leaves to its host's service (service/credentials). */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { text } from '../../base/wire/schemas.ts';
 import { MAX_AUTHORITY_LENGTH } from '../../cluster/credential-replacement.ts';
@@ -23,7 +22,7 @@ export const newCredentialsSchema = v.object({
 export type NewCredentials = Checked<typeof newCredentialsSchema>;
 
 /** Only a command on the same host calls these, so that every use is audited. */
-const ownCall = { ...longCall, callers: [], level: neededLevel.credentialReplacement };
+const ownCall = { ...longCall, callers: [] };
 
 export const credentialMethods = {
   replace: defineMethod('replace-credentials', { ...ownCall, request: newCredentialsSchema }),

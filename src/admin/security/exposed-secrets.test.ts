@@ -13,7 +13,7 @@ const USERS = "Users' password hashes and one-time code secrets";
 /** `stored`: what the storage group answers, by method. Absent: it is offline. */
 function clusterWith(settings: Partial<RegisterDocument>, stored?: Readonly<Record<string, unknown>>): FakeCluster {
   const cluster = new FakeCluster();
-  const document = { ...cluster.document(), formatLevel: 9, ...settings };
+  const document = { ...cluster.document(), ...settings };
   return Object.assign(cluster, {
     document: () => document,
     hostConditions: async () => [],
@@ -94,9 +94,8 @@ test('exposed secrets: a cluster with many: each is listed, and its remedy has o
   }
 });
 
-test('update credentials: below format level 9, or without the shell: refused with the next step', async () => {
+test('update credentials: without the shell: refused with the next step', async () => {
   const run = (cluster: FakeCluster) =>
     execute(cluster, { command: 'Update-ClusterCredentials', parameters: {} }, 'Server Administrator');
-  await assert.rejects(run(clusterWith({ formatLevel: 8 })), { code: 'FormatLevelTooLow' });
   await assert.rejects(run(clusterWith({})), { code: 'ShellNeeded' });
 });

@@ -4,7 +4,7 @@ import { GROUP } from '../testing/fake-cluster.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 
 test('roles: the help desk converts a mailbox twice: it cannot keep Send As for a user, and can always revoke it', async () => {
-  const { as, hoster } = hostingWorld(8);
+  const { as, hoster } = hostingWorld();
   const desk = as(undefined, 'Recipient Administrator');
   for (const name of ['boss', 'anna'])
     await hoster('New-Mailbox', { Identity: `${name}@own.test`, StorageGroup: GROUP });

@@ -1,13 +1,11 @@
 /** What the commands that force an activation say and record about the archive's part in it. */
 import { z } from 'zod';
-import { neededLevel } from '../../base/format-levels.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
 import { MAX_SHORTFALL_LENGTH } from '../../cluster/limits.ts';
 import type { ArchiveFetch } from '../../cluster/register/archive-record.ts';
 import { next } from '../../cluster/register/failover/changes.ts';
-import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { storageMethods } from '../storage-methods.ts';
@@ -30,7 +28,7 @@ export async function askToFetch(
   if (request.document.archive === undefined) return null;
   try {
     const report = (line: string): void => context.reportProgress(line);
-    return (await context.askHost(copy, storageMethods.fetchFromArchive, request, report)).archive ?? null;
+    return (await context.askHost(copy, storageMethods.fetchFromArchive, request, report)).archive;
   } catch (error) {
     if (!isProblem(error)) throw error;
     return { fromLsn: endLsn, throughLsn: endLsn, shortfall: error.message };
@@ -92,7 +90,7 @@ export async function recordFetch(
 
 function recorded(document: RegisterDocument, name: string, copy: string, fetch: ArchiveFetch) {
   const group = member(document.storageGroups, name);
-  if (group?.lossy?.to !== copy || formatLevelOf(document) < neededLevel.archiveFetches) return undefined;
+  if (group?.lossy?.to !== copy) return undefined;
   const shortfall = fetch.shortfall?.slice(0, MAX_SHORTFALL_LENGTH);
   const lossy = { ...group.lossy, archive: { ...fetch, ...(shortfall !== undefined && { shortfall }) } };
   return { ...next(document), storageGroups: { ...document.storageGroups, [name]: { ...group, lossy } } };

@@ -3,11 +3,9 @@
  * records the move, so that the copy is not started, and then the new folder. If the command is killed in between, the
  * host ends the move (service/supervision/copy-moves.ts), unless the command is run again first.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf, placeOf } from '../../cluster/copy-name.ts';
 import { setTraits } from '../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { type CopyTraits, hasFailoverTarget, traitsOf } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { findStorageGroup, type StorageGroup, sameName } from '../objects.ts';
@@ -42,11 +40,10 @@ interface PathOrder {
   readonly configurationOnly: boolean;
 }
 
-/** Problem('PathRefused' | 'FolderUnfit' | 'FormatLevelTooLow' | 'DiskFull' | …) */
+/** Problem('PathRefused' | 'FolderUnfit' | 'DiskFull' | …) */
 export async function moveCopyPath(context: AdminContext, order: PathOrder): Promise<void> {
   const document = await context.register();
   const group = findStorageGroup(document, order.identity);
-  mustWriteLevel(document, neededLevel.copyTraits, `Cannot move the files of ${group.identity}`);
   const copy = chooseCopy(group, order.server);
   const traits = traitsOf(group.record, copy);
   const wanted = order.folder.toLowerCase() === USUAL_FOLDER ? null : order.folder;

@@ -2,11 +2,9 @@
  * Prepares a second copy on another disk of a host (Local Continuous Replication). The host validates the folder and
  * chooses the port. Every host is notified of the port, and the register stores the folder.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { copyName, isOn, LOCAL_PLACE } from '../../cluster/copy-name.ts';
 import { placeNode } from '../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import type { CopyTraits, RegisterDocument } from '../../cluster/register/register-document.ts';
 import { notifyReachableHosts } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
@@ -28,14 +26,13 @@ export interface NewCopy {
 
 /**
  * Prepares everything except the copy's entry in the register.
- * Problem('FormatLevelTooLow' | 'CopyRefused' | 'FolderUnfit' | 'PortInUse')
+ * Problem('CopyRefused' | 'FolderUnfit' | 'PortInUse')
  */
 export async function prepareLocalCopy(context: AdminContext, order: LocalCopyRequest): Promise<NewCopy> {
   const { group, host, activatesItself } = order;
   const copy = copyName(host, LOCAL_PLACE);
   const cannot = `Cannot create a second copy of ${group.identity} on ${host}`;
   const document = await context.register();
-  mustWriteLevel(document, neededLevel.copyTraits, cannot);
   if (group.record.copies.includes(copy)) {
     throw new Problem('CopyRefused', `${cannot}: it has one, ${copy}. Update-StorageGroupCopy reseeds it.`);
   }

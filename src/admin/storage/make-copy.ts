@@ -3,11 +3,9 @@
  * longer exists. After seeding, it joins the in-sync set automatically.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { copyName, hostOf, LOCAL_PLACE } from '../../cluster/copy-name.ts';
 import { addCopy } from '../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { findStorageGroup, quoted, type StorageGroup, sameName } from '../objects.ts';
@@ -100,8 +98,6 @@ async function newCopy(context: AdminContext, group: StorageGroup, place: CopyRe
   }
   const standby = lagOf(place);
   if (folder === undefined) {
-    if (standby !== undefined)
-      mustWriteLevel(await context.register(), neededLevel.copyTraits, `Cannot create a standby copy on ${host}`);
     const copy = await hostForCopy(context, group, host, standby !== undefined);
     await prepareHost(context, group, copy);
     return standby === undefined ? { copy } : { copy, traits: { standby } };

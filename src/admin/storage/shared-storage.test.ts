@@ -5,18 +5,16 @@ import { FakeCluster, IDENTITY } from '../testing/fake-cluster.ts';
 
 const attached = { Identity: 'Sales', SharedStoragePath: '/mnt/a/mail', AttachCommand: 'on', DetachCommand: 'off' };
 
-function clusterAt(formatLevel: number) {
+function world() {
   const cluster = new FakeCluster();
-  cluster.formatLevel = formatLevel;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
-  cluster.answers['learn-description'] = { faults: [] };
   const run = (command: string, parameters: Record<string, unknown>) =>
     execute(cluster, { command, parameters }, 'Server Administrator');
   return { cluster, run };
 }
 
 test('attached file system: made, given to one more node, a command changed: only the first node touches it', async () => {
-  const { cluster, run } = clusterAt(5);
+  const { cluster, run } = world();
   await run('New-StorageGroup', { ...attached, Machines: ['mbx01-node1'] });
   await run('Enable-StorageGroupCopy', { Identity: 'Sales', StandbyMachine: 'mbx01-node2' });
   await run('Set-StorageGroup', { Identity: 'Sales', DetachCommand: 'away', FenceCommand: 'none' });
@@ -31,9 +29,8 @@ test('attached file system: made, given to one more node, a command changed: onl
   );
 });
 
-test('attached file system: too early, half given, or for another kind of storage: refused before a host is asked', async () => {
-  const { cluster, run } = clusterAt(4);
-  await assert.rejects(run('New-StorageGroup', attached), { code: 'FormatLevelTooLow' });
+test('attached file system: half given, or for another kind of storage: refused before a host is asked', async () => {
+  const { cluster, run } = world();
   await assert.rejects(run('New-StorageGroup', { ...attached, DetachCommand: undefined }), /Give both/);
   await assert.rejects(run('New-StorageGroup', { ...attached, DetachCommand: 'none' }), /a shell command is expected/);
   await assert.rejects(run('New-StorageGroup', { Identity: 'Sales', AttachCommand: 'on' }), /-SharedStoragePath too/);
@@ -41,10 +38,9 @@ test('attached file system: too early, half given, or for another kind of storag
   assert.deepEqual(cluster.asked, []);
 });
 
-test('new server: on shared storage: its first storage group is there; below format level 3 it is refused', async () => {
+test('new server: on shared storage: its first storage group is there', async () => {
   const given = { Identity: 'mbx02', StorageGroup: 'Sales', SharedStoragePath: '/mnt/a', FenceCommand: 'off' };
-  await assert.rejects(clusterAt(2).run('New-ClusteredMailboxServer', given), { code: 'FormatLevelTooLow' });
-  const { cluster, run } = clusterAt(3);
+  const { cluster, run } = world();
   await run('New-ClusteredMailboxServer', given);
   assert.partialDeepStrictEqual(cluster.others['Sales'], { sharedStorage: true, fenceCommand: 'off' });
   assert.deepEqual(cluster.otherServers['mbx02']?.storageGroups, ['Sales']);

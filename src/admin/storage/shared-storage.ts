@@ -1,7 +1,3 @@
-/** The shared storage parameters of the commands that create a storage group, and their validation. */
-import { neededLevel } from '../../base/format-levels.ts';
-import { mustWriteLevel } from '../../cluster/register/format-level.ts';
-import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { attachCommand, detachCommand, fenceCommand, fenceOf, name } from '../parameters/schemas.ts';
 import { refused, type SharedStorage } from './storage-group-list.ts';
 
@@ -18,12 +14,8 @@ export function sharedStorageParameters() {
 
 type Given = { readonly [Name in keyof ReturnType<typeof sharedStorageParameters>]?: string | undefined };
 
-/** Undefined if the storage group has copies instead. Problem('StorageGroupRefused' | 'FormatLevelTooLow') */
-export function sharedStorageOf(
-  document: RegisterDocument,
-  storageGroup: string,
-  given: Given,
-): SharedStorage | undefined {
+/** Undefined if the storage group has copies instead. Problem('StorageGroupRefused') */
+export function sharedStorageOf(storageGroup: string, given: Given): SharedStorage | undefined {
   const { SharedStoragePath: folder, AttachCommand: attach, DetachCommand: detach } = given;
   if (folder === undefined) {
     const stray = (['FenceCommand', 'AttachCommand', 'DetachCommand'] as const).find((key) => given[key] !== undefined);
@@ -31,12 +23,8 @@ export function sharedStorageOf(
     throw refused(storageGroup, 'create', `-${stray} is for shared storage. Give -SharedStoragePath too`);
   }
   const shared = { folder, fence: fenceOf(given.FenceCommand ?? '') };
-  if (attach === undefined && detach === undefined) {
-    mustWriteLevel(document, neededLevel.sharedStorage, `Cannot create ${storageGroup} on shared storage`);
-    return shared;
-  }
+  if (attach === undefined && detach === undefined) return shared;
   if (attach === undefined || detach === undefined)
     throw refused(storageGroup, 'create', '-AttachCommand and -DetachCommand go together. Give both');
-  mustWriteLevel(document, neededLevel.attachedStorage, `Cannot create ${storageGroup} on an attached file system`);
   return { ...shared, attachment: { attach, detach } };
 }

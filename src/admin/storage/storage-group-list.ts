@@ -1,18 +1,16 @@
 /**
- * The storage groups and the port of each copy. They are stored in the register, and every host's holdfast.yaml follows
- * it. Below format level 5 only the files have the ports, so a change goes to all hosts or to none.
+ * The storage groups and the port of each copy. They are stored in the register, which every holdfast.yaml follows.
  */
 import { randomUUID } from 'node:crypto';
-import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import type { RequestOf } from '../../base/wire/method.ts';
-import { hostOf } from '../../cluster/copy-name.ts';
 import {
   addCopy,
   addStorageGroup,
   setFenceCommand,
   setTraits,
 } from '../../cluster/register/configuration/configuration-changes.ts';
-import { describesCluster, forgetPorts, setPorts } from '../../cluster/register/configuration/description.ts';
+import { forgetPorts, setPorts } from '../../cluster/register/configuration/description.ts';
 import { organisationOf } from '../../cluster/register/configuration/organisation.ts';
 import { compose } from '../../cluster/register/failover/changes.ts';
 import {
@@ -21,41 +19,36 @@ import {
   type ReplicationMode,
   traitsOf,
 } from '../../cluster/register/register-document.ts';
-import { notifyHosts, spreadDescription } from '../cluster-nodes.ts';
+import { spreadDescription } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
-import { descriptionMethods } from '../host-methods.ts';
+import type { descriptionMethods } from '../host-methods.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
-import { hasHome, spreadOrganisation } from '../organisation.ts';
+import { spreadOrganisation } from '../organisation.ts';
 import { storageMethods } from '../storage-methods.ts';
-import { transferMethods } from '../transfer-methods.ts';
 import { untilServed } from '../until-applied.ts';
 import { localFolders } from './local-copy.ts';
 import { mustKeepLocks } from './storage-locks.ts';
 
 export type StorageGroupList = RequestOf<typeof descriptionMethods.changeStorageGroups>;
 
-/** Problem('HostsSilent') if a host is unreachable, before any is notified. */
-async function tellStorageGroups(context: AdminContext, list: StorageGroupList): Promise<void> {
-  const names = context.configuration.hosts.map(({ name }) => name);
-  await notifyHosts(context, names, descriptionMethods.changeStorageGroups, list);
-}
+/** By host. */
+type Ports = Readonly<Record<string, number>>;
 
 /**
- * Returns the list with one more storage group. It has a copy on each of `hosts`, which report a free port, or one set
- * of files in `place`.
+ * Prepares a copy of a new storage group on each of `hosts`, or one set of files in `place`. Each host reports a free
+ * port.
  * Problem('HostNotFound' | 'PortInUse' | 'FolderUnfit' | 'StorageNotShared' | 'StorageForgetsLocks' | …)
  */
-export async function withStorageGroup(
+async function prepareHosts(
   context: AdminContext,
   storageGroup: string,
   hosts: readonly string[],
   place?: SharedStorage,
-): Promise<StorageGroupList> {
+): Promise<Ports> {
   if (place?.attachment !== undefined)
-    return await withAttached(context, storageGroup, hosts, place.folder, place.attachment.detach);
+    return await prepareAttached(context, storageGroup, hosts, place.folder, place.attachment.detach);
   const shared = place === undefined ? {} : { folder: place.folder, sharedToken: randomUUID() };
-  const { copyPorts, storageGroups } = present(context);
-  const next: Record<string, Readonly<Record<string, number>>> = { ...copyPorts };
+  const ports: Record<string, number> = {};
   const document = await context.register();
   for (const host of hosts) {
     const order = { storageGroup, copy: host, ...shared, ...(place && { others: localFolders(document, host) }) };
@@ -64,33 +57,32 @@ export async function withStorageGroup(
       const state = `${host} sees a different folder there than ${hosts[0] ?? ''}. Mount the same storage on both`;
       throw new Problem('StorageNotShared', `Cannot share ${place.folder}: ${state}.`);
     }
-    next[host] = { ...next[host], [storageGroup]: port };
+    ports[host] = port;
   }
   if (place !== undefined) await mustKeepLocks(context, { folder: place.folder, hosts }, place.fence);
-  return { storageGroups: [...new Set([...storageGroups, storageGroup])], copyPorts: next };
+  return ports;
 }
 
 /**
  * The administrator has mounted the storage on the first host. That host is asked last, so that the storage is still
  * mounted if another host refuses.
  */
-async function withAttached(
+async function prepareAttached(
   context: AdminContext,
   storageGroup: string,
   hosts: readonly string[],
   folder: string,
   detach: string,
-): Promise<StorageGroupList> {
-  const { copyPorts, storageGroups } = present(context);
-  const next = { ...copyPorts };
+): Promise<Ports> {
+  const ports: Record<string, number> = {};
   const document = await context.register();
   for (const copy of hosts.toReversed()) {
     const attached = copy === hosts[0] ? { detach } : {};
     const order = { storageGroup, copy, folder, attached, others: localFolders(document, copy) };
     const { port } = await context.askHost(copy, storageMethods.prepare, order);
-    next[copy] = { ...next[copy], [storageGroup]: port };
+    ports[copy] = port;
   }
-  return { storageGroups: [...new Set([...storageGroups, storageGroup])], copyPorts: next };
+  return ports;
 }
 
 /**
@@ -122,26 +114,15 @@ export async function shareWithHost(context: AdminContext, group: StorageGroup, 
 
 /** A host that was left out when the storage group was created has neither a folder nor a port for it. */
 export async function prepareHost(context: AdminContext, { name, record }: StorageGroup, host: string): Promise<void> {
-  const isListed = present(context).copyPorts[host]?.[name] !== undefined;
+  const isListed = context.configuration.hosts.find((each) => each.name === host)?.copyPorts[name] !== undefined;
   if (isListed && (record.ports === undefined || Object.hasOwn(record.ports, host))) return;
   const { port } = await context.askHost(host, storageMethods.prepare, { storageGroup: name, copy: host });
   await notePort(context, name, host, port);
 }
 
 async function notePort(context: AdminContext, storageGroup: string, host: string, port: number): Promise<void> {
-  if (await context.changeRegister((document) => setPorts(document, storageGroup, { [host]: port }))) {
-    await spreadDescription(context);
-    return;
-  }
-  const { storageGroups, copyPorts } = present(context);
-  const ports = { ...copyPorts, [host]: { ...copyPorts[host], [storageGroup]: port } };
-  await tellStorageGroups(context, { storageGroups, copyPorts: ports });
-}
-
-/** Call it once the register no longer has the storage group. Problem('HostsSilent') */
-export async function unlistStorageGroup(context: AdminContext, storageGroup: string): Promise<void> {
-  if (describesCluster(await context.register())) await spreadDescription(context);
-  else await tellStorageGroups(context, withoutStorageGroup(context, storageGroup));
+  await context.changeRegister((document) => setPorts(document, storageGroup, { [host]: port }));
+  await spreadDescription(context);
 }
 
 export interface MadeStorageGroup {
@@ -162,23 +143,16 @@ export interface SharedStorage {
 
 type Change = (document: RegisterDocument) => RegisterDocument | undefined;
 
-/**
- * Creates the storage group in the register, together with `changes`. Hosts that cannot read it from there are notified
- * first: a hub that did not know it would refuse the mail of its first mailbox.
- */
+/** Creates the storage group in the register, together with `changes`. */
 export async function makeStorageGroup(
   context: AdminContext,
   { name, copies, mode, shared }: MadeStorageGroup,
   changes: readonly Change[],
 ): Promise<void> {
-  const document = await context.register();
-  const isDescribed = describesCluster(document);
   // Synchronise the settings first, or the new storage group would count as one whose settings differ.
-  if (hasHome(document) && organisationOf(document).version === 0) await spreadOrganisation(context);
-  if (isDescribed) await mustAnswer(context, name, copies);
-  const list = await withStorageGroup(context, name, copies, shared);
-  if (!isDescribed) await tellStorageGroups(context, list);
-  const ports = Object.fromEntries(copies.map((host) => [host, list.copyPorts[host]![name]!]));
+  if (organisationOf(await context.register()).version === 0) await spreadOrganisation(context);
+  await mustAnswer(context, name, copies);
+  const ports = await prepareHosts(context, name, copies, shared);
   const group = { name, copies, mode, sharedStorage: shared !== undefined, circularLogging: true };
   await context.changeRegister((current) =>
     compose(current, [
@@ -189,9 +163,9 @@ export async function makeStorageGroup(
       ...(shared === undefined ? [] : placeFiles(name, copies, shared)),
     ]),
   );
-  if (!isDescribed || (await spreadDescription(context))) context.reportProgress(`every host knows ${name}`);
+  if (await spreadDescription(context)) context.reportProgress(`every host knows ${name}`);
   await untilServed(context, [name]);
-  await adoptSendingSettings(context, name);
+  await spreadOrganisation(context);
 }
 
 /** Only a host itself can create the folder of its copy, and say which port is free. Problem('HostsSilent') */
@@ -213,23 +187,6 @@ function placeFiles(name: string, copies: readonly string[], { folder, fence }: 
   return [(each) => setFenceCommand(each, name, fence), ...places];
 }
 
-/** The new storage group's users must be able to send to other domains like all others. */
-async function adoptSendingSettings(context: AdminContext, to: string): Promise<void> {
-  const document = await context.register();
-  if (hasHome(document)) return await spreadOrganisation(context);
-  const others = storageGroupsOf(document).filter(({ name }) => name !== to);
-  const other = others.find(({ record }) => record.active !== null);
-  if (other === undefined || other.record.active === null) return;
-  try {
-    await context.askHost(hostOf(other.record.active), transferMethods.copySendingSettings, { from: other.name, to });
-  } catch (error) {
-    if (!isProblem(error)) throw error;
-    context.reportProgress(
-      `Warning: ${to} has no send connectors and DKIM keys yet: ${error.message} Remove and recreate them`,
-    );
-  }
-}
-
 /**
  * Refuses an existing name, after completing what an interrupted command has left undone for that storage group.
  * Problem('StorageGroupRefused')
@@ -237,7 +194,7 @@ async function adoptSendingSettings(context: AdminContext, to: string): Promise<
 export async function refuseTaken(context: AdminContext, document: RegisterDocument, name: string): Promise<void> {
   const taken = storageGroupsOf(document).find((other) => isCalled(other, name));
   if (taken === undefined) return;
-  await adoptSendingSettings(context, taken.name);
+  await spreadOrganisation(context);
   throw refused(
     name,
     'create',
@@ -254,21 +211,6 @@ export function machinesNamed({ configuration }: AdminContext, wanted: readonly 
     return found;
   });
   return [...new Set(machines)];
-}
-
-function withoutStorageGroup(context: AdminContext, storageGroup: string): StorageGroupList {
-  const { copyPorts, storageGroups } = present(context);
-  const without = (ports: Readonly<Record<string, number>>): Record<string, number> =>
-    Object.fromEntries(Object.entries(ports).filter(([name]) => hostOf(name) !== storageGroup));
-  return {
-    storageGroups: storageGroups.filter((name) => name !== storageGroup),
-    copyPorts: Object.fromEntries(Object.entries(copyPorts).map(([host, ports]) => [host, without(ports)])),
-  };
-}
-
-function present({ configuration }: AdminContext): StorageGroupList {
-  const { hosts, storageGroups } = configuration;
-  return { storageGroups, copyPorts: Object.fromEntries(hosts.map(({ name, copyPorts }) => [name, copyPorts])) };
 }
 
 /** A storage group's name is also the name of a folder on every host. */

@@ -95,16 +95,10 @@ async function whoTakesHeldLock(
     const response = await context.askHost(host, storageMethods.lockStorage, { folder, step });
     return response.isHeld;
   };
-  try {
-    await ask(holder, 'hold');
-    const recipient = await firstWithout(others, (host) => ask(host, 'try'));
-    const wasHeld = await ask(holder, 'release');
-    if (recipient === undefined || wasHeld) return recipient;
-  } catch (error) {
-    if (!isProblem(error, 'UnknownMethod')) throw error;
-    context.reportProgress(`Locking on ${folder} was not tested: a host runs an earlier version`);
-    return undefined;
-  }
+  await ask(holder, 'hold');
+  const recipient = await firstWithout(others, (host) => ask(host, 'try'));
+  const wasHeld = await ask(holder, 'release');
+  if (recipient === undefined || wasHeld) return recipient;
   const state = `${holder} did not hold its lock for long enough`;
   throw temporaryProblem('LockTrialUnclear', `Cannot tell whether ${folder} enforces locks: ${state}. Try again.`);
 }

@@ -8,9 +8,7 @@ export const LOG = { id: 'ab'.repeat(16), keeper: KEEPER };
 export function pairWithKeeper(): FakeCluster {
   const cluster = new FakeCluster();
   cluster.nodes = { [FIRST]: { incarnation: 1, lease: 1 }, [SECOND]: { incarnation: 1, lease: 1 } };
-  cluster.described = { keepsWitnessLogs: true, secretsKeyId: 'a key' };
-  cluster.transport = { sendingLimits: { recipientsPerHour: 1, recipientsPerDay: 1 } };
-  cluster.copyAnswers['limited-accounts'] = { addresses: [] };
+  cluster.described = { keepsWitnessLogs: true };
   return cluster;
 }
 

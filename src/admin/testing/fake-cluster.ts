@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { present } from '../../base/assert.ts';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { GIB } from '../../base/units.ts';
-import { call, encodeBody, type Method } from '../../base/wire/method.ts';
+import { call, encodeBody, type Method, type RequestOf } from '../../base/wire/method.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { addressOn, type ClusterNetwork, defaultHeartbeat } from '../../cluster/networks/cluster-network.ts';
 import type { LinkState, LinkStatus } from '../../cluster/networks/network-status.ts';
@@ -17,7 +17,10 @@ import type {
   StorageGroupRecord,
 } from '../../cluster/register/register-document.ts';
 import { pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';
+import { changeMailbox, requestsOf } from '../../copy-api/accounts/mailbox-change.ts';
+import { claimMethods } from '../../copy-api/recipients/claim-methods.ts';
 import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
+import { advisedSendingLimits } from '../../settings/transport-settings.ts';
 import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
 import type {
   AcceptorReport,
@@ -111,7 +114,7 @@ export class FakeCluster implements AdminContext {
   readonly progress: string[] = [];
   onProgress: (line: string) => void = () => undefined;
   readonly silentHosts = new Set<string>();
-  /** Hosts that do not report which format level they read. */
+  /** Hosts that run the previous release. */
   readonly oldHosts = new Set<string>();
   clocksAheadMs: Readonly<Record<string, number>> = {};
   restoredToEtcd: RegisterDocument | undefined;
@@ -175,10 +178,11 @@ export class FakeCluster implements AdminContext {
   };
   nodes: RegisterDocument['nodes'] = {};
   formatLevel: number | undefined = HIGHEST_LEVEL;
+  secretsKeyId: string | undefined = 'a key';
   evicted: readonly string[] = [];
   places: RegisterDocument['places'];
   keys: RegisterDocument['keys'];
-  transport: RegisterDocument['transport'];
+  transport: RegisterDocument['transport'] = { sendingLimits: advisedSendingLimits };
   imap: RegisterDocument['imap'];
   clusterAddresses: RegisterDocument['clusterAddresses'];
   administrators: NonNullable<RegisterDocument['administrators']> = {};
@@ -218,6 +222,7 @@ export class FakeCluster implements AdminContext {
       ...(this.failoverTests === undefined ? {} : { failoverTests: this.failoverTests }),
       ...(this.takeoverMs === undefined ? {} : { takeoverMs: this.takeoverMs }),
       ...(this.joining === undefined ? {} : { joining: this.joining }),
+      ...(this.secretsKeyId === undefined ? {} : { secretsKeyId: this.secretsKeyId }),
       ...this.described,
       nodes: this.nodes,
       storageGroups: { ...this.others, [GROUP]: this.group },
@@ -247,6 +252,7 @@ export class FakeCluster implements AdminContext {
     } = parseRegisterDocument(changed);
     this.administrators = administrators;
     this.formatLevel = formatLevel;
+    this.secretsKeyId = changed.secretsKeyId;
     this.evicted = evicted;
     this.places = places;
     this.keys = keys;
@@ -257,7 +263,7 @@ export class FakeCluster implements AdminContext {
     this.failoverTests = failoverTests;
     this.joining = joining;
     const described =
-      /^(acc(epted|ount).*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|organisation|keepsWitnessLogs|secretsKeyId|domain[A-Z].*)$/;
+      /^(acc(epted|ount).*|alerts|networks|internet|pop|manageSieve|selfService|archive|maintenance|organisation|keepsWitnessLogs|domain[A-Z].*)$/;
     this.described = Object.fromEntries(Object.entries(changed).filter(([key, value]) => value && described.test(key)));
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');
@@ -278,6 +284,11 @@ export class FakeCluster implements AdminContext {
 
   async admitAcceptor(name: string): Promise<void> {
     this.admitted.push(name);
+  }
+
+  /** The body of the last request to an active copy. */
+  lastCopyRequest(): unknown {
+    return this.asked.findLast(({ to }) => to === GROUP || Object.hasOwn(this.others, to))?.body;
   }
 
   changeView(host: string, change: Partial<CopyView>): void {
@@ -337,7 +348,8 @@ export class FakeCluster implements AdminContext {
     return this.networks.hosts.map(({ name: host, isNode }) => {
       const reachable = !this.silentHosts.has(host);
       const clockAheadMs = this.clocksAheadMs[host] ?? 0;
-      const highestLevel = reachable && !this.oldHosts.has(host) ? HIGHEST_LEVEL : undefined;
+      const level = this.oldHosts.has(host) ? PREVIOUS_LEVEL : HIGHEST_LEVEL;
+      const highestLevel = reachable ? level : undefined;
       return { host, roles: rolesOf(isNode), reachable, links: this.#linksOf(host), clockAheadMs, highestLevel };
     });
   }
@@ -361,6 +373,10 @@ export class FakeCluster implements AdminContext {
         host,
         wallMs: NOW_MS,
         freeBytes: 100 * GIB,
+        freeMemoryBytes: 4 * GIB,
+        configFaults: [],
+        turns: { longestMs: 9, most999Ms: 3 },
+        isLogHung: false,
         certificates: [certificate('hosts', host), ...(isNode ? [] : [certificate('clients', host)])],
         doors: isNode ? [] : (['hub', 'access'] as const).map((role) => ({ role, faults: [], lost: [] })),
         ...(!isNode && {
@@ -412,9 +428,14 @@ export class FakeCluster implements AdminContext {
   }
 
   async answerCopy(storageGroup: string, method: string, body: object): Promise<unknown> {
-    // Like a copy of the previous release, so that a test sees each part of a change as a request of its own.
-    if (method === 'change-mailbox' || method === 'claim-addresses')
-      throw new Problem('UnknownMethod', `Cannot answer ${method}.`);
+    if (method === claimMethods.claim.name) return this.copyAnswers[method] ?? [];
+    if (method === claimMethods.release.name) return {};
+    if (method === changeMailbox.name) {
+      // A test sees each part of a change as a request of its own.
+      for (const part of requestsOf((body as RequestOf<typeof changeMailbox>).parts))
+        await this.answerCopy(storageGroup, part.method.name, part.question as object);
+      return {};
+    }
     this.asked.push({ to: storageGroup, method, body });
     if (method === 'list-mailboxes') return this.mailboxes;
     if (method === 'credential') return this.#credentialOf((body as { address: string }).address);

@@ -1,5 +1,29 @@
 /** The fake cluster's default response to each method. */
 import { NO_RULES } from '../../mail/sieve/simple-rules.ts';
+import type { FrontEndTraffic, QueueTraffic } from '../context.ts';
+
+const noRequests = { answered: 0, refused: 0, failed: 0 };
+
+export const noTraffic: FrontEndTraffic = {
+  sessions: 0,
+  logins: { right: 0, wrong: 0, unavailable: 0 },
+  messages: { accepted: 0, deferred: 0, refused: 0, unanswered: 0 },
+  sent: 0,
+  rejected: 0,
+  jmapRequests: noRequests,
+  davRequests: noRequests,
+  replyTimes: { upTo: [], sumSeconds: 0 },
+  queues: [],
+};
+
+export const emptyQueue: Omit<QueueTraffic, 'storageGroup'> = {
+  messages: 0,
+  bytes: 0,
+  exposedMessages: 0,
+  dumpsterMessages: 0,
+  dumpsterBytes: 0,
+  exposedDumpsterMessages: 0,
+};
 
 /** The responses of a copy without mailboxes. */
 export const emptyAnswers: Readonly<Record<string, unknown>> = {
@@ -21,6 +45,8 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
   'departed-mailboxes': [],
   'arriving-mailboxes': [],
   'outgoing-queues': [],
+  'limited-accounts': { addresses: [] },
+  'settings-version': { version: 0, stamp: '' },
   'people-settings': { settings: null },
   'connect-mailbox': { address: '' },
 };
@@ -28,6 +54,10 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
 /** The responses of a host about its copy's files. */
 export const filesAnswers: Readonly<Record<string, unknown>> = {
   'introduce-secrets-key': [],
+  'learn-description': { acceptedDomains: [], listsNetworks: true, faults: [] },
+  'settle-organisation': { notes: [], behind: [] },
+  'restore-copy': { archive: null },
+  'fetch-from-archive': { archive: null },
   'last-logins': [],
   'open-sessions': [],
   'lock-storage': { isHeld: true },

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Problem } from '../../../base/problem.ts';
 import { parseRegisterDocument } from '../../../cluster/register/document-schema.ts';
 import { withoutSecrets } from '../../../settings/alert-settings.ts';
 import type { Permission } from '../../permissions.ts';
@@ -11,7 +10,6 @@ const LOGIN = { Relay: 'smtp.example.net:587', RelayUser: 'me', RelayPassword: '
 
 function world() {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 8;
   const run = async (command: string, parameters: object = {}, role: Permission = 'Server Administrator') =>
     (await execute(cluster, { command, parameters }, role)).rows;
   const set = (parameters: object) => run('Set-AlertSettings', parameters);
@@ -38,7 +36,7 @@ test('alert settings: set, changed in part and cleared: the rest stays, and no s
   assert.equal(cluster.progress.at(-1), 'Warning: alerts have no destination');
 });
 
-test('alert settings: wrong values, half a login, a lower role or level: refused, and nothing changes', async () => {
+test('alert settings: wrong values, half a login, a lower role: refused, and nothing changes', async () => {
   const { cluster, run, set } = world();
   await assert.rejects(set({ RelayUser: 'me', RelayPassword: 'x' }), /Add -Relay/);
   await assert.rejects(set({ ...LOGIN, RelayPassword: undefined }), /Give -RelayUser and -RelayPassword/);
@@ -51,8 +49,6 @@ test('alert settings: wrong values, half a login, a lower role or level: refused
     await assert.rejects(set(wrong), { code: 'ParameterInvalid' });
   for (const command of ['Set-AlertSettings', 'Test-Alert'])
     await assert.rejects(run(command, {}, 'Recipient Administrator'), { code: 'PermissionDenied' });
-  cluster.formatLevel = 7;
-  await assert.rejects(set({ Mail: ['a@far.test'] }), /needs format level 8/);
   assert.deepEqual((await cluster.register()).alerts, before);
 });
 
@@ -104,9 +100,4 @@ test('Test-Alert: a host that is only a witness: it is tested too, and one that 
     cluster.progress.at(-1) ?? '',
     /^Warning: w1 cannot report an outage of all nodes: it has no destination/,
   );
-  cluster.onAskHost = ({ to }) => {
-    if (to === 'w1') throw new Problem('UnknownMethod', 'Cannot answer that.');
-  };
-  assert.deepEqual(await servers(), ['hub1 Sent']);
-  assert.match(cluster.progress.at(-1) ?? '', /^Warning: w1 .* earlier version/);
 });

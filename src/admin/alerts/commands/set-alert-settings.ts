@@ -1,10 +1,8 @@
 /** Set-AlertSettings: where all hosts send alerts. */
 
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import { next } from '../../../cluster/register/failover/changes.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { parseSmartHost } from '../../../mail/transit/outgoing/send-connector.ts';
 import { type AlertSettings, alertSettingLimits, hasDestination } from '../../../settings/alert-settings.ts';
 import { declareCommand } from '../../command.ts';
@@ -80,7 +78,6 @@ export const setAlertSettings = declareCommand({
   handler: async (context, given) => {
     if (Object.values(given).every((value) => value === undefined))
       throw nothingGiven(CANNOT, 'See Get-Help Set-AlertSettings');
-    mustWriteLevel(await context.register(), neededLevel.alerts, CANNOT);
     const change = changeOf(given, (text) => context.sealAlertSetting(text));
     let alerts: AlertSettings = {};
     await context.changeRegister((document) => {

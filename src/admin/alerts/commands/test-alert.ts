@@ -47,14 +47,13 @@ async function testOn(context: AdminContext, { name: host, roles }: ConfiguredHo
   const method = isWitness ? testWitnessAlertMethod : testAlertMethod;
   const results = await context.askHost(host, method, undefined).catch((error: unknown) => {
     if (!isProblem(error)) throw error;
-    return isWitness && error.code === 'UnknownMethod' ? undefined : [{ destination: null, error: error.message }];
+    return [{ destination: null, error: error.message }];
   });
-  const warn = (reason: string): void =>
-    context.reportProgress(`Warning: ${host} cannot report an outage of all nodes: ${reason}`);
-  if (results === undefined) warn('it runs an earlier version. Update it');
-  else if (isWitness && results.length === 0)
-    warn('it has no destination. Run Set-AlertSettings, or add the section alerts to its holdfast.yaml and restart it');
-  return (results ?? []).map(({ destination, error }) => ({
+  if (isWitness && results.length === 0) {
+    const next = 'Run Set-AlertSettings, or add the section alerts to its holdfast.yaml and restart it';
+    context.reportProgress(`Warning: ${host} cannot report an outage of all nodes: it has no destination. ${next}`);
+  }
+  return results.map(({ destination, error }) => ({
     Server: host,
     Destination: destination,
     Result: error === null ? 'Sent' : FAILED,

@@ -3,13 +3,11 @@
  * sends the command, so nothing is ever encrypted with a key that only the cluster has.
  */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import type { ResponseOf } from '../../../base/wire/method.ts';
 import type { ArchiveRecord } from '../../../cluster/register/archive-record.ts';
 import { withArchive } from '../../../cluster/register/configuration/configuration-changes.ts';
 import { familyOf } from '../../../cluster/register/configuration/restored-record.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { adminLimits } from '../../limits.ts';
@@ -44,12 +42,10 @@ export const enableArchive = declareCommand({
   ],
   handler: async (context, parameters) => {
     const { To: to, KeyFile: fileText } = parameters;
-    const document = await context.register();
-    mustWriteLevel(document, neededLevel.archive, CANNOT);
-    const { archive } = document;
+    const { archive } = await context.register();
     const request = { fileText, sealedKey: archive?.sealedKey ?? null };
     const { sealedKey, isSame } = await context.askHost(context.hostName, archiveMethods.sealKey, request);
-    const settings = await givenSettings(context, parameters);
+    const settings = givenSettings(context, parameters);
     if (archive === undefined)
       return begin(context, { to, sealedKey, keepMs: adminLimits.archiveKeep.usualMs, ...settings });
     if (spelling(to) !== spelling(archive.to)) throw enabledAlready(`to ${archive.to}`, 'place');

@@ -22,6 +22,6 @@ export const setArchive = declareCommand({
   ],
   handler: async (context, parameters) => {
     const archive = requireArchive(await context.register(), 'change the archive');
-    await changeSettings(context, archive, await givenSettings(context, parameters));
+    await changeSettings(context, archive, givenSettings(context, parameters));
   },
 });

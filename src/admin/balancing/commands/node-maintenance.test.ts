@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import { healthIssuesOf } from '../../monitoring/health-issues.ts';
 import { isServingMail } from '../../monitoring/host-checks.ts';
@@ -19,11 +18,7 @@ function activate(cluster: FakeCluster, active: string): void {
 /** Its nodes hand over when they are told to. */
 function pair(): FakeCluster {
   const cluster = new FakeCluster();
-  cluster.formatLevel = HIGHEST_LEVEL;
-  cluster.described = { secretsKeyId: 'a key' };
   cluster.nodes = { [FIRST]: { incarnation: 1, lease: 1 }, [SECOND]: { incarnation: 1, lease: 1 } };
-  cluster.transport = { sendingLimits: { recipientsPerHour: 1, recipientsPerDay: 1 } };
-  cluster.copyAnswers['limited-accounts'] = { addresses: [] };
   cluster.onAskHost = ({ method, body }) => {
     if (method === 'hand-off-group') activate(cluster, (body as { target: string }).target);
   };
@@ -68,14 +63,12 @@ test('Start-NodeMaintenance: both nodes of a pair at the same time: one is refus
   );
 });
 
-test('Start-NodeMaintenance: without the witness, below the format level, or of what is no node: refused', async () => {
+test('Start-NodeMaintenance: without the witness, or of what is no node: refused', async () => {
   const cluster = pair();
   await assert.rejects(start(cluster, { Identity: 'hub1' }), { code: 'HostIsNoNode' });
   await assert.rejects(start(cluster, { Identity: 'nobody' }), { code: 'HostNotFound' });
   cluster.acceptorFailures.set('witness', 'gone');
   await assert.rejects(start(cluster), { code: 'MaintenanceRefused', message: /do not form a quorum/ });
-  cluster.formatLevel = 6;
-  await assert.rejects(start(cluster), { code: 'FormatLevelTooLow' });
 });
 
 test('Start-NodeMaintenance: the other node dies during the move: the command says not to switch off', async () => {

@@ -3,7 +3,6 @@
  * in itself, and a rerun plans from the current state.
  */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { type Problem, temporaryProblem } from '../../../base/problem.ts';
 import { type MailboxMove, sizeOfAll } from '../../../cluster/placement/mailbox-spread.ts';
 import {
@@ -15,7 +14,6 @@ import {
   planOptimization,
 } from '../../../cluster/placement/optimization.ts';
 import { assignStorageGroup, preferCopy } from '../../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import { declareCommand, type Row } from '../../command.ts';
@@ -50,7 +48,7 @@ export const optimizeCluster = declareCommand({
     asks: false,
     describe: () => 'Balance the cluster',
     consequence: async (context, { ActiveCopiesOnly: isActiveOnly }) => {
-      const survey = await surveyed(context, isActiveOnly);
+      const survey = await surveyCluster(context, !isActiveOnly);
       const plan = planOptimization(survey);
       for (const line of stepsOf(survey.document, plan)) context.reportProgress(line);
       tellLeftOut(context, survey);
@@ -69,13 +67,13 @@ export const optimizeCluster = declareCommand({
     { line: 'Optimize-Cluster -ActiveCopiesOnly', what: 'Spreads the active copies again after a failover.' },
   ],
   handler: async (context, { ActiveCopiesOnly: isActiveOnly, MaxConcurrentMoves: atOnce }) => {
-    const first = await surveyed(context, isActiveOnly);
+    const first = await surveyCluster(context, !isActiveOnly);
     const made = await makeGroups(context, planNewGroups(first).newGroups);
     const spread = await spreadActiveCopies(context);
     const rows = [...made, ...spread];
     // Copies that are new, or whose active one has moved, take a moment until they are in sync.
     if (rows.length > 0) await untilFailedOver(context);
-    const survey = rows.length > 0 ? await surveyed(context, isActiveOnly) : first;
+    const survey = rows.length > 0 ? await surveyCluster(context, !isActiveOnly) : first;
     tellLeftOut(context, survey);
     const moves = planMailboxSpread(survey);
     const { moved, failures } = await moveMailboxes(context, moves, atOnce);
@@ -85,12 +83,6 @@ export const optimizeCluster = declareCommand({
     return [...rows, ...moved.map((move) => mailboxRow(survey.document, move))];
   },
 });
-
-/** Problem('FormatLevelTooLow' | 'NoQuorum') */
-async function surveyed(context: AdminContext, isActiveOnly: boolean): Promise<Surveyed> {
-  mustWriteLevel(await context.register(), neededLevel.nodeMaintenance, 'Cannot balance the cluster');
-  return await surveyCluster(context, !isActiveOnly);
-}
 
 function tellLeftOut(context: AdminContext, { leftOut }: Surveyed): void {
   for (const reason of leftOut) context.reportProgress(`Warning: no mailbox moves from or to ${reason}`);

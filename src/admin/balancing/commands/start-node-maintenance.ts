@@ -4,7 +4,6 @@
  * returning to the node, and makes the rest leave automatically if the command is interrupted.
  */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { addressOwners } from '../../../cluster/addresses/address-owners.ts';
 import {
@@ -15,7 +14,6 @@ import {
 } from '../../../cluster/decisions/maintenance.ts';
 import { planEmptying } from '../../../cluster/placement/active-spread.ts';
 import { maintenanceOf, markMaintenance } from '../../../cluster/register/configuration/node-maintenance.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
@@ -70,26 +68,20 @@ export const startNodeMaintenance = declareCommand({
   },
 });
 
-/** Problem('FormatLevelTooLow' | 'NoQuorum') */
+/** Problem('NoQuorum') */
 async function factsAbout(context: AdminContext, host: string): Promise<MaintenanceFacts> {
   const [facts, votes, conditions] = await Promise.all([
     gatherFacts(context),
     context.acceptorReports(),
     context.hostConditions(),
   ]);
-  mustWriteLevel(
-    facts.document,
-    neededLevel.nodeMaintenance,
-    cannot(host),
-    'Until then, Move-ClusteredMailboxServer empties a node.',
-  );
   const keepers = keepersOf(facts, conditions);
   return {
     ...availabilityOf(facts),
     host,
     hosts: facts.hosts,
     votes: votes.map((vote) => ({ host: vote.kind === 'host' ? vote.name : undefined, counts: vote.failure === null })),
-    exposedMessages: queuesOf(conditions, host).reduce((sum, { exposedMessages = 0 }) => sum + exposedMessages, 0),
+    exposedMessages: queuesOf(conditions, host).reduce((sum, { exposedMessages }) => sum + exposedMessages, 0),
     keeperOf: (storageGroup) => keepers.get(storageGroup),
   };
 }

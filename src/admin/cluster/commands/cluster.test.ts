@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import type { Row } from '../../command.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster } from '../../testing/fake-cluster.ts';
@@ -8,7 +9,6 @@ const NODES = { 'mbx01-node1': { incarnation: 1, lease: 1 }, 'mbx01-node2': { in
 
 function world(): FakeCluster {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.nodes = NODES;
   return cluster;
 }
@@ -30,7 +30,7 @@ test('Get-Cluster: nobody has changed anything: the usual times, obeyed by all',
     NotYetObeyedBy: [],
     WitnessLog: false,
     Addresses: [],
-    FormatLevel: 3,
+    FormatLevel: HIGHEST_LEVEL,
   });
 });
 
@@ -50,13 +50,11 @@ test('Set-Cluster -TakeoverTime: hosts that are slow, or down: named, and the ch
   assert.equal(cluster.progress.at(-1), 'every host takes over after 5 s from now on');
 });
 
-test('Set-Cluster: too short, too long, no time, nothing, a cluster of an older format: refused, and nothing is changed', async () => {
+test('Set-Cluster: too short, too long, no time, nothing: refused, and nothing is changed', async () => {
   const cluster = world();
   for (const TakeoverTime of ['1s', '2m', 'soon', '']) {
     await assert.rejects(set(cluster, { TakeoverTime }), { code: 'ParameterInvalid', message: /1\.5 s to 60 s/ });
   }
   await assert.rejects(set(cluster, {}), { code: 'NothingToSet' });
-  cluster.formatLevel = 2;
-  await assert.rejects(set(cluster, { TakeoverTime: '5s' }), { code: 'FormatLevelTooLow' });
   assert.equal(cluster.takeoverMs, undefined);
 });

@@ -1,6 +1,7 @@
 /** Commands that write an administrator's decision into the register. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HIGHEST_LEVEL, PREVIOUS_LEVEL } from '../../../base/format-levels.ts';
 import type { Row } from '../../command.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
@@ -216,34 +217,40 @@ test('quorum: no witness, two, a host that is none, or one that would not vote: 
 
 test('version: one host is updated, then the other: the level is raised when both read it, and once', async () => {
   const cluster = new FakeCluster();
-  const ran = (highest: number) => ({
+  cluster.formatLevel = PREVIOUS_LEVEL;
+  const ran = (highest: number, software: string) => ({
     incarnation: 1,
     lease: 1,
-    formats: { lowest: 1, highest, software: `1.${highest}.0` },
+    formats: { lowest: 1, highest, software },
   });
-  cluster.nodes = { [ACTIVE]: ran(2) };
+  cluster.nodes = { [ACTIVE]: ran(HIGHEST_LEVEL, '1.1.0'), [PASSIVE]: ran(PREVIOUS_LEVEL, '1.0.0') };
   const [active, passive] = await run(cluster, 'Get-ClusterVersion');
-  assert.deepEqual([active?.['SoftwareVersion'], active?.['HighestLevel']], ['1.2.0', 2]);
-  assert.deepEqual([passive?.['SoftwareVersion'], passive?.['HighestLevel'], passive?.['CanRaiseTo']], [null, 1, null]);
-  await assert.rejects(run(cluster, 'Set-ClusterVersion', { FormatLevel: 2 }), {
+  assert.deepEqual([active?.['SoftwareVersion'], active?.['HighestLevel']], ['1.1.0', HIGHEST_LEVEL]);
+  assert.deepEqual(
+    [passive?.['SoftwareVersion'], passive?.['HighestLevel'], passive?.['CanRaiseTo']],
+    ['1.0.0', PREVIOUS_LEVEL, null],
+  );
+  await assert.rejects(run(cluster, 'Set-ClusterVersion', { FormatLevel: HIGHEST_LEVEL }), {
     code: 'FormatLevelNotRead',
-    message: /to 2: mbx01-node2 cannot read it/,
+    message: /: mbx01-node2 cannot read it/,
   });
   await assert.rejects(run(cluster, 'Set-ClusterVersion'), { code: 'FormatLevelNotRaised' });
-  cluster.nodes = { [ACTIVE]: ran(2), [PASSIVE]: ran(3) };
-  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['CanRaiseTo'], 2);
+  cluster.nodes = { [ACTIVE]: ran(HIGHEST_LEVEL, '1.1.0'), [PASSIVE]: ran(HIGHEST_LEVEL + 1, '1.2.0') };
+  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['CanRaiseTo'], HIGHEST_LEVEL);
   await run(cluster, 'Set-ClusterVersion');
-  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['FormatLevel'], 2);
-  await assert.rejects(run(cluster, 'Set-ClusterVersion', { FormatLevel: 1 }), { code: 'FormatLevelNotRaised' });
+  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['FormatLevel'], HIGHEST_LEVEL);
+  const lowering = run(cluster, 'Set-ClusterVersion', { FormatLevel: PREVIOUS_LEVEL });
+  await assert.rejects(lowering, { code: 'FormatLevelNotRaised' });
 });
 
 test('version: the nodes are updated, and a hub is not, or is away: the level stays, and the hub is named', async () => {
   const cluster = new FakeCluster();
-  const ran = { incarnation: 1, lease: 1, formats: { lowest: 1, highest: 7, software: '1.7.0' } };
+  cluster.formatLevel = PREVIOUS_LEVEL;
+  const ran = { incarnation: 1, lease: 1, formats: { lowest: 1, highest: HIGHEST_LEVEL, software: '1.7.0' } };
   cluster.nodes = { [ACTIVE]: ran, [PASSIVE]: ran };
   for (const [hosts, message] of [
-    [cluster.oldHosts, /to 7: hub1 runs a version that does not read it/],
-    [cluster.silentHosts, /to 7: hub1 does not answer.*Remove-ClusterNode/],
+    [cluster.oldHosts, /: hub1 runs a version that does not read it/],
+    [cluster.silentHosts, /: hub1 does not answer.*Remove-ClusterNode/],
   ] as const) {
     hosts.add('hub1');
     assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['CanRaiseTo'], null);
@@ -251,7 +258,7 @@ test('version: the nodes are updated, and a hub is not, or is away: the level st
     hosts.clear();
   }
   await run(cluster, 'Set-ClusterVersion');
-  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['FormatLevel'], 7);
+  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['FormatLevel'], HIGHEST_LEVEL);
 });
 
 test('vote: a lost one is given back; one that counts, or that nobody knows, is not', async () => {
@@ -263,23 +270,16 @@ test('vote: a lost one is given back; one that counts, or that nobody knows, is 
   assert.deepEqual(cluster.admitted, ['witness']);
 });
 
-test('vote: given back to a node that formed the cluster: its key is noted only at a level that has a field for it', async () => {
-  const keysAt = async (level: number) => {
-    const cluster = new FakeCluster();
-    cluster.formatLevel = level;
-    cluster.acceptorFailures.set(PASSIVE, 'it holds no state');
-    await run(cluster, 'Restore-ClusterVote', { Identity: PASSIVE });
-    assert.deepEqual(cluster.admitted, [PASSIVE]);
-    return cluster.keys;
-  };
-  assert.equal(await keysAt(1), undefined);
-  assert.equal(await keysAt(2), undefined);
-  assert.deepEqual(await keysAt(3), { [PASSIVE]: `key of ${PASSIVE}` });
+test('vote: given back to a node that formed the cluster: its key is noted', async () => {
+  const cluster = new FakeCluster();
+  cluster.acceptorFailures.set(PASSIVE, 'it holds no state');
+  await run(cluster, 'Restore-ClusterVote', { Identity: PASSIVE });
+  assert.deepEqual(cluster.admitted, [PASSIVE]);
+  assert.deepEqual(cluster.keys, { [PASSIVE]: `key of ${PASSIVE}` });
 });
 
 test('vote: given back to a node whose folder was recreated: the others know its key before it counts, and a silent one is named', async () => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.acceptorFailures.set(PASSIVE, 'it holds no state');
   cluster.silentHosts.add('hub1');
   cluster.onAskHost = () =>
@@ -292,6 +292,7 @@ test('vote: given back to a node whose folder was recreated: the others know its
 
 test('transport: defaults of 2007; set, warned of when one message would push all others out, and shown as it is typed', async () => {
   const cluster = new FakeCluster();
+  cluster.transport = undefined;
   const shown = async () => (await run(cluster, 'Get-TransportConfig'))[0];
   const connections = { MaxConnections: 1_000, MaxConnectionFromSingleIP: 100, TrustedAddresses: [] };
   const spam = { SpamFilterFailureAction: 'Pass', SpamFilterController: null };
@@ -303,8 +304,6 @@ test('transport: defaults of 2007; set, warned of when one message would push al
   Object.assign(times, { HonorDmarcPolicy: false, MaxReceiveSize: '50MB', MaxSendSize: '50MB' });
   const defaults = { MaxDumpsterSizePerStorageGroup: '18MB', MaxDumpsterTime: '7.00:00:00', ...times };
   assert.deepEqual(await shown(), { ...defaults, CheckSenders: true, SpamFilter: null });
-  await assert.rejects(run(cluster, 'Set-TransportConfig', { MaxDumpsterTime: '1d' }), { code: 'FormatLevelTooLow' });
-  cluster.formatLevel = 3;
   await run(cluster, 'Set-TransportConfig', { MaxDumpsterSizePerStorageGroup: '20MB' });
   assert.match(cluster.progress.join(), /one of 50MB pushes the others out\. 75MB is enough/);
   await run(cluster, 'Set-TransportConfig', { MaxDumpsterTime: '12h', CheckSenders: false });
@@ -324,7 +323,6 @@ test('transport: defaults of 2007; set, warned of when one message would push al
 
 test('connections: set for hubs and for mail programs; a list takes the place of the one before; nonsense is refused', async () => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   for (const [what, all] of [
     ['ImapSettings', 10_000],
     ['TransportConfig', 1_000],
@@ -345,7 +343,6 @@ test('connections: set for hubs and for mail programs; a list takes the place of
 
 test('transport: reports to senders: after the times that are set, in every storage group; what makes no sense is refused', async () => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.copyAnswers['sending-times'] = { delayedAfterMs: 14_400_000, expiresAfterMs: 172_800_000 };
   const [row] = await run(cluster, 'Get-TransportConfig');
   assert.deepEqual([row?.['DelayNotificationTimeout'], row?.['MessageExpirationTimeout']], ['04:00:00', '2.00:00:00']);

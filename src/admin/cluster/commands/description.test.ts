@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { portsOf } from '../../../cluster/register/configuration/description.ts';
+import { moveDomainsToRegister } from '../../domains/accepted-domains.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster } from '../../testing/fake-cluster.ts';
 
@@ -9,7 +10,6 @@ const [ALIVE, DEAD] = ['mbx01-node1', 'mbx01-node2'];
 
 function withDeadNode(acceptedDomains: readonly string[] = []) {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 5;
   cluster.acceptedDomains = ['example.test'];
   cluster.silentHosts.add(DEAD);
   cluster.answers['learn-description'] = { acceptedDomains, listsNetworks: true, faults: [] };
@@ -29,14 +29,11 @@ test('description: domains: the register begins with those of all files, and a h
   assert.deepEqual(cluster.described.acceptedDomains, ['example.test', 'example.org']);
 });
 
-test('description: the level is raised: the register gets the domains, if every host says its own', async () => {
+test('description: an upgraded cluster: the register gets the domains of the files, if every host says its own', async () => {
   for (const isWhole of [true, false]) {
-    const { cluster, run } = withDeadNode(['hub.test']);
-    const node = { incarnation: 1, lease: 1, formats: { lowest: 1, highest: 5, software: '0.2.0' } };
-    cluster.nodes = { [ALIVE]: node, [DEAD]: node };
-    cluster.formatLevel = 4;
+    const { cluster } = withDeadNode(['hub.test']);
     if (isWhole) cluster.silentHosts.clear();
-    await run('Set-ClusterVersion');
+    await moveDomainsToRegister(cluster);
     assert.deepEqual(cluster.described.acceptedDomains, isWhole ? ['example.test', 'hub.test'] : undefined);
   }
 });
@@ -55,7 +52,7 @@ test('description: a storage group: only its machines must answer, and no port o
   const place = { address: '192.0.2.2', clusterPort: 3343, roles: ['mailbox'], addresses: {} };
   cluster.places = { [ALIVE]: { ...place, copyPorts: { Second: 3399 } } };
   await assert.rejects(run('New-StorageGroup', { Identity: 'Second' }), /no answer from mbx01-node2/);
-  assert.deepEqual(cluster.asked, []);
+  assert.ok(cluster.asked.every(({ method }) => method === 'settle-organisation'));
   await run('New-StorageGroup', { Identity: 'Second', Machines: [ALIVE] });
   assert.deepEqual(portsOf(cluster.document(), ALIVE), { Second: 3345 });
   await run('Remove-StorageGroup', { Identity: 'Second' });

@@ -19,15 +19,16 @@ test('process status: each process that tells of its turns, by host; one that is
     jobTurns: { longestMs: 5, most999Ms: 2 },
     doors: frontEnds,
   };
-  const [one, two] = [`mbx01-node1 copy ${GROUP} 12 4 `, `mbx01-node2 copy ${GROUP} 12 4 `];
+  const ofNode = (node: string) => [`${node} copy ${GROUP} 12 4 `, `${node} service  9 3 `];
+  const [one, two] = [ofNode('mbx01-node1'), ofNode('mbx01-node2')];
   assert.deepEqual((await turnsOf(cluster)).toSorted(), [
     'hub1 hub  40 7 9',
     'hub1 jobs  5 2 ',
     'hub1 service  3 1 ',
-    one,
-    two,
+    ...one,
+    ...two,
   ]);
-  assert.deepEqual(await turnsOf(cluster, { Server: 'MBX01-node2' }), [two]);
+  assert.deepEqual((await turnsOf(cluster, { Server: 'MBX01-node2' })).toSorted(), two);
   cluster.silentHosts.add('mbx01-node2');
   assert.deepEqual(await turnsOf(cluster, { Server: 'mbx01-node2' }), []);
 });

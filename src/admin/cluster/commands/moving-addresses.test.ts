@@ -6,7 +6,6 @@ import { FakeCluster } from '../../testing/fake-cluster.ts';
 /** Both nodes are front ends. */
 function clusterWithFrontEnds(): FakeCluster {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   const { configuration } = cluster;
   const hosts = configuration.hosts.map((host) => ({ ...host, roles: [...host.roles, 'hub', 'access'] }));
   Object.defineProperty(cluster, 'configuration', { value: { ...configuration, hosts } });
@@ -72,9 +71,7 @@ test('moving address: what cannot be one: refused with what to write, and nothin
     Address: ['198.51.100.20'],
   });
   assert.equal(cluster.server.addresses, undefined);
-  await assert.rejects(set(new FakeCluster(), { Address: ['192.0.2.20'] }), { code: 'FormatLevelTooLow' });
   const withoutFrontEnds = new FakeCluster();
-  withoutFrontEnds.formatLevel = 3;
   await assert.rejects(set(withoutFrontEnds, { Address: ['192.0.2.20'] }), { code: 'NoDoor' });
 });
 

@@ -125,16 +125,23 @@ test('Update-StorageGroupCopy -DataHostNames: heartbeats call that network lost:
 async function order(cluster: FakeCluster, command: string, parameters: object): Promise<readonly string[]> {
   const before = cluster.asked.length;
   await execute(cluster, { command, parameters }, 'Server Administrator');
-  const asked = cluster.asked.slice(before);
+  const asked = cluster.asked.slice(before).filter(({ method }) => method !== 'learn-description');
   assert.ok(asked.every(({ method }) => method === 'change-networks'));
   return asked.map(({ to }) => to);
+}
+
+/** Its holdfast.yaml lists no networks, so a change is sent to every host instead of the register. */
+function withoutNetworkList(): FakeCluster {
+  const cluster = new FakeCluster();
+  cluster.answers['learn-description'] = { acceptedDomains: [], listsNetworks: false, faults: [] };
+  return cluster;
 }
 
 const SERVER = { Identity: 'mbx01' };
 const SECOND_CARD = { ...SERVER, TargetMachine: 'MBX01-node2', HostName: 'node2-repl', IPv4Address: '10.0.20.2' };
 
 test('Set-ClusterNetwork: a role: every host is told, the one that was asked last; a single point of failure is warned of', async () => {
-  const cluster = new FakeCluster();
+  const cluster = withoutNetworkList();
   const told = await order(cluster, 'Set-ClusterNetwork', { Identity: 'public', Role: 'public', Priority: 1 });
   assert.deepEqual(told, ['mbx01-node1', 'mbx01-node2', 'hub1']);
   assert.deepEqual(cluster.asked.at(-1)?.body, { what: 'set', network: 'Public', role: 'public', priority: 1 });
@@ -145,11 +152,9 @@ test('Set-ClusterNetwork: a role: every host is told, the one that was asked las
 });
 
 test('Set-ClusterNetwork: heartbeats: what is not given stays; what is too short or too long together: refused', async () => {
-  const cluster = new FakeCluster();
+  const cluster = withoutNetworkList();
   const set = (parameters: object): Promise<unknown> =>
     order(cluster, 'Set-ClusterNetwork', { Identity: 'Private', ...parameters });
-  await assert.rejects(set({ ToleratedHeartbeats: 12 }), { code: 'FormatLevelTooLow' });
-  cluster.formatLevel = 3;
   await set({ ToleratedHeartbeats: 12 });
   const heartbeat = { intervalMs: 250, toleratedMissed: 12 };
   const body = { what: 'set', network: 'Private', role: undefined, priority: undefined, heartbeat };
@@ -162,7 +167,7 @@ test('Set-ClusterNetwork: heartbeats: what is not given stays; what is too short
 });
 
 test('Set-ClusterNetwork: clients would have no way, nothing is said, an unknown network, a silent host: refused, and nobody is told', async () => {
-  const cluster = new FakeCluster();
+  const cluster = withoutNetworkList();
   const set = (parameters: object): Promise<unknown> => order(cluster, 'Set-ClusterNetwork', parameters);
   await assert.rejects(set({ Identity: 'Public', Role: 'private' }), {
     code: 'NetworksUnfit',
@@ -172,7 +177,7 @@ test('Set-ClusterNetwork: clients would have no way, nothing is said, an unknown
   await assert.rejects(set({ Identity: 'Mars', Priority: 1 }), { code: 'NetworkUnknown' });
   cluster.silentHosts.add('mbx01-node2');
   await assert.rejects(set({ Identity: 'Public', Priority: 1 }), { code: 'HostsSilent' });
-  assert.deepEqual(cluster.asked, []);
+  assert.ok(cluster.asked.every(({ method }) => method === 'learn-description'));
 });
 
 test('Enable-ContinuousReplicationHostName: an address in a subnet of its own: the node is told first, a private network is made', async () => {

@@ -15,7 +15,7 @@ export const newClusteredMailboxServer = declareCommand({
   name: 'New-ClusteredMailboxServer',
   synopsis: 'Creates an additional clustered mailbox server.',
   description:
-    'Creates a clustered mailbox server and its first storage group on machines of this cluster, without downtime. Servers can be active on different machines, and each is moved, stopped and started separately. Users keep connecting to the same hosts and addresses. Its machines must be reachable; below format level 5, all hosts must be. If the command is interrupted, run it again.',
+    'Creates a clustered mailbox server and its first storage group on machines of this cluster, without downtime. Servers can be active on different machines, and each is moved, stopped and started separately. Users keep connecting to the same hosts and addresses. Its machines must be reachable. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
       Identity: nameOfHost('Its name, unique among servers and hosts.'),
@@ -48,7 +48,7 @@ export const newClusteredMailboxServer = declareCommand({
       throw serverRefused(server, 'create', `the limit of ${MAX_CLUSTERED_MAILBOX_SERVERS} is reached`);
     const nodes = context.configuration.hosts.filter(({ roles }) => roles.includes('mailbox')).map((host) => host.name);
     const redundantMachines = wanted === undefined ? nodes : machinesNamed(context, wanted);
-    const shared = sharedStorageOf(document, storageGroup, storage);
+    const shared = sharedStorageOf(storageGroup, storage);
     const group = { name: storageGroup, copies: redundantMachines, mode: 'sync', shared } as const;
     await makeStorageGroup(context, group, [
       (each) => addServer(each, { name: server, storageGroups: [storageGroup], redundantMachines }),

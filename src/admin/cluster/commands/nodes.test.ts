@@ -40,10 +40,8 @@ test('add node: two nodes and a share: every host is told, its vote takes the pl
   const { version } = await cluster.register();
   await run(cluster, 'Add-ClusterNode', ADDRESS);
   const order = { entry: ENTRY, addresses: { Private: '10.0.0.3', Public: '192.0.2.13' }, witness: undefined, version };
-  assert.deepEqual(
-    cluster.asked,
-    [FIRST, SECOND, 'hub1'].map((to) => ({ to, method: 'add-host', body: order })),
-  );
+  const toAll = (method: string, body: object) => [FIRST, SECOND, 'hub1'].map((to) => ({ to, method, body }));
+  assert.deepEqual(cluster.asked, [...toAll('add-host', order), ...toAll('learn-hosts', {})]);
   assert.deepEqual(votes(cluster), [FIRST, SECOND, THIRD]);
   assert.deepEqual(cluster.server.redundantMachines, [FIRST, SECOND, THIRD]);
   await run(cluster, 'Add-ClusterNode', ADDRESS);
@@ -55,24 +53,21 @@ test('add node: a host is silent: it is said, and the register holds where the n
   cluster.silentHosts.add('hub1');
   await run(cluster, 'Add-ClusterNode', ADDRESS);
   assert.deepEqual(
-    cluster.asked.map(({ to }) => to),
+    cluster.asked.filter(({ method }) => method === 'add-host').map(({ to }) => to),
     [FIRST, SECOND],
   );
   assert.ok(cluster.progress.includes('hub1 will read the change from the register'));
   const { name: _name, ...place } = ENTRY;
   assert.deepEqual(cluster.places, {
-    [THIRD]: { ...place, addresses: { Private: '10.0.0.3', Public: '192.0.2.13' } },
+    [THIRD]: { ...place, addresses: { Private: '10.0.0.3', Public: '192.0.2.13' }, key: `key of ${THIRD}` },
   });
   await run(cluster, 'Remove-ClusterNode');
   assert.equal(cluster.places, undefined);
 });
 
-test('add node: from format level 2 on it is known by its certificate, also when it is another one the next time', async () => {
+test('add node: it is known by its certificate, also when it is another one the next time', async () => {
   const cluster = new FakeCluster();
   const keyNow = (): unknown => cluster.places?.[THIRD]?.key;
-  await run(cluster, 'Add-ClusterNode', ADDRESS);
-  assert.equal(keyNow(), undefined, 'hosts of the first release could not read it');
-  cluster.formatLevel = 2;
   await run(cluster, 'Add-ClusterNode', ADDRESS);
   assert.equal(keyNow(), `key of ${THIRD}`);
   cluster.keyShownBy = async () => 'another';
@@ -82,7 +77,6 @@ test('add node: from format level 2 on it is known by its certificate, also when
 
 test('add node: a host that is no node, its folder recreated: it is known by the certificate that it shows now, and votes no more than before', async () => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.keys = { hub1: 'lost with its folder' };
   await run(cluster, 'Add-ClusterNode', { Identity: 'hub1', Address: '192.0.2.3' });
   assert.equal(cluster.places?.['hub1']?.key, 'key of hub1');
@@ -115,16 +109,13 @@ test('evict: a hub: only while another one is there, and nothing waits in its qu
   assert.deepEqual([cluster.evicted, votes(cluster)], [['hub1'], [FIRST, SECOND, 'witness']]);
 });
 
-test('evict: a witness whose vote is lost: it goes without a successor, from format level 8 on', async () => {
+test('evict: a witness whose vote is lost: it goes without a successor', async () => {
   const cluster = new FakeCluster();
   cluster.networks = { ...cluster.networks, hosts: [...cluster.networks.hosts, { name: 'witness1', isNode: false }] };
   cluster.witness = { host: 'witness1' };
   cluster.acceptorPlaces = [...cluster.acceptorPlaces.slice(0, 2), { kind: 'process', name: 'witness1' }];
   cluster.acceptorFailures.set('witness1', 'it does not answer');
   const evict = () => run(cluster, 'Remove-ClusterNode', { Identity: 'witness1' });
-  cluster.formatLevel = 7;
-  await assert.rejects(evict(), /run Set-ClusterVersion\. Or name another witness/);
-  cluster.formatLevel = 8;
   await evict();
   await evict();
   assert.deepEqual([cluster.evicted, votes(cluster)], [['witness1'], [FIRST, SECOND]]);

@@ -4,14 +4,11 @@
  * void from then on, so it can only be added again with an empty folder.
  */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { isOn } from '../../../cluster/copy-name.ts';
 import { setLocation } from '../../../cluster/placement/placement-changes.ts';
 import { keepCopies } from '../../../cluster/placement/wanted-copies.ts';
 import { evictNode, removeCopy, removeMachine } from '../../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
-import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { votesOfNodes, type Witness } from '../../../cluster/votes/acceptor-places.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
 import {
@@ -70,7 +67,7 @@ export const removeClusterNode = declareCommand({
     const serving = mustBeDispensable(facts, host);
     const next = withoutHost(await nextWitness(context, parameters, acceptors), host);
     const before = await context.register();
-    const places = votesWithout(host, acceptors, next, before);
+    const places = votesWithout(host, acceptors, next);
     await changeAll(context, (document) => [
       ...Object.entries(document.storageGroups).flatMap(([group, { copies }]) =>
         copies
@@ -99,20 +96,13 @@ export const removeClusterNode = declareCommand({
 
 /**
  * A witness whose vote no longer counts may be removed without a successor: the nodes already decide alone, and its
- * reinstalled machine can join only when the name is free. Problem('QuorumInvalid' | 'FormatLevelTooLow')
+ * reinstalled machine can join only when the name is free. Problem('QuorumInvalid')
  */
-function votesWithout(
-  host: string,
-  acceptors: readonly AcceptorReport[],
-  next: NextWitness,
-  document: RegisterDocument,
-) {
+function votesWithout(host: string, acceptors: readonly AcceptorReport[], next: NextWitness) {
   const nodes = nodesOf(acceptors);
   const isNeeded = nodes.includes(host) || acceptors.some((vote) => vote.name === host && vote.failure === null);
   if (isNeeded || next.witness !== undefined || nodes.length === 0 || nodes.length % 2 === 1)
     return nextPlaces(acceptors, (all) => all.filter((node) => node !== host), next);
-  const instead = 'Or name another witness with -WitnessShare or -WitnessHost.';
-  mustWriteLevel(document, neededLevel.forcedQuorum, `Cannot evict ${host} and continue without a witness`, instead);
   return votesOfNodes(nodes);
 }
 

@@ -15,7 +15,7 @@ export const restoreClusterVote = declareCommand({
   name: 'Restore-ClusterVote',
   synopsis: 'Restores the quorum vote of a node, witness or etcd that lost its state.',
   description:
-    "For an acceptor that responds but has no state: a node or witness whose disk was replaced, or a witness share that was emptied. Below format level 8, also for one that was reverted to a snapshot; from level 8 on, that heals automatically. A majority must be reachable, and this host (or the share's directory) must be available. Refused if the vote counts. If the command is interrupted after the decision, the hosts complete it automatically. There is no downtime. To move the vote elsewhere, use Set-ClusterQuorum. For an etcd that is empty or was restored from a snapshot, it writes the newest register that any node has kept; every node must respond.",
+    "For an acceptor that responds but has no state: a node or witness whose disk was replaced, or a witness share that was emptied. One that was reverted to a snapshot heals automatically. A majority must be reachable, and this host (or the share's directory) must be available. Refused if the vote counts. If the command is interrupted after the decision, the hosts complete it automatically. There is no downtime. To move the vote elsewhere, use Set-ClusterQuorum. For an etcd that is empty or was restored from a snapshot, it writes the newest register that any node has kept; every node must respond.",
   parameters: () =>
     z.strictObject({
       Identity: name(

@@ -20,7 +20,7 @@ test('servers: a second one is made with its storage group, and goes when that h
   assert.deepEqual(cluster.otherServers['mbx02']?.storageGroups, [SECOND]);
   assert.deepEqual(cluster.others[SECOND]?.copies, Machines);
   assert.equal(cluster.others[SECOND]?.active, 'mbx01-node2');
-  assert.deepEqual(cluster.asked.at(-1)?.body, { from: GROUP, to: SECOND }, 'its people send as the others do');
+  assert.equal(cluster.asked.at(-1)?.method, 'settle-organisation', 'its people send as the others do');
   assert.equal((await run(cluster, 'Get-ClusteredMailboxServerStatus')).length, 2);
   await assert.rejects(run(cluster, 'New-StorageGroup', { Identity: 'Third' }), { message: /Choose one with -Server/ });
 
@@ -49,7 +49,7 @@ test('servers: a name that a server or a host has, or a storage group that is th
   await assert.rejects(make('mbx 02'), { code: 'ParameterInvalid' });
   await assert.rejects(make('mbx02', GROUP.toUpperCase()), { code: 'StorageGroupRefused' });
   await assert.rejects(make('mbx02', '../x'), { code: 'ParameterInvalid' });
-  assert.deepEqual(cluster.asked, []);
+  assert.ok(cluster.asked.every(({ method }) => method === 'settle-organisation'));
 });
 
 test('addresses: in two storage groups: one that the other has, or may have, is refused for a mailbox, a group and an alias', async () => {
@@ -59,10 +59,10 @@ test('addresses: in two storage groups: one that the other has, or may have, is 
   const ask = cluster.answerCopy.bind(cluster);
   let state: 'there' | 'silent' = 'there';
   cluster.answerCopy = async (group, method, body) => {
-    if (group !== SECOND || method !== 'credential')
+    if (group !== SECOND || method !== 'claim-addresses')
       return group === SECOND && method === 'list-mailboxes' ? [] : ask(group, method, body);
     if (state === 'silent') throw new Problem('NotActive', 'Cannot ask: nobody serves it', { temporary: true });
-    return { found: { mailboxId: 1, address: '', phc: null } };
+    return [{ address: 'bo@example.test', state: 'taken' }];
   };
   const StorageGroup = GROUP;
   const commands = [

@@ -1,6 +1,5 @@
 /** Set-ClusterNetwork: changes a network's role, priority and heartbeats while the cluster runs. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import {
   MAX_HEARTBEAT_INTERVAL_MS,
@@ -10,7 +9,6 @@ import {
   MIN_TOLERATED_HEARTBEATS,
 } from '../../../cluster/limits.ts';
 import type { HeartbeatSettings } from '../../../cluster/networks/cluster-network.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import { networkCalled } from '../../network-facts.ts';
 import { name } from '../../parameters/schemas.ts';
@@ -24,7 +22,7 @@ export const setClusterNetwork = declareCommand({
   name: 'Set-ClusterNetwork',
   synopsis: 'Changes the role, the priority or the heartbeats of a network.',
   description:
-    'Every host writes the change to its holdfast.yaml (keeping comments) and applies it immediately: affected connections reconnect over their new network. If another network has that priority, the two are swapped. The change is refused if it would cut off nodes or clients, and prints a warning if everything would depend on one network. A host that is down applies it when it returns; below format level 5, all hosts must be reachable. Heartbeats only detect network failures and never trigger a failover: for that, see Set-Cluster.',
+    'Every host writes the change to its holdfast.yaml (keeping comments) and applies it immediately: affected connections reconnect over their new network. If another network has that priority, the two are swapped. The change is refused if it would cut off nodes or clients, and prints a warning if everything would depend on one network. A host that is down applies it when it returns. Heartbeats only detect network failures and never trigger a failover: for that, see Set-Cluster.',
   parameters: () =>
     z.strictObject({
       Identity: name('The network.'),
@@ -77,9 +75,6 @@ export const setClusterNetwork = declareCommand({
     }
     const { name: network, heartbeat: before } = networkCalled(context.networks, identity);
     const heartbeat = heartbeatOf(network, before, settings);
-    if (heartbeat !== undefined) {
-      mustWriteLevel(await context.register(), neededLevel.takeoverTime, `Cannot change the heartbeats of ${network}`);
-    }
     const change = { what: 'set', network, role, priority } as const;
     const isKnown = await setNetwork(context, heartbeat === undefined ? change : { ...change, heartbeat });
     if (isKnown) context.reportProgress(`every host has the new settings of ${network}`);

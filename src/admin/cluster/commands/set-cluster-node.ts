@@ -1,7 +1,6 @@
 /** Set-ClusterNode: sets a node's site and rack, so that copies are placed apart. */
 
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { sharedBy } from '../../../cluster/placement/measures.ts';
 import {
   LOCATION_NAME,
@@ -10,7 +9,6 @@ import {
   setLocation,
 } from '../../../cluster/placement/placement-changes.ts';
 import { countedCopies } from '../../../cluster/placement/wanted-copies.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { storageGroupsOf } from '../../objects.ts';
@@ -36,9 +34,8 @@ export const setClusterNode = declareCommand({
   examples: [{ line: 'Set-ClusterNode mbx01-node2 -Site Berlin -Rack A2', what: 'Records where the node is.' }],
   handler: async (context, { Identity: identity, Site: site, Rack: rack }) => {
     const [host = ''] = machinesNamed(context, [identity]);
-    const cannot = `Cannot set the location of ${host}`;
-    if (site === undefined && rack === undefined) throw nothingGiven(cannot, 'Give -Site or -Rack');
-    mustWriteLevel(await context.register(), neededLevel.placement, cannot);
+    if (site === undefined && rack === undefined)
+      throw nothingGiven(`Cannot set the location of ${host}`, 'Give -Site or -Rack');
     const given = (text: string | undefined) => (text?.toLowerCase() === NO_LOCATION ? null : text);
     await context.changeRegister((document) => setLocation(document, host, { site: given(site), rack: given(rack) }));
     await warnOfOneRack(context, host);

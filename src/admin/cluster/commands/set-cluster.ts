@@ -5,11 +5,9 @@
 
 import { z } from 'zod';
 import { present } from '../../../base/assert.ts';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import { CLUSTER } from '../../../cluster/addresses/address-owners.ts';
 import { setTakeoverTime, slowToObey } from '../../../cluster/register/failover/takeover-times.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { printSeconds } from '../../parameters/quantities.ts';
@@ -61,7 +59,6 @@ export const setCluster = declareCommand({
         'Cannot change the cluster: give -TakeoverTime, -WitnessLog, -Address or -AddressCommand.',
       );
     }
-    mustWriteLevel(await context.register(), neededLevel.takeoverTime, 'Cannot change the takeover time');
     const takeoverMs = present(parseTakeoverTime(text), 'The schema has read it');
     await context.changeRegister((current) => setTakeoverTime(current, takeoverMs));
     await watchHosts(context, takeoverMs);

@@ -1,8 +1,6 @@
 /** Enable-AcmeCertificate: certificates of a public authority for every front end, renewed automatically. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import { flag, lineOfText, mailAddress } from '../../parameters/schemas.ts';
 import { acmeColumns, acmeHost, acmeRow } from '../acme-certificates.ts';
@@ -34,8 +32,6 @@ export const enableAcmeCertificate = declareCommand({
   handler: async (context, given) => {
     const document = await context.register();
     const { acme, fqdn } = namedInternetOf(document, 'Cannot get certificates');
-    if (given.NewAccount)
-      mustWriteLevel(document, neededLevel.credentialReplacement, 'Cannot replace the ACME account');
     const directory = given.Directory ?? acme?.directory ?? LETS_ENCRYPT;
     const acceptsTerms = given.AcceptTerms || directory === acme?.directory;
     const order = {

@@ -18,7 +18,7 @@ interface GivenKey {
 }
 
 function lastKey(cluster: FakeCluster): GivenKey {
-  const body = cluster.asked.at(-1)?.body as { key: GivenKey } | undefined;
+  const body = cluster.lastCopyRequest() as { key: GivenKey } | undefined;
   assert.ok(body);
   return body.key;
 }
@@ -74,7 +74,7 @@ test('dkim keys: rotation: which one signs follows DNS, and can be told', async 
     signing: 'Never',
   });
   await run(cluster, 'Remove-DkimKey', { Domain: 'example.test', Selector: 'old' });
-  assert.deepEqual(cluster.asked.at(-1)?.body, { domain: 'example.test', selector: 'old', key: null });
+  assert.deepEqual(cluster.lastCopyRequest(), { domain: 'example.test', selector: 'old', key: null });
 });
 
 test('dkim keys: what cannot be: refused by name, with what is there', async () => {

@@ -7,7 +7,7 @@ import { resultSize } from '../../parameters/schemas.ts';
 import { senderOrDomain } from '../../parameters/search-parameters.ts';
 import { askFirst } from '../../truncated-list.ts';
 import { messageIdentity, queueIdentity } from '../mailflow-parameters.ts';
-import { bySender, listMessages, messageColumns, messageNotFound, messageRow } from '../outgoing-mail.ts';
+import { listMessages, messageColumns, messageNotFound, messageRow } from '../outgoing-mail.ts';
 
 export const getMessage = declareCommand({
   name: 'Get-Message',
@@ -29,7 +29,7 @@ export const getMessage = declareCommand({
     { line: 'Get-Message -Queue example.org -Format List', what: 'Shows the details of the mail for one domain.' },
   ],
   handler: async (context, { Identity: messageId = null, Queue: domain = null, Sender: sender, ResultSize: limit }) => {
-    const selection = { messageId, domain, ...(await bySender(context, sender)) };
+    const selection = { messageId, domain, ...(sender !== undefined && { from: sender }) };
     const ask = (count: number) => listMessages(context, selection, count);
     const messages = await askFirst(context, ask, { what: 'messages', limit });
     if (messageId !== null && messages.length === 0) throw messageNotFound(messageId);

@@ -5,7 +5,7 @@ import { canonicalDomain } from '../../../mail/address.ts';
 import { dkimAlgorithms } from '../../../mail/transit/outgoing/dkim-key.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
-import { addKey, keyColumns, keyRows, listKeys, makeKeyPair } from '../dkim-keys.ts';
+import { changeKey, keyColumns, keyRows, listKeys, makeKeyPair } from '../dkim-keys.ts';
 import { keyDomain, keySelector } from '../mailflow-parameters.ts';
 
 export const newDkimKey = declareCommand({
@@ -43,8 +43,8 @@ export const newDkimKey = declareCommand({
       );
     const key = { domain, selector: name, algorithm, signing: 'Auto', createdMs: Date.now() } as const;
     const { publicKey, privateKey } = await makeKeyPair(algorithm);
-    await addKey(context, { ...key, publicKey, privateKey });
     const made = { ...key, publicKey };
+    await changeKey(context, made, { ...made, privateKey });
     return keyRows([made], new Map([[made, false]]));
   },
 });

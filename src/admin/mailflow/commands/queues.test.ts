@@ -4,13 +4,8 @@ import { Problem } from '../../../base/problem.ts';
 import type { Row } from '../../command.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster } from '../../testing/fake-cluster.ts';
+import { emptyQueue, noTraffic } from '../../testing/fake-responses.ts';
 
-const NO_TRAFFIC = {
-  sessions: 0,
-  logins: { right: 0, wrong: 0, unavailable: 0 },
-  messages: { accepted: 0, deferred: 0, refused: 0, unanswered: 0 },
-  replyTimes: { upTo: [], sumSeconds: 0 },
-};
 const ID = '0123456789abcdef0123456789abcdef';
 
 async function run(
@@ -70,8 +65,10 @@ test('queues: Export-Message: written by the host that serves, or by the one tha
 
 test('queues: Get-Queue: mail for people here that no copy takes: by hub, also while no copy can be asked', async () => {
   const cluster = new FakeCluster();
-  const queues = [{ storageGroup: 'First Storage Group', messages: 5, bytes: 9_000, exposedMessages: 2 }];
-  const traffic = { ...NO_TRAFFIC, queues };
+  const queues = [
+    { ...emptyQueue, storageGroup: 'First Storage Group', messages: 5, bytes: 9_000, exposedMessages: 2 },
+  ];
+  const traffic = { ...noTraffic, queues };
   cluster.conditions['hub1'] = { doors: [{ role: 'hub', faults: [], lost: [], traffic }] };
   cluster.copyAnswers['outgoing-queues'] = [
     { domain: 'a.test', messages: 2, isHeld: false, nextAttemptMs: null, lastReply: '' },
@@ -93,7 +90,7 @@ test('queues: tried now, held, resumed, taken away: the active copy is told; wha
   cluster.copyAnswers['change-outgoing'] = { changed: 1 };
   const told = async (command: string, parameters: Record<string, unknown>) => {
     await run(cluster, command, parameters);
-    return cluster.asked.at(-1)?.body;
+    return cluster.lastCopyRequest();
   };
   assert.deepEqual(await told('Retry-Queue', {}), { domain: null, messageId: null, action: 'retry' });
   assert.deepEqual(await told('Suspend-Queue', { Identity: 'a.test' }), { domain: 'a.test', isHeld: true });

@@ -4,7 +4,7 @@ import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { senderOrDomain } from '../../parameters/search-parameters.ts';
 import { messageIdentity } from '../mailflow-parameters.ts';
-import { bySender, changeMessages } from '../outgoing-mail.ts';
+import { changeMessages } from '../outgoing-mail.ts';
 
 export const removeMessage = declareCommand({
   name: 'Remove-Message',
@@ -34,7 +34,7 @@ export const removeMessage = declareCommand({
   ],
   handler: async (context, { Identity: messageId, Sender: sender, WithNDR: isReturned }) => {
     mustSelect(messageId ?? sender);
-    const selection = { domain: null, messageId: messageId ?? null, ...(await bySender(context, sender)) };
+    const selection = { domain: null, messageId: messageId ?? null, ...(sender !== undefined && { from: sender }) };
     const removed = await changeMessages(context, selection, isReturned ? 'return' : 'remove');
     return sender === undefined ? [] : [{ Removed: removed }];
   },

@@ -29,7 +29,7 @@ function clusterWith(...connectors: object[]): FakeCluster {
 }
 
 function lastConnector(cluster: FakeCluster): Record<string, unknown> | undefined {
-  return (cluster.asked.at(-1)?.body as { connector: Record<string, unknown> } | undefined)?.connector;
+  return (cluster.lastCopyRequest() as { connector: Record<string, unknown> } | undefined)?.connector;
 }
 
 test('send connectors: New-SendConnector: as typed, and as in Exchange; the password goes in and does not come out', async () => {
@@ -94,28 +94,26 @@ test('send connectors: what cannot be: refused with what to write, and no passwo
   );
   await assert.rejects(run(cluster, 'Remove-SendConnector', { Identity: 'x' }), { code: 'ConnectorNotFound' });
   await run(cluster, 'Remove-SendConnector', { Identity: 'Out' });
-  assert.deepEqual(cluster.asked.at(-1)?.body, { name: 'out', connector: null });
+  assert.deepEqual(cluster.lastCopyRequest(), { name: 'out', connector: null });
 });
 
 const ENDPOINT = 'https://login.microsoftonline.com/tenant/oauth2/v2.0/token';
 const OAUTH = { OAuthTokenEndpoint: ENDPOINT, OAuthClientId: 'app', OAuthClientSecret: 's3cret' };
 const oauth = { tokenEndpoint: ENDPOINT, clientId: 'app', scope: 'https://outlook.office365.com/.default' };
 
-async function changed(before: object, given: Record<string, unknown>, formatLevel = 8) {
-  const cluster = Object.assign(clusterWith(before), { formatLevel });
-  cluster.copyAnswers['settings-version'] = { version: 0, stamp: '' };
+async function changed(before: object, given: Record<string, unknown>) {
+  const cluster = clusterWith(before);
   await run(cluster, 'Set-SendConnector', { Identity: 'out', ...given });
   const bodies = cluster.asked.map(({ body }) => body as { connector?: object } | undefined);
   return bodies.find((body) => body?.connector !== undefined)?.connector;
 }
 
-test('send connectors: a limit, an IP version and OAuth need level 8, and their defaults are not stored', async () => {
+test('send connectors: a limit, an IP version and OAuth: their defaults are not stored', async () => {
   const options = { MaxOutboundConnections: 3, IPVersion: 'IPv4' };
   const limited = { ...OUT, maxConnections: 3, ipVersion: 4 };
   assert.deepEqual(await changed(OUT, options), limited);
   assert.deepEqual(await changed(limited, { Enabled: true }), limited);
-  assert.deepEqual(await changed(limited, { MaxOutboundConnections: 20, IPVersion: 'Any' }, 7), OUT);
-  for (const given of [options, OAUTH]) await assert.rejects(changed(OUT, given, 7), { code: 'FormatLevelTooLow' });
+  assert.deepEqual(await changed(limited, { MaxOutboundConnections: 20, IPVersion: 'Any' }), OUT);
   await assert.rejects(changed(limited, { SmartHosts: ['[::1]'] }), /address of the other version/);
 });
 

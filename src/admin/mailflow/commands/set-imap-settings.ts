@@ -1,8 +1,6 @@
 /** Set-ImapSettings: changes the IMAP settings of all access hosts. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { setImap } from '../../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { imapSettings } from '../../../settings/imap-settings.ts';
 import type { ValuesOf } from '../../../settings/setting.ts';
 import { declareCommand } from '../../command.ts';
@@ -35,7 +33,6 @@ export const setImapSettings = declareCommand({
     const settings = givenSettings(imapSettings, parameters);
     if (Object.keys(settings).length === 0) throw nothingGiven(cannot, 'See Get-Help Set-ImapSettings');
     const before = await context.register();
-    mustWriteLevel(before, neededLevel.frontEndSettings, cannot);
     const allowed = allowedSettings(before, imapSettings, settings, cannot) as Partial<ValuesOf<typeof imapSettings>>;
     await context.changeRegister((document) => setImap(document, allowed));
     await untilSettingsApplied(context);

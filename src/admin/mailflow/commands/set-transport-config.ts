@@ -1,9 +1,7 @@
 /** Set-TransportConfig: changes the settings of all hubs. */
 
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { setTransport } from '../../../cluster/register/configuration/configuration-changes.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { Settings, ValuesOf } from '../../../settings/setting.ts';
 import {
   hubSettings,
@@ -81,7 +79,6 @@ export const setTransportConfig = declareCommand({
       SpamFilterPassword: secret,
     } = parameters;
     const sealed = await sealedSpamPassword(context, { controller: hub.spamController, secret }, cannot);
-    mustWriteLevel(before, neededLevel.frontEndSettings, cannot);
     if (delay !== undefined || expiration !== undefined) await setSendingTimes(context, { delay, expiration });
     const { maxDumpsterBytes = ADVISED_BYTES } = hub;
     if (maxDumpsterBytes < ADVISED_BYTES) {

@@ -3,13 +3,7 @@ import { test } from 'node:test';
 import { DAY_MS } from '../../../base/units.ts';
 import { execute, registry } from '../../registry.ts';
 import { certificate, FakeCluster, GROUP, NOW_MS } from '../../testing/fake-cluster.ts';
-
-const noTraffic = {
-  sessions: 0,
-  logins: { right: 0, wrong: 0, unavailable: 0 },
-  messages: { accepted: 0, deferred: 0, refused: 0, unanswered: 0 },
-  replyTimes: { upTo: [], sumSeconds: 0 },
-};
+import { emptyQueue, noTraffic } from '../../testing/fake-responses.ts';
 
 async function run(cluster: FakeCluster, command: string, parameters: Record<string, unknown> = {}) {
   return (await execute(cluster, { command, parameters }, 'View-Only Administrator')).rows;
@@ -73,7 +67,7 @@ test('health: certificates that end within 30 days, and a full disk below a queu
 test('health: mail that waits on one disk alone, and a hub that is the only one: each hub says so', async () => {
   const cluster = new FakeCluster();
   const hub = (exposedMessages: number, reached: number, known = 2) => {
-    const queue = { storageGroup: GROUP, messages: 9, bytes: 9_000, exposedMessages };
+    const queue = { ...emptyQueue, storageGroup: GROUP, messages: 9, bytes: 9_000, exposedMessages };
     const traffic = { ...noTraffic, queues: [queue], otherHubs: { known, reached } };
     cluster.conditions['hub1'] = { doors: [{ role: 'hub', faults: [], lost: [], traffic }] };
   };
@@ -93,7 +87,7 @@ test('health: mail that waits on one disk alone, and a hub that is the only one:
 
 test('health: delivered mail that is in one dumpster alone: its hub says how much, although it reaches another one', async () => {
   const cluster = new FakeCluster();
-  const queue = { storageGroup: GROUP, messages: 0, bytes: 0, exposedMessages: 0, exposedDumpsterMessages: 4 };
+  const queue = { ...emptyQueue, storageGroup: GROUP, exposedDumpsterMessages: 4 };
   const traffic = { ...noTraffic, queues: [queue], otherHubs: { known: 1, reached: 1 } };
   cluster.conditions['hub1'] = { doors: [{ role: 'hub', faults: [], lost: [], traffic }] };
   const alone = 'delivered mail is in the transport dumpster of this hub alone (messages: 4)';

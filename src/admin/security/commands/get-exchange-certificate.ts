@@ -10,7 +10,7 @@ export const getExchangeCertificate = declareCommand({
   name: 'Get-ExchangeCertificate',
   synopsis: "Shows the hosts' TLS certificates and when they expire.",
   description:
-    'One row for each certificate on a host: the one presented to other hosts, and the one presented to mail clients and browsers. Hosts that are unreachable or run an earlier version are not shown.',
+    'One row for each certificate on a host: the one presented to other hosts, and the one presented to mail clients and browsers. Hosts that are unreachable are not shown.',
   parameters: () => z.strictObject({ Server: name('Only those of this host.').optional() }),
   positional: ['Server'],
   permission: 'View-Only Administrator',

@@ -5,13 +5,11 @@
 
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import { MINUTE_MS } from '../../../base/units.ts';
 import { refuseDuringReplacement } from '../../../cluster/credentials/replacement.ts';
 import { addJoinRecord, MAX_JOIN_RECORDS } from '../../../cluster/join/join-records.ts';
 import { JOIN_SECRET_BYTES, printJoinToken } from '../../../cluster/join/join-token.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext, ConfiguredHost } from '../../context.ts';
 import { sameName } from '../../objects.ts';
@@ -58,7 +56,7 @@ export const newClusterToken = declareCommand({
   ],
   handler: async (context, { Identity: identity, ExpiresAfter: lifetime, AuthorityKey: given, ...wish }) => {
     refuseDuringReplacement(await context.register(), CANNOT);
-    const kind = await kindOf(context, wish);
+    const kind = kindOf(wish);
     if (identity !== undefined) refuseKnown(context, identity);
     const { certificate, key } = authorityFor(context, given, CANNOT);
     const secret = randomBytes(JOIN_SECRET_BYTES);
@@ -78,12 +76,11 @@ export const newClusterToken = declareCommand({
   },
 });
 
-/** Problem('ParameterInvalid' | 'FormatLevelTooLow') */
-async function kindOf(context: AdminContext, wish: { Witness: boolean; WithCopies: boolean }) {
+/** Problem('ParameterInvalid') */
+function kindOf(wish: { Witness: boolean; WithCopies: boolean }) {
   if (!wish.Witness && !wish.WithCopies) return undefined;
   if (wish.Witness && wish.WithCopies)
     throw new Problem('ParameterInvalid', 'Cannot create a token: a witness has no copies. Omit -WithCopies.');
-  mustWriteLevel(await context.register(), neededLevel.joinKinds, 'Cannot create a token with -Witness or -WithCopies');
   return wish.Witness ? ('witness' as const) : ('with-copies' as const);
 }
 

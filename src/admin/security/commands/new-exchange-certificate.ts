@@ -3,11 +3,9 @@
  * separate from Update-ClusterCredentials, because clients must trust the new authority first.
  */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { isFrontEnd } from '../../../cluster/addresses/front-end-state.ts';
 import { refuseDuringReplacement } from '../../../cluster/credentials/replacement.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import { untilSettingsApplied } from '../../until-applied.ts';
 import { authorityFor, authorityKeyParameter } from '../authority-key.ts';
@@ -27,7 +25,6 @@ export const newExchangeCertificate = declareCommand({
   examples: [{ line: 'New-ExchangeCertificate', what: 'Replaces them, for example after Update-ClusterCredentials.' }],
   handler: async (context, { AuthorityKey: given }) => {
     const document = await context.register();
-    mustWriteLevel(document, neededLevel.credentialReplacement, CANNOT);
     refuseDuringReplacement(document, CANNOT);
     const authority = authorityFor(context, given, CANNOT);
     const shown = shownToClients(await context.hostConditions());

@@ -3,12 +3,10 @@
  * credentials (tools/shell/update-credentials.ts), and the host's service installs them (service/credentials).
  */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { decodeBody } from '../../../base/wire/method.ts';
 import { REPLACEMENT_COMMAND } from '../../../cluster/credentials/replacement.ts';
 import { keyOfHost } from '../../../cluster/register/configuration/host-keys.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -44,7 +42,6 @@ export const updateClusterCredentials = declareCommand({
   ],
   handler: async (context, { StolenHost: stolen, NewCredentials: given }) => {
     const document = await context.register();
-    mustWriteLevel(document, neededLevel.credentialReplacement, CANNOT);
     if (stolen !== undefined) mustBeEvicted(context, document, stolen);
     if (given === undefined) {
       const state = 'only the shell can store the new ones';
@@ -78,19 +75,17 @@ function mustBeEvicted({ configuration }: AdminContext, { evicted = [] }: Regist
   throw new Problem('HostNotEvicted', `${CANNOT}: no host called ${stolen} was evicted from this cluster. ${next}.`);
 }
 
-/** Problem('HostStillMember' | 'FormatLevelNotRead' | 'HostKeyUnknown') */
+/** Problem('HostStillMember' | 'HostKeyUnknown') */
 async function mustBeReady(
   context: AdminContext,
   document: RegisterDocument,
   stolen: string | undefined,
 ): Promise<void> {
-  for (const { host, reachable, highestLevel = 0 } of await context.hostReports()) {
+  for (const { host, reachable } of await context.hostReports()) {
     if (!reachable && stolen === undefined) {
       const next = `If it was stolen, evict it first with Remove-ClusterNode ${host}. Otherwise start it, or name the evicted host`;
       throw new Problem('HostStillMember', `${CANNOT}: ${host} does not answer, and is still a member. ${next}.`);
     }
-    if (reachable && highestLevel < neededLevel.credentialReplacement)
-      throw new Problem('FormatLevelNotRead', `${CANNOT}: ${host} runs an earlier version. Upgrade Holdfast there.`);
     // Without a pinned key, the thief of the old authority could answer in its name.
     if (keyOfHost(document, host) === undefined)
       throw temporaryProblem(

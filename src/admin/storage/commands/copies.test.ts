@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Problem } from '../../../base/problem.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
 
@@ -101,7 +100,6 @@ const SECOND = 'mbx01-node1:local';
 
 function withPlace(): FakeCluster {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { folder: '/disk2/first', port: 3345, isSameDisk: false };
   return cluster;
 }
@@ -147,7 +145,7 @@ test('second copy: a host is away: it learns the port from the register', async 
   assert.deepEqual(cluster.group.traits, { [SECOND]: { folder: '/disk2/first' } });
 });
 
-test('second copy, standby copy: an older level, two folders, no place, a lag beyond its range: refused', async () => {
+test('second copy, standby copy: two folders, no place, a lag beyond its range: refused', async () => {
   const cluster = withPlace();
   const refused = (parameters: Record<string, unknown>, expected: object): Promise<void> =>
     assert.rejects(run(cluster, 'Enable-StorageGroupCopy', parameters), expected);
@@ -161,14 +159,11 @@ test('second copy, standby copy: an older level, two folders, no place, a lag be
     { code: 'CopyRefused', message: /it has one.*another host/ },
   );
   await refused({ CopyLogFolderPath: '/a', ...here }, { code: 'CopyRefused', message: /a host of its own/ });
-  cluster.formatLevel = 2;
-  await refused({ CopyLogFolderPath: '/a' }, { code: 'FormatLevelTooLow', message: /Set-ClusterVersion/ });
   assert.deepEqual(cluster.group.copies, ['mbx01-node1', 'mbx01-node2']);
 });
 
 test('standby copy: made with its lags, changed while it runs, never told to lead by itself', async () => {
   const cluster = withThirdNode();
-  cluster.formatLevel = 3;
   await run(cluster, 'Enable-StorageGroupCopy', { StandbyMachine: THIRD, ReplayLagTime: '1.00:00:00' });
   const lag = { replayLagMs: 86_400_000, truncationLagMs: 0 };
   assert.deepEqual(cluster.group.traits, { [THIRD]: { standby: lag } });
@@ -241,22 +236,17 @@ test('restore copy: -RestorePoint: a standby copy of what is dismounted goes bac
   assert.deepEqual(cluster.asked, [{ to: THIRD, method: 'restore-copy', body }]);
 });
 
-test('storage groups: made: first every host knows it and its ports, then the register has it; removed when it is empty', async () => {
+test('storage groups: made: the register has it and its ports, and every host is told to read them', async () => {
   const cluster = new FakeCluster();
   cluster.answers['prepare-copy'] = { port: 3345 };
   const second = 'Second';
   await run(cluster, 'New-StorageGroup', { Identity: second, Machines: ['mbx01-node2'] });
-  const orders = cluster.asked.filter(({ method }) => method === 'change-storage-groups');
+  const orders = cluster.asked.filter(({ method }) => method === 'learn-description');
   assert.deepEqual(
     orders.map(({ to }) => to),
     ['mbx01-node1', 'mbx01-node2', 'hub1'],
   );
-  const copyPorts = {
-    'mbx01-node1': { [GROUP]: 3344 },
-    'mbx01-node2': { [GROUP]: 3344, [second]: 3345 },
-    hub1: {},
-  };
-  assert.deepEqual(orders[0]?.body, { storageGroups: [GROUP, second], copyPorts });
+  assert.deepEqual(cluster.others[second]?.ports, { 'mbx01-node2': 3345 });
   assert.deepEqual(cluster.server.storageGroups, [GROUP, second]);
 });
 
@@ -274,14 +264,14 @@ test('storage groups: one with mailboxes or groups: is not removed, and the regi
   assert.equal(cluster.document().storageGroups['Second'], undefined);
 });
 
-test('storage groups: a name that is there or is no folder, a silent host, mailboxes in it, the last one: refused', async () => {
+test('storage groups: a name that is there or is no folder, a silent node, mailboxes in it, the last one: refused', async () => {
   const cluster = new FakeCluster();
   const refuse = (Identity: string, expected: object): Promise<void> =>
     assert.rejects(run(cluster, 'New-StorageGroup', { Identity }), expected);
   await refuse('first storage group', { code: 'StorageGroupRefused' });
   await refuse('../elsewhere', { message: /letters, digits/ });
   await assert.rejects(run(cluster, 'Remove-StorageGroup'), { code: 'StorageGroupRefused', message: /the last one/ });
-  cluster.silentHosts.add('hub1');
+  cluster.silentHosts.add('mbx01-node2');
   await refuse('Second', { code: 'HostsSilent' });
   assert.deepEqual(cluster.server.storageGroups, [GROUP]);
 });
@@ -321,7 +311,6 @@ test('shared storage: one more node: it finds what the others have, and may serv
 
 test('shared storage: every host reaches the folder, and the register has it; one that does not: refused, nothing made', async () => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
   const second = 'Second';
   const given = { Identity: second, SharedStoragePath: '/mnt/mail/second', FenceCommand: 'off' };
@@ -344,7 +333,6 @@ test('shared storage: every host reaches the folder, and the register has it; on
 
 test('shared storage: it forgets locks: refused without a fence command, nothing made; said with one, which stays', async () => {
   const cluster = withThirdNode();
-  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
   cluster.onAskHost = ({ method, body }) => {
     const isTry = method === 'lock-storage' && (body as { step: string }).step === 'try';
@@ -374,31 +362,16 @@ test('shared storage: it forgets locks: refused without a fence command, nothing
   assert.ok(!cluster.group.copies.includes(THIRD));
 });
 
-test('shared storage: the lock was let go before all had tried, or a host is of an earlier version: not taken for forgetting', async () => {
+test('shared storage: the lock was let go before all had tried: not taken for forgetting', async () => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
   cluster.answers['lock-storage'] = { isHeld: false };
   const given = { Identity: 'Second', SharedStoragePath: '/mnt/mail/second' };
   await assert.rejects(run(cluster, 'New-StorageGroup', given), { code: 'LockTrialUnclear', temporary: true });
-  cluster.onAskHost = ({ method }) => {
-    if (method === 'lock-storage') throw new Problem('UnknownMethod', 'Cannot answer lock-storage');
-  };
-  await run(cluster, 'New-StorageGroup', given);
-  assert.ok(cluster.progress.some((line) => line.includes('earlier version')));
-});
-
-test('shared storage: before Set-ClusterVersion: refused, and no host is asked', async () => {
-  const cluster = new FakeCluster();
-  cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
-  const given = { Identity: 'Second', SharedStoragePath: '/mnt/mail/second', FenceCommand: 'off' };
-  await assert.rejects(run(cluster, 'New-StorageGroup', given), { code: 'FormatLevelTooLow' });
-  assert.deepEqual(cluster.asked, []);
 });
 
 test('shared storage: other copies have folders of their own: each host is told those that it must keep clear of', async () => {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
   cluster.group = { ...cluster.group, traits: { 'mbx01-node2': { folder: '/mnt/first' } } };
   await run(cluster, 'New-StorageGroup', { Identity: 'Second', SharedStoragePath: '/mnt/second', FenceCommand: 'off' });

@@ -18,9 +18,8 @@ async function run(
   return (await execute(cluster, request, 'Server Administrator')).rows;
 }
 
-function clusterAtLevel3(): FakeCluster {
+function newCluster(): FakeCluster {
   const cluster = new FakeCluster();
-  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { folder: PATH, port: 3344 };
   return cluster;
 }
@@ -36,7 +35,7 @@ function steps(cluster: FakeCluster): readonly string[] {
 }
 
 test('copy paths: moved: suspended, on their way, there; the register never names a place without them', async () => {
-  const cluster = clusterAtLevel3();
+  const cluster = newCluster();
   const seen = steps(cluster);
   await run(cluster, { LogFolderPath: PATH });
   assert.deepEqual(seen, [
@@ -53,7 +52,7 @@ test('copy paths: moved: suspended, on their way, there; the register never name
 });
 
 test('copy paths: the disk is full: everything is as it was; the host is gone: the same command goes on', async () => {
-  const cluster = clusterAtLevel3();
+  const cluster = newCluster();
   const seen = steps(cluster);
   const note = cluster.onAskHost;
   let problem = new Problem('DiskFull', 'Cannot bring the files: the disk is full');
@@ -74,7 +73,7 @@ test('copy paths: the disk is full: everything is as it was; the host is gone: t
 });
 
 test('copy paths: the copy that serves, several without a name, shared storage, two folders: refused with the next step', async () => {
-  const cluster = clusterAtLevel3();
+  const cluster = newCluster();
   const refuse = (parameters: object, message: RegExp): Promise<void> =>
     assert.rejects(run(cluster, { LogFolderPath: PATH, ...parameters }), { message });
   await refuse({ Server: 'mbx01-node1' }, /Move-ClusteredMailboxServer/);

@@ -11,9 +11,8 @@ const at = (number: number) => ({ lsn: makeLsn(1, number), generation: 10 });
 const partial = { fromLsn: at(16).lsn, throughLsn: at(200).lsn, atMs: 0, shortfall: 'An object is damaged.' };
 
 /** The only in-sync copy is gone. The other one ends with 1:16, and with 1:200 once it is activated. */
-function world(formatLevel = 9) {
+function world() {
   const cluster = new FakeCluster();
-  cluster.formatLevel = formatLevel;
   cluster.described = { archive: { to: '/nas', sealedKey: 'key', history: 'h', keepMs: 86_400_000, sinceMs: 0 } };
   cluster.silentHosts.add(ACTIVE);
   cluster.group = { ...cluster.group, inSync: [ACTIVE], hint: at(256) };
@@ -44,21 +43,18 @@ test('forced activation: the archive has a part: confirmation, result and report
   assert.match(await report(), outcome);
 });
 
-test('forced activation: a long reason, and a cluster below level 9: the register stays valid, and has no new field there', async () => {
-  for (const level of [8, 9]) {
-    const { cluster, force } = world(level);
-    cluster.answers['restore-copy'] = { archive: { ...partial, shortfall: 'long '.repeat(500) } };
-    assert.match(await force(), /was fetched from the archive/);
-    parseRegisterDocument(await cluster.register());
-    assert.equal(cluster.group.lossy?.archive?.throughLsn, level === 9 ? partial.throughLsn : undefined);
-  }
+test('forced activation: a long reason: the register stays valid', async () => {
+  const { cluster, force } = world();
+  cluster.answers['restore-copy'] = { archive: { ...partial, shortfall: 'long '.repeat(500) } };
+  assert.match(await force(), /was fetched from the archive/);
+  parseRegisterDocument(await cluster.register());
+  assert.equal(cluster.group.lossy?.archive?.throughLsn, partial.throughLsn);
 });
 
-test('forced activation: the host runs an earlier version: it is activated, and the unfetched mail is named', async () => {
-  const { cluster, preview, force } = world(8);
+test('forced activation: the host fails to preview the fetch: the confirmation names the unfetched mail', async () => {
+  const { cluster, preview } = world();
   cluster.onAskHost = ({ method }) => {
-    if (method === 'fetch-from-archive') throw new Problem('UnknownMethod', 'Cannot answer that.');
+    if (method === 'fetch-from-archive') throw new Problem('CopyNotRunning', 'Cannot fetch.');
   };
   assert.match(await preview(), /may have newer mail that is not fetched/);
-  assert.match(await force(), /runs a version that does not fetch from it.*Restore-Mailbox/);
 });

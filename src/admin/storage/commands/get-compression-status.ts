@@ -1,8 +1,6 @@
 /** Get-CompressionStatus: what compression saves on each copy, and the old mail that is left to convert. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem } from '../../../base/problem.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { selectStorageGroups } from '../../objects.ts';
@@ -13,7 +11,7 @@ export const getCompressionStatus = declareCommand({
   name: 'Get-CompressionStatus',
   synopsis: 'Shows how much space compression saves on each copy.',
   description:
-    'Measures the mail of every copy, active or passive, and changes nothing. `SavedBytes` is what compression saves now. If `UnconvertedMessages` is above 0, the copy still has mail from before format level 8, and `Optimize-StorageGroupCopy -Compress` can convert it. Messages under 1 KiB are never converted, and are not counted there. A message with several recipients counts once, and deleted items count until they are purged. Each copy reads one table of its database in the background, but no mail, so a large one can take some seconds. The figures can be a second old. Needs format level 8.',
+    'Measures the mail of every copy, active or passive, and changes nothing. `SavedBytes` is what compression saves now. If `UnconvertedMessages` is above 0, the copy still has old mail that was stored uncompressed, and `Optimize-StorageGroupCopy -Compress` can convert it. Messages under 1 KiB are never converted, and are not counted there. A message with several recipients counts once, and deleted items count until they are purged. Each copy reads one table of its database in the background, but no mail, so a large one can take some seconds. The figures can be a second old.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [
@@ -31,7 +29,6 @@ export const getCompressionStatus = declareCommand({
   examples: [{ line: 'Get-CompressionStatus', what: 'Measures every copy of every storage group.' }],
   handler: async (context, { Identity: identity }) => {
     const register = await context.register();
-    mustWriteLevel(register, neededLevel.compression, 'Cannot show what compression saves');
     const rows: Row[] = [];
     // One storage group at a time, so that no host reads all its databases at once.
     for (const { name, shownName, record } of selectStorageGroups(register, { identity, server: undefined })) {

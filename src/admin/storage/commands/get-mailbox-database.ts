@@ -1,7 +1,5 @@
 /** Get-MailboxDatabase: the limits that a storage group's mailboxes have when nothing is set for them. */
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
-import { formatLevelOf } from '../../../cluster/register/format-level.ts';
 import { retentionMethods } from '../../../copy-api/mailboxes/retention-methods.ts';
 import { ageLimitSettings, limitSettings } from '../../../settings/mailbox-settings.ts';
 import { provisioningSettings } from '../../../settings/provisioning-settings.ts';
@@ -28,16 +26,15 @@ export const getMailboxDatabase = declareCommand({
   examples: [{ line: 'Get-MailboxDatabase', what: 'Shows the quotas of every storage group.' }],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();
-    const ageLimitsOf = async (name: string) =>
-      formatLevelOf(document) < neededLevel.retention
-        ? {}
-        : await context.askActiveCopy(name, retentionMethods.ageLimits, undefined);
     const groups = selectStorageGroups(document, { identity, server: undefined });
     return Promise.all(
       groups.map(async (group) => ({
         Identity: group.identity,
         ...shownSettings(limitSettings, await defaultLimits(context, group)),
-        ...shownSettings(ageLimitSettings, await ageLimitsOf(group.name)),
+        ...shownSettings(
+          ageLimitSettings,
+          await context.askActiveCopy(group.name, retentionMethods.ageLimits, undefined),
+        ),
         ...shownSettings(provisioningSettings, group.record.provisioning),
       })),
     );

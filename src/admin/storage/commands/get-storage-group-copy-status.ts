@@ -180,8 +180,8 @@ function dumpsterFields(
   const kept = conditions.flatMap(({ host, doors: frontEnds }) =>
     frontEnds
       .flatMap(({ traffic }) => traffic?.queues ?? [])
-      .filter(({ storageGroup, dumpsterMessages }) => storageGroup === group.name && dumpsterMessages !== undefined)
-      .map(({ dumpsterMessages = 0, dumpsterBytes = 0 }) => ({ host, dumpsterMessages, dumpsterBytes })),
+      .filter(({ storageGroup }) => storageGroup === group.name)
+      .map(({ dumpsterMessages, dumpsterBytes }) => ({ host, dumpsterMessages, dumpsterBytes })),
   );
   return {
     DumpsterStatistics: kept.map(

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import type { CopyComparison, CopyReport, HousekeepingReport } from '../../context.ts';
 import { execute } from '../../registry.ts';
@@ -71,15 +70,11 @@ async function rowsOf(command: string, parameters: Record<string, unknown> = {})
   return { rows, cluster };
 }
 
-test('Optimize-StorageGroupCopy -Compress: is refused below its format level, and then shows the saving', async () => {
+test('Optimize-StorageGroupCopy -Compress: shows the saving', async () => {
   const cluster = new FakeCluster();
   const moved = { emptiedPacks: 1, movedBodies: 3, movedBytes: 900, damagedBodies: 0, freedPages: 0, longestStepMs: 1 };
   cluster.answers['compress-copy'] = { ...moved, compressedBodies: 2, savedBytes: 400 };
   const request = { command: 'Optimize-StorageGroupCopy', parameters: { Identity: GROUP, Compress: true } };
-  cluster.formatLevel = neededLevel.compression - 1;
-  await assert.rejects(execute(cluster, request, 'Server Administrator'), { code: 'FormatLevelTooLow' });
-  assert.deepEqual(cluster.asked, []);
-  cluster.formatLevel = neededLevel.compression;
   const { rows } = await execute(cluster, request, 'Server Administrator');
   assert.deepEqual([rows[0]?.['CompressedMessages'], rows[0]?.['SavedBytes']], [2, 400]);
 });
@@ -92,9 +87,6 @@ test('Get-CompressionStatus: one host is down: the active copy has its figures, 
     }
   })();
   const request = { command: 'Get-CompressionStatus', parameters: { Identity: GROUP } };
-  cluster.formatLevel = neededLevel.compression - 1;
-  await assert.rejects(execute(cluster, request, 'View-Only Administrator'), { code: 'FormatLevelTooLow' });
-  cluster.formatLevel = neededLevel.compression;
   const { rows } = await execute(cluster, request, 'View-Only Administrator');
   assert.deepEqual(
     rows.map((row) => ['ActiveCopy', 'SavedBytes', 'UnconvertedMessages', 'Error'].map((name) => row[name])),
@@ -121,14 +113,21 @@ test('Test-StorageGroupCopy: copies that differ: the active host is asked, folde
   ]);
 });
 
-test('Get-ContentIndexStatus: an index that is behind: says how long it needs, unless its host is an earlier version', async () => {
-  const earlier = { state: 'Crawling', backlog: 9_000, indexedLsn: 0, databaseLsn: 0, failure: null };
+test('Get-ContentIndexStatus: an index that is behind: says how long it needs, once it has an estimate', async () => {
+  const crawling = {
+    state: 'Crawling',
+    backlog: 9_000,
+    secondsLeft: null,
+    indexedLsn: 0,
+    databaseLsn: 0,
+    failure: null,
+  };
   const secondsOf = async (contentIndex: HousekeepingReport['contentIndex']) => {
     const request = { command: 'Get-ContentIndexStatus', parameters: {} };
     const { rows } = await execute(new UpkeptCluster({ contentIndex }), request, 'View-Only Administrator');
     return rows.find((row) => row['Server'] === 'mbx01-node2')?.['ContentIndexSecondsLeft'];
   };
-  assert.deepEqual([await secondsOf({ ...earlier, secondsLeft: 12 }), await secondsOf(earlier)], [12, null]);
+  assert.deepEqual([await secondsOf({ ...crawling, secondsLeft: 12 }), await secondsOf(crawling)], [12, null]);
 });
 
 test('Get-LogTruncation: of the active copy, or of the one that is named', async () => {

@@ -17,7 +17,7 @@ export const newStorageGroup = declareCommand({
   name: 'New-StorageGroup',
   synopsis: 'Creates a storage group.',
   description:
-    'Creates a storage group with a copy on each redundant machine of its server, without downtime. It is active on the first machine; -Machines sets which machines get a copy and in which order. With -Copies the cluster chooses that many of them by space and load, in different sites and racks (Set-ClusterNode). Its machines must be reachable; below format level 5, all hosts must be. No mail client or sender is disconnected. It takes new mailboxes from then on. If the command is interrupted, run it again.',
+    'Creates a storage group with a copy on each redundant machine of its server, without downtime. It is active on the first machine; -Machines sets which machines get a copy and in which order. With -Copies the cluster chooses that many of them by space and load, in different sites and racks (Set-ClusterNode). Its machines must be reachable. No mail client or sender is disconnected. It takes new mailboxes from then on. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
       Identity: newStorageGroupName('Its name.'),
@@ -49,7 +49,7 @@ export const newStorageGroup = declareCommand({
     const server = serverFor(document, parameters.Server);
     const among =
       parameters.Machines === undefined ? machinesOf(document, server) : machinesNamed(context, parameters.Machines);
-    const shared = sharedStorageOf(document, storageGroup, parameters);
+    const shared = sharedStorageOf(storageGroup, parameters);
     const { Copies: count } = parameters;
     if (count !== undefined && shared !== undefined)
       throw new Problem(

@@ -1,8 +1,6 @@
 /** Optimize-StorageGroupCopy: online defragmentation or compression of one copy, by default the active one. */
 
 import { z } from 'zod';
-import { neededLevel } from '../../../base/format-levels.ts';
-import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import { copyHost, findStorageGroup } from '../../objects.ts';
 import { flag, name, storageGroupIdentity } from '../../parameters/schemas.ts';
@@ -15,12 +13,12 @@ export const optimizeStorageGroupCopy = declareCommand({
   name: 'Optimize-StorageGroupCopy',
   synopsis: 'Defragments a copy while it is in use.',
   description:
-    'Reclaims the disk space of removed messages: packs that are less than three quarters in use are compacted into new ones and deleted, and free database pages are released. The copy keeps serving or replicating: the work runs in steps of a few milliseconds with longer pauses between. It can be stopped at any time without losing progress. On a nearly full disk it stops before it uses the reserve for new mail, and shows how much space it needs. Every copy runs it automatically once a day, after its scrub. Other copies are not affected and need no reseed. `eseutil /d` does the same offline, and rewrites everything. With `-Compress` it also compresses the mail that was stored before format level 8, by rewriting the packs that hold it. Run that once for each copy. After an interruption, the same command continues with the rest. The next base of the archive then uploads all rewritten packs.',
+    'Reclaims the disk space of removed messages: packs that are less than three quarters in use are compacted into new ones and deleted, and free database pages are released. The copy keeps serving or replicating: the work runs in steps of a few milliseconds with longer pauses between. It can be stopped at any time without losing progress. On a nearly full disk it stops before it uses the reserve for new mail, and shows how much space it needs. Every copy runs it automatically once a day, after its scrub. Other copies are not affected and need no reseed. `eseutil /d` does the same offline, and rewrites everything. With `-Compress` it also compresses old mail that was stored uncompressed, by rewriting the packs that hold it. Run that once for each copy. After an interruption, the same command continues with the rest. The next base of the archive then uploads all rewritten packs.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
       Server: name('The host of the copy. Default: the active one.').optional(),
-      Compress: flag('Also compress mail that is stored uncompressed. Needs format level 8.'),
+      Compress: flag('Also compress mail that is stored uncompressed.'),
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Defragment a copy of ${identity}` },
@@ -58,7 +56,6 @@ export const optimizeStorageGroupCopy = declareCommand({
     const host = copyHost(group, server, 'defragment');
     const order = { storageGroup: group.name };
     const onProgress = (line: string): void => context.reportProgress(line);
-    if (compress) mustWriteLevel(register, neededLevel.compression, 'Cannot compress the mail');
     if (compress) onProgress(UPLOAD_WARNING);
     const result = compress
       ? await context.askHost(host, storageMethods.compress, order, onProgress)

@@ -9,20 +9,21 @@ import {
 import { compose } from '../../../cluster/register/failover/changes.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
+import { spreadDescription } from '../../cluster-nodes.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
-import { hasHome, homeOutside } from '../../organisation.ts';
+import { homeOutside } from '../../organisation.ts';
 import { force, storageGroupIdentity } from '../../parameters/schemas.ts';
 import { firstMailboxes } from '../../recipients/mailbox-lists.ts';
 import { moveSourcesIn, unfinishedMovesTo } from '../../recipients/removal/removed-mailboxes.ts';
-import { refused, unlistStorageGroup } from '../storage-group-list.ts';
+import { refused } from '../storage-group-list.ts';
 
 export const removeStorageGroup = declareCommand({
   name: 'Remove-StorageGroup',
   synopsis: 'Removes a storage group that has no mailboxes.',
   description:
-    'Removes a storage group from the cluster. It must have no mailboxes or distribution groups, must be mounted so that this can be checked, and must not be the last one. Its removed mailboxes can no longer be restored. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable. Its files remain in copies/ on each host; delete them manually.',
+    'Removes a storage group from the cluster. It must have no mailboxes or distribution groups, must be mounted so that this can be checked, and must not be the last one. Its removed mailboxes can no longer be restored. A host that is down applies the change when it returns. Its files remain in copies/ on each host; delete them manually.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity, Force: force }),
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove storage group ${identity}; its files stay` },
@@ -36,7 +37,7 @@ export const removeStorageGroup = declareCommand({
       const group = findStorageGroup(document, identity);
       if (storageGroupsOf(document).length === 1) throw refused(group.identity, 'remove', 'it is the last one');
       await mustBeEmpty(context, group);
-      if (hasHome(document)) await homeOutside(context, group.name);
+      await homeOutside(context, group.name);
       await context.changeRegister((current) =>
         compose(current, [(each) => setMounted(each, group.name, false), (each) => removeFrom(each, group.name)]),
       );
@@ -44,8 +45,7 @@ export const removeStorageGroup = declareCommand({
       if (storageGroupsOf(document).every(({ name: other, server }) => other === group.name || server !== group.server))
         context.reportProgress(`${group.server} serves nothing now; Remove-ClusteredMailboxServer removes it`);
     }
-    const name = leftOver ?? findStorageGroup(document, identity).name;
-    await unlistStorageGroup(context, name);
+    await spreadDescription(context);
   },
 });
 

@@ -4,7 +4,7 @@
  * owner is never overruled: the copy's host watches the lease itself, and refuses while it may be valid.
  */
 import { z } from 'zod';
-import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { hostOf, isOn } from '../../../cluster/copy-name.ts';
 import { estimateLoss } from '../../../cluster/decisions/estimate-loss.ts';
 import { mountObstacle } from '../../../cluster/decisions/mount.ts';
@@ -103,7 +103,7 @@ export const restoreStorageGroupCopy = declareCommand({
     const released =
       failedOwner === undefined || failedOwner === host ? {} : await release(context, group, failedOwner);
     const order = { ...orderOf(group, parameters), ...released };
-    const { archive = byEarlierVersion(facts, candidate) } =
+    const { archive } =
       isPlanned && host === group.record.active
         ? { archive: null }
         : await context.askHost(host, storageMethods.activate, order, (line) => context.reportProgress(line));
@@ -146,13 +146,6 @@ async function lossWithArchive(context: AdminContext, facts: ClusterFacts, candi
   const request = { ...orderOf(group, wanted), document: facts.document, isPreview: true, isQuorumForced: false };
   const fetch = await askToFetch(context, { copy: host, endLsn: missing.lastKept.lsn }, request);
   return wanted.RestorePoint === undefined ? describeExpectedLoss(missing, fetch) : withFetch(loss, fetch, 'before');
-}
-
-/** A host of an earlier version activates its copy without a fetch, and does not say so. */
-function byEarlierVersion(facts: ClusterFacts, candidate: Candidate): ArchiveFetch | null {
-  const { lsn } = missingOn(facts, candidate.group, candidate.host).lastKept;
-  const shortfall = `${hostOf(candidate.host)} runs a version that does not fetch from it`;
-  return mayFetch(facts, candidate) ? { fromLsn: lsn, throughLsn: lsn, shortfall } : null;
 }
 
 async function actualLoss(
@@ -213,12 +206,7 @@ function ownerToRelease(facts: ClusterFacts, group: StorageGroup, heir: string):
  * renewing the lease. So that host is asked to release it.
  */
 async function release(context: AdminContext, group: StorageGroup, owner: string): Promise<{ version: number }> {
-  try {
-    await context.askHost(owner, storageMethods.release, { storageGroup: group.name });
-  } catch (error) {
-    // An earlier version does not have this method. There the lease decides.
-    if (!isProblem(error, 'UnknownMethod')) throw error;
-  }
+  await context.askHost(owner, storageMethods.release, { storageGroup: group.name });
   return { version: (await context.register()).version };
 }
 
