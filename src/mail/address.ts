@@ -3,7 +3,9 @@
  * more lenient one could route mail to another domain than the one that was checked (quoted local parts with an @,
  * source routes, percent hacks). Display names, comments and groups of headers are in address-list.ts.
  */
+
 import { domainToASCII, domainToUnicode } from 'node:url';
+import { parseIpAddress } from '../base/wire/ip-address.ts';
 import { MAX_ADDRESS_BYTES, MAX_DOMAIN_BYTES, MAX_DOMAIN_LABEL_CHARACTERS, MAX_LOCAL_PART_BYTES } from './limits.ts';
 import { hasControl } from './mailbox-name.ts';
 
@@ -162,29 +164,7 @@ function isDomainLabel(label: string): boolean {
  * registered.
  */
 function isAddressLiteral(text: string): boolean {
-  return /^ipv6:/i.test(text) ? isIpv6(text.slice(5)) : isIpv4(text);
-}
-
-function isIpv4(text: string): boolean {
-  const numbers = text.split('.');
-  return numbers.length === 4 && numbers.every((number) => /^\d{1,3}$/.test(number) && Number(number) <= 255);
-}
-
-function isIpv6(text: string): boolean {
-  const halves = text.split('::');
-  if (halves.length > 2) return false;
-  let groups = 0;
-  for (const [half, part] of halves.entries()) {
-    if (part === '') continue;
-    const pieces = part.split(':');
-    for (const [index, piece] of pieces.entries()) {
-      const last = half === halves.length - 1 && index === pieces.length - 1;
-      if (last && piece.includes('.')) {
-        if (!isIpv4(piece)) return false;
-        groups += 2;
-      } else if (/^[0-9a-f]{1,4}$/i.test(piece)) groups += 1;
-      else return false;
-    }
-  }
-  return halves.length === 2 ? groups <= 7 : groups === 8;
+  // Unlike other standards, RFC 5321 allows leading zeros in the decimal numbers.
+  const address = text.replace(/^ipv6:/i, '').replace(/(?<=^|[:.])\d{2,3}(?=\.|$)/g, (digits) => `${Number(digits)}`);
+  return parseIpAddress(address)?.bytes.length === (/^ipv6:/i.test(text) ? 16 : 4);
 }

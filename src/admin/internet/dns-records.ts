@@ -1,6 +1,6 @@
 /** The records that DNS must have for a domain, as a pure function of the facts, and how a zone file spells them. */
 import { isIP } from 'node:net';
-import { reverseName } from '../../base/wire/address-set.ts';
+import { reverseName } from '../../base/wire/ip-address.ts';
 import { dkimName, dkimText, keysFor, textPieces } from '../../mail/transit/outgoing/dkim-key.ts';
 import type { Column, Row } from '../command.ts';
 import type { InternetFacts, Sender } from './internet-facts.ts';

@@ -2,8 +2,8 @@
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { Problem } from '../../base/problem.ts';
+import { isPrivateRange, parseIpAddress } from '../../base/wire/ip-address.ts';
 import { bareAddress } from '../../cluster/addresses/floating-address.ts';
-import { isPrivateRange, parseIpAddress } from '../../cluster/networks/ip-address.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { DkimKey } from '../../mail/transit/outgoing/dkim-key.ts';
 import { defaultInternetSettings, type InternetSettings } from '../../settings/internet-settings.ts';
@@ -125,7 +125,10 @@ async function sendersOf(
 
 /** Why the records that follow from these facts may not be the right ones. */
 export function doubtsAbout({ settings, addresses, senders, hasSmartHosts }: InternetFacts): readonly string[] {
-  const isPrivate = (address: string): boolean => isPrivateRange(parseIpAddress(address) ?? { bytes: [] });
+  const isPrivate = (address: string): boolean => {
+    const ip = parseIpAddress(address);
+    return ip !== undefined && isPrivateRange(ip);
+  };
   const behindNat = (all: readonly string[], parameter: string): string | undefined =>
     all.some(isPrivate)
       ? `${all.filter(isPrivate).join(', ')} cannot be reached from the internet. Behind NAT, run Set-InternetConfig -${parameter}`

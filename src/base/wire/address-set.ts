@@ -1,8 +1,8 @@
 /** A configured list of IP addresses and networks: `192.0.2.7`, `10.0.0.0/8`, `2001:db8::/32`. */
 import { BlockList, isIP } from 'node:net';
+import { plainAddress } from './ip-address.ts';
 
 const NETWORK = /^([^/]+)(?:\/(\d{1,3}))?$/;
-const MAPPED = /^::ffff:(?=[\d.]+$)/i;
 
 export function isAddressOrNetwork(text: string): boolean {
   return read(text) !== undefined;
@@ -25,11 +25,6 @@ export class AddressSet {
   }
 }
 
-/** Strips the prefix of an IPv4-mapped address, and the zone of an IPv6 address. */
-export function plainAddress(address: string): string {
-  return address.replace(MAPPED, '').replace(/%.*$/, '');
-}
-
 function read(text: string) {
   const [, address = '', digits] = NETWORK.exec(text.trim()) ?? [];
   const version = isIP(address);
@@ -40,13 +35,4 @@ function read(text: string) {
 
 function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIP(address) === 4 ? 'ipv4' : 'ipv6';
-}
-
-/** The name of the address's PTR record (RFC 1035 3.5, RFC 3596 2.5). */
-export function reverseName(address: string): string {
-  if (isIP(address) === 4) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
-  // URL normalises the address to hexadecimal groups.
-  const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
-  const [head = '', tail = ''] = halves.map((half) => half.replace(/:?(\w+)/g, (_, group) => group.padStart(4, '0')));
-  return `${(head.padEnd(32 - tail.length, '0') + tail).split('').reverse().join('.')}.ip6.arpa`;
 }

@@ -2,7 +2,14 @@
  * Parses a floating address: `192.0.2.20`, or with a prefix length, `192.0.2.20/24`. The length selects the network
  * card where the cards' own subnets leave that open.
  */
-import { type IpAddress, isLinkLocal, isSameSubnet, parseIpAddress } from '../networks/ip-address.ts';
+import {
+  type IpAddress,
+  isLinkLocal,
+  isSameSubnet,
+  parseIpAddress,
+  parseOwnAddress,
+  printIpAddress,
+} from '../../base/wire/ip-address.ts';
 
 export interface WrittenAddress {
   /** Without the length, and as the system prints it (RFC 5952). */
@@ -14,12 +21,11 @@ export interface WrittenAddress {
 /** Undefined if it is not an address that a server could have. */
 export function parseFloatingAddress(written: string): WrittenAddress | undefined {
   const [, address = '', length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(written) ?? [];
-  const ip = parseIpAddress(address);
+  const ip = parseOwnAddress(address);
   const prefixLength = length === undefined ? undefined : Number(length);
   if (ip === undefined || isLinkLocal(ip) || !isOfOneHost(ip)) return undefined;
   if (prefixLength !== undefined && (prefixLength < 1 || prefixLength > ip.bytes.length * 8)) return undefined;
-  const text = address.includes(':') ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address;
-  return { text, ip, prefixLength };
+  return { text: printIpAddress(ip), ip, prefixLength };
 }
 
 /** For comparisons: `192.0.2.20/24` and `192.0.2.20` are the same address. */
@@ -46,10 +52,6 @@ export function meansSubnet({ bytes }: IpAddress, prefixLength: number): boolean
 function isOfOneHost({ bytes }: IpAddress): boolean {
   const [first = 0] = bytes;
   return bytes.length === 4 ? first > 0 && first < 224 : first !== 0xff && bytes.some((byte) => byte !== 0);
-}
-
-export function isLoopback({ bytes }: IpAddress): boolean {
-  return bytes.length === 4 ? bytes[0] === 127 : bytes.every((byte, index) => byte === (index === 15 ? 1 : 0));
 }
 
 export interface CardAddress {

@@ -8,7 +8,7 @@
  */
 import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
-import { parseIpAddress } from '../networks/ip-address.ts';
+import { parseIpAddress } from '../../base/wire/ip-address.ts';
 import { isValidRegisterName } from '../register/valid-name.ts';
 
 export interface JoinPlace {

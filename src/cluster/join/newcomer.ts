@@ -3,9 +3,9 @@
  * So an ordinary machine needs no options. Addresses that the administrator gives take precedence.
  */
 import { Problem } from '../../base/problem.ts';
+import { isSameSubnet, parseIpAddress } from '../../base/wire/ip-address.ts';
 import { checkNetworks } from '../networks/check-networks.ts';
 import { addressOn, type ClusterNetwork, type NetworkHost } from '../networks/cluster-network.ts';
-import { isSameSubnet, parseIpAddress } from '../networks/ip-address.ts';
 
 export interface Newcomer {
   readonly name: string;

@@ -2,7 +2,6 @@ import { deepEqual, match } from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkNetworks } from './check-networks.ts';
 import { type ClusterNetwork, defaultHeartbeat, networksBetween, onlyNetwork } from './cluster-network.ts';
-import { isPrivateRange, isSameSubnet, nearbyV4, parseIpAddress } from './ip-address.ts';
 
 const node1 = { name: 'mbx01-node1', isNode: true };
 const node2 = { name: 'mbx01-node2', isNode: true };
@@ -93,38 +92,4 @@ test('networks: a connection between nodes: private first, the one that is down 
     networksBetween([publicly, privately], hub, node1, () => false).map(({ name }) => name),
     ['Public'],
   );
-});
-
-test('networks: addresses: read strictly, compared by bits', () => {
-  const parsed = (text: string) => parseIpAddress(text) ?? { bytes: [] };
-  for (const wrong of [
-    '',
-    '1.2.3',
-    '1.2.3.256',
-    '01.2.3.4',
-    'host',
-    '1::2::3',
-    ':1',
-    'fe80::1%eth0',
-    '1:2:3:4:5:6:7',
-  ]) {
-    deepEqual(parseIpAddress(wrong), undefined, wrong);
-  }
-  deepEqual(isSameSubnet(parsed('10.0.0.1'), parsed('10.0.1.1'), 23), true);
-  deepEqual(isSameSubnet(parsed('10.0.0.1'), parsed('10.0.1.1'), 24), false);
-  deepEqual(isSameSubnet(parsed('fd00::1'), parsed('fd00:0:0:1::1'), 48), true);
-  deepEqual(isSameSubnet(parsed('fd00::1'), parsed('10.0.0.1'), 0), false);
-  deepEqual(
-    ['172.16.0.1', '172.32.0.1', '127.0.1.2', 'fd12::1', '2001:db8::1'].map((text) => isPrivateRange(parsed(text))),
-    [true, false, true, true, false],
-  );
-});
-
-test('networks: an address nearby: in the subnet, none of those that are taken, none at its ends', () => {
-  const near = (address: string, prefixLength: number, taken: readonly string[] = []) =>
-    nearbyV4(parseIpAddress(address) ?? { bytes: [] }, prefixLength, taken);
-  deepEqual(near('192.0.2.20', 24), '192.0.2.21');
-  deepEqual(near('192.0.2.20', 24, ['192.0.2.21', '192.0.2.19']), '192.0.2.22');
-  deepEqual(near('192.0.2.254', 24), '192.0.2.253');
-  deepEqual(near('192.0.2.20', 32), undefined);
 });

@@ -7,8 +7,16 @@
  * (the machine then chooses the route, and one cable takes both down), nodes without a common network, and clients or
  * hubs without a route to a node.
  */
+
+import {
+  type IpAddress,
+  isLinkLocal,
+  isPrivateRange,
+  isSameSubnet,
+  parseIpAddress,
+  parseOwnAddress,
+} from '../../base/wire/ip-address.ts';
 import { addressOn, type ClusterNetwork, mayCarry, type NetworkHost } from './cluster-network.ts';
-import { type IpAddress, isLinkLocal, isPrivateRange, isSameSubnet, parseIpAddress } from './ip-address.ts';
 
 export interface NetworkFindings {
   readonly refused: readonly string[];
@@ -41,7 +49,7 @@ function addressFaults(network: ClusterNetwork): readonly string[] {
   const entries = Object.entries(network.addresses);
   const first = entries.map(([, text]) => parseIpAddress(text)).find((address) => address !== undefined);
   return entries.flatMap(([host, text]) => {
-    const address = parseIpAddress(text);
+    const address = parseOwnAddress(text);
     const place = `the address of ${host} on ${network.name} (${text})`;
     if (address === undefined) return [`${place} is not a fixed IP address; names and addresses given by DHCP change`];
     if (isLinkLocal(address)) return [`${place} is a link-local address; give the host a fixed one`];

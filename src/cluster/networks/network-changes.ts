@@ -3,8 +3,9 @@
  * host names (further addresses of a node for traffic between nodes). Each host applies a change to its own list.
  * Changes are idempotent, so a command may be repeated.
  */
+
+import { isSameSubnet, parseIpAddress } from '../../base/wire/ip-address.ts';
 import type { ClusterNetwork, HeartbeatSettings, NetworkRole } from './cluster-network.ts';
-import { isSameSubnet, parseIpAddress } from './ip-address.ts';
 
 export type NetworkChange =
   | {

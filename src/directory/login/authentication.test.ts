@@ -193,6 +193,7 @@ test('failure delays: addresses of one IPv6 /64 are one; the memory is bounded',
   const delays = new FailureDelays(new ManualClock());
   delays.failed('2001:db8::1');
   assert.equal(delays.failed('2001:db8:0:0:ffff::2'), 200);
+  assert.equal(delays.failed('2001:0DB8:0000::3%eth0'), 400);
   assert.equal(delays.failed('2001:db8:0:1::1'), 100);
   for (let number = 0; number < failureDelayLimits.maxAddresses + 50; number++)
     delays.failed(`10.${number >> 16}.${(number >> 8) & 255}.${number & 255}`);

@@ -7,6 +7,7 @@ import { backoffMs } from '../../base/async/retry.ts';
 import { BoundedMap } from '../../base/bounded-map.ts';
 import type { Clock } from '../../base/clock.ts';
 import { MINUTE_MS } from '../../base/units.ts';
+import { parsePeerAddress, printIpAddress } from '../../base/wire/ip-address.ts';
 
 export const failureDelayLimits = {
   firstDelayMs: 100,
@@ -49,15 +50,7 @@ export class FailureDelays {
 
 /** The key under which a client's failures and password checks are counted. */
 export function networkOf(remoteAddress: string): string {
-  const address = remoteAddress.replace(/^::ffff:(?=\d)/i, '');
-  return address.includes(':') ? prefix64(address) : address;
-}
-
-function prefix64(address: string): string {
-  const [head = '', tail] = address.toLowerCase().split('::');
-  const front = head === '' ? [] : head.split(':');
-  if (tail === undefined) return front.slice(0, 4).join(':');
-  const back = tail === '' ? [] : tail.split(':');
-  const zeros = Array.from({ length: Math.max(0, 8 - front.length - back.length) }, () => '0');
-  return [...front, ...zeros, ...back].slice(0, 4).join(':');
+  const ip = parsePeerAddress(remoteAddress);
+  if (ip === undefined) return remoteAddress;
+  return printIpAddress({ bytes: ip.bytes.map((byte, index) => (index < 8 ? byte : 0)) });
 }

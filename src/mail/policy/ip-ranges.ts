@@ -1,6 +1,6 @@
 /** IP ranges as administrators write them, and a set that finds an address among thousands of them in a few steps. */
-import { isIP } from 'node:net';
-import { plainAddress } from '../../base/wire/address-set.ts';
+import { present } from '../../base/assert.ts';
+import { type IpAddress, parseIpAddress, parsePeerAddress, printIpAddress } from '../../base/wire/ip-address.ts';
 
 export interface IpRange {
   /** The canonical spelling. */
@@ -34,41 +34,29 @@ export function parseIpRange(text: string): IpRange | undefined {
   return { ...start, last: start.first + size - 1n, text: `${start.text}/${Number(prefix)}` };
 }
 
+/** A mapped address in hexadecimal stays IPv6, because lists have stored it so. */
 function parseIp(given: string): IpRange | undefined {
-  const address = plainAddress(given);
-  const version = isIP(address);
-  if (version === 0) return undefined;
-  const text = version === 4 ? address : new URL(`http://[${address}]`).hostname.slice(1, -1);
-  const first = numberOf(text);
-  return { text, version: version === 4 ? 4 : 6, first, last: first };
+  const ip = given.includes('.') ? parsePeerAddress(given) : parseIpAddress(given);
+  if (ip === undefined) return undefined;
+  const first = numberOf(ip);
+  return { text: printIpAddress(ip), version: ip.bytes.length === 4 ? 4 : 6, first, last: first };
 }
 
-const scratch = new DataView(new ArrayBuffer(16));
-
-/** `address` is canonical. */
-function numberOf(address: string): bigint {
-  if (!address.includes(':'))
-    return FIRST_IPV4 + BigInt(address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0));
-  const groups = address.split(':');
-  scratch.setBigUint64(0, 0n);
-  scratch.setBigUint64(8, 0n);
-  // The groups after `::` are aligned with the end.
-  for (let index = 0, skipped = 0; index < groups.length; index++) {
-    const group = groups[index];
-    if (group) scratch.setUint16(2 * (index + skipped), Number.parseInt(group, 16));
-    else skipped = 8 - groups.length;
-  }
-  return (scratch.getBigUint64(0) << 64n) | scratch.getBigUint64(8);
+function numberOf({ bytes }: IpAddress): bigint {
+  const buffer = Buffer.from(bytes);
+  if (bytes.length === 4) return FIRST_IPV4 + BigInt(buffer.readUInt32BE());
+  return (buffer.readBigUInt64BE(0) << 64n) | buffer.readBigUInt64BE(8);
 }
 
-/** Skips the validation of `parseIpRange`, which would pause a hub for a long list. */
+/** Skips the checks and the printing of `parseIpRange`, which would pause a hub for a long list. */
 function canonicalRange(text: string): IpRange {
+  const numberAt = (address: string) => numberOf(present(parseIpAddress(address), 'The range is canonical'));
   const version = text.includes(':') ? 6 : 4;
   const at = Math.max(text.indexOf('/'), text.indexOf('-'));
-  const first = numberOf(at === -1 ? text : text.slice(0, at));
+  const first = numberAt(at === -1 ? text : text.slice(0, at));
   if (at === -1) return { text, version, first, last: first };
   const rest = text.slice(at + 1);
-  if (text[at] === '-') return { text, version, first, last: numberOf(rest) };
+  if (text[at] === '-') return { text, version, first, last: numberAt(rest) };
   return { text, version, first, last: first + (1n << BigInt((version === 4 ? 32 : 128) - Number(rest))) - 1n };
 }
 
@@ -84,8 +72,9 @@ export class IpRangeSet {
 
   /** An entry that contains the address. */
   find(address: string): string | undefined {
-    const wanted = this.#ranges.length === 0 ? undefined : parseIp(address)?.first;
-    if (wanted === undefined) return undefined;
+    const ip = this.#ranges.length === 0 ? undefined : parsePeerAddress(address);
+    if (ip === undefined) return undefined;
+    const wanted = numberOf(ip);
     for (let [low, high] = [0, this.#ranges.length]; low < high; ) {
       const middle = (low + high) >>> 1;
       const range = this.#ranges[middle] as IpRange;

@@ -14,6 +14,7 @@ test('sender lists: entries: each has one spelling, and near misses are refused'
     '.xyz': '*.xyz',
     '2001:DB8:0::/32': '2001:db8::/32',
     '::ffff:192.0.2.1': '192.0.2.1',
+    '::FFFF:c000:0201': '::ffff:c000:201',
     '192.0.2.1/32': '192.0.2.1',
   };
   for (const [text, entry] of Object.entries(spellings)) assert.equal(parseEntry(text), entry);

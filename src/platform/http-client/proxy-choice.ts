@@ -6,9 +6,11 @@
  *
  * Unlike curl, this never sends a loopback address to a proxy on another machine, which would connect to itself.
  */
-import { BlockList, isIP } from 'node:net';
+
+import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { unescape as percentDecoded } from 'node:querystring';
+import { AddressSet } from '../../base/wire/address-set.ts';
 import { cardAddresses } from '../network/network-cards.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -67,17 +69,7 @@ function covers(entry: string, host: string, port: number): boolean {
   const [, withoutPort, onlyPort] = /^(\[.*\]|[^:]*):(\d+)$/.exec(entry) ?? [];
   if (onlyPort !== undefined && Number(onlyPort) !== port) return false;
   const pattern = (withoutPort ?? entry).replace(/[[\]]/g, '');
-  if (isIP(host) !== 0) return isInRange(host, pattern);
+  if (isIP(host) !== 0) return new AddressSet([pattern]).has(host);
   const domain = pattern.replace(/^\*?\.|\.$/g, '');
   return domain !== '' && `.${host}`.endsWith(`.${domain}`);
-}
-
-/** `range` is an address, or a CIDR range. */
-function isInRange(address: string, range: string): boolean {
-  const [family, bits] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const);
-  const [, network = '', prefix = bits] = /^([^/]*)(?:\/(\d+))?$/.exec(range) ?? [];
-  if (isIP(network) !== isIP(address) || Number(prefix) > bits) return false;
-  const list = new BlockList();
-  list.addSubnet(network, Number(prefix), family);
-  return list.check(address, family);
 }

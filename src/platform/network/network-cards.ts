@@ -1,8 +1,7 @@
 /** The addresses that this machine has on network cards that are up. A card whose cable is unplugged does not count. */
 import { networkInterfaces } from 'node:os';
+import { isLoopback, parseIpAddress } from '../../base/wire/ip-address.ts';
 import type { CardAddress } from '../../cluster/addresses/floating-address.ts';
-import { isLoopback } from '../../cluster/addresses/floating-address.ts';
-import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
 
 export function cardAddresses(): readonly CardAddress[] {
   return Object.entries(networkInterfaces()).flatMap(([card, addresses = []]) =>

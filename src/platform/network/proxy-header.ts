@@ -1,5 +1,7 @@
 /** Parses HAProxy's PROXY header, version 1 (text) and 2 (binary), in which a load balancer names the real client. */
-import { isIP, SocketAddress } from 'node:net';
+
+import { isIP } from 'node:net';
+import { plainAddress, printIpAddress } from '../../base/wire/ip-address.ts';
 
 const TEXT_START = Buffer.from('PROXY ');
 const BINARY_START = Buffer.from('\r\n\r\n\0\r\nQUIT\n');
@@ -12,6 +14,7 @@ const [LOCAL, PROXIED] = [0x20, 0x21];
 const addressBytes: Readonly<Record<number, number>> = { 17: 4, 33: 16 };
 
 export interface ProxiedClient {
+  /** In its canonical spelling, because limits and delays are keyed by it. */
   readonly address: string;
   readonly port: number;
 }
@@ -38,7 +41,7 @@ function parseLine(text: string): ProxyHeader {
   if (line === undefined) return INVALID;
   if (version === undefined) return { kind: 'whole', sizeBytes: end + 2 };
   if (isIP(address) !== Number(version) || Number(port) > 65_535) return INVALID;
-  return { kind: 'whole', sizeBytes: end + 2, client: clientAt(address, Number(port)) };
+  return { kind: 'whole', sizeBytes: end + 2, client: { address: plainAddress(address), port: Number(port) } };
 }
 
 function parseBinary(bytes: Buffer): ProxyHeader {
@@ -51,13 +54,6 @@ function parseBinary(bytes: Buffer): ProxyHeader {
   if (command === LOCAL || length === undefined) return { kind: 'whole', sizeBytes };
   const body = bytes.subarray(BINARY_HEAD_BYTES, sizeBytes);
   if (body.length < 2 * length + 4) return INVALID;
-  const source = body.subarray(0, length);
-  const address = length === 4 ? source.join('.') : source.toString('hex').replace(/.{4}(?!$)/g, '$&:');
-  return { kind: 'whole', sizeBytes, client: clientAt(address, body.readUInt16BE(2 * length)) };
-}
-
-/** Normalises the address to the form that a socket would report, because limits and delays are keyed by it. */
-function clientAt(written: string, port: number): ProxiedClient {
-  const { address } = new SocketAddress({ address: written, family: isIP(written) === 4 ? 'ipv4' : 'ipv6' });
-  return { address: address.replace(/^::ffff:(?=[\d.]+$)/, ''), port };
+  const address = plainAddress(printIpAddress({ bytes: [...body.subarray(0, length)] }));
+  return { kind: 'whole', sizeBytes, client: { address, port: body.readUInt16BE(2 * length) } };
 }

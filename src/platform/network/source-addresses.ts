@@ -4,7 +4,7 @@
  * table and sends nothing.
  */
 import { createSocket } from 'node:dgram';
-import { isLinkLocal, isPrivateRange, parseIpAddress } from '../../cluster/networks/ip-address.ts';
+import { isLinkLocal, isPrivateRange, parseIpAddress } from '../../base/wire/ip-address.ts';
 
 /** Addresses reserved for documentation (RFC 5737, RFC 9637), which therefore take the default route. */
 const ANYWHERE = { udp4: '203.0.113.1', udp6: '3fff::1' } as const;

@@ -1,5 +1,6 @@
 /** Checks a plan's addresses: each machine has its own, and no floating address is one of them. */
 
+import { isSameSubnet, parseIpAddress } from '../../base/wire/ip-address.ts';
 import {
   bareAddress,
   findRepeated,
@@ -8,7 +9,6 @@ import {
 } from '../../cluster/addresses/floating-address.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
-import { isSameSubnet, parseIpAddress } from '../../cluster/networks/ip-address.ts';
 
 export interface PlannedAddresses {
   readonly hosts: readonly { readonly name: string; readonly address: string; readonly roles: readonly string[] }[];

@@ -1,7 +1,7 @@
 /** Prints requests and parses responses of rspamd's `/checkv2`. */
 import * as v from 'valibot';
-import { plainAddress } from '../../base/wire/address-set.ts';
 import type { PostResponse } from '../../base/wire/http-post.ts';
+import { plainAddress } from '../../base/wire/ip-address.ts';
 import { spamFilterLimits } from '../limits.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
 import type { ClientName, SpamSession } from './spam-filter.ts';

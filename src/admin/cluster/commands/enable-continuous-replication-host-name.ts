@@ -4,9 +4,9 @@
  */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
+import { parseIpAddress } from '../../../base/wire/ip-address.ts';
 import { MAX_NETWORK_PRIORITY } from '../../../cluster/limits.ts';
 import { addressOn, type ClusterNetwork, defaultHeartbeat } from '../../../cluster/networks/cluster-network.ts';
-import { parseIpAddress } from '../../../cluster/networks/ip-address.ts';
 import { freePriority, networkOfSubnet } from '../../../cluster/networks/network-changes.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';

@@ -5,7 +5,8 @@
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { withTimeout } from '../../../base/async/timeout.ts';
-import { AddressSet, plainAddress, reverseName } from '../../../base/wire/address-set.ts';
+import { AddressSet } from '../../../base/wire/address-set.ts';
+import { plainAddress, reverseName } from '../../../base/wire/ip-address.ts';
 import type { ClientName, ClientNames } from '../../../transport/reception/spam-filter.ts';
 import { machineClock } from '../../process/machine.ts';
 

@@ -1,8 +1,10 @@
 /** Looks up the mail servers of a domain in DNS. */
+
 import { lookup, Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { isProblem } from '../../../base/problem.ts';
+import { isLoopback, isUnspecified, parsePeerAddress } from '../../../base/wire/ip-address.ts';
 import type { AddressLookup } from '../../../transport/sending/ip-version.ts';
 import type { Exchangers, MailExchangers, SendTarget } from '../../../transport/sending/mail-exchangers.ts';
 
@@ -26,8 +28,12 @@ const MAX_ADDRESSES = 4;
 
 /** The name exists and has no record of this kind, or there is no such name. */
 const NOTHING = new Set(['ENODATA', 'ENOTFOUND']);
-/** These addresses are this machine. Mail is never sent to them, whatever a domain's records say. */
-const THIS_MACHINE = /^(127\.|0\.|::1$|::$|::ffff:(127|0)\.)/i;
+
+/** Mail is never sent to these addresses, whatever a domain's records say. */
+function isThisMachine(address: string): boolean {
+  const ip = parsePeerAddress(address);
+  return ip !== undefined && (isLoopback(ip) || isUnspecified(ip));
+}
 
 export class DnsMailExchangers implements MailExchangers {
   readonly #dns: DnsQueries;
@@ -58,7 +64,7 @@ export class DnsMailExchangers implements MailExchangers {
     const asked = preferredHosts(name, records);
     const responses = await Promise.allSettled(asked.flatMap((host) => this.#targetsOf(host)));
     const found = responses.flatMap((response) => (response.status === 'fulfilled' ? response.value : []));
-    const targets = found.filter(({ address }) => !THIS_MACHINE.test(address));
+    const targets = found.filter(({ address }) => !isThisMachine(address));
     if (targets.length > 0) return { kind: 'found', targets };
     const failure = responses.find((response) => response.status === 'rejected');
     if (failure !== undefined) throw failure.reason;

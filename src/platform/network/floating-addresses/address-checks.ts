@@ -1,9 +1,9 @@
 /** Checks whether this machine could hold floating addresses before they are set, and explains how to fix it if not. */
 import { access, constants, stat } from 'node:fs/promises';
+import { isLoopback } from '../../../base/wire/ip-address.ts';
 import {
   bareAddress,
   type CardAddress,
-  isLoopback,
   meansSubnet,
   parseFloatingAddress,
   placeFor,

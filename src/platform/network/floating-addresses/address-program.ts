@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { scaledMs } from '../../../base/async/timeout-scale.ts';
 import { messageOf, Problem } from '../../../base/problem.ts';
-import { parseIpAddress } from '../../../cluster/networks/ip-address.ts';
+import { parseIpAddress } from '../../../base/wire/ip-address.ts';
 import { usualTimes } from '../../../cluster/timing.ts';
 import { machineClock } from '../../process/machine.ts';
 import { cardAddresses, hardwareAddresses } from '../network-cards.ts';

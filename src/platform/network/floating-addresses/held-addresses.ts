@@ -6,15 +6,10 @@ import { type PeriodicTask, runPeriodically } from '../../../base/async/periodic
 import { type Clock, sleep } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { messageOf, Problem } from '../../../base/problem.ts';
+import { isLoopback, nearbyV4 } from '../../../base/wire/ip-address.ts';
 import type { FloatingAddress } from '../../../cluster/addresses/address-owners.ts';
-import {
-  isLoopback,
-  parseFloatingAddress,
-  placeFor,
-  type WrittenAddress,
-} from '../../../cluster/addresses/floating-address.ts';
+import { parseFloatingAddress, placeFor, type WrittenAddress } from '../../../cluster/addresses/floating-address.ts';
 import { RepeatedAdd } from '../../../cluster/addresses/repeated-add.ts';
-import { nearbyV4 } from '../../../cluster/networks/ip-address.ts';
 import { cardAddresses } from '../network-cards.ts';
 import {
   announceV4,
