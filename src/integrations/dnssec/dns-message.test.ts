@@ -27,9 +27,22 @@ const ALIASED = response(
 test('DNS response: aliases and compressed names: give the records of the last name only', () => {
   const { isSecure, name, values } = decode(ALIASED, 'MX') ?? assert.fail();
   assert.deepEqual([isSecure, name, values], [true, 'a.far.test', [{ priority: 10, exchange: 'mx.a.far.test' }]]);
-  // The check for addresses of this machine knows only the usual spelling.
   const addresses = ['00000001', 'ffff7f000001'].map((end) => [ASKED, '001c', end.padStart(32, '0')] as const);
-  assert.deepEqual(decode(response('AAAA', ...addresses), 'AAAA')?.values, ['::1', '::ffff:127.0.0.1']);
+  assert.deepEqual(decode(response('AAAA', ...addresses), 'AAAA')?.values, ['::1', '::ffff:7f00:1']);
+});
+
+test('DNS query: asks for recursion and validation, with EDNS', () => {
+  const edns = '00002904d0000080000000';
+  assert.equal(encodeQuery(ID, { name: '', type: 'SOA' }).toString('hex'), `0007012000010000000000010000060001${edns}`);
+  assert.equal(encodeQuery(ID, { name: NAME, type: 'A' }, true).toString('hex', 2, 4), '0130');
+});
+
+test('DNS response: TLSA records, a null MX, a truncated message and a bare error: are read', () => {
+  const tlsa = response('TLSA', [ASKED, '0034', '030101abcd']);
+  assert.deepEqual(decode(tlsa, 'TLSA')?.values, [{ usage: 3, selector: 1, matchingType: 1, hex: 'abcd' }]);
+  assert.deepEqual(decode(response('MX', [ASKED, '000f', '000000']), 'MX')?.values, [{ priority: 0, exchange: '' }]);
+  assert.equal(decode(Buffer.from(tlsa.subarray(0, 15)).fill(0x83, 2, 3), 'TLSA')?.isTruncated, true);
+  assert.equal(decode(Buffer.from('000781820000000000000000', 'hex'), 'A')?.code, 2);
 });
 
 test('DNS response: to another query, cut off, or with a loop: is ignored', () => {
@@ -41,6 +54,7 @@ test('DNS response: to another query, cut off, or with a loop: is ignored', () =
     decode(response('A', [ASKED, '0005', ASKED]), 'A'),
     decode(response('A', [ASKED, '0005', FIRST_DATA]), 'A'),
     decode(response('A', [ASKED, '0001', '0102']), 'A'),
+    decode(response('TLSA', [ASKED, '0034', '030101abcd']).subarray(0, -1), 'TLSA'),
     ...Array.from(ALIASED.keys(), (length) => decode(ALIASED.subarray(0, length), 'MX')),
   ])
     assert.equal(ignored, undefined);

@@ -1,16 +1,9 @@
 /** A DNS server for tests, on a loopback port. It serves only text, address, pointer and MX records. */
 import { createSocket, type Socket } from 'node:dgram';
 import type { MxRecord } from 'node:dns';
+import packet, { type Answer } from 'dns-packet';
 
-const TXT = 16;
-const A = 1;
-const PTR = 12;
-const MX = 15;
-const AAAA = 28;
 const NO_SUCH_NAME = 3;
-const HEADER_BYTES = 12;
-/** A compression pointer to the name in the question. */
-const SAME_NAME = 0xc00c;
 
 export class DnsServer {
   readonly texts = new Map<string, string>();
@@ -40,63 +33,30 @@ export class DnsServer {
   }
 
   #answer(request: Buffer): Buffer {
-    const labels: string[] = [];
-    let end = HEADER_BYTES;
-    for (let length = request[end] ?? 0; length > 0; length = request[end] ?? 0) {
-      labels.push(request.toString('latin1', end + 1, end + 1 + length));
-      end += 1 + length;
-    }
-    const name = labels.join('.').toLowerCase();
-    const type = request.readUInt16BE(end + 1);
+    const { id, questions = [] } = packet.decode(request);
+    const name = questions[0]?.name.toLowerCase() ?? '';
     this.asked.push(name);
-    const data = this.#dataOf(name, type);
     const isKnown = [this.texts, this.addresses, this.ipv6Addresses, this.exchangers, this.pointers].some((all) =>
       all.has(name),
     );
-    const header = Buffer.alloc(HEADER_BYTES);
-    request.copy(header, 0, 0, 2);
-    header.writeUInt16BE(0x8580 + (isKnown ? 0 : NO_SUCH_NAME), 2);
-    header.writeUInt16BE(1, 4);
-    header.writeUInt16BE(data.length, 6);
-    return Buffer.concat([header, request.subarray(HEADER_BYTES, end + 5), ...data.map((each) => record(type, each))]);
+    const flags =
+      packet.AUTHORITATIVE_ANSWER |
+      packet.RECURSION_DESIRED |
+      packet.RECURSION_AVAILABLE |
+      (isKnown ? 0 : NO_SUCH_NAME);
+    const answers = questions.flatMap((asked) =>
+      this.#dataOf(name, asked.type).map((data) => ({ ...asked, ttl: 60, data }) as Answer),
+    );
+    return packet.encode({ type: 'response', id, flags, questions, answers });
   }
 
-  #dataOf(name: string, type: number): readonly Buffer[] {
+  #dataOf(name: string, type: string): readonly unknown[] {
     const one = (value: string | undefined): string[] => (value === undefined ? [] : [value]);
-    if (type === TXT) return one(this.texts.get(name)).map((text) => counted(text.match(/.{1,255}/g) ?? ['']));
-    if (type === A) return one(this.addresses.get(name)).map((address) => Buffer.from(address.split('.').map(Number)));
-    if (type === AAAA) return one(this.ipv6Addresses.get(name)).map(ipv6Data);
-    if (type === PTR) return (this.pointers.get(name) ?? []).map((each) => counted([...each.split('.'), '']));
-    return type === MX ? (this.exchangers.get(name) ?? []).map(exchangerData) : [];
+    if (type === 'TXT') return one(this.texts.get(name)).map((text) => text.match(/.{1,255}/g) ?? ['']);
+    if (type === 'A') return one(this.addresses.get(name));
+    if (type === 'AAAA') return one(this.ipv6Addresses.get(name));
+    if (type === 'PTR') return this.pointers.get(name) ?? [];
+    const exchangers = type === 'MX' ? (this.exchangers.get(name) ?? []) : [];
+    return exchangers.map(({ priority, exchange }) => ({ preference: priority, exchange: exchange || '.' }));
   }
-}
-
-/** Encodes each piece with a length prefix. */
-function counted(pieces: readonly string[]): Buffer {
-  return Buffer.concat(pieces.flatMap((piece) => [Buffer.of(Buffer.byteLength(piece)), Buffer.from(piece)]));
-}
-
-function ipv6Data(address: string): Buffer {
-  const digitsOf = (half: string) =>
-    half
-      .split(':')
-      .map((group) => group.padStart(4, '0'))
-      .join('');
-  const [head = '', tail = ''] = address.split('::').map(digitsOf);
-  return Buffer.from(head.padEnd(32 - tail.length, '0') + tail, 'hex');
-}
-
-function exchangerData({ priority, exchange }: MxRecord): Buffer {
-  const labels = exchange.split('.').filter((label) => label !== '');
-  return Buffer.concat([Buffer.of(priority >> 8, priority & 0xff), counted([...labels, ''])]);
-}
-
-function record(type: number, data: Buffer): Buffer {
-  const head = Buffer.alloc(12);
-  head.writeUInt16BE(SAME_NAME, 0);
-  head.writeUInt16BE(type, 2);
-  head.writeUInt16BE(1, 4);
-  head.writeUInt32BE(60, 6);
-  head.writeUInt16BE(data.length, 10);
-  return Buffer.concat([head, data]);
 }

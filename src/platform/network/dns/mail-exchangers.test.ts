@@ -51,6 +51,8 @@ test('mail exchangers: who takes no mail, does not exist or leads back here: ref
   assert.equal(await found({ mx: { 'outside.test': 'ENOTFOUND' } }), 'refused 5.1.2');
   assert.equal(await found({ mx: { 'outside.test': [[0, 'gone.test']] } }), 'refused 5.1.2');
   assert.equal(await found({ a: { 'outside.test': ['127.0.0.1'] } }), 'refused 5.4.6');
+  const own = ['::', '0::1', '::ffff:127.0.0.1', '::ffff:7f00:1', '::ffff:0:0'];
+  assert.equal(await found({ aaaa: { 'outside.test': own } }), 'refused 5.4.6');
   assert.equal(await found({ mx: { 'outside.test': 'ESERVFAIL' } }), 'deferred 4.4.3');
   assert.equal(
     await found({ mx: { 'outside.test': [[0, 'mx.test']] }, a: { 'mx.test': 'ETIMEOUT' } }),
