@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
-import type { PostResponse } from '../base/wire/http-post.ts';
+import type { WebResponse } from '../base/wire/web-request.ts';
 import { Client, literal, makeWorld } from './imap/testing/imap-world.ts';
 import { trainingLimits } from './limits.ts';
 import { type SpamController, SpamTrainer } from './spam-trainer.ts';
 
-const LEARNED = { status: 200, text: '{"success":true}' };
+const LEARNED = { status: 200, headers: {}, text: '{"success":true}' };
 
 async function begin(
-  answer: () => Promise<PostResponse>,
+  answer: () => Promise<WebResponse>,
   controller = (): SpamController | undefined => ({ url: 'http://filter.test', password: undefined }),
 ) {
   const paths: string[] = [];
-  const post = ({ path }: { path: string }) => {
-    paths.push(path);
+  const post = ({ url }: { url: string }) => {
+    paths.push(new URL(url).pathname);
     return answer();
   };
   const teacher = new SpamTrainer({ controller, post, logger: silentLogger });
@@ -41,7 +41,7 @@ test('teaching: into Junk is spam, out of it is ham; throwing away and sorting t
 });
 
 test('teaching: the controller is silent: the command is answered, and what has no room is counted', async () => {
-  const { promise, resolve } = Promise.withResolvers<PostResponse>();
+  const { promise, resolve } = Promise.withResolvers<WebResponse>();
   const { teacher, file } = await begin(() => promise);
   assert.equal((await file('MOVE', 'INBOX', 'Junk', trainingLimits.waitingOfMailbox + 3)).length, 1);
   resolve(LEARNED);

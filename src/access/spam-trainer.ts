@@ -5,7 +5,7 @@
  */
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
-import type { HttpPost, PostResponse } from '../base/wire/http-post.ts';
+import type { SendWebRequest, WebResponse } from '../base/wire/web-request.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import type { CopyResult, Folder } from '../store/mail-types.ts';
 import { trainingLimits } from './limits.ts';
@@ -21,7 +21,7 @@ export interface SpamController {
 export interface SpamTeacherOptions {
   /** Returns undefined if there is no controller to train. May throw. */
   readonly controller: () => SpamController | undefined;
-  readonly post: HttpPost;
+  readonly post: SendWebRequest;
   readonly logger: Logger;
 }
 
@@ -91,7 +91,7 @@ export class SpamTrainer {
     }
   }
 
-  async #train({ kind, store, mailboxId, address, bodyId }: TrainingSample): Promise<PostResponse> {
+  async #train({ kind, store, mailboxId, address, bodyId }: TrainingSample): Promise<WebResponse> {
     await store.settled(mailboxId);
     const controller = this.#options.controller();
     if (controller === undefined) throw new Error('the rspamd controller is no longer configured');
@@ -100,8 +100,9 @@ export class SpamTrainer {
     // A copy that no longer serves may have closed its files.
     const readServed: typeof read = (...range) => store.settled(mailboxId).then(() => read(...range));
     return this.#options.post({
-      url,
-      path: `/learn${kind}`,
+      url: new URL(`/learn${kind}`, url).href,
+      method: 'POST',
+      isDirect: true,
       // If rspamd keeps per-user statistics, Deliver-To selects the user.
       headers: { 'Deliver-To': address, ...(password !== undefined && { Password: password }) },
       body: { sizeBytes, read: readServed },
@@ -133,7 +134,7 @@ function sampleKindOf(from: FolderKind, to: FolderKind): TrainingSample['kind'] 
 }
 
 /** Versions of rspamd use different status codes to decline a message. */
-function outcomeOf({ status, text }: PostResponse): 'taught' | 'declined' {
+function outcomeOf({ status, text }: WebResponse): 'taught' | 'declined' {
   if (status === 204 || status === 208 || DECLINED.test(text)) return 'declined';
   if (status === 200 && /"success":\s*true/.test(text)) return 'taught';
   if (status === 401 || status === 403) throw new Error('the rspamd controller rejects the password');

@@ -28,7 +28,6 @@ import { clientNames } from '../platform/network/dns/client-name.ts';
 import { dnsLookup } from '../platform/network/dns/dns-lookup.ts';
 import { lookUpAddresses } from '../platform/network/dns/mail-exchangers.ts';
 import { FurtherListeners } from '../platform/network/extra-listeners.ts';
-import { httpPost } from '../platform/network/http-post.ts';
 import { endProcess } from '../platform/process/end-process.ts';
 import { machineClock, machineRandom } from '../platform/process/machine.ts';
 import { takeFolder } from '../processes/common/exclusive-folder.ts';
@@ -219,7 +218,7 @@ function judgesOf(
   });
   const common = { clock: machineClock, logger };
   const hostName = (): string => fullNameOf(config);
-  const spamFilter = new RspamdFilter({ ...common, settings, hostName, post: httpPost, clientNames: clientNames() });
+  const spamFilter = new RspamdFilter({ ...common, settings, hostName, post: webRequest, clientNames: clientNames() });
   const probing = { ...common, name: 'probe of the spam filter', intervalMs: spamFilterLimits.probeIntervalMs };
   runPeriodically(probing, () => spamFilter.probe());
   return { signer: authentication, checks: authentication, spamFilter };

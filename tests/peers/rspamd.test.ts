@@ -7,8 +7,8 @@ import { after, before, test } from 'node:test';
 import { type Logger, silentLogger } from '../../src/base/logger.ts';
 import { piecesOf } from '../../src/base/pieces.ts';
 import { ManualClock } from '../../src/base/testing/manual-clock.ts';
+import { webRequest } from '../../src/platform/http-client/web-request.ts';
 import { clientNames } from '../../src/platform/network/dns/client-name.ts';
-import { httpPost } from '../../src/platform/network/http-post.ts';
 import { spamFilterLimits } from '../../src/transport/limits.ts';
 import { RspamdFilter } from '../../src/transport/reception/rspamd-filter.ts';
 import { RawSmtpClient } from '../../src/transport/testing/raw-smtp-client.ts';
@@ -47,7 +47,7 @@ function filterStory() {
   const events: string[] = [];
   const note = (_: object, event: string) => void events.push(event);
   const logger: Logger = { ...silentLogger, info: note, warn: note, child: () => logger };
-  const ports = { post: httpPost, clientNames: clientNames(dns), clock, logger };
+  const ports = { post: webRequest, clientNames: clientNames(dns), clock, logger };
   const filter = new RspamdFilter({ ...ports, settings: () => settings, hostName: () => 'hub.example.test' });
   /** What the sender hears, or what the recipient sees. */
   const judge = async (text: string, envelope = {}, recipients = ['anna@example.test']): Promise<string> => {
@@ -126,7 +126,7 @@ test('rspamd: it hangs, or clamd does: a fault, and mail waits if that is wanted
   settings.defersUnfiltered = true;
   for (const [program, part, fault] of [
     ['clamd', 'scanFault', /the scanner does not answer/],
-    ['rspamd', 'fault', /no answer within 10 seconds/],
+    ['rspamd', 'fault', /no response within 10 s/],
   ] as const) {
     rspamd.signal(program, 'SIGSTOP');
     try {

@@ -2,27 +2,13 @@
  * OAuth access tokens for smarthosts and imports, by the client credentials grant (RFC 6749 4.4). A token is kept in
  * memory until shortly before it expires, and connections that need one at the same time share one request.
  */
+
 import * as v from 'valibot';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { SendWebRequest, WebResponse } from '../../base/wire/web-request.ts';
 import type { OAuthClient } from '../transit/outgoing/send-connector.ts';
 import { accessTokenLimits as limits } from './limits.ts';
-
-/** One HTTP request that follows no redirection. It rejects with the reason if no complete response arrives. */
-export type TokenRequest = (request: {
-  readonly url: string;
-  readonly method: 'POST';
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
-  readonly timeoutMs: number;
-  readonly maxResponseBytes: number;
-}) => Promise<TokenResponse>;
-
-interface TokenResponse {
-  readonly status: number;
-  readonly headers?: { readonly 'retry-after'?: string | undefined };
-  readonly text: string;
-}
 
 export class TokenError extends Error {
   /** The same request would fail again. Otherwise the server was unreachable, busy or failing. */
@@ -30,10 +16,10 @@ export class TokenError extends Error {
   /** 0 if the server has not asked for a pause. */
   readonly retryAfterMs: number;
 
-  constructor(message: string, response: TokenResponse | undefined) {
+  constructor(message: string, response: WebResponse | undefined) {
     super(message);
     this.isRefusal = response !== undefined && response.status < 500 && ![408, 429].includes(response.status);
-    this.retryAfterMs = (Number(response?.headers?.['retry-after']) || 0) * 1_000;
+    this.retryAfterMs = (Number(response?.headers['retry-after']) || 0) * 1_000;
   }
 }
 
@@ -61,11 +47,11 @@ const granted = v.object({
 const refused = v.object({ error: v.string(), error_description: v.optional(v.string()) });
 
 export class AccessTokens {
-  readonly #request: TokenRequest;
+  readonly #request: SendWebRequest;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #entries = new Map<string, Entry>();
 
-  constructor(request: TokenRequest, clock: Pick<Clock, 'monotonicMs'>) {
+  constructor(request: SendWebRequest, clock: Pick<Clock, 'monotonicMs'>) {
     this.#request = request;
     this.#clock = clock;
   }
@@ -93,7 +79,7 @@ export class AccessTokens {
     const headers = { 'content-type': 'application/x-www-form-urlencoded', accept: 'application/json' };
     const { timeoutMs, maxResponseBytes } = limits;
     const askedMs = this.#clock.monotonicMs();
-    let received: TokenResponse | undefined;
+    let received: WebResponse | undefined;
     try {
       received = await this.#request({ url, method: 'POST', headers, body, timeoutMs, maxResponseBytes });
       const { status, text } = received;

@@ -5,12 +5,14 @@ import net from 'node:net';
 import { hostname } from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
+import { piecesOf } from '../../base/pieces.ts';
+import type { WebRequest } from '../../base/wire/web-request.ts';
 import { createAuthority, issueCertificate } from '../certificates/certificates.ts';
 import { cardAddresses } from '../network/network-cards.ts';
 import { HttpsAgent } from './https-agent.ts';
 import { type Environment, proxyFor } from './proxy-choice.ts';
 import { listenOnLoopback, trustedIdentity, tunnelProxy } from './testing/tunnel-proxy.ts';
-import { type WebRequest, webRequest } from './web-request.ts';
+import { webRequest } from './web-request.ts';
 
 const identity = await trustedIdentity('service.test', '127.0.0.1');
 
@@ -124,6 +126,23 @@ test('web request: an unknown authority or another name, also behind a proxy: it
     await assert.rejects(post(`https://127.0.0.1:${unknown}/`, environment), /unable to verify the first certificate$/);
   for (const host of ['other.test', '127.0.0.2'])
     await assert.rejects(post(`https://${host}:${known}/`, { HTTPS_PROXY: address }), /does not match/);
+});
+
+test('web request: direct, with a body in pieces and any header value: arrives whole, and bypasses the proxy', async (t) => {
+  const server = https.createServer(identity, (request, response) => {
+    const { 'content-length': length, 'deliver-to': to } = request.headers;
+    response.write(Buffer.from(`${length} ${to} `, 'latin1'));
+    request.pipe(response);
+  });
+  const [port, { address, targets }] = await Promise.all([listenOnLoopback(t, server), tunnelProxy(t)]);
+  const text = 'x'.repeat(1_000_000);
+  const further = { isDirect: true, headers: { 'Deliver-To': 'zoë€\r\nX: y' }, maxResponseBytes: 2 * text.length };
+  const send = (body: WebRequest['body']) =>
+    post(`https://127.0.0.1:${port}/`, { HTTPS_PROXY: address }, { ...further, body });
+  for (const body of [text, piecesOf(Buffer.from(text))])
+    assert.equal((await send(body)).text, `1000000 zoë€  X: y ${text}`);
+  await assert.rejects(send({ sizeBytes: 1, read: () => Promise.reject(new Error('unreadable')) }), /unreadable/);
+  assert.deepEqual(targets, []);
 });
 
 test('web request: a long response, or none: it ends with the reason', async (t) => {

@@ -8,7 +8,7 @@ import type { Logger } from '../../base/logger.ts';
 import { type Pieces, piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
 import { MINUTE_MS } from '../../base/units.ts';
-import type { HttpPost } from '../../base/wire/http-post.ts';
+import type { SendWebRequest } from '../../base/wire/web-request.ts';
 import type { QuarantineCause } from '../../mail/quarantine/envelope.ts';
 import { printSpamStatus } from '../../mail/transit/spam-status.ts';
 import type { TransportSettings } from '../../settings/transport-settings.ts';
@@ -38,7 +38,7 @@ export interface RspamdFilterOptions {
   readonly settings: () => Pick<TransportSettings, 'spamFilter' | 'defersUnfiltered'>;
   /** This hub's fully qualified name. */
   readonly hostName: () => string;
-  readonly post: HttpPost;
+  readonly post: SendWebRequest;
   readonly clientNames: ClientNames;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -149,9 +149,8 @@ export class RspamdFilter implements SpamFilter {
   async #ask(url: string, headers: Record<string, string>, body: Pieces): Promise<Finding | string> {
     const { timeoutMs, maxResponseBytes } = spamFilterLimits;
     try {
-      return readFinding(
-        await this.#options.post({ url, path: '/checkv2', headers, body, timeoutMs, maxResponseBytes }),
-      );
+      const request = { url: new URL('/checkv2', url).href, method: 'POST', isDirect: true } as const;
+      return readFinding(await this.#options.post({ ...request, headers, body, timeoutMs, maxResponseBytes }));
     } catch (error) {
       return messageOf(error);
     }

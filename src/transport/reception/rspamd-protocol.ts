@@ -1,7 +1,7 @@
 /** Prints requests and parses responses of rspamd's `/checkv2`. */
 import * as v from 'valibot';
-import type { PostResponse } from '../../base/wire/http-post.ts';
 import { plainAddress } from '../../base/wire/ip-address.ts';
+import type { WebResponse } from '../../base/wire/web-request.ts';
 import { spamFilterLimits } from '../limits.ts';
 import type { ReceivedMessage } from './sender-checks.ts';
 import type { ClientName, SpamSession } from './spam-filter.ts';
@@ -92,7 +92,7 @@ const NO_VIRUS = /_(FAIL|ENCRYPTED|MACRO)$/;
 const VIRUS_NAME = /virus found: "(.*)"$/;
 
 /** Throws with a readable reason if the response is not a verdict. */
-export function readFinding({ status, text }: PostResponse): Finding {
+export function readFinding({ status, text }: Pick<WebResponse, 'status' | 'text'>): Finding {
   if (status !== 200) throw new Error(`it answers ${status} ${plainLine(text)}`.trim());
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), answerSchema), text);
   if (!parsed.success) throw new Error('its response is not in the format of rspamd');

@@ -7,7 +7,7 @@ import { createSecureContext } from 'node:tls';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { silentLogger } from '../../base/logger.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
-import type { TokenRequest } from '../../mail/oauth/access-tokens.ts';
+import type { SendWebRequest } from '../../base/wire/web-request.ts';
 import type { SendConnector } from '../../mail/transit/outgoing/send-connector.ts';
 import type { OutgoingJob } from './outgoing-job.ts';
 import { SmtpSender, type SmtpSenderOptions } from './smtp-sender.ts';
@@ -117,11 +117,11 @@ async function provider(t: TestContext, tokenLength: number) {
         : done(null, { data: { status: '401' } });
     },
   });
-  const requestToken: TokenRequest = async ({ body }) => {
+  const requestToken: SendWebRequest = async ({ body }) => {
     const error = { error: 'invalid_client', error_description: `AADSTS7000215: ${SECRET} is wrong.\r\n${body}` };
-    if (state.fails) return { status: 401, text: JSON.stringify(error) };
-    const token = String(state.forms.push(body)).repeat(tokenLength);
-    return { status: 200, text: JSON.stringify({ access_token: token, expires_in: 3_600 }) };
+    if (state.fails) return { status: 401, headers: {}, text: JSON.stringify(error) };
+    const token = String(state.forms.push(String(body))).repeat(tokenLength);
+    return { status: 200, headers: {}, text: JSON.stringify({ access_token: token, expires_in: 3_600 }) };
   };
   const clock = { ...realClock, monotonicMs: () => realClock.monotonicMs() + state.skewMs };
   return { state, transactions, send: senderTo(t, port, { requestToken, clock }) };
@@ -159,7 +159,7 @@ test('smarthosts: OAuth: a rejected token is replaced once; failures defer mail 
 test('smarthosts: a login goes neither to MX hosts nor, without verified TLS, to a smarthost', async (t) => {
   const onAuth = t.mock.fn();
   const { port } = await smartHost(t, { onAuth, authMethods: ['PLAIN', 'XOAUTH2'] });
-  const requestToken = async () => ({ status: 200, text: '{"access_token":"a"}' });
+  const requestToken = async () => ({ status: 200, headers: {}, text: '{"access_token":"a"}' });
   const send = senderTo(t, port, { requestToken, lookUpAddresses: async () => ['127.0.0.1'] });
   assert.equal((await send({ smartHosts: [], user: 'us', password: 'secret' }))[0]?.outcome, 'delivered');
   const [named] = await send({ ...OAUTH, smartHosts: [{ host: 'relay.test', port }], ipVersion: 4 });

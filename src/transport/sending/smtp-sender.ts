@@ -3,13 +3,15 @@
  * server-fallback.ts decides which server is tried for whom, server-extensions.ts what it may be sent, and
  * smtp-session.ts opens the connection.
  */
+
 import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { Logger } from '../../base/logger.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
-import { AccessTokens, type TokenRequest } from '../../mail/oauth/access-tokens.ts';
+import type { SendWebRequest } from '../../base/wire/web-request.ts';
+import { AccessTokens } from '../../mail/oauth/access-tokens.ts';
 import { allowsServer } from '../../mail/transit/outgoing/mail-server-policy.ts';
 import type { AttemptResult } from '../../mail/transit/outgoing/outgoing.ts';
 import { connectionShare, type HubRank, serverOf } from '../../mail/transit/outgoing/send-connector.ts';
@@ -29,7 +31,7 @@ export interface SmtpSenderOptions extends SessionOptions {
   /** Without it, the domains' MTA-STS policies are not looked up. */
   readonly policies?: MailServerPolicies;
   /** For connectors with OAuth. */
-  readonly requestToken?: TokenRequest;
+  readonly requestToken?: SendWebRequest;
   /** For connectors with smarthosts and one IP version. */
   readonly lookUpAddresses?: AddressLookup;
   /** The hubs share the connections that a smarthost allows. Absent: this sender has them all. */
