@@ -187,7 +187,12 @@ test('contact CSV: an unknown column, faulty rows and an open quote: each is rep
     'warning 2 : the column "Spouse" is not imported',
   ]);
   assert.throws(() => csv('a,b', '1,2'), { code: 'FileInvalid' });
-  assert.throws(() => decodeFile(Buffer.from('Name\n\xc8\xe2\xe0\xed\xee\xe2', 'latin1')), /Save it as UTF-8/);
+});
+
+test('contact files: an unknown code page: is refused with its line, in a table and in a card', () => {
+  const refusal = { code: 'FileInvalid', message: /line 2 has letters that are not UTF-8\. Save the file as UTF-8\.$/ };
+  assert.throws(() => decodeFile(Buffer.from('Name\nPawe\xb3', 'latin1')), refusal);
+  assert.throws(() => [...splitCardFile(Buffer.from('BEGIN:VCARD\nFN:Pawe\xb3\nEND:VCARD', 'latin1'))], refusal);
 });
 
 test('CSV export: formulas in any position: no spreadsheet runs one, and the import restores the text', () => {

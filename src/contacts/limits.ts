@@ -19,8 +19,6 @@ export const contactLimits = {
   fileCardBytes: 16 * MIB,
   fileCardLines: 240_000,
   fileLinesPerStep: 2_000,
-  /** How much of a file is sampled to decide between damaged UTF-8 and Windows-1252. */
-  sampledCharacters: MIB,
   /** Google writes a few columns for each phone number of the contact that has most of them. */
   csvColumns: 1_000,
   csvRowCharacters: 256 * KIB,

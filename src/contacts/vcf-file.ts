@@ -1,10 +1,13 @@
 /** Splits a .vcf file into cards that CardDAV accepts. vCard 2.1, which Outlook and Android write, becomes 3.0. */
+
 import { isUtf8 } from 'node:buffer';
+import { asBuffer } from '../base/bytes.ts';
+import { narrowBytes } from '../base/text/file-text.ts';
 import { decodeCharset, isShiftedCharset } from '../mail/message/encoding/charset.ts';
 import { decodeQuotedPrintable } from '../mail/message/encoding/transfer-encoding.ts';
 import { joinCard } from './card.ts';
 import { contactOf, displayName } from './contact.ts';
-import { cardEntry, derivedUid, type FileEntry, narrowBytes } from './imported-file.ts';
+import { cardEntry, decodeFile, derivedUid, type FileEntry } from './imported-file.ts';
 import { contactLimits } from './limits.ts';
 import { escapeText, newProperty, type Property, parameterValues, parseProperty, withoutControls } from './property.ts';
 
@@ -24,8 +27,11 @@ const END = /^END: ?VCARD\W*$/i;
 const SOFT_BREAK = /=[ \t]*$/;
 const LINE = /(END:VCARD(?=(?:\xef\xbb\xbf)?BEGIN:)|[^\r\n]*)(?:\r\r\n|\r\n|\r|\n)?/gi;
 
+/** Problem('FileInvalid') */
 export function* splitCardFile(bytes: Buffer): Generator<FileEntry> {
-  for (const raw of rawCards(narrowBytes(bytes).toString('latin1')))
+  const written = asBuffer(narrowBytes(bytes)).toString('latin1');
+  const namesCharsets = /;\s*CHARSET=/i.test(written);
+  for (const raw of rawCards(namesCharsets ? written : Buffer.from(decodeFile(bytes)).toString('latin1')))
     yield* raw === undefined ? [{ kind: 'progress' } as const] : entriesOf(raw);
 }
 

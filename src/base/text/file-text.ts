@@ -1,25 +1,46 @@
-/** Decodes a hand-written file, detecting the encoding from its first bytes. Windows editors write UTF-16. */
-import { isUtf8 } from 'node:buffer';
+/** Decodes a file that a person has saved. The console runs this too, so it uses nothing of Node. */
 
 /** What is wrong with the file, as the middle of a sentence: "it is empty". */
 export class TextUnreadable extends Error {}
 
-/** Accepts UTF-8 and UTF-16, with or without a byte order mark. Throws `TextUnreadable` for invalid UTF-8. */
-export function textOf(bytes: Buffer): string {
-  const [first, second] = bytes;
-  if (first === 0xff && second === 0xfe) return bytes.toString('utf16le', 2);
-  if (first === 0xfe && second === 0xff) return swapped(bytes.subarray(2)).toString('utf16le');
-  if (second === 0 && first !== 0) return bytes.toString('utf16le');
-  if (first === 0 && second !== 0) return swapped(bytes).toString('utf16le');
-  if (isUtf8(bytes)) return bytes.toString('utf8').replace(/^\uFEFF/, '');
-  const line = bytes
-    .toString('latin1')
-    .split('\n')
-    .findIndex((each) => !isUtf8(Buffer.from(each, 'latin1')));
-  throw new TextUnreadable(`line ${line + 1} has letters that are not UTF-8. Save the file as UTF-8`);
+/** The first bytes of .xlsx and .ods files, and of .xls files. */
+const WORKBOOKS = ['PK\x03\x04', '\xd0\xcf\x11\xe0'];
+/**
+ * Excel's plain CSV is in the code page of its machine, and does not say which. Read as Windows-1252, other scripts
+ * become rows of accented letters, and most other Latin code pages put signs into words.
+ */
+const OTHER_CODE_PAGE = /[^\p{ASCII}À-ÖØ-öø-ÿŠšŽžŸºª\u00a0’´–—€§°]|[À-ÿ]{4}|[ÂÃ][^\p{ASCII}]|[a-z][ŠŽ]|\0/u;
+
+/** Accepts UTF-8 and UTF-16, with or without a byte order mark, and Windows-1252. Throws `TextUnreadable`. */
+export function textOf(bytes: Uint8Array): string {
+  if (WORKBOOKS.includes(String.fromCharCode(...bytes.subarray(0, 4))))
+    throw new TextUnreadable('it is a workbook. Save the sheet as CSV from your spreadsheet program');
+  try {
+    return wideText(bytes) ?? new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+  } catch (cause) {
+    const western = new TextDecoder('windows-1252').decode(bytes);
+    if (!OTHER_CODE_PAGE.test(western)) return western;
+    const [readable = ''] = new TextDecoder().decode(bytes).split('\ufffd', 1);
+    const line = readable.split('\n').length;
+    throw new TextUnreadable(`line ${line} has letters that are not UTF-8. Save the file as UTF-8`, { cause });
+  }
 }
 
-/** Converts big-endian UTF-16 to little-endian. An odd last byte is dropped. */
-function swapped(bytes: Buffer): Buffer {
-  return Buffer.from(bytes.subarray(0, bytes.length - (bytes.length % 2))).swap16();
+/**
+ * For formats that name their own character sets, such as mail: converts UTF-16 to UTF-8, and removes the byte order
+ * mark. Other encodings stay as they are.
+ */
+export function narrowBytes(bytes: Uint8Array): Uint8Array {
+  const text = wideText(bytes);
+  if (text !== undefined) return new TextEncoder().encode(text);
+  return String.fromCharCode(...bytes.subarray(0, 3)) === '\xef\xbb\xbf' ? bytes.subarray(3) : bytes;
+}
+
+/** Undefined unless it is UTF-16, which Windows editors write. A character that is cut off at the end is dropped. */
+function wideText(bytes: Uint8Array): string | undefined {
+  const [first, second] = bytes;
+  const isLittle = (first === 0xff && second === 0xfe) || (second === 0 && first !== 0);
+  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
+  if (!isLittle && !isBig) return undefined;
+  return new TextDecoder(isLittle ? 'utf-16le' : 'utf-16be').decode(bytes, { stream: true });
 }

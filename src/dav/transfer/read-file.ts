@@ -1,8 +1,10 @@
 /** Detects the format of an imported file by its content, and splits it into objects. */
+
 import { Problem } from '../../base/problem.ts';
+import { narrowBytes } from '../../base/text/file-text.ts';
 import { type CalendarDetails, splitCalendarFile } from '../../calendar/files/ics-file.ts';
 import { findCsvHeader, splitCsvFile } from '../../contacts/csv-file.ts';
-import { decodeFile, type FileEntry, narrowBytes } from '../../contacts/imported-file.ts';
+import { decodeFile, type FileEntry } from '../../contacts/imported-file.ts';
 import { splitCardFile } from '../../contacts/vcf-file.ts';
 import { decodeCharset } from '../../mail/message/encoding/charset.ts';
 import { fileTooLarge, transferLimits as limits } from './limits.ts';

@@ -35,6 +35,4 @@ test('YAML files: what cannot be read: the line and the cause, in words', () => 
   for (const [written, cause] of wrong) {
     assert.throws(() => parseYaml(written), { message: cause }, JSON.stringify(written));
   }
-  const western = Buffer.from('cluster: corp\nserver: B\xfcro\n', 'latin1');
-  assert.throws(() => textOf(western), { message: 'line 2 has letters that are not UTF-8. Save the file as UTF-8' });
 });

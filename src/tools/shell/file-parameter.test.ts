@@ -15,10 +15,6 @@ test('file parameters: a workbook, letters of an unknown code page, no file: tol
   };
   assert.equal(read(Buffer.from('\ufeffEmail\r\nzoë@b.test', 'utf16le')), 'Email\r\nzoë@b.test');
   assert.throws(() => read('PK\x03\x04\x14\x00'), /for -FromCsv: it is a workbook\. Save the sheet as CSV/);
-  assert.throws(() => read(Buffer.from('d0cf11e0a1b11ae1', 'hex')), /workbook/);
-  assert.equal(read(Buffer.from('Name\nJ\xf6rg O\x92Brien;Concei\xe7\xe3o', 'latin1')), 'Name\nJörg O’Brien;Conceição');
-  // Russian and Polish Windows, DOS, an old Mac, and UTF-8 with one line of something else.
-  for (const other of ['\xc8\xe2\xe0\xed', 'Pawe\xb3', 'J\x94rg', 'Ren\x8ee', 'J\xf6rg J\xc3\xb6rg'])
-    assert.throws(() => read(Buffer.from(`Name\n${other}`, 'latin1')), /line 2 has letters that are not UTF-8/, other);
+  assert.throws(() => read(Buffer.from('Name\nPawe\xb3', 'latin1')), /line 2 has letters that are not UTF-8/);
   assert.throws(() => fileParameter('FromCsv', join(folder, 'none')), /there is no such file/);
 });

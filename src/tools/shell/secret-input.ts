@@ -2,8 +2,10 @@
  * Reads passwords from a terminal without echo, or from standard input. On the command line other users of the machine
  * would see them, and the shell would keep them in its history.
  */
+
 import { StringDecoder } from 'node:string_decoder';
 import { Problem } from '../../base/problem.ts';
+import { textOf } from '../../base/text/file-text.ts';
 import { KIB } from '../../base/units.ts';
 
 const MAX_SECRET_BYTES = 8 * KIB;
@@ -94,13 +96,19 @@ async function beginningOf(input: NodeJS.ReadableStream, lines: number): Promise
 
 /** Accepts a byte order mark and Windows line ends, as editors and other shells write them. */
 export function firstLinesOf(bytes: Buffer, count: number): readonly string[] {
-  const isWide = bytes[0] === 0xff && bytes[1] === 0xfe;
-  const text = bytes.toString(isWide ? 'utf16le' : 'utf8').replace(/^\ufeff/, '');
-  const lines = text.split(/\r?\n/, count);
+  const lines = textIn(bytes).split(/\r?\n/, count);
   if (lines.some((line) => line.length > MAX_SECRET_BYTES)) throw missing('a line of standard input is too long');
   if (lines.length < count || lines.includes(''))
     throw missing(count === 1 ? 'standard input begins with an empty line' : `standard input must have ${count} lines`);
   return lines;
+}
+
+function textIn(bytes: Buffer): string {
+  try {
+    return textOf(bytes);
+  } catch {
+    throw missing('standard input is not UTF-8');
+  }
 }
 
 function missing(state: string): Problem {

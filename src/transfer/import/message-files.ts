@@ -2,8 +2,11 @@
  * Reads one message from a file: decompressed, in wire format, and without what an editor or the file format added.
  * Each is read twice, to compare and to store it, and is identical both times.
  */
+
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
+import { asBuffer } from '../../base/bytes.ts';
+import { narrowBytes } from '../../base/text/file-text.ts';
 import { exportedDateMs, exportedStateBytes } from '../../mail/mbox/exported-mbox.ts';
 import { type MboxRange, MboxSplitter, separatorDateMs, withoutFromQuotes } from '../../mail/mbox/mbox.ts';
 import { marksOf } from '../../mail/mbox/message-metadata.ts';
@@ -84,8 +87,7 @@ function withoutSeparator(bytes: Buffer): Buffer {
 }
 
 function plainText(bytes: Buffer): Buffer {
-  const isWide = bytes[0] === 0xff && bytes[1] === 0xfe;
-  return isWide ? Buffer.from(bytes.toString('utf16le', 2)) : withoutMark(bytes);
+  return asBuffer(narrowBytes(bytes));
 }
 
 const UTF8_MARK = Buffer.from([0xef, 0xbb, 0xbf]);

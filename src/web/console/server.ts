@@ -1,9 +1,11 @@
 /** The console's API client. It sends the token or the session to the host that served the page. */
+
 import type { FailoverSummary } from '../../admin/cluster/failover-summaries.ts';
 import type { Row } from '../../admin/command.ts';
 import type { ClusterOverview } from '../../admin/monitoring/cluster-overview.ts';
 import type { HistoryPoint, Period } from '../../admin/monitoring/history.ts';
 import type { Permission } from '../../admin/permissions.ts';
+import { TextUnreadable } from '../../base/text/file-text.ts';
 import { EventTooLong, type ServerEvent } from '../parts/event-reader.ts';
 import { ask, eventsOf, Refusal, type Request, withIdleTimeout } from '../parts/request.ts';
 
@@ -174,5 +176,6 @@ async function resultIn(
 /** A message for the user. If the host is down, `fetch` throws an error that says little. */
 export function errorMessageOf(error: unknown): string {
   if (error instanceof Refusal) return error.message;
+  if (error instanceof TextUnreadable) return `Cannot read the file: ${error.message}.`;
   return 'This host is not responding. Open the console on another host to continue.';
 }

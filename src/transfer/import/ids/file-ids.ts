@@ -6,6 +6,7 @@
 import { existsSync, fstatSync, lstatSync, readFileSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { messageOf } from '../../../base/problem.ts';
+import { narrowBytes } from '../../../base/text/file-text.ts';
 import { MIB } from '../../../base/units.ts';
 import { INBOX } from '../../../mail/mailbox-name.ts';
 import { parseHeader } from '../../../mail/message/header/header.ts';
@@ -136,8 +137,8 @@ function readList<T>(directory: string, name: string, parse: (text: string) => T
   if (stats?.isFile() !== true || stats.size === 0) return undefined;
   try {
     if (stats.size > importLimits.uidListBytes) throw new Error(`it exceeds ${importLimits.uidListBytes / MIB} MB`);
-    const bytes = readFileSync(path);
-    return parse(bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8'));
+    // The list has file names, which are decoded as those in a directory are.
+    return parse(new TextDecoder().decode(narrowBytes(readFileSync(path))));
   } catch (cause) {
     throw new Error(`${name}: ${messageOf(cause)}`, { cause });
   }

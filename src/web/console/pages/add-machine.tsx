@@ -2,8 +2,10 @@
  * "Add a machine": creates a join token and shows the command to run on the new machine. Most clusters keep the CA key
  * off the machines. The administrator then selects its file, which is sent with this one request.
  */
+
 import { useState } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
+import { textOf } from '../../../base/text/file-text.ts';
 import { CommandLine } from '../../parts/copy.tsx';
 import { BusyButton } from '../../parts/focus.tsx';
 import { Fault } from '../../parts/layout.tsx';
@@ -20,7 +22,7 @@ export function AddMachine() {
     setFault('');
     setToken(undefined);
     try {
-      const parameters = key === undefined ? {} : { AuthorityKey: await key.text() };
+      const parameters = key === undefined ? {} : { AuthorityKey: textOf(new Uint8Array(await key.arrayBuffer())) };
       setToken((await session.server.run('New-ClusterToken', parameters)).rows[0]);
     } catch (error) {
       setFault(errorMessageOf(error));

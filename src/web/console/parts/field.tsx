@@ -1,11 +1,14 @@
 /** A parameter as a labelled input. Task dialogs, search forms and the forms of commands share it. */
+
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { textOf as textOfFile } from '../../../base/text/file-text.ts';
+import { Fault } from '../../parts/layout.tsx';
 import { KEY_BYTES, keyFileText } from '../archive-key.ts';
 import { download } from '../download.ts';
 import { labelOf, spaced, textOf } from '../labels.ts';
 import { useQuery, useSettled } from '../query.ts';
 import type { Typed } from '../route.ts';
-import type { Property } from '../server.ts';
+import { errorMessageOf, type Property } from '../server.ts';
 import type { FieldSpec } from '../task.ts';
 
 const SUGGESTIONS = 8;
@@ -101,17 +104,20 @@ function choicesIn({ type, enum: values }: Property): Typed | undefined {
   return values && Object.fromEntries(values.map((value) => [value, spaced(value)]));
 }
 
-/** Excel's "Unicode text" and Windows PowerShell write UTF-16 with a byte order mark. */
-async function textIn(file: File): Promise<string> {
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.subarray(0, 2).join()];
-  return new TextDecoder(encoding).decode(bytes);
-}
-
 /** A generated key is saved, and then fills the field as if that file had been chosen. */
 function FileInput({ common, property, onType }: InputProps) {
   const input = useRef<HTMLInputElement>(null);
-  const read = async (file: File | undefined): Promise<void> => onType(file ? await textIn(file) : '', file?.name);
+  const [fault, setFault] = useState('');
+  const read = async (file: File | undefined): Promise<void> => {
+    setFault('');
+    try {
+      onType(file ? textOfFile(new Uint8Array(await file.arrayBuffer())) : '', file?.name);
+    } catch (error) {
+      setFault(errorMessageOf(error));
+      if (input.current !== null) input.current.value = '';
+      onType('');
+    }
+  };
   const generate = (): void => {
     const file = new File([keyFileText(crypto.getRandomValues(new Uint8Array(KEY_BYTES)))], KEY_FILE);
     download(file);
@@ -123,14 +129,20 @@ function FileInput({ common, property, onType }: InputProps) {
   const field = (
     <input {...common} ref={input} type="file" onChange={(event) => void read(event.currentTarget.files?.[0])} />
   );
-  if (property.format !== 'key-file') return field;
   return (
-    <div class="beside">
-      {field}
-      <button type="button" onClick={generate}>
-        Generate
-      </button>
-    </div>
+    <>
+      {property.format === 'key-file' ? (
+        <div class="beside">
+          {field}
+          <button type="button" onClick={generate}>
+            Generate
+          </button>
+        </div>
+      ) : (
+        field
+      )}
+      <Fault text={fault} />
+    </>
   );
 }
 
