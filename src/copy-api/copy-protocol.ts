@@ -24,7 +24,7 @@ export const IMAP_SERVICE = 'imap';
 export const POP3_SERVICE = 'pop3';
 export const MANAGESIEVE_SERVICE = 'managesieve';
 export const JMAP_SERVICE = 'jmap';
-/** Multiplexes many channels, each with its own hello. The copy confirms with a frame. Earlier versions lack it. */
+/** Multiplexes many channels, each with its own hello. The copy confirms with a frame. */
 export const LANES_SERVICE = 'lanes';
 /** The service from which another copy fetches bodies to replace its damaged ones. */
 export const REPAIR_SERVICE = 'repair';

@@ -14,7 +14,7 @@ import { domainOf } from '../mail/transit/outgoing/outgoing.ts';
 import { type LimitsByDomain, limitsOfDomain } from '../settings/domain-limits.ts';
 import { isGone, locateGuids } from './guid-locator.ts';
 
-/** `guid` is absent below format level 8 and before the mailbox exists. The address is then used instead. */
+/** `guid` is absent if it was stored before the mailbox existed, or by an old release. The address then counts. */
 export interface PostmasterSetting {
   readonly address: string;
   readonly guid?: string | undefined;

@@ -20,8 +20,7 @@ export function membershipsOf(
 ): Promise<Memberships> {
   const sources = finders.map((finder) => ({
     storageGroup: finder.storageGroup,
-    // No group has a right while an earlier version may be active.
-    ask: (some: readonly string[]) => tryActive(finder, referenceMethods.parents, some, { ofEarlier: [] }),
+    ask: (some: readonly string[]) => tryActive(finder, referenceMethods.parents, some),
   }));
   return walkMemberships(sources, members, wanted);
 }
@@ -54,6 +53,6 @@ export async function findGroupAccess(
   mailbox: { readonly storageGroup: string; readonly guid: string },
 ): ReturnType<typeof findMembership> {
   const finder = finders.find(({ storageGroup }) => storageGroup === mailbox.storageGroup);
-  const grantees = await tryActive(finder, referenceMethods.grantees, mailbox.guid, { ofEarlier: [] });
+  const grantees = await tryActive(finder, referenceMethods.grantees, mailbox.guid);
   return grantees === undefined ? 'undecided' : await findMembership(finders, userGuid, grantees);
 }

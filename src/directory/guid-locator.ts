@@ -16,7 +16,7 @@ export type WantedGuid = { readonly guid: string; readonly address?: string | un
 export interface LocatedGuid {
   readonly finder: CopyFinder;
   readonly address: string;
-  /** The other addresses, including those in the user directory. Absent below format level 9. */
+  /** The other addresses, including those in the user directory. Absent if there are none. */
   readonly aliases?: readonly string[] | undefined;
   readonly isGroup?: boolean;
 }

@@ -19,12 +19,12 @@ import { RecipientDirectory } from './recipients.ts';
 
 const [ANNA, BERND] = ['anna@example.test', 'bernd@example.test'];
 
-/** Anna is in the first of three. `unknownMethods`: as to copies of an earlier version. */
-async function threeGroups(t: TestContext, unknownMethods: readonly string[] = []) {
+/** Anna is in the first of three. Requests for the methods in `failing` time out. */
+async function threeGroups(t: TestContext, failing: readonly string[] = []) {
   const clock = new ManualClock();
   const groups = ['First', 'Second', 'Third'].map((name, index) => {
     const copies = new Copies(clock, undefined, name);
-    const world = makeWorld({ seed: index + 1, journal: new MemoryJournal({ epoch: index + 1, formatLevel: 7 }) });
+    const world = makeWorld({ seed: index + 1, journal: new MemoryJournal({ epoch: index + 1 }) });
     copies.activate('node1', world.store);
     return { ...world, copies, finder: copies.finder() };
   });
@@ -35,7 +35,7 @@ async function threeGroups(t: TestContext, unknownMethods: readonly string[] = [
   const ask = Reflect.get(Rpc.prototype, 'ask');
   t.mock.method(Rpc.prototype, 'ask', function noting(this: Rpc, ...request: Parameters<Rpc['ask']>) {
     const [method] = request;
-    if (unknownMethods.includes(method)) return Promise.reject(new Problem('UnknownMethod', 'Cannot'));
+    if (failing.includes(method)) return Promise.reject(new Problem('TimedOut', 'Cannot'));
     asked.push(`${finders.find((finder) => finder.active()?.rpc === this)?.storageGroup} ${method}`);
     return ask.apply(this, request);
   });
@@ -152,12 +152,15 @@ test('locator: a takeover has lost a mailbox: the list is fetched from the new a
   assert.equal(listedMailbox(finders, ANNA), undefined);
 });
 
-test('locator: copies of an earlier version: are asked for new names, and their lists are fetched again and again', async (t) => {
-  const { first, second, anna, directory, finders, clock } = await threeGroups(t, [mailMethods.followAddresses.name]);
+test('locator: a list cannot be fetched: its copy is asked for new names, and the fetch is repeated', async (t) => {
+  const failing = [mailMethods.followAddresses.name];
+  const { first, second, anna, directory, finders, clock } = await threeGroups(t, failing);
+  assert.equal((await directory.locate(ANNA)).outcome, 'known');
   await makeMailbox(second.store, 'anna+shop@example.test');
   const found = await directory.locate('anna+shop@example.test');
   assert.deepEqual(found, { outcome: 'known', address: 'anna+shop@example.test', storageGroup: 'Second' });
   await first.store.recipients.remove(anna.id);
+  failing.length = 0;
   await clock.advance(directoryLimits.refreshIntervalMs);
   assert.equal(listedMailbox(finders, ANNA), undefined);
 });

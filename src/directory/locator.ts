@@ -66,7 +66,7 @@ export async function askForMailbox(
   names: readonly string[],
   waitMs: number,
 ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
-  // A copy of the first release matches addresses literally, so the request has every form of each name.
+  // The request has every form of each name, so that the response shows the form under which the copy finds it.
   const addresses = names.flatMap(addressKeys).slice(0, directoryLimits.maxAddressesPerRequest);
   const ask = async (finder: CopyFinder) => {
     return { finder, known: (await tryActive(finder, mailMethods.resolve, { addresses }, { waitMs }))?.known };

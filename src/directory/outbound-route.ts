@@ -12,8 +12,7 @@ export async function checkOutboundRoute(
   // An address literal would let senders probe the ports of internal machines.
   const domain = parseAddress(address)?.domain;
   if (domain === undefined || domain.startsWith('[')) return 'invalid';
-  // An earlier version sends nothing.
-  const tryOptions = { waitMs: directoryLimits.outboundRouteWaitMs, ofEarlier: { isOpen: false } };
+  const tryOptions = { waitMs: directoryLimits.outboundRouteWaitMs };
   const response = await tryActive(finder, outgoingMethods.outboundRoute, { address }, tryOptions);
   if (response === undefined) return 'undecided';
   return response.isOpen ? 'open' : 'closed';

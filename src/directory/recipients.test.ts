@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { neededLevel } from '../base/format-levels.ts';
 import { silentLogger } from '../base/logger.ts';
 import { Problem } from '../base/problem.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
@@ -11,7 +10,6 @@ import { mailMethods } from '../copy-api/mailflow/mail-methods.ts';
 import { referenceTo } from '../mail/transit/recipient-reference.ts';
 import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
 import { MemoryStore } from '../mailbox/testing/memory-store.ts';
-import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
 import { QuotaCheck } from './quota-check.ts';
 import { decodeDirectory, encodeDirectory } from './recipient-cache.ts';
@@ -437,7 +435,7 @@ test('recipients: the configured postmaster is renamed, removed and offline: the
 });
 
 test("recipients: the configured postmaster's storage group goes offline: her mail is still accepted", async () => {
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.recipientGuids }) });
+  const { store } = makeWorld();
   await store.migrate();
   const { address, guid } = (await makeMailbox(store, 'eva@example.com')).mailbox;
   const { copies, directory } = await world(new MemoryCache(), { postmaster: () => ({ address, guid }) });
@@ -450,7 +448,7 @@ test("recipients: the configured postmaster's storage group goes offline: her ma
 
 /** The store's list has GUIDs. Anna has the catch-all. */
 async function worldWithGuids() {
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.recipientGuids }) });
+  const { store } = makeWorld();
   await store.migrate();
   const { mailbox } = await makeMailbox(store, 'anna@example.com');
   await store.recipients.rename(mailbox.id, { added: ['*@example.com'] });

@@ -3,8 +3,8 @@
  * address lists are cached in memory and in a file, and a listed recipient is accepted without a request (locator.ts).
  * A list that may be stale never causes a permanent refusal (RFC 5321 3.3).
  *
- * An address can match several mailboxes (recipient-names.ts), and the first listed one is taken. Only copies that do
- * not push their changes are asked for a better match. Other addresses are looked up in the user directory.
+ * An address can match several mailboxes (recipient-names.ts), and the first listed one is taken. Only copies whose
+ * list is not followed yet are asked for a better match. Other addresses are looked up in the user directory.
  */
 
 import { SingleFlight } from '../base/async/single-flight.ts';
@@ -16,7 +16,7 @@ import { directoryLimits } from '../copy-api/limits.ts';
 import type { MeetingRelay } from '../copy-api/mailflow/meeting-methods.ts';
 import { type Address, canonicalDomain, parseAddress } from '../mail/address.ts';
 import type { Customers } from '../mail/customers.ts';
-import { maxRecipientsAt } from '../mail/transit/delivery.ts';
+import { deliveryLimits } from '../mail/transit/delivery.ts';
 import {
   automaticPostmaster,
   DEFAULT_TAG_SEPARATOR,
@@ -75,8 +75,6 @@ export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' |
   readonly customers?: (() => Customers) | undefined;
   /** Resolves the addresses that no mailbox has. */
   readonly people?: UserDirectory | undefined;
-  /** The cluster's current format level. Default: 1. */
-  readonly formatLevel?: (() => number) | undefined;
   /** One for each initial storage group. */
   readonly finders: readonly CopyFinder[];
   readonly cache: DirectoryCache;
@@ -309,8 +307,8 @@ export class RecipientDirectory {
   ): Promise<RecipientLookup> {
     const places = await destinationsOfUsers(this.#partsFor(people), members, wanted);
     if (places === 'undecided') return { outcome: places };
-    if (places.length > maxRecipientsAt(this.#options.formatLevel?.() ?? 1)) {
-      people.tell?.(wanted, `a group of ${places.length} members needs format level 7. Run Set-ClusterVersion.`);
+    if (places.length > deliveryLimits.maxRecipients) {
+      people.tell?.(wanted, `a group of ${places.length} members is too large. Split it.`);
       return { outcome: 'undecided' };
     }
     for (const place of places) if (!place.isOutgoing && this.#recall(place.address) === undefined) this.#add(place);

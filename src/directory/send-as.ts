@@ -68,8 +68,7 @@ export function isRefused(response: SendAsResponse): response is 'denied' | 'und
 
 /** Null if the storage group has no such mailbox, and undefined if it does not respond. */
 async function askOne(finder: CopyFinder, address: string) {
-  // An earlier version has no Send As.
-  const tryOptions = { waitMs: directoryLimits.outboundRouteWaitMs, ofEarlier: { found: null } };
+  const tryOptions = { waitMs: directoryLimits.outboundRouteWaitMs };
   const found = (await tryActive(finder, recipientMethods.senders, { address }, tryOptions))?.found;
   return found && { ...found, address, storageGroup: finder.storageGroup };
 }

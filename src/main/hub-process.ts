@@ -7,7 +7,6 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';
 import { runPeriodically } from '../base/async/periodic-task.ts';
-import { FIRST_LEVEL } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import { DaneExchangers } from '../integrations/dnssec/dane-exchangers.ts';
@@ -62,7 +61,6 @@ export async function runHub(dataFolder: string): Promise<void> {
   const worker = new AuthenticationWorker({}, logger);
   const outgoing = senderOf(parts, worker);
   const settings = localSettings(hostFiles.transport(dataFolder), defaultTransportSettings, machineClock);
-  const written = localSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   const tracking = new TrackingWriter({
     folder: hostFiles.tracking(dataFolder),
     settings,
@@ -81,7 +79,6 @@ export async function runHub(dataFolder: string): Promise<void> {
     people: parts.people,
     postmaster: () => readPostmaster(hostFiles.postmaster(dataFolder)),
     settings,
-    formatLevel: () => written().level,
     connections: () => ({ ...defaultSmtpConnections, ...settings().connections }),
     directoryCache: new FileDirectoryCache(hostFiles.recipients(dataFolder)),
     policySource: policySourceOf(dataFolder),

@@ -2,14 +2,12 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { digestApplied } from '../store/digest.ts';
 import { makeMailbox, newMessage } from '../store/testing/store-world.ts';
 import { LoneCopy } from './testing/lone-copy.ts';
 
 test('erasure: a restart during the wipe of a busy database: it completes, and the rows equal a replay', async (t) => {
   const copy = new LoneCopy(t);
-  copy.formatLevel = HIGHEST_LEVEL;
   await copy.start();
   const { files } = copy;
   const { mailbox, inbox } = await makeMailbox(copy.store, 'erased@example.test');

@@ -50,7 +50,7 @@ async function forwarding(t: TestContext) {
 
 const outgoing = (address: string): AcceptedRecipient => ({ address, storageGroup: FIRST, isOutgoing: true });
 
-test('what leaves: by its origin, also as level 6 has recorded it: only what was written here is signed', async (t) => {
+test('what leaves: by its origin, also in the trace of an old release: only what was written here is signed', async (t) => {
   const { send } = await forwarding(t);
   const mails: readonly [Mail, boolean][] = [
     [{ origin: 'login' }, true],
@@ -83,7 +83,7 @@ test('forwarding: two people of one message: each copy names its own, and is kno
 });
 
 test('forwarding: the envelope sender: ours, but never so that SPF vouches for a stranger who writes in our name', async (t) => {
-  const { story, send } = await forwarding(t);
+  const { send } = await forwarding(t);
   const rewritten = /^SRS0=\w{8}=\w\w=bank\.test=notice@example\.test$/;
   const mails: readonly [Mail, RegExp][] = [
     [{}, rewritten],
@@ -97,8 +97,6 @@ test('forwarding: the envelope sender: ours, but never so that SPF vouches for a
     [{ from: CARLA, results: 'example.test; dmarc=pass header.from=example.test' }, rewritten],
   ];
   for (const [mail, sender] of mails) assert.match((await send(mail))[0]?.sender ?? '?', sender, JSON.stringify(mail));
-  story.formatLevel = 6;
-  assert.equal((await send({}))[0]?.sender, BANK, 'a hub of that level would not know the way back');
 });
 
 test('forwarding: it fails later: the report finds the sender by the return address, and is not signed', async (t) => {

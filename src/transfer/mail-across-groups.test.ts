@@ -85,18 +85,21 @@ test('forwarding across storage groups: with a copy and without, and in a circle
   await story.hub.close();
 });
 
-test('forwarding across storage groups: whoever should have it is gone: the sender hears it, wherever he is', async () => {
+test('across storage groups: the only target is gone: a forwarding mailbox keeps the mail, and a group returns it', async () => {
   const story = await serving();
   const { here, there } = story;
   await makeMailbox(there, 'dora@example.test');
   await here.recipients.forward(idOf(here, ANNA), { to: CARLA, elsewhere: [CARLA] });
+  await here.recipients.createGroup({ address: SALES, displayName: '' }, [CARLA], [CARLA]);
   await there.recipients.remove(idOf(there, CARLA));
   await story.pass(120);
-  assert.equal(await story.send('lost', [[ANNA, FIRST]], 'dora@example.test'), '250');
+  assert.equal(await story.send('kept', [[ANNA, FIRST]], 'dora@example.test'), '250');
+  assert.equal(await story.send('lost', [[SALES, FIRST]], 'dora@example.test'), '250');
   await story.pass(10);
+  assert.match(newest(here, ANNA), /Subject: kept/);
   const report = newest(there, 'dora@example.test');
   assert.match(report, /5\.1\.1/);
-  assert.match(report, /anna@example\.test/);
+  assert.match(report, /sales@example\.test/);
   assert.doesNotMatch(report, /carla@/, 'whose mailbox is behind an address is none of his business');
   assert.deepEqual(
     [here, there].flatMap(({ outbox }) => outbox.idsBehind(0, 9)),

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../base/format-levels.ts';
 import { silentLogger } from '../base/logger.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
@@ -9,6 +8,7 @@ import { documentOf, groupRecord } from '../cluster/testing/documents.ts';
 import { moveMethods } from '../copy-api/mailboxes/move-methods.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { MAX_UID } from '../mail/limits.ts';
+import { referenceTo } from '../mail/transit/recipient-reference.ts';
 import { handlersOver } from '../mailbox/testing/handlers.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
@@ -20,8 +20,8 @@ const ANNA = 'anna@example.test';
 
 type Asked = (store: StorageGroup, method: string) => Promise<void> | void;
 
-async function story(onAsked: Asked = () => undefined, messages = 700, largeBytes = 600_000, formatLevel = 3) {
-  const journals = [new MemoryJournal({ formatLevel }), new MemoryJournal({ formatLevel })] as const;
+async function story(onAsked: Asked = () => undefined, messages = 700, largeBytes = 600_000) {
+  const journals = [new MemoryJournal(), new MemoryJournal()] as const;
   const [here, there] = journals.map((journal, seed) => makeWorld({ seed, packBytes: 50_000_000, journal }).store) as [
     StorageGroup,
     StorageGroup,
@@ -63,7 +63,7 @@ async function story(onAsked: Asked = () => undefined, messages = 700, largeByte
   /** As the service of the host does that serves the target. */
   const look = (epoch: number) => {
     const storageGroups = { First: groupRecord({ active: 'B' }), Second: groupRecord({ epoch }) };
-    return keeper.seen({ ...documentOf(), formatLevel: neededLevel.nodeMaintenance, storageGroups });
+    return keeper.seen({ ...documentOf(), storageGroups });
   };
   return { here, there, mailbox, inbox, run, clock, told, keeper, look };
 }
@@ -121,7 +121,7 @@ test('move mailbox: a folder gets a new UIDVALIDITY just before the mailbox leav
     isRenewed = true;
     await store.renewUidValidity(inbox.id);
   };
-  const { here, there, inbox, run } = await story(renew, 130, 1_000, neededLevel.rollbacks);
+  const { here, there, inbox, run } = await story(renew, 130, 1_000);
   const texts = textsIn(here);
   await run();
   assert(isRenewed);
@@ -129,7 +129,7 @@ test('move mailbox: a folder gets a new UIDVALIDITY just before the mailbox leav
 });
 
 test('move mailbox: its messages keep their save dates', async () => {
-  const { here, there, inbox, run } = await story(undefined, 130, 1_000, neededLevel.saveDates);
+  const { here, there, inbox, run } = await story(undefined, 130, 1_000);
   await here.deliver(newDelivery(1, [ANNA], { acceptedMs: 5_000 }));
   await here.append(inbox.id, [newMessage('last')]);
   const datesIn = (store: StorageGroup): number[] => {
@@ -161,22 +161,26 @@ test('move mailbox: it shares folders with others: refused, before anything is c
 });
 
 test('move mailbox: groups and forwardings that lead to it, and where its own mail goes, stay as they are', async () => {
-  const { here, there, run } = await story();
+  const { here, there, mailbox, run } = await story();
   const [{ mailbox: bo }, { mailbox: cy }] = [await makeMailbox(here, BO), await makeMailbox(here, CY)];
   const idOf = (address: string): number => here.mailboxByAddress(address)?.id ?? 0;
   await here.recipients.forward(bo.id, { to: ANNA, keepsCopy: true });
   await here.recipients.createGroup({ address: SALES, displayName: '' }, [BO, ANNA]);
   await here.recipients.forward(idOf(ANNA), { to: CY, keepsCopy: true });
   await run();
-  const leadsThere = { keepsCopy: true, recipientIds: [], elsewhere: [ANNA] };
+  const leadsThere = { keepsCopy: true, recipientIds: [], elsewhere: [referenceTo(mailbox)] };
   assert.deepEqual(here.recipients.recipients(bo.id), leadsThere);
   assert.deepEqual(here.recipients.recipients(idOf(SALES)), {
     keepsCopy: false,
     recipientIds: [bo.id],
-    elsewhere: [ANNA],
+    elsewhere: [referenceTo(mailbox)],
   });
   const anna = there.mailboxByAddress(ANNA)?.id ?? 0;
-  assert.deepEqual(there.recipients.recipients(anna), { keepsCopy: true, recipientIds: [], elsewhere: [cy.address] });
+  assert.deepEqual(there.recipients.recipients(anna), {
+    keepsCopy: true,
+    recipientIds: [],
+    elsewhere: [referenceTo(cy)],
+  });
 });
 
 test('move mailbox: page by page: it says how many of all messages are there, and the time left', async () => {

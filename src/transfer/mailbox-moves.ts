@@ -167,7 +167,7 @@ export class MailboxMove {
     if (sharedFolders === 0 || this.#order.endsTies) return;
     throw new Problem(
       'MailboxTied',
-      `Cannot move ${address}: ${sharedFolders} folders are shared with others, which works within one storage group only. End the sharing first, or give -Force: that suspends it, and below format level 8 ends it.`,
+      `Cannot move ${address}: ${sharedFolders} folders are shared with others, which works within one storage group only. End the sharing first, or give -Force: that suspends it.`,
     );
   }
 

@@ -8,12 +8,10 @@
  * released it to the target. A mailbox that had not left yet stays where it was.
  */
 import type { Clock } from '../base/clock.ts';
-import { neededLevel } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { Method, ResponseOf } from '../base/wire/method.ts';
 import { isOn } from '../cluster/copy-name.ts';
-import { formatLevelOf } from '../cluster/register/format-level.ts';
 import { isWanted, member, type RegisterDocument } from '../cluster/register/register-document.ts';
 import { moveMethods } from '../copy-api/mailboxes/move-methods.ts';
 import type { MoveJob, MoveResult } from './mailbox-moves.ts';
@@ -66,7 +64,7 @@ export class MoveFinisher {
   async seen(document: RegisterDocument): Promise<void> {
     const { host, clock, logger } = this.#options;
     const groups = Object.entries(document.storageGroups);
-    if (this.#isLooking || groups.length < 2 || formatLevelOf(document) < neededLevel.nodeMaintenance) return;
+    if (this.#isLooking || groups.length < 2) return;
     const own = groups.filter(([name, { active }]) => isOn(active, host) && isWanted(document, name));
     const epochs = own.map(([name, { epoch }]) => `${epoch} ${name}`).join('\n');
     if (epochs === this.#lookedAt && clock.monotonicMs() < this.#dueMs) return;

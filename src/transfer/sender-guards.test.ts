@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { HIGHEST_LEVEL } from '../base/format-levels.ts';
 import { moveMailbox } from '../directory/testing/login-world.ts';
 import { withActive, withScript } from '../mail/sieve/script-set.ts';
 import { REQUIRE_ALL } from '../mail/sieve/testing/made-scripts.ts';
@@ -16,7 +15,7 @@ const far = (...names: string[]): string[] => names.map((name) => `${name}@far.t
 
 /** Anna may send to three external recipients an hour. */
 async function begin(t: TestContext) {
-  const story = await TwoStorageGroups.start(HIGHEST_LEVEL);
+  const story = await TwoStorageGroups.start();
   t.after(() => story.hub.close());
   const stores = [story.here, story.there];
   const connector = { ...CONNECTOR, user: null, password: null, requiresTls: false, isEnabled: true };

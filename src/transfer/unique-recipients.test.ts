@@ -9,15 +9,13 @@ import { call, type Method } from '../base/wire/method.ts';
 import { davMethods } from '../dav/protocol.ts';
 import { handlersOver } from '../mailbox/testing/handlers.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
-import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeWorld, newDelivery, TestClock } from '../store/testing/store-world.ts';
 import { MailboxMove, type MoveJob } from './mailbox-moves.ts';
 
 const [ANNA, BO, INFO] = ['anna@own.test', 'bo@own.test', 'info@own.test'] as const;
 const GROUPS = [GROUP, 'Second', 'Third'] as const;
 
-const newStore = (seed: number) =>
-  makeWorld({ seed, journal: new MemoryJournal({ formatLevel: HIGHEST_LEVEL }) }).store;
+const newStore = (seed: number) => makeWorld({ seed }).store;
 
 /** The real commands and moves on three stores. Anna, who has the alias INFO, is in the first. */
 const { announceRemoval } = davMethods;
@@ -154,10 +152,6 @@ test('unique addresses: a mailbox is between two storage groups: nothing takes i
     };
     await assert.rejects(hoster('New-Mailbox', { Identity: ANNA, StorageGroup: 'Third' }), { code: 'AddressUnsure' });
   }
-  hooks.before = async (group, method) => {
-    if (group === GROUP && method === 'claim-addresses') throw new Problem('UnknownMethod', 'Cannot answer.');
-  };
-  await assert.rejects(hoster('New-Mailbox', { Identity: ANNA, StorageGroup: 'Third' }), { code: 'AddressTaken' });
   hooks.before = async () => undefined;
   await move('Second');
   assert.deepEqual([owners(ANNA), owners(INFO)], [['Second'], ['Second']]);

@@ -3,7 +3,6 @@
  * with a queue for times when no copy responds. It runs unchanged in the simulator; hub.ts adds SMTP.
  */
 
-import { neededLevel } from '../base/format-levels.ts';
 import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { OpenTempFile } from '../base/temp-file.ts';
@@ -68,6 +67,8 @@ export interface HubStorageGroup {
 
 export interface HubCoreOptions extends Omit<RecipientDirectoryOptions, 'finders' | 'cache'> {
   readonly storageGroups: readonly HubStorageGroup[];
+  /** Unused. */
+  readonly formatLevel?: () => number;
   readonly directoryCache: DirectoryCache;
   /** Absent: there is no mail policy. */
   readonly policySource?: PolicySource;
@@ -169,8 +170,7 @@ export class HubCore {
     const parts = { rules: planner, primaries: this.primaries, dispatcher };
     const onward = new OnwardCheck({ ...options, ...parts, policy: () => this.policy() });
     const sendingOn = new InternalForwarder({ directory, routes, isServed, onward, clock });
-    const returnKey = (): Uint8Array | undefined => (this.knowsOrigins ? options.returnKey?.() : undefined);
-    const departures = new Departures({ acceptedDomains, returnKey, clock });
+    const departures = new Departures({ acceptedDomains, returnKey: () => options.returnKey?.(), clock });
     this.#options = options;
     this.#directory = directory;
     this.#shadows = hubs && new HubShadows({ ...hubs, clock, logger });
@@ -188,8 +188,7 @@ export class HubCore {
       relay,
       finders,
     };
-    const knowsGuids = () => (options.formatLevel?.() ?? 0) >= neededLevel.senderAccounts;
-    const rules = { finders, limits, knowsGuids, isOurs: (address: string) => sendingOn.isOurs(address) };
+    const rules = { finders, limits, isOurs: (address: string) => sendingOn.isOurs(address) };
     const refusalOf: AcceptanceOptions['refusalOf'] = (message, delivery) =>
       refusalOfSubmission(message, delivery, rules);
     this.ids = new DeliveryIds(clock, random);
@@ -232,10 +231,6 @@ export class HubCore {
     const pipeline = this.#pipelines.get(storageGroup);
     if (pipeline === undefined) return 'undecided';
     return pipeline.sender === undefined ? 'closed' : checkOutboundRoute(pipeline.finder, recipient);
-  }
-
-  get knowsOrigins(): boolean {
-    return (this.#options.formatLevel?.() ?? 0) >= neededLevel.origin;
   }
 
   /** Routes a report sent to an SRS address through the first usable storage group. Undefined for other addresses. */
@@ -408,7 +403,6 @@ async function openPipeline(
     logger,
     mode,
     onLogFailed: onFatal,
-    formatLevel: options.formatLevel,
     limits: { ...queueLimits, ...options.limits },
     ...(options.settings && { settings: options.settings }),
     ...(options.hubs && { host: options.hubs.host }),

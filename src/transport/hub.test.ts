@@ -208,7 +208,7 @@ test('hub: a stranger asks for mail to be passed on, in every form that ever foo
 
 const LARGE = `Subject: large\r\n\r\n${'one of many lines\r\n'.repeat(250_000)}end`;
 
-for (const way of ['in pieces', 'to an earlier copy', 'by the queue', 'by the dumpster', 'from a bad file'] as const)
+for (const way of ['in pieces', 'by the queue', 'by the dumpster', 'from a bad file'] as const)
   test(`hub: a large message goes ${way}: it is read from its file a piece at a time, and is whole or refused`, async (t) => {
     const { copies, store, finder, options, close } = await world();
     const reads: number[] = [];
@@ -224,7 +224,6 @@ for (const way of ['in pieces', 'to an earlier copy', 'by the queue', 'by the du
     const storageGroups = options.storageGroups.map((group) => ({ ...group, mode }));
     const hub = await startHub({ ...options, storageGroups, openFile });
     t.after(() => hub.close().then(close));
-    store.takesPieces = way !== 'to an earlier copy';
     copies.activate('node1', store);
     await finder.whenActive(HANG_LIMIT_MS);
     const client = await RawSmtpClient.connect(hub.ports[0] ?? 0);

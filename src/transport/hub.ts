@@ -123,7 +123,6 @@ export function makeListeners(options: HubOptions, core: HubCore): SmtpListener[
     returnRoute: (recipient) => core.returnRoute(recipient),
     relayRoute: (recipient) => core.relayRoute(recipient),
     honorsDmarc: () => settings().honorsDmarc,
-    mayRedirect: () => core.knowsOrigins,
     clientAt,
     policy: () => core.policy(),
     drawIdBasis: () => core.ids.drawBasis(),

@@ -99,7 +99,6 @@ export const replies = {
     '5.7.1 From, Sender and Resent-From may contain only your own addresses, including in display names: an administrator can allow more with Add-ADPermission',
   ),
   tooManyAuthors: reply(554, '5.6.0 From, Sender or Resent-From is too long, or has too many addresses'),
-  noRedirectYet: reply(550, '5.7.1 Mail cannot be redirected until an administrator has run Set-ClusterVersion'),
   onlyReports: reply(550, '5.7.1 This address accepts only delivery reports, from the null sender'),
   loginFirst: reply(530, '5.7.0 Log in first'),
   loginWrong: reply(535, '5.7.8 Wrong user or password'),

@@ -11,7 +11,6 @@ import { Authenticator, type LoginRequest } from '../directory/login/authenticat
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
 import { Copies } from '../mailbox/testing/copies.ts';
-import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeWorld } from '../store/testing/store-world.ts';
 import { startHub } from './hub.ts';
 import { RawSmtpClient } from './testing/raw-smtp-client.ts';
@@ -22,7 +21,7 @@ const [ANNA, ALIAS, NEW, BO] = ['anna@example.com', 'info@example.com', 'berg@ex
 
 async function storageGroup(network: MemoryNetwork, name: string, seed: number) {
   const copies = new Copies(clock, network, name);
-  const { store } = makeWorld({ seed, journal: new MemoryJournal({ formatLevel: 7 }) });
+  const { store } = makeWorld({ seed });
   await store.migrate();
   copies.activate('node1', store);
   const disk = new MemoryDisk();

@@ -205,7 +205,6 @@ export class ClusterInProcess {
       storageGroups: [{ finder: await this.#finder(parts), log, mode: () => 'sync' }],
       acceptedDomains: ['example.test'],
       directoryCache: { load: () => Promise.resolve(undefined), save: () => Promise.resolve() },
-      formatLevel: () => formatRange.highest,
       listeners: [{ kind: 'lmtp', address: '127.0.0.1', port: 0 }],
       hostName: 'hub',
       certificate: testCertificate(),

@@ -16,49 +16,48 @@ const keyText = text(1_400);
 const passkey = { id: keyText, name, site: text(255), publicKey: keyText };
 const passkeys = v.array(v.object({ ...passkey, createdMs: count }));
 const ofMailbox = v.strictObject({ address });
-const since7 = { ...byCommands, level: 7 };
 
 export const accessMethods = {
   setShared: defineMethod('set-shared', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address, isShared: v.boolean(), isRoom: v.optional(v.boolean()) }),
   }),
   /** The GUIDs of the users and groups that have full access to the mailbox. */
-  delegates: defineMethod('delegates', { ...since7, request: ofMailbox, response: v.array(v.string()) }),
+  delegates: defineMethod('delegates', { ...byCommands, request: ofMailbox, response: v.array(v.string()) }),
   setDelegate: defineMethod('set-delegate', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address, userGuid: mailboxGuid, isGranted: v.boolean() }),
   }),
 
   appPasswords: defineMethod('app-passwords', {
-    ...since7,
+    ...byCommands,
     request: ofMailbox,
     response: v.array(v.object(appPassword)),
   }),
   /** The response is the only place where the password ever appears. */
   addAppPassword: defineMethod('add-app-password', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address, name }),
     response: v.object({ ...appPassword, password: v.string() }),
   }),
   /** A null `name` removes all app passwords. */
   removeAppPassword: defineMethod('remove-app-password', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address, name: v.nullable(name) }),
   }),
 
-  passkeys: defineMethod('passkeys', { ...since7, request: ofMailbox, response: passkeys }),
+  passkeys: defineMethod('passkeys', { ...byCommands, request: ofMailbox, response: passkeys }),
   /** For a login. Null: there is no such mailbox here. */
   passkeyOwner: defineMethod('passkey-owner', {
-    ...since7,
+    ...byCommands,
     callers: ['access'],
     request: v.strictObject({ guid: mailboxGuid }),
     response: v.nullable(v.object({ address, passkeys })),
   }),
-  addPasskey: defineMethod('add-passkey', { ...since7, request: v.strictObject({ address, ...passkey }) }),
+  addPasskey: defineMethod('add-passkey', { ...byCommands, request: v.strictObject({ address, ...passkey }) }),
   /** A null `name` removes all passkeys. */
   removePasskey: defineMethod('remove-passkey', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address, name: v.nullable(name) }),
   }),
 };

@@ -3,15 +3,16 @@
  *
  * `changeMailbox` is several changes as a single request, which the active copy accepts or refuses as a whole.
  * Each part is the request of a method that also exists alone. A part therefore has one schema and one confinement
- * rule, and a copy of the previous release can be sent the parts one by one.
+ * rule.
  */
 
 import * as v from 'valibot';
 import { BYTES, defineMethod, encodeBody, type Method, type RequestOf } from '../../base/wire/method.ts';
 import { mailAddress, text } from '../../base/wire/schemas.ts';
+import { byCommands } from '../copy-protocol.ts';
 import { messageMethods } from '../mailboxes/message-methods.ts';
 import { ruleMethods } from '../mailboxes/rule-methods.ts';
-import { recipientMethods, since8 } from '../recipients/recipient-methods.ts';
+import { recipientMethods } from '../recipients/recipient-methods.ts';
 import { accessMethods } from './access-methods.ts';
 import { signInMethods } from './sign-in-methods.ts';
 
@@ -43,7 +44,7 @@ const partSchemas = Object.entries(partMethods).map(([name, { request }]) => {
 
 /** `guid` selects the mailbox. `address` is its primary address when the command found it. */
 export const changeMailbox = defineMethod('change-mailbox', {
-  ...since8,
+  ...byCommands,
   request: v.strictObject({
     guid: text(64),
     address: mailAddress,
@@ -91,7 +92,7 @@ export const PINNED_METHODS: readonly Method[] = [
  * of `method`.
  */
 export const pinnedRequest = defineMethod('pinned-request', {
-  ...since8,
+  ...byCommands,
   request: v.strictObject({ guid: text(64), method: text(64), question: v.record(v.string(), v.unknown()) }),
   response: BYTES,
 });

@@ -20,7 +20,7 @@ const ownerSchema = v.strictObject({
   phc: v.nullable(text(limits.maxCredentialCharacters)),
   /** The passkey's id, if the login used one. */
   passkey: v.optional(v.string()),
-  /** The hash of a stored session, from format level 8 on. */
+  /** The hash of a stored session. */
   session: v.optional(v.string()),
 });
 export type Owner = Checked<typeof ownerSchema>;
@@ -28,7 +28,6 @@ export type Owner = Checked<typeof ownerSchema>;
 export const asOwner = defineMethod('as-owner', {
   ...byCommands,
   callers: ['access'],
-  level: 7,
   /** `question` is the request of `method`, without the address. The response is that of `method`. */
   request: v.strictObject({ owner: ownerSchema, method: text(64), question: v.record(v.string(), v.unknown()) }),
   response: BYTES,
@@ -39,7 +38,6 @@ export const ownerMethods = {
   mailbox: recipientMethods.mailbox,
   folderNames: defineMethod('folder-names', {
     ...byCommands,
-    level: 7,
     request: v.strictObject({ address }),
     response: v.array(v.string()),
   }),

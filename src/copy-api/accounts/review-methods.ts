@@ -5,9 +5,9 @@
 import * as v from 'valibot';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text } from '../../base/wire/schemas.ts';
+import { byCommands } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
 import { domainList } from '../recipients/domain-methods.ts';
-import { since8 } from '../recipients/recipient-methods.ts';
 
 export const accessTypes = [
   'Password',
@@ -85,23 +85,23 @@ const ofMailbox = v.strictObject({ guid, ...scope });
 export const reviewMethods = {
   /** Everything that is stored with the mailbox. */
   access: defineMethod('mailbox-access', {
-    ...since8,
+    ...byCommands,
     request: ofMailbox,
     response: v.object({ entries, hasPassword: v.boolean(), isLocked: v.boolean(), isShared: v.boolean() }),
   }),
   /** What the user may open or send as in this storage group. The user's own mailbox may be in another one. */
-  grants: defineMethod('mailbox-grants', { ...since8, request: ofMailbox, response: entries }),
+  grants: defineMethod('mailbox-grants', { ...byCommands, request: ofMailbox, response: entries }),
   /** The response lists what the request has ended. */
-  revoke: defineMethod('revoke-mailbox-access', { ...since8, request: ofMailbox, response: entries }),
+  revoke: defineMethod('revoke-mailbox-access', { ...byCommands, request: ofMailbox, response: entries }),
   /** One page of all external forwardings and redirects. `after` is 0 or the `next` of the previous page. */
   externalForwardings: defineMethod('external-forwardings', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ after: count, ...scope }),
     response: v.object({ entries, next: v.nullable(count) }),
   }),
   /** The targets of each mailbox's own redirects. Mailboxes without any are omitted. */
   redirectTargets: defineMethod('redirect-targets', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ guids: list(guid, limits.namesATurn), ...scope }),
     response: v.array(v.object({ guid: v.string(), targets: v.array(v.string()) })),
   }),

@@ -9,8 +9,7 @@ import { byCommands, mailboxGuid as guid } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
 import { domainList } from '../recipients/domain-methods.ts';
 
-const commands = { ...byCommands, level: 8 };
-const frontEnds = { ...commands, callers: ['access'] } as const;
+const frontEnds = { ...byCommands, callers: ['access'] } as const;
 
 const hash = text(64);
 const word = text(1_024);
@@ -35,7 +34,7 @@ const shownProvider = {
   claim: word,
   domains: domainList,
   trustsSecondFactor: v.boolean(),
-  /** An address counts although the provider has not verified it. Absent unless true, which needs format level 9. */
+  /** An address counts although the provider has not verified it. Absent unless true. */
   trustsAddress: v.optional(v.boolean()),
 };
 /** `generation` changes when trust in the provider is withdrawn, which ends its sessions for good. */
@@ -105,7 +104,7 @@ export const signInMethods = {
   }),
   /** The mailboxes that are linked to the provider's user, and the one whose primary address is `address`. */
   findLinks: defineMethod('find-provider-links', {
-    ...commands,
+    ...byCommands,
     request: v.strictObject({ ...identity, address: v.nullable(address) }),
     response: v.object({ linked: v.array(v.object({ guid, state: word })), named: v.nullable(guid) }),
   }),
@@ -121,28 +120,28 @@ export const signInMethods = {
     response: v.object({ provider: v.nullable(providerSchema), version: count }),
   }),
 
-  provider: defineMethod('openid-provider', { ...commands, response: v.nullable(v.object(shownProvider)) }),
+  provider: defineMethod('openid-provider', { ...byCommands, response: v.nullable(v.object(shownProvider)) }),
   /** Null removes it. Without a client secret, the stored one stays. */
   setProvider: defineMethod('set-openid-provider', {
-    ...commands,
+    ...byCommands,
     request: v.strictObject({
       provider: v.nullable(v.strictObject({ ...shownProvider, clientSecret: v.optional(word) })),
     }),
   }),
   /** Also ends all web sessions. The response says whether there was a second factor. */
   resetFactor: defineMethod('reset-second-factor', {
-    ...commands,
+    ...byCommands,
     request: v.strictObject({ address }),
     response: v.boolean(),
   }),
   /** An empty subject removes the link. */
   resetLink: defineMethod('reset-provider-link', {
-    ...commands,
+    ...byCommands,
     request: v.strictObject({ address, subject: identity.subject }),
   }),
   /** Revokes the links of removed mailboxes to the provider's user, so that restoring one adds no second link. */
   releaseLinks: defineMethod('release-provider-links', {
-    ...commands,
+    ...byCommands,
     request: v.strictObject({ exceptGuid: guid, ...identity }),
   }),
 };

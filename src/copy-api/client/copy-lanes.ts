@@ -1,7 +1,4 @@
-/**
- * Channels to copies for many sessions: all that go to one copy are lanes of one connection (base/wire/lanes.ts).
- * Copies of an earlier version do not know lanes; there each session has a connection of its own.
- */
+/** Channels to copies for many sessions: all that go to one copy are lanes of one connection (base/wire/lanes.ts). */
 
 import { withTimeout } from '../../base/async/timeout.ts';
 import { scaledMs } from '../../base/async/timeout-scale.ts';
@@ -14,8 +11,8 @@ import { encodeHello, LANES_SERVICE } from '../copy-protocol.ts';
 export class CopyLanes {
   readonly #network: Network;
   readonly #clock: Clock;
-  /** By endpoint. A promise resolves with undefined if the copy does not support lanes. */
-  readonly #connections = new Map<string, Promise<Lanes | undefined>>();
+  /** By endpoint. */
+  readonly #connections = new Map<string, Promise<Lanes>>();
 
   constructor(network: Network, clock: Clock) {
     this.#network = network;
@@ -28,24 +25,21 @@ export class CopyLanes {
     if (connection === undefined) {
       connection = this.#connect(endpoint, timeoutMs);
       this.#connections.set(endpoint, connection);
-      // If the connection fails or the copy has no lanes, the next call tries again.
-      const forget = (): void => void this.#connections.delete(endpoint);
-      connection.then((lanes) => lanes === undefined && forget(), forget);
+      // If the connection fails, the next call tries again.
+      connection.catch(() => this.#connections.delete(endpoint));
     }
-    const lanes = await connection;
-    return lanes === undefined ? await this.#network.connect(endpoint, timeoutMs) : lanes.open();
+    return (await connection).open();
   }
 
-  async #connect(endpoint: string, timeoutMs: number): Promise<Lanes | undefined> {
+  async #connect(endpoint: string, timeoutMs: number): Promise<Lanes> {
     const carrier = await this.#network.connect(endpoint, timeoutMs, { lendsFrames: true });
-    const { promise, resolve } = Promise.withResolvers<'known' | 'unknown'>();
-    carrier.onFrame(() => resolve('known'));
-    carrier.onClose(() => resolve('unknown'));
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    carrier.onFrame(() => resolve(true));
+    carrier.onClose(() => resolve(false));
     carrier.send(encodeHello({ service: LANES_SERVICE }));
-    const response = await withTimeout(this.#clock, scaledMs(this.#clock, timeoutMs), promise);
-    if (response === 'known') return new Lanes({ carrier, onClose: () => this.#connections.delete(endpoint) });
+    const isConfirmed = await withTimeout(this.#clock, scaledMs(this.#clock, timeoutMs), promise);
+    if (isConfirmed) return new Lanes({ carrier, onClose: () => this.#connections.delete(endpoint) });
     carrier.close('no answer');
-    if (response === 'unknown') return undefined;
     throw temporaryProblem('Unreachable', `Cannot reach ${endpoint}: it does not answer`);
   }
 }

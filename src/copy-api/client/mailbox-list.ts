@@ -1,6 +1,6 @@
 /**
  * A front end's cache of one storage group's address list. It is fetched from each copy that becomes active, which then
- * pushes every change. A copy of an earlier version pushes nothing, and is polled.
+ * pushes every change.
  */
 
 import { Coalescer } from '../../base/async/coalescer.ts';
@@ -25,7 +25,7 @@ export class MailboxList {
   readonly #finder: ActiveCopySource;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** The copy's entries, with GUIDs from format level 8 on, by the key of their address. Undefined without a list. */
+  /** The copy's entries, with GUIDs, by the key of their address. Undefined without a list. */
   #addresses: Map<string, string> | undefined;
   /** Mailboxes that have just moved to another storage group, oldest first. */
   readonly #departed = new Map<string, { readonly address: string; readonly untilMs: number }>();
@@ -171,14 +171,10 @@ export class MailboxList {
   }
 
   async #fetchFrom(copy: ActiveCopy, changesDuringFetch: readonly Change[]): Promise<void> {
-    const known = { digest: this.#digest };
-    const followed = await call(copy.rpc, mailMethods.followAddresses, known).catch((error: unknown) => {
-      if (!isProblem(error, 'UnknownMethod')) throw error;
-    });
-    const { digest, addresses } = followed ?? (await call(copy.rpc, mailMethods.addresses, known));
-    if (followed !== undefined) this.#followed = copy;
+    const { digest, addresses } = await call(copy.rpc, mailMethods.followAddresses, { digest: this.#digest });
+    this.#followed = copy;
     // An address may have changed hands while no copy was followed, and the list looks the same then.
-    if (followed !== undefined || addresses !== null) this.#version += 1;
+    this.#version += 1;
     if (addresses === null) return;
     this.#addresses = byKey(addresses);
     this.#inSeveralDomains = undefined;

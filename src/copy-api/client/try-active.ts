@@ -3,11 +3,9 @@ import { isProblem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { ActiveCopySource } from './active-copy.ts';
 
-interface TryOptions<A> {
+interface TryOptions {
   /** How long to wait for a copy to become active. If absent, only a copy that is already active is asked. */
   readonly waitMs?: number;
-  /** The result to use if a copy of an earlier version does not know the method. */
-  readonly ofEarlier?: A;
 }
 
 /** Returns undefined if no copy responds now, or the copy refuses the request. */
@@ -15,13 +13,13 @@ export async function tryActive<Q, A>(
   finder: Pick<ActiveCopySource, 'active' | 'whenActive'> | undefined,
   method: Method<Q, A>,
   request: NoInfer<Q>,
-  { waitMs = 0, ofEarlier }: TryOptions<NoInfer<A>> = {},
+  { waitMs = 0 }: TryOptions = {},
 ): Promise<A | undefined> {
   const copy = waitMs === 0 ? finder?.active() : await finder?.whenActive(waitMs);
   try {
     return copy && (await call(copy.rpc, method, request));
   } catch (error) {
     if (!isProblem(error)) throw error;
-    return error.code === 'UnknownMethod' ? ofEarlier : undefined;
+    return undefined;
   }
 }

@@ -1,6 +1,5 @@
 /** What an import asks of the active copy in order to keep UIDs and POP3 ids (store/imported/imported-mail.ts). */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, list, matching, text } from '../../base/wire/schemas.ts';
 import { MAX_KEYWORDS, MAX_UID } from '../../mail/limits.ts';
@@ -8,7 +7,7 @@ import { ID_REFUSALS, UID_KINDS, UIDL } from '../../store/imported/imported-fact
 import { byCommands, byNodes } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
 
-const importing = { ...byCommands, timeoutMs: byNodes.timeoutMs, level: neededLevel.importedIds };
+const importing = { ...byCommands, timeoutMs: byNodes.timeoutMs };
 const uid = v.pipe(count, v.minValue(1), v.maxValue(MAX_UID));
 const uids = list(uid, limits.maxItemsPerRequest);
 const folder = { address, folderName: text(limits.maxFolderNameCharacters) };
@@ -23,7 +22,6 @@ export const importedMessageSchema = v.strictObject({
 });
 
 export const importMethods = {
-  /** Problem('FormatLevelTooLow') tells the caller that no ids can be kept. */
   folderIds: defineMethod('folder-ids', {
     ...importing,
     request: v.strictObject({ address }),

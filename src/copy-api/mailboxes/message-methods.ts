@@ -1,7 +1,6 @@
 /** Requests about the messages of a mailbox: deleted items, restores, imports and exports. */
 
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../../base/wire/schemas.ts';
 import { COLLECTION_KINDS } from '../../mail/collection-names.ts';
@@ -26,7 +25,7 @@ export const messageMethods = {
         /** Only administrators see it. */
         isHidden: v.optional(v.boolean()),
         subject: v.nullable(v.string()),
-        /** The decoded subject and sender. An earlier version omits them. */
+        /** The decoded subject and sender. */
         shown: v.optional(v.object({ subject: v.string(), from: v.string() })),
         /** For an event or contact, or a whole collection. `folderName` is then a path such as `\Calendar\Projects`. */
         kind: v.optional(v.picklist(['object', 'collection'])),
@@ -50,7 +49,7 @@ export const messageMethods = {
     }),
   }),
 
-  /** A page of the messages after the named one, in the order of folders and UIDs. `withIds` needs level 8. */
+  /** A page of the messages after the named one, in the order of folders and UIDs. */
   contents: defineMethod('mailbox-contents', {
     ...merging,
     request: v.strictObject({ address, afterFolderId: count, afterUid: count, withIds: v.optional(v.literal(true)) }),
@@ -74,7 +73,6 @@ export const messageMethods = {
    */
   importFolders: defineMethod('import-folders', {
     ...merging,
-    level: 8,
     request: v.strictObject({
       address,
       folders: list(
@@ -89,14 +87,12 @@ export const messageMethods = {
    */
   restoreData: defineMethod('restore-mailbox-data', {
     ...merging,
-    level: 8,
     request: v.strictObject({ address, saved: savedDataSchema }),
     response: v.array(v.string()),
   }),
   /** Events or contacts of a backup (store/collections/old-objects.ts). The response has an outcome for each. */
   restoreObjects: defineMethod('restore-objects', {
     ...merging,
-    level: neededLevel.calendars,
     request: v.strictObject({
       address,
       collection: v.strictObject({ kind: v.picklist(COLLECTION_KINDS), name: folderName }),
@@ -109,14 +105,12 @@ export const messageMethods = {
   /** The files of an export other than mail. */
   exportFiles: defineMethod('export-files', {
     ...byNodes,
-    level: 8,
     request: v.strictObject({ address }),
     response: v.array(v.object({ path: v.array(v.string()), text: v.string() })),
   }),
   /** The binary format is in mailbox/handlers/export-handlers.ts. */
   exportMessages: defineMethod('export-messages', {
     ...byNodes,
-    level: 6,
     request: v.strictObject({ folderId: v.pipe(count, v.minValue(1)), afterUid: count }),
     response: BYTES,
   }),
@@ -124,7 +118,6 @@ export const messageMethods = {
   returnMessage: defineMethod('return-message', { ...byNodes, request: BYTES }),
   renewUidValidity: defineMethod('renew-uid-validity', {
     ...byNodes,
-    level: 8,
     request: v.strictObject({ address, folderName }),
   }),
 };

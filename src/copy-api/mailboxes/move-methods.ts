@@ -3,7 +3,6 @@
  * the other, so the host between them only relays.
  */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, defineMethod } from '../../base/wire/method.ts';
 import { count } from '../../base/wire/schemas.ts';
 import { MOVED_FIELDS } from '../../store/data/mailbox-data.ts';
@@ -51,79 +50,75 @@ const deliveries = v.strictObject({
   throughMs: optionalCount,
 });
 
-const moving = { ...byNodes, level: 6 };
-const looking = { ...byCommands, level: 7 };
 /** For requests that carry a page of messages, as encoded in mailbox/handlers/move-handlers.ts. */
-const takingPage = { ...moving, request: BYTES, response: v.strictObject({ throughUid: count }) };
+const takingPage = { ...byNodes, request: BYTES, response: v.strictObject({ throughUid: count }) };
 
 export const moveMethods = {
   /** The mailboxes that are being moved here, including abandoned moves. `from` is the source storage group. */
   arrivingMailboxes: defineMethod('arriving-mailboxes', {
-    ...looking,
+    ...byCommands,
     response: v.array(v.object({ guid: text, address: text, displayName: v.optional(text), from: text })),
   }),
-  /** The remains of mailboxes that have moved away. A copy of an earlier version lists them as removed mailboxes. */
+  /** The remains of mailboxes that have moved away. */
   departedMailboxes: defineMethod('departed-mailboxes', {
     ...byCommands,
-    level: 8,
     response: v.array(v.object({ ...removedMailboxSchema.entries, leftFor: text })),
   }),
   /** The storage group to which the mailbox has moved. Null if it is in use here, was removed, or never was here. */
   departure: defineMethod('mailbox-departure', {
-    ...looking,
+    ...byCommands,
     request: v.strictObject({ guid: text }),
     response: v.object({ leftFor: v.nullable(text) }),
   }),
   /** GUIDs of the mailboxes that share folders with others, which works within one storage group only. */
-  tiedMailboxes: defineMethod('tied-mailboxes', { ...looking, response: v.array(text) }),
+  tiedMailboxes: defineMethod('tied-mailboxes', { ...byCommands, response: v.array(text) }),
   /** The GUIDs of each owner and user between whom a folder right is in effect. */
   ties: defineMethod('sharing-ties', {
     ...byCommands,
-    level: neededLevel.grantedRights,
     response: v.array(v.object({ owner: text, user: text })),
   }),
 
   describeMailbox: defineMethod('describe-mailbox', {
-    ...moving,
+    ...byNodes,
     request: v.strictObject({ guid: text }),
     response: described,
   }),
   giveMessages: defineMethod('give-messages', {
-    ...moving,
+    ...byNodes,
     request: v.strictObject({ ...place, afterUid: count, sinceModseq: count, newFrom: count }),
     response: BYTES,
   }),
-  giveOutline: defineMethod('give-outline', { ...moving, request: placeSchema, response: outline }),
+  giveOutline: defineMethod('give-outline', { ...byNodes, request: placeSchema, response: outline }),
   giveItems: defineMethod('give-items', {
-    ...moving,
+    ...byNodes,
     request: v.strictObject({ ...place, uids: v.array(count) }),
     response: BYTES,
   }),
   giveDeliveries: defineMethod('give-deliveries', {
-    ...moving,
+    ...byNodes,
     request: v.strictObject({ guid: text, afterMs: count }),
     response: deliveries,
   }),
   leaveMailbox: defineMethod('leave-mailbox', {
-    ...moving,
+    ...byNodes,
     request: v.strictObject({ guid: text, digest: text, storageGroup: text }),
     response: v.strictObject({ left: v.boolean() }),
   }),
 
   /** `from` is the source storage group. */
   prepareMailbox: defineMethod('prepare-mailbox', {
-    ...moving,
+    ...byNodes,
     request: v.strictObject({ mailbox: movedMailboxSchema, from: text }),
     response: v.array(v.strictObject({ id: count, uidNext: count })),
   }),
   takeMessages: defineMethod('take-messages', takingPage),
   takeOutline: defineMethod('take-outline', {
-    ...moving,
+    ...byNodes,
     request: outline,
     response: v.strictObject({ missing: v.array(count) }),
   }),
   takeItems: defineMethod('take-items', takingPage),
-  takeDeliveries: defineMethod('take-deliveries', { ...moving, request: deliveries }),
-  expectMailbox: defineMethod('expect-mailbox', { ...moving, request: described }),
-  arriveMailbox: defineMethod('arrive-mailbox', { ...moving, request: described }),
+  takeDeliveries: defineMethod('take-deliveries', { ...byNodes, request: deliveries }),
+  expectMailbox: defineMethod('expect-mailbox', { ...byNodes, request: described }),
+  arriveMailbox: defineMethod('arrive-mailbox', { ...byNodes, request: described }),
 };

@@ -1,10 +1,9 @@
-/** Requests about the spam quarantine (store/spam-quarantine). Recipients are references. Format level 8. */
+/** Requests about the spam quarantine (store/spam-quarantine). Recipients are references. */
 import * as v from 'valibot';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, mailAddress, matching } from '../../base/wire/schemas.ts';
 import { MAX_HELD_RECIPIENTS } from '../../mail/quarantine/envelope.ts';
-import { byNodes, mailboxGuid as guid } from '../copy-protocol.ts';
-import { since8 } from '../recipients/recipient-methods.ts';
+import { byCommands, byNodes, mailboxGuid as guid } from '../copy-protocol.ts';
 
 export const QUARANTINE_ID = /^\d{1,10}-[0-9a-z]{1,7}$/;
 
@@ -28,21 +27,24 @@ export type QuarantinedMessage = Checked<typeof message>;
 export const quarantineMethods = {
   /** The present quarantine mailbox, and earlier ones. */
   mailboxes: defineMethod('spam-quarantine-mailboxes', {
-    ...since8,
+    ...byCommands,
     response: v.array(v.object({ guid, address: v.string() })),
   }),
   /** Makes the mailbox a quarantine mailbox, or changes its retention. */
-  setUp: defineMethod('spam-quarantine-set-up', { ...since8, request: v.strictObject({ guid, ageLimitMs: count }) }),
+  setUp: defineMethod('spam-quarantine-set-up', {
+    ...byCommands,
+    request: v.strictObject({ guid, ageLimitMs: count }),
+  }),
   /** Newest first. `beforeUid`: the `next` of the previous page. */
   page: defineMethod('spam-quarantine-page', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ guid, beforeUid: v.optional(count) }),
     response: v.object({ messages: v.array(message), next: v.nullable(count) }),
   }),
   /** One message, or none. */
-  find: defineMethod('spam-quarantine-find', { ...since8, request: id, response: v.array(message) }),
+  find: defineMethod('spam-quarantine-find', { ...byCommands, request: id, response: v.array(message) }),
   preview: defineMethod('spam-quarantine-preview', {
-    ...since8,
+    ...byCommands,
     request: id,
     response: v.nullable(
       v.object({ from: v.string(), to: v.string(), replyTo: v.string(), attachments: texts, lines: texts }),
@@ -50,7 +52,7 @@ export const quarantineMethods = {
   }),
   /** Responds with those of the recipients for whom the message was still held. */
   settle: defineMethod('spam-quarantine-settle', {
-    ...since8,
+    ...byCommands,
     timeoutMs: byNodes.timeoutMs,
     request: v.strictObject({
       id,

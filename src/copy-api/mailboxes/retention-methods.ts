@@ -4,8 +4,7 @@ import { defineMethod } from '../../base/wire/method.ts';
 import { count } from '../../base/wire/schemas.ts';
 import { ageLimitSettings } from '../../settings/mailbox-settings.ts';
 import { storedEntries } from '../../settings/setting.ts';
-import { mailboxGuid as guid } from '../copy-protocol.ts';
-import { since8 } from '../recipients/recipient-methods.ts';
+import { byCommands, mailboxGuid as guid } from '../copy-protocol.ts';
 
 /** For each storage group. */
 export const MAX_LISTED_ERASURES = 100;
@@ -13,18 +12,18 @@ export const MAX_LISTED_ERASURES = 100;
 const ageLimits = storedEntries(ageLimitSettings);
 
 export const retentionMethods = {
-  ageLimits: defineMethod('age-limits', { ...since8, response: v.object(ageLimits) }),
+  ageLimits: defineMethod('age-limits', { ...byCommands, response: v.object(ageLimits) }),
   /** An omitted limit is unchanged, and null removes one. */
-  setAgeLimits: defineMethod('set-age-limits', { ...since8, request: v.strictObject(ageLimits) }),
+  setAgeLimits: defineMethod('set-age-limits', { ...byCommands, request: v.strictObject(ageLimits) }),
   /** See store/retention/erasure.ts, also for the next two. */
   presence: defineMethod('mailbox-presence', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ guid }),
     response: v.object({ presence: v.picklist(['home', 'moving', 'purged', 'rights', 'erased', 'none']) }),
   }),
-  erase: defineMethod('erase-mailbox', { ...since8, request: v.strictObject({ guid, isHome: v.boolean() }) }),
+  erase: defineMethod('erase-mailbox', { ...byCommands, request: v.strictObject({ guid, isHome: v.boolean() }) }),
   erasures: defineMethod('erased-mailboxes', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ guid: v.nullable(guid) }),
     response: v.array(v.object({ guid, erasedMs: count, purgedLsn: v.nullable(count) })),
   }),

@@ -6,7 +6,6 @@ import { entryKinds, listNames } from '../../mail/policy/sender-lists.ts';
 import { absenceSchema, simpleRulesSchema } from '../../mail/sieve/simple-rules.ts';
 import { byCommands } from '../copy-protocol.ts';
 
-const since7 = { ...byCommands, level: 7 };
 /** A null owner is the organisation. */
 const owner = v.nullable(address);
 const name = text(1_000);
@@ -23,37 +22,39 @@ const listEdit = v.strictObject({
 });
 
 export const ruleMethods = {
-  scripts: defineMethod('sieve-scripts', { ...since7, request: v.strictObject({ owner }), response: v.array(script) }),
+  scripts: defineMethod('sieve-scripts', {
+    ...byCommands,
+    request: v.strictObject({ owner }),
+    response: v.array(script),
+  }),
   /** Omitted fields are unchanged. */
-  setScript: defineMethod('set-sieve-script', { ...since7, request: scriptChange }),
+  setScript: defineMethod('set-sieve-script', { ...byCommands, request: scriptChange }),
   /** Like `setScript`, for a script from the user's previous server. She is not notified of its redirects. */
-  importScript: defineMethod('import-sieve-script', { ...byCommands, level: 8, request: scriptChange }),
-  removeScript: defineMethod('remove-sieve-script', { ...since7, request: v.strictObject({ owner, name }) }),
-  sieveConfig: defineMethod('sieve-config', { ...since7, response: sieveConfig }),
-  setSieveConfig: defineMethod('set-sieve-config', { ...since7, request: sieveConfig }),
+  importScript: defineMethod('import-sieve-script', { ...byCommands, request: scriptChange }),
+  removeScript: defineMethod('remove-sieve-script', { ...byCommands, request: v.strictObject({ owner, name }) }),
+  sieveConfig: defineMethod('sieve-config', { ...byCommands, response: sieveConfig }),
+  setSieveConfig: defineMethod('set-sieve-config', { ...byCommands, request: sieveConfig }),
 
   senderLists: defineMethod('sender-lists', {
     ...byCommands,
-    level: 8,
     request: v.strictObject({ address }),
     response: senderLists,
   }),
   editSenderLists: defineMethod('edit-sender-lists', {
     ...byCommands,
-    level: 8,
     request: v.strictObject({ address, edits: v.array(listEdit) }),
     response: senderLists,
   }),
 
   /** `other`: a script that Holdfast did not write, and that runs too. */
   simpleRules: defineMethod('simple-rules', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address }),
     response: v.object({ rules: simpleRulesSchema, other: v.nullable(script), redirectsOutside: v.boolean() }),
   }),
   /** Omitted fields are unchanged. */
   setSimpleRules: defineMethod('set-simple-rules', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({
       address,
       ...v.partial(simpleRulesSchema).entries,

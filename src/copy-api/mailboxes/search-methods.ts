@@ -1,7 +1,6 @@
 /** The requests of Search-Mailbox. A copy keeps no state between them, and each may be repeated after a failover. */
 
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list } from '../../base/wire/schemas.ts';
 import { criteriaSchema } from '../../mail/search/criteria.ts';
@@ -39,7 +38,7 @@ export type MailboxMatches = Checked<typeof mailboxMatches>;
 
 /** Hides the mailboxes of other domains, removed ones and spam quarantines. */
 const domains = v.optional(v.array(v.string()));
-const searching = { ...byCommands, timeoutMs: limits.timeoutMs, level: neededLevel.mailboxSearch };
+const searching = { ...byCommands, timeoutMs: limits.timeoutMs };
 
 export const searchMethods = {
   /** Includes mailboxes that have moved away, which the list of their new storage group may have missed. */
@@ -57,18 +56,16 @@ export const searchMethods = {
   /** Sent before the deletions, so that a matching message that a hub still holds cannot arrive after the search. */
   beginPurge: defineMethod('search-begin-purge', {
     ...searching,
-    level: neededLevel.hiddenItems,
     /** Without `guid`: in all mailboxes. */
     request: v.strictObject({ guid: v.optional(guid), criteria: criteriaSchema, domains }),
   }),
   /** The purges that a restore into this mailbox must not undo. */
   purges: defineMethod('search-purges', {
     ...searching,
-    level: neededLevel.hiddenItems,
     request: v.strictObject({ guid }),
     response: v.array(purgeSchema),
   }),
-  /** The response has an entry for each of `folders`. From format level 9 on, `uids` may name deleted items. */
+  /** The response has an entry for each of `folders`. `uids` may name deleted items. */
   remove: defineMethod('search-remove', {
     ...searching,
     request: v.strictObject({

@@ -1,7 +1,6 @@
 /** Requests of hubs and front ends to the active copy: deliveries, recipients, logins and accounts. */
 
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../../base/wire/schemas.ts';
 import { byCommands, byFrontEnds, byHubs, mailboxGuid } from '../copy-protocol.ts';
@@ -20,15 +19,15 @@ const listing = {
   response: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
 };
 
-/** Absent if all are allowed, as they are below format level 8. */
+/** Absent if all are allowed. */
 const disabledProtocols = v.optional(v.array(v.string()));
 
-/** The user has a second factor, or the mailbox requires one. Absent otherwise, and below format level 8. */
+/** The user has a second factor, or the mailbox requires one. Absent otherwise. */
 const needsSecondFactor = v.optional(v.boolean());
 
 /** `appPasswords` and `webSessions`: their hashes. */
 const account = v.object({
-  /** Needed because an id can be reused after a loss or a restore. A copy of an earlier version omits it. */
+  /** Needed because an id can be reused after a loss or a restore. */
   guid: v.optional(v.string()),
   phc: v.nullable(v.string()),
   generation: v.number(),
@@ -43,7 +42,7 @@ export const mailMethods = {
   /** The binary format is in mail/transit/delivery.ts. */
   deliver: defineMethod('deliver', delivering),
   /** Announces a large message, whose pieces the copy then pulls (message-pieces.ts). */
-  announce: defineMethod('announce-delivery', { ...delivering, level: 6 }),
+  announce: defineMethod('announce-delivery', { ...delivering }),
 
   resolve: defineMethod('resolve', {
     ...byFrontEnds,
@@ -53,7 +52,6 @@ export const mailMethods = {
   /** `sizeBytes` is the message's size, as far as it is known. `problem` is why its delivery would be refused now. */
   room: defineMethod('mailbox-room', {
     ...byHubs,
-    level: 6,
     timeoutMs: limits.roomTimeoutMs,
     request: v.strictObject({ address, sizeBytes: count }),
     response: v.strictObject({ problem: v.nullable(v.picklist(['MailboxUnknown', 'MailboxFull', 'MailboxTooSmall'])) }),
@@ -61,18 +59,17 @@ export const mailMethods = {
   /** `digest` describes the hub's list. The response has addresses only if the copy's list differs. */
   addresses: defineMethod('mailboxes', { ...byHubs, ...listing }),
   /** Like `addresses`, and the copy then pushes every change on this channel until the epoch ends. */
-  followAddresses: defineMethod('follow-addresses', { ...byFrontEnds, ...listing, level: 7 }),
+  followAddresses: defineMethod('follow-addresses', { ...byFrontEnds, ...listing }),
   /** The response follows all changes pushed so far. `isWhole` is false while a moving mailbox is on no list. */
   confirmAddresses: defineMethod('confirm-addresses', {
     ...byFrontEnds,
-    level: 7,
     response: v.strictObject({ isWhole: v.boolean() }),
   }),
 
   /** Returns the password hash: to front ends for logins, and to commands that check whether there is a password. */
   credential: defineMethod('credential', {
     ...byCommands,
-    /** `userGuid`, from format level 7 on: the user who wants to open the mailbox as a delegate. */
+    /** `userGuid`: the user who wants to open the mailbox as a delegate. */
     request: v.strictObject({ address, userGuid: v.optional(mailboxGuid) }),
     response: v.strictObject({
       found: v.nullable(
@@ -80,13 +77,10 @@ export const mailMethods = {
           mailboxId: count,
           address,
           phc: v.nullable(credential),
-          /**
-           * Absent unless the account is locked. An earlier version cannot parse the field, and so refuses the login.
-           */
+          /** Absent unless the account is locked. */
           isLocked: v.optional(v.boolean()),
-          /** Further addresses; absent without any, because an earlier version does not know them. */
+          /** Further addresses; absent without any. */
           others: v.optional(list(address, limits.maxAddressesOfMailbox)),
-          /** From format level 7 on. */
           access: v.optional(
             v.strictObject({
               guid: mailboxGuid,
@@ -94,7 +88,7 @@ export const mailMethods = {
               appPasswords: v.array(v.strictObject({ name: v.string(), hash: v.string() })),
               /** Whether the user `userGuid` may open the mailbox. */
               isOpen: v.boolean(),
-              /** From format level 8 on. The session ends when the account has another one. */
+              /** The session ends when the account has another one. */
               generation: v.optional(count),
               disabledProtocols,
               needsSecondFactor,
@@ -109,24 +103,20 @@ export const mailMethods = {
   /** Whether every user with a password has SCRAM keys, and none has an app password, which has no keys. */
   loginKeys: defineMethod('login-keys', {
     ...byFrontEnds,
-    level: 6,
     response: v.strictObject({ isComplete: v.boolean() }),
   }),
   setLoginKeys: defineMethod('set-login-keys', {
     ...byFrontEnds,
-    level: 6,
     request: v.strictObject({ address: credential, phc: credential, keys: v.nullable(credential) }),
   }),
   /** Replaces the imported hash that `phc` was made for. It does nothing if the password has changed since. */
   rehash: defineMethod('rehash-password', {
     ...byFrontEnds,
-    level: 8,
     request: v.strictObject({ address, phc: credential }),
   }),
   /** The state of the accounts that have sessions. */
   accounts: defineMethod('accounts', {
     ...byFrontEnds,
-    level: 7,
     request: v.strictObject({
       mailboxIds: list(count, limits.maxAccountsAtOnce),
       /** In the same order: the delegate whose session it is, or null for the owner. Absent: owners only. */
@@ -142,7 +132,6 @@ export const mailMethods = {
   /** Counts recipients in other domains. The limits in the request come from the register. */
   countSent: defineMethod('count-sent', {
     ...byHubs,
-    level: 7,
     request: v.strictObject({
       address,
       recipients: count,
@@ -156,12 +145,12 @@ export const mailMethods = {
    */
   holders: defineMethod('address-holders', {
     ...byFrontEnds,
-    level: 7,
     request: v.strictObject({ identity: v.nullable(identity), addresses }),
     response: v.strictObject({
+      /** Always true. Release 0.5.0 requires it. */
       isKept: v.boolean(),
       own: v.nullable(address),
-      /** `aliases`: the holder's recorded aliases in the user directory. Absent below format level 9. */
+      /** `aliases`: the holder's recorded aliases in the user directory. */
       holders: v.array(
         v.strictObject({ address, identity: v.nullable(identity), isLocal: v.boolean(), aliases: v.optional(aliases) }),
       ),
@@ -169,7 +158,6 @@ export const mailMethods = {
   }),
   changeIdentity: defineMethod('change-identity', {
     ...byFrontEnds,
-    level: 7,
     request: v.strictObject({
       change: v.picklist(['bind', 'release', 'rename']),
       address,
@@ -180,20 +168,17 @@ export const mailMethods = {
   /** With a null address, the aliases belong to a mailbox of another storage group. */
   setDirectoryAliases: defineMethod('set-directory-aliases', {
     ...byFrontEnds,
-    level: neededLevel.directoryAliases,
     request: v.strictObject({ address: v.nullable(address), aliases }),
   }),
   /** The next few mailboxes that have aliases in the user directory. */
   aliasedMailboxes: defineMethod('aliased-mailboxes', {
     ...byHubs,
-    level: neededLevel.directoryAliases,
     request: v.strictObject({ afterId: count }),
     response: v.array(v.object({ id: count, address, aliases })),
   }),
-  /** The next page of mailboxes that are not bound to a directory user. Null if the format level is too low. */
+  /** The next page of mailboxes that are not bound to a directory user. */
   unboundMailboxes: defineMethod('unbound-mailboxes', {
     ...byHubs,
-    level: 7,
     request: v.strictObject({ afterId: count }),
     response: v.strictObject({
       mailboxes: v.nullable(

@@ -3,14 +3,12 @@
  * channels to each other, so a copy sends them to a hub, which finds the mailbox and passes them on.
  */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { type Checked, defineMethod, type RequestOf, type ResponseOf } from '../../base/wire/method.ts';
 import { count, list } from '../../base/wire/schemas.ts';
 import { meetingCheckSchema } from '../../store/meeting-checks/check-kinds.ts';
 import { checkLimits } from '../../store/meeting-checks/limits.ts';
 import { byHubs, mailboxGuid } from '../copy-protocol.ts';
 
-const level = neededLevel.meetingChecks;
 const checks = list(meetingCheckSchema, checkLimits.checksPerRecord);
 
 /** A null id is that of the series. */
@@ -68,14 +66,12 @@ export const partyMethods = {
   /** Records the attendee's answers, and returns what her copy must say. Problem('MailboxMoved') */
   askOrganiser: defineMethod('meeting-state', {
     ...byHubs,
-    level,
     timeoutMs: 10_000,
     request: question,
     response: finding,
   }),
   addChecks: defineMethod('meeting-checks', {
     ...byHubs,
-    level,
     timeoutMs: 10_000,
     request: checks,
     response: v.literal(true),
@@ -83,14 +79,13 @@ export const partyMethods = {
   /** Problem('MailboxMoved') */
   bookRooms: defineMethod('book-imported', {
     ...byHubs,
-    level: neededLevel.importedMeetings,
     timeoutMs: 10_000,
     request: bookingRequest,
     response: v.array(booking),
   }),
 };
 
-const viaHub = { callers: ['mailbox'], level, timeoutMs: 20_000 } as const;
+const viaHub = { callers: ['mailbox'], timeoutMs: 20_000 } as const;
 
 /** A copy sends these on the channels that hubs have opened to it. */
 export const relayMethods = {

@@ -1,7 +1,6 @@
 /** Requests of hubs and administrators about outgoing mail. */
 
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text } from '../../base/wire/schemas.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
@@ -19,13 +18,12 @@ const address = text(deliveryLimits.maxAddressBytes);
 const domain = address;
 const messageId = text(64);
 const ids = list(count, limits.maxHeldMessages);
-/** Selects only mail that was submitted with a login in these domains. From format level 7 on. */
+/** Selects only mail that was submitted with a login in these domains. */
 const senders = v.optional(domainList);
 /** If `domain` and `messageId` are both null, all messages are selected. */
 const selection = {
   domain: v.nullable(domain),
   messageId: v.nullable(messageId),
-  /** Sent from format level 8 on. */
   from: v.optional(text(1_024)),
   senders,
   addedMs: addedTimesSchema,
@@ -48,9 +46,9 @@ const workSchema = v.strictObject({
   sizeBytes: count,
   /** The recipients to try now. */
   recipients: list(v.string(), deliveryLimits.maxRecipients),
-  /** Set for mail without `arrival` that was not written here, from format level 7 on. */
+  /** Set for mail without `arrival` that was not written here. */
   trace: v.optional(v.string()),
-  /** What the hub checks before it sends to external recipients (sender-methods.ts), from format level 8 on. */
+  /** What the hub checks before it sends to external recipients (sender-methods.ts). */
   checks: v.optional(
     v.strictObject({
       /** Accounts of other storage groups whose lock holds the message. */
@@ -58,7 +56,7 @@ const workSchema = v.strictObject({
       countsFor: v.optional(v.strictObject({ guid: mailboxGuid, messageKey: v.string() })),
     }),
   ),
-  /** By recipient, as in OutgoingRecipient. From format level 9 on. */
+  /** By recipient, as in OutgoingRecipient. */
   passedBy: v.optional(v.record(v.string(), v.string())),
   /** Describes the delivery to local mailboxes. Absent if the message is for other domains only. */
   arrival: v.optional(
@@ -66,19 +64,18 @@ const workSchema = v.strictObject({
       deliveryId: text(2 * deliveryLimits.idBytes),
       acceptedMs: count,
       trace: v.string(),
-      /** From format level 8 on: the results are to say which recipients are gone. */
+      /** The results are to say which recipients are gone. */
       hasFallbacks: v.optional(v.boolean()),
-      /** From format level 9 on: `undo` has a response for it. */
+      /** `undo` has a response for it. */
       hasUndo: v.optional(v.boolean()),
     }),
   ),
 });
 export type OutgoingWorkItem = Checked<typeof workSchema>;
 
-const sending = { ...byHubs, level: 6, timeoutMs: 5_000 };
-const administering = { ...byCommands, level: 6 };
+const sending = { ...byHubs, timeoutMs: 5_000 };
 const changing = {
-  ...administering,
+  ...byCommands,
   request: v.strictObject({ ...selection, action: v.picklist(['retry', 'remove', 'return']) }),
   response: v.object({ changed: v.number() }),
 };
@@ -87,7 +84,6 @@ export const outgoingMethods = {
   /** Whether mail may be sent to this external address. */
   outboundRoute: defineMethod('way-out', {
     ...byHubs,
-    level: 6,
     request: v.strictObject({ address }),
     response: v.strictObject({ isOpen: v.boolean() }),
   }),
@@ -125,7 +121,6 @@ export const outgoingMethods = {
   /** The `undo` of the message, as in `Delivery`. Empty if it has none. */
   undo: defineMethod('outgoing-undo', {
     ...sending,
-    level: neededLevel.onwardPolicy,
     request: v.strictObject({ id: count }),
     response: BYTES,
   }),
@@ -147,16 +142,15 @@ export const outgoingMethods = {
   }),
 
   /** The queue of each domain, including held queues without mail. `lastReply` is the reply to the oldest message. */
-  queues: defineMethod('outgoing-queues', { ...administering, response: queues }),
+  queues: defineMethod('outgoing-queues', { ...byCommands, response: queues }),
   /** Like `queues`, but counts only the mail of `senders`, and omits queues that have none. */
   queuesOfSenders: defineMethod('outgoing-queues-of-senders', {
     ...byCommands,
-    level: 7,
     request: v.union([domainList, v.strictObject({ senders: domainList, addedMs: addedTimesSchema })]),
     response: queues,
   }),
   messages: defineMethod('outgoing-messages', {
-    ...administering,
+    ...byCommands,
     request: v.strictObject({ ...selection, limit: v.pipe(count, v.maxValue(limits.maxItemsPerRequest)) }),
     response: v.array(
       v.object({
@@ -184,17 +178,15 @@ export const outgoingMethods = {
   /** Like `change`, with a timeout that is long enough for a full outbox. */
   changeBySender: defineMethod('change-outgoing-by-sender', {
     ...changing,
-    level: neededLevel.mailboxSearch,
     timeoutMs: limits.changeBySenderTimeoutMs,
   }),
   holdQueue: defineMethod('hold-queue', {
-    ...administering,
+    ...byCommands,
     request: v.strictObject({ domain, isHeld: v.boolean() }),
   }),
   /** A piece of the message, as for a hub. */
   export: defineMethod('export-outgoing', {
     ...byNodes,
-    level: 6,
     request: v.strictObject({ messageId, from: count }),
     response: BYTES,
   }),

@@ -3,14 +3,12 @@
  * from any storage group, but only the account's own knows these, so a hub queries it by GUID.
  */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text } from '../../base/wire/schemas.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { byCommands, byHubs, mailboxGuid } from '../copy-protocol.ts';
 import { directoryLimits } from '../limits.ts';
 
-const level = neededLevel.senderAccounts;
 const recipients = list(v.string(), deliveryLimits.maxRecipients);
 
 /** `removed`: it was removed while it was locked. An account that was removed without a lock is `open`. */
@@ -25,7 +23,6 @@ export const senderMethods = {
   /** In the order of the request. Null: the account is not in this storage group. */
   states: defineMethod('sender-states', {
     ...byCommands,
-    level,
     request: v.strictObject({ guids: list(mailboxGuid, directoryLimits.maxAccountsAtOnce) }),
     response: v.array(v.nullable(accountState)),
   }),
@@ -35,7 +32,6 @@ export const senderMethods = {
    */
   count: defineMethod('count-recipients', {
     ...byHubs,
-    level,
     request: v.strictObject({
       guid: mailboxGuid,
       messageKey: text(64),
@@ -49,7 +45,6 @@ export const senderMethods = {
   /** The recipients outside this storage group that these reach by groups and an administrator's forwarding. */
   targets: defineMethod('forwarding-targets', {
     ...byHubs,
-    level,
     timeoutMs: 1_000,
     request: v.strictObject({ recipients }),
     response: v.strictObject({ recipients }),
@@ -57,7 +52,6 @@ export const senderMethods = {
   /** Tells the copy whose outbox has mail of an account in another storage group not to hand that mail out. */
   hold: defineMethod('hold-sender', {
     ...byHubs,
-    level,
     request: v.strictObject({ guid: mailboxGuid }),
   }),
 };

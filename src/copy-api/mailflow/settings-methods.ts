@@ -23,7 +23,6 @@ const shownConnector = {
   fqdn: v.nullable(text(255)),
   requiresTls: v.boolean(),
   isEnabled: v.boolean(),
-  // From format level 8 on.
   maxConnections: v.optional(count),
   ipVersion: v.optional(v.picklist([4, 6])),
   oauth: v.optional(v.strictObject({ tokenEndpoint: credential, clientId: credential, scope: v.nullable(credential) })),
@@ -79,53 +78,50 @@ const certificateId = v.pipe(domain, v.regex(/^[\w-][\w.-]*$/));
 
 const policyName = v.pipe(text(500), v.regex(/^policy\/[a-z-]+(@[^\s@#]+#[^\s@#]*)?$/));
 
-const since6 = { ...byCommands, level: 6 };
-const since7 = { ...byNodes, level: 7, timeoutMs: 10_000 };
+const nodesOnly = { ...byNodes, timeoutMs: 10_000 };
 
 export const settingsMethods = {
-  sendConnectors: defineMethod('send-connectors', { ...since6, response: v.array(v.object(shownConnector)) }),
+  sendConnectors: defineMethod('send-connectors', { ...byCommands, response: v.array(v.object(shownConnector)) }),
   /** Null removes the connector. If the password or client secret is omitted, the stored one stays. */
   setSendConnector: defineMethod('set-send-connector', {
-    ...since6,
+    ...byCommands,
     request: v.strictObject({
       name: connectorName,
       connector: v.nullable(v.strictObject({ ...shownConnector, password: v.optional(password), clientSecret })),
     }),
   }),
-  dkimKeys: defineMethod('dkim-keys', { ...since6, response: v.array(v.object(shownKey)) }),
+  dkimKeys: defineMethod('dkim-keys', { ...byCommands, response: v.array(v.object(shownKey)) }),
   /** A null `key` removes it. If the private key is omitted, the stored one stays. */
   setDkimKey: defineMethod('set-dkim-key', {
-    ...since6,
+    ...byCommands,
     request: v.strictObject({
       domain,
       selector,
       key: v.nullable(v.strictObject({ ...shownKey, privateKey: v.optional(keyText) })),
     }),
   }),
-  sendingTimes: defineMethod('sending-times', { ...since6, response: times }),
-  setSendingTimes: defineMethod('set-sending-times', { ...since6, request: times }),
+  sendingTimes: defineMethod('sending-times', { ...byCommands, response: times }),
+  setSendingTimes: defineMethod('set-sending-times', { ...byCommands, request: times }),
   /** Includes the bind password, because front ends and commands look up users in the directory. */
   userDirectorySettings: defineMethod('people-settings', {
-    ...since6,
+    ...byCommands,
     response: v.strictObject({ ...directory.entries, version: v.optional(count) }),
   }),
-  setUserDirectorySettings: defineMethod('set-people-settings', { ...since6, request: directory }),
-  acmeAccount: defineMethod('acme-account', { ...since7, response: v.object({ key: v.nullable(keyText) }) }),
-  setAcmeAccount: defineMethod('set-acme-account', { ...since7, request: v.strictObject({ key: keyText }) }),
+  setUserDirectorySettings: defineMethod('set-people-settings', { ...byCommands, request: directory }),
+  acmeAccount: defineMethod('acme-account', { ...nodesOnly, response: v.object({ key: v.nullable(keyText) }) }),
+  setAcmeAccount: defineMethod('set-acme-account', { ...nodesOnly, request: v.strictObject({ key: keyText }) }),
   /** Includes the private keys, for the hosts that present the certificates. */
   certificates: defineMethod('certificates', {
     ...byCommands,
-    level: 7,
     response: v.object({ ...version.entries, certificates: v.record(certificateId, certificateSchema) }),
   }),
   setCertificate: defineMethod('set-certificate', {
-    ...since7,
+    ...nodesOnly,
     request: v.strictObject({ id: certificateId, certificate: v.nullable(certificateSchema) }),
   }),
   /** One part of the mail policy, or all. */
   policy: defineMethod('mail-policy', {
     ...byCommands,
-    level: 8,
     timeoutMs: 10_000,
     request: v.strictObject({ name: v.optional(policyName) }),
     response: versioned,
@@ -133,22 +129,19 @@ export const settingsMethods = {
   /** Null removes the part. `over`: its digest as it was read, or empty if it was not set. */
   setPolicy: defineMethod('set-mail-policy', {
     ...byCommands,
-    level: 8,
     request: v.strictObject({ name: policyName, value: v.nullable(v.string()), over: text(200) }),
     response: version,
   }),
 
-  version: defineMethod('settings-version', { ...byCommands, level: 7, response: version }),
+  version: defineMethod('settings-version', { ...byCommands, response: version }),
   /** All settings, in their stored form. */
-  versioned: defineMethod('versioned-settings', { ...byNodes, level: 7, timeoutMs: 10_000, response: versioned }),
+  versioned: defineMethod('versioned-settings', { ...nodesOnly, response: versioned }),
   /** `over` is the stamp that the stored settings are expected to have. */
   replace: defineMethod('replace-settings', {
-    ...byNodes,
-    level: 7,
-    timeoutMs: 10_000,
+    ...nodesOnly,
     request: v.strictObject({ ...versioned.entries, over: text(200) }),
   }),
   /** Below format level 7, for a new storage group. */
-  sendingSettings: defineMethod('sending-settings', { ...byNodes, level: 6, response: stored }),
-  adoptSendingSettings: defineMethod('adopt-sending-settings', { ...byNodes, level: 6, request: stored }),
+  sendingSettings: defineMethod('sending-settings', { ...byNodes, response: stored }),
+  adoptSendingSettings: defineMethod('adopt-sending-settings', { ...byNodes, request: stored }),
 };

@@ -1,13 +1,11 @@
 /** The requests by which a copy has a hub send a JMAP submission, and those about who may send as whom. */
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { BYTES, type Checked, defineMethod } from '../../base/wire/method.ts';
 import { count, list, text } from '../../base/wire/schemas.ts';
 import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { byFrontEnds, byHubs, mailboxGuid } from '../copy-protocol.ts';
 import { directoryLimits } from '../limits.ts';
 
-const level = neededLevel.jmap;
 const address = text(deliveryLimits.maxAddressBytes);
 /** "S" and the delivery id in hex. */
 const id = v.pipe(v.string(), v.regex(/^S[0-9a-f]{32}$/));
@@ -19,7 +17,7 @@ const offerSchema = v.strictObject({
   sender: address,
   /** For a scheduling message: the mailbox for which the user acts. Its recipients may be references. */
   ownerGuid: v.optional(mailboxGuid),
-  /** From format level 9 on: a mailbox that has the message in its Sent folder, and needs no copy. */
+  /** A mailbox that has the message in its Sent folder, and needs no copy. */
   filedIn: v.optional(mailboxGuid),
   recipients: list(address, deliveryLimits.maxRecipients),
   sizeBytes: count,
@@ -54,10 +52,9 @@ const submitterSchema = v.union([senderSchema, v.picklist(['closed', 'moved', 'u
 
 /** A copy sends these on the channels that front ends have opened to it. */
 export const hubMethods = {
-  isHub: defineMethod('takes-submissions', { callers: ['mailbox'], level, timeoutMs: 2_000, response: v.boolean() }),
+  isHub: defineMethod('takes-submissions', { callers: ['mailbox'], timeoutMs: 2_000, response: v.boolean() }),
   offer: defineMethod('offer-submission', {
     callers: ['mailbox'],
-    level,
     timeoutMs: 15_000,
     request: offerSchema,
     response: outcomeSchema,
@@ -65,7 +62,6 @@ export const hubMethods = {
   /** For each address, the GUID of the mailbox or group that has it now. */
   identify: defineMethod('identify-recipients', {
     callers: ['mailbox'],
-    level: neededLevel.calendars,
     timeoutMs: 2_000,
     request: list(address, deliveryLimits.maxRecipients),
     response: v.array(v.nullable(mailboxGuid)),
@@ -76,7 +72,6 @@ export const submissionMethods = {
   /** A piece of a message that is being offered, from this byte on. */
   contents: defineMethod('submission-contents', {
     ...byHubs,
-    level,
     timeoutMs: 10_000,
     request: v.strictObject({ id, from: count }),
     response: BYTES,
@@ -84,21 +79,18 @@ export const submissionMethods = {
   /** `closed`: locked, removed or shared. */
   submitter: defineMethod('submitter', {
     ...byHubs,
-    level,
     request: mailboxGuid,
     response: submitterSchema,
   }),
   /** Like `submitter`, for the owner of a calendar, which may be a shared mailbox or a room. */
   calendarOwner: defineMethod('calendar-owner', {
     ...byHubs,
-    level: neededLevel.calendars,
     request: mailboxGuid,
     response: submitterSchema,
   }),
   /** In this storage group: the user, and the recipients as which or on whose behalf one of `holders` may send. */
   senders: defineMethod('sendable-recipients', {
     ...byFrontEnds,
-    level,
     request: v.strictObject({ userGuid: mailboxGuid, holders: list(mailboxGuid, directoryLimits.guidsAtOnce) }),
     response: v.array(senderSchema),
   }),

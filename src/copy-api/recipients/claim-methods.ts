@@ -2,8 +2,8 @@
 import * as v from 'valibot';
 import { defineMethod } from '../../base/wire/method.ts';
 import { list, mailAddress, text } from '../../base/wire/schemas.ts';
+import { byCommands } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
-import { since8 } from './recipient-methods.ts';
 
 const claim = v.strictObject({
   addresses: list(mailAddress, limits.claimsAtOnce * limits.maxAddressesOfMailbox),
@@ -12,7 +12,7 @@ const claim = v.strictObject({
 
 export const claimMethods = {
   claim: defineMethod('claim-addresses', {
-    ...since8,
+    ...byCommands,
     request: claim,
     response: v.array(
       v.object({
@@ -23,9 +23,9 @@ export const claimMethods = {
       }),
     ),
   }),
-  release: defineMethod('release-addresses', { ...since8, request: claim }),
+  release: defineMethod('release-addresses', { ...byCommands, request: claim }),
   stopExpecting: defineMethod('stop-expecting-address', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ address: mailAddress }),
   }),
 };

@@ -16,9 +16,9 @@ import { directoryLimits } from '../limits.ts';
 
 /** Canonical names. */
 export const domainList = list(mailAddress, directoryLimits.maxDomains);
-/** By canonical name: the ids of domains (cluster/register/configuration/domain-ids.ts). From format level 8 on. */
+/** By canonical name: the ids of domains (cluster/register/configuration/domain-ids.ts). */
 export const domainIds = v.optional(v.record(mailAddress, text(64)));
-/** As AddedTimes of mail/domains.ts. From format level 8 on. */
+/** As AddedTimes of mail/domains.ts. */
 export const addedTimesSchema = v.optional(v.record(mailAddress, count));
 
 /**
@@ -40,7 +40,6 @@ export type DomainCapacity = Checked<typeof roomSchema>;
 /** The usage of each domain, in the order of the request. */
 export const domainUseMethod = defineMethod('domain-use', {
   ...byCommands,
-  level: 7,
   request: domainList,
   response: v.array(useSchema),
 });

@@ -11,13 +11,11 @@ export const placementMethods = {
   /** `usedBytes`: as quotas count, with removed mailboxes. `domains`: mailboxes by the domain of their own address. */
   census: defineMethod('census', {
     ...byCommands,
-    level: 7,
     response: v.object({ mailboxes: count, usedBytes: count, domains: v.array(v.tuple([v.string(), count])) }),
   }),
   /** For each address, the storage group that was named first. `over`: an earlier claim of that one is void. */
   claimPlaces: defineMethod('claim-places', {
     ...byCommands,
-    level: 7,
     request: list(
       v.strictObject({ address: mailAddress, storageGroup, over: v.nullable(storageGroup) }),
       limits.claimsAtOnce,

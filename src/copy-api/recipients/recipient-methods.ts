@@ -1,7 +1,6 @@
 /** Requests by which commands read and change mailboxes and groups. */
 
 import * as v from 'valibot';
-import { neededLevel } from '../../base/format-levels.ts';
 import { defineMethod } from '../../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../../base/wire/schemas.ts';
 import { limitSettings, mailboxSettings } from '../../settings/mailbox-settings.ts';
@@ -16,9 +15,9 @@ const credential = v.nullable(text(limits.maxCredentialCharacters));
 const addresses = v.optional(list(address, limits.maxAddressesOfMailbox));
 const members = list(address, limits.maxMembersPerRequest);
 const guids = list(text(64), limits.maxSendersOfMailbox);
-/** The capacity of the mailbox's future domain, if that has limits. From format level 7 on. */
+/** The capacity of the mailbox's future domain, if that has limits. */
 const room = v.optional(roomSchema);
-/** The domains of a domain administrator: recipients of other domains count as absent. From format level 7 on. */
+/** The domains of a domain administrator: recipients of other domains count as absent. */
 const domains = v.optional(domainList);
 const ofMailbox = v.strictObject({ address });
 /** Null: the storage group as a whole. */
@@ -30,30 +29,29 @@ const limitsOf = <S extends v.GenericSchema>(limit: S) =>
 const named = { guid: v.string(), address: v.string(), displayName: v.string(), createdMs: v.number() };
 const mailbox = v.object({
   ...named,
-  /** A copy of the first release omits it. */
   otherAddresses: v.optional(v.array(v.string())),
-  /** Its aliases in the user directory. Absent if there are none, and below format level 9. */
+  /** Its aliases in the user directory. Absent if there are none. */
   directoryAliases: v.optional(v.array(v.string())),
   /** `guid`: of a target in another storage group; `to` is then its last known address. */
   forwarding: v.nullish(v.object({ to: v.string(), keepsCopy: v.boolean(), guid: v.optional(v.string()) })),
   /** Only the settings that were set explicitly. */
   settings: v.optional(v.object(storedEntries({ ...mailboxSettings, ...protocolSettings }))),
-  /** The GUIDs of those who may send on its behalf. From format level 9 on. */
+  /** The GUIDs of those who may send on its behalf. */
   sendOnBehalf: v.optional(v.array(v.string())),
   /** Absent unless the account is locked. */
   lockedMs: v.optional(v.number()),
-  /** A domain administrator cannot lift its lock. From format level 8 on. */
+  /** A domain administrator cannot lift its lock. */
   isLockedByOperator: v.optional(v.boolean()),
   /** The scheme of a password hash from another server, until a login replaces it. */
   importedScheme: v.optional(v.string()),
   /** Absent for a user's mailbox. */
   isShared: v.optional(v.boolean()),
-  /** A room is shared too. From format level 8 on. */
+  /** A room is shared too. */
   isRoom: v.optional(v.boolean()),
   /** Omitted in the response that creates the mailbox. */
   quota: v.optional(v.object({ ...limitsOf(v.number()), usedBytes: v.number(), usedMessages: v.number() })),
 });
-/** The optional fields are absent unless they are set, which needs format level 9. */
+/** The optional fields are absent unless they are set. */
 const sendingRights = v.strictObject({
   guid: v.string(),
   senders: guids,
@@ -79,13 +77,9 @@ export const removedMailboxSchema = v.object({
   isRoom: v.optional(v.boolean()),
   /** The ids of its addresses' domains when it was removed, except original ones. */
   domainIds,
-  /** Absent if it had none, and from a copy of an earlier version. */
+  /** Absent if it had none. */
   otherAddresses: v.optional(v.array(v.string())),
 });
-
-const since6 = { ...byCommands, level: 6 };
-const since7 = { ...byCommands, level: 7 };
-export const since8 = { ...byCommands, level: 8 };
 
 export const recipientMethods = {
   /** Lists all mailboxes at once. For hosts of a version that does not know the next two methods. */
@@ -95,7 +89,7 @@ export const recipientMethods = {
    * page before. `isBrief`: names and addresses only. `total`: the number in the storage group.
    */
   mailboxPage: defineMethod('mailbox-page', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({
       after: v.string(),
       limit: v.pipe(count, v.minValue(1), v.maxValue(limits.mailboxesAPage)),
@@ -106,11 +100,11 @@ export const recipientMethods = {
   }),
   /** The mailboxes that have one of the names (mailbox-names.ts), also as a secondary address. */
   namedMailboxes: defineMethod('named-mailboxes', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ names: list(v.string(), limits.describedATurn) }),
     response: v.array(mailbox),
   }),
-  mailbox: defineMethod('own-mailbox', { ...since7, request: ofMailbox, response: mailbox }),
+  mailbox: defineMethod('own-mailbox', { ...byCommands, request: ofMailbox, response: mailbox }),
   /** `quotaBytes`: with `room`, in place of the domain's default. */
   createMailbox: defineMethod('create-mailbox', {
     ...byCommands,
@@ -118,19 +112,19 @@ export const recipientMethods = {
     response: mailbox,
   }),
   createSharedMailbox: defineMethod('create-shared-mailbox', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address, displayName, room, isRoom: v.optional(v.boolean()) }),
     response: mailbox,
   }),
   setCredential: defineMethod('set-credential', { ...byCommands, request: v.strictObject({ address, credential }) }),
   /** Sets it only for a user who has an imported hash, or neither a password nor a directory account. */
   importCredential: defineMethod('import-credential', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ guid: text(64), address, credential: text(limits.maxCredentialCharacters) }),
     response: v.object({ isSet: v.boolean() }),
   }),
   renameMailbox: defineMethod('rename-mailbox', {
-    ...since6,
+    ...byCommands,
     request: v.strictObject({
       address,
       change: v.strictObject({
@@ -148,7 +142,7 @@ export const recipientMethods = {
    * another storage group.
    */
   forwardMailbox: defineMethod('forward-mailbox', {
-    ...since6,
+    ...byCommands,
     request: v.strictObject({
       address,
       to: v.optional(v.nullable(address)),
@@ -157,29 +151,29 @@ export const recipientMethods = {
       domains,
     }),
   }),
-  removeMailbox: defineMethod('remove-mailbox', { ...since6, request: v.strictObject({ address, domainIds }) }),
+  removeMailbox: defineMethod('remove-mailbox', { ...byCommands, request: v.strictObject({ address, domainIds }) }),
   removedMailboxes: defineMethod('removed-mailboxes', {
-    ...since6,
+    ...byCommands,
     response: v.array(removedMailboxSchema),
   }),
   /** With a null `address`, the mailbox gets its former one. */
   connectMailbox: defineMethod('connect-mailbox', {
-    ...since6,
+    ...byCommands,
     request: v.strictObject({ guid: v.string(), address: v.nullable(address), room }),
     response: v.object({ address: v.string() }),
   }),
-  /** `isByCustomer`: the caller is bound to domains. From format level 8 on. */
+  /** `isByCustomer`: the caller is bound to domains. */
   lockAccount: defineMethod('lock-account', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address, isLocked: v.boolean(), isByCustomer: v.optional(v.boolean()) }),
   }),
   /** The accounts that have reached their limit of recipients. */
   limitedAccounts: defineMethod('limited-accounts', {
-    ...since7,
+    ...byCommands,
     response: v.object({ addresses: v.array(v.string()) }),
   }),
   /** Unbinds a mailbox from its directory user. */
-  unbindMailbox: defineMethod('unbind-mailbox', { ...since7, request: ofMailboxOrAll }),
+  unbindMailbox: defineMethod('unbind-mailbox', { ...byCommands, request: ofMailboxOrAll }),
 
   limits: defineMethod('get-limits', {
     ...byCommands,
@@ -198,31 +192,30 @@ export const recipientMethods = {
 
   /** An omitted setting is unchanged, and null removes one. */
   setSettings: defineMethod('set-mailbox-settings', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ address, settings: v.strictObject(storedEntries(mailboxSettings)) }),
   }),
   setProtocols: defineMethod('set-mailbox-protocols', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ guid: text(64), address, settings: v.strictObject(storedEntries(protocolSettings)) }),
   }),
 
   /** `senders`: GUIDs of those who may send as this mailbox. */
   senders: defineMethod('senders', {
-    ...since6,
+    ...byCommands,
     request: ofMailbox,
     response: v.strictObject({ found: v.nullable(sendingRights) }),
   }),
   changeSendOnBehalf: defineMethod('change-send-on-behalf', {
     ...byCommands,
-    level: neededLevel.sendOnBehalf,
     request: v.strictObject({ address, added: guids, removed: guids }),
   }),
-  setSenders: defineMethod('set-senders', { ...since6, request: v.strictObject({ address, senders: guids }) }),
+  setSenders: defineMethod('set-senders', { ...byCommands, request: v.strictObject({ address, senders: guids }) }),
 
-  groups: defineMethod('groups', { ...since6, response: v.array(group) }),
+  groups: defineMethod('groups', { ...byCommands, response: v.array(group) }),
   /** A group's settings. An omitted one is unchanged, and null removes one. */
   limitSenders: defineMethod('limit-senders', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({
       address,
       settings: v.strictObject({
@@ -235,7 +228,7 @@ export const recipientMethods = {
   }),
   /** For a member in another storage group, only the GUID and the last known address are available. */
   groupMembers: defineMethod('group-members', {
-    ...since6,
+    ...byCommands,
     request: ofMailbox,
     response: v.array(
       v.union([
@@ -246,18 +239,18 @@ export const recipientMethods = {
   }),
   /** The GUIDs of the groups that have one of these addresses or references as a direct member. */
   groupsWith: defineMethod('groups-with', {
-    ...since7,
+    ...byCommands,
     request: v.strictObject({ members, domains }),
     response: v.array(v.string()),
   }),
   /** `elsewhere`: references to the members that are not in this storage group. */
   createGroup: defineMethod('create-group', {
-    ...since6,
+    ...byCommands,
     request: v.strictObject({ address, displayName, members, elsewhere: v.optional(members), domains }),
   }),
   changeMembers: defineMethod('change-members', {
-    ...since6,
+    ...byCommands,
     request: v.strictObject({ address, added: members, removed: members, elsewhere: v.optional(members), domains }),
   }),
-  removeGroup: defineMethod('remove-group', { ...since6, request: ofMailbox }),
+  removeGroup: defineMethod('remove-group', { ...byCommands, request: ofMailbox }),
 };

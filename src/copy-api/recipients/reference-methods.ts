@@ -1,15 +1,14 @@
-/** Requests about the references between storage groups (mail/transit/recipient-reference.ts). Format level 8. */
+/** Requests about the references between storage groups (mail/transit/recipient-reference.ts). */
 import * as v from 'valibot';
 import { defineMethod, type ResponseOf } from '../../base/wire/method.ts';
 import { count, list, mailAddress as reference } from '../../base/wire/schemas.ts';
-import { mailboxGuid } from '../copy-protocol.ts';
+import { byCommands, mailboxGuid } from '../copy-protocol.ts';
 import { directoryLimits as limits } from '../limits.ts';
-import { since8 } from './recipient-methods.ts';
 
 export const referenceMethods = {
   /** In the order of the request; null for a GUID that this storage group does not know. */
   find: defineMethod('find-guids', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ guids: list(mailboxGuid, limits.guidsAtOnce) }),
     response: v.array(
       v.nullable(
@@ -18,7 +17,7 @@ export const referenceMethods = {
           address: v.string(),
           displayName: v.string(),
           isGroup: v.boolean(),
-          /** Absent if there are none, and below format level 9. */
+          /** Absent if there are none. */
           aliases: v.optional(v.array(v.string())),
         }),
       ),
@@ -26,22 +25,22 @@ export const referenceMethods = {
   }),
   /** References to the members or the forwarding target of each recipient. For a removed one, `address` is null. */
   targets: defineMethod('reference-targets', {
-    ...since8,
+    ...byCommands,
     request: list(reference, limits.guidsAtOnce),
     response: v.array(v.nullable(v.object({ address: v.nullable(v.string()), targets: v.array(v.string()) }))),
   }),
   /** The groups that have one of these GUIDs or external addresses as a direct member. */
   parents: defineMethod('parent-groups', {
-    ...since8,
+    ...byCommands,
     timeoutMs: 2_000,
     request: list(reference, limits.guidsAtOnce),
     response: v.array(v.object({ member: v.string(), id: count, guid: v.string(), address: v.string() })),
   }),
   /** The users and groups that have full access to the mailbox. */
-  grantees: defineMethod('grantees', { ...since8, request: mailboxGuid, response: v.array(v.string()) }),
+  grantees: defineMethod('grantees', { ...byCommands, request: mailboxGuid, response: v.array(v.string()) }),
   /** The mailboxes and groups that have recipients elsewhere. `after`: 0, or the `next` of the previous page. */
   page: defineMethod('references-page', {
-    ...since8,
+    ...byCommands,
     request: v.strictObject({ after: count }),
     response: v.object({
       owners: v.array(
@@ -52,7 +51,7 @@ export const referenceMethods = {
   }),
   /** Each reference replaces the one with its address that still awaits the migration. */
   migrate: defineMethod('migrate-references', {
-    ...since8,
+    ...byCommands,
     request: list(
       v.strictObject({ guid: mailboxGuid, references: list(reference, limits.maxMembersPerRequest) }),
       limits.referencesAPage,
@@ -62,7 +61,7 @@ export const referenceMethods = {
 
 /** A copy's request to the hub that delivers a message for a restricted group. Only the hub reaches all others. */
 export const senderGroupsMethod = defineMethod('sender-groups', {
-  ...since8,
+  ...byCommands,
   callers: ['mailbox'],
   timeoutMs: 6_000,
   request: list(reference, limits.guidsAtOnce),

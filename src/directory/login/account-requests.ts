@@ -6,7 +6,7 @@ import { mailMethods } from '../../copy-api/mailflow/mail-methods.ts';
 export type AccountsRequest = RequestOf<typeof mailMethods.accounts>;
 export type AccountsResponse = ResponseOf<typeof mailMethods.accounts>;
 
-/** Undefined if no copy is active. Throws the request's Problems, such as 'UnknownMethod' from an earlier version. */
+/** Undefined if no copy is active. Throws the request's Problems. */
 export async function askAboutAccounts(
   finder: CopyFinder,
   request: AccountsRequest,

@@ -15,8 +15,8 @@ import { AccountWatch, type HeldAccount } from './account-watch.ts';
 const ADDRESS = 'anna@example.test';
 
 /** Anna has a session; `look` lets every timer fire once, and says whether it has ended. */
-async function story(formatLevel: number, held: Partial<HeldAccount> = {}) {
-  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
+async function story(held: Partial<HeldAccount> = {}) {
+  const { store } = makeWorld();
   const { id } = await store.createMailbox({ address: ADDRESS, displayName: '', credential: 'first' });
   const timers = new Set<() => void>();
   const after: Clock['after'] = (_delayMs, fire) => {
@@ -45,32 +45,29 @@ async function story(formatLevel: number, held: Partial<HeldAccount> = {}) {
 
 type Story = Awaited<ReturnType<typeof story>>;
 
-const changes: readonly (readonly [string, number, (story: Story) => Promise<unknown>])[] = [
-  ['a new password', 6, ({ store, id }) => store.setCredential(id, 'second')],
-  ['its password taken away', 6, ({ store, id }) => store.setCredential(id, null)],
-  ['removed', 6, ({ store, id }) => store.recipients.remove(id)],
-  ['locked', 7, ({ store, id }) => store.recipients.setLocked(id, true)],
+const changes: readonly (readonly [string, (story: Story) => Promise<unknown>])[] = [
+  ['a new password', ({ store, id }) => store.setCredential(id, 'second')],
+  ['its password taken away', ({ store, id }) => store.setCredential(id, null)],
+  ['removed', ({ store, id }) => store.recipients.remove(id)],
+  ['locked', ({ store, id }) => store.recipients.setLocked(id, true)],
   [
     'unlinked from its directory entry',
-    7,
     ({ store: { recipients }, id }) =>
       recipients.identities.bind(ADDRESS, 'x').then(() => recipients.change(id, { unbinds: true })),
   ],
   [
     'locked and unlocked',
-    7,
     ({ store: { recipients }, id }) => recipients.setLocked(id, true).then(() => recipients.setLocked(id, false)),
   ],
   [
     'removed and brought back',
-    7,
     ({ store: { recipients }, id }) => recipients.remove(id).then(() => recipients.bringBack(id, null)),
   ],
 ];
 
-for (const [what, level, change] of changes) {
-  test(`accounts: ${what}, at format level ${level}: its session ends at the next look`, async () => {
-    const open = await story(level);
+for (const [what, change] of changes) {
+  test(`accounts: ${what}: its session ends at the next look`, async () => {
+    const open = await story();
     assert.equal(await open.look(), false);
     await change(open);
     assert.equal(await open.look(), true);
@@ -78,11 +75,11 @@ for (const [what, level, change] of changes) {
 }
 
 test('accounts: a new password while the old one was being checked: the session ends at the first look', async () => {
-  assert.equal(await (await story(7, { phc: 'earlier' })).look(), true);
+  assert.equal(await (await story({ phc: 'earlier' })).look(), true);
 });
 
 test('accounts: a revocation between a login and the first look: that session ends, and a later one goes on', async () => {
-  const { first, logIn, session } = await loginWorld(8);
+  const { first, logIn, session } = await loginWorld();
   await first.store.migrate();
   const { id } = await makeUser(first.store, ADDRESS);
   const login = await logIn(ADDRESS);
@@ -92,11 +89,11 @@ test('accounts: a revocation between a login and the first look: that session en
 });
 
 test('accounts: after a loss or a restore another mailbox has the id, and the same password: the session ends', async () => {
-  assert.equal(await (await story(7, { guid: 'ab'.repeat(16) })).look(), true);
+  assert.equal(await (await story({ guid: 'ab'.repeat(16) })).look(), true);
 });
 
 test('accounts: keys for SCRAM and a new address: the session goes on, and leaves no timer', async () => {
-  const { store, id, look, release, timers } = await story(7);
+  const { store, id, look, release, timers } = await story();
   await store.setCredential(id, 'first keys');
   await store.recipients.rename(id, { address: 'berg@example.test' });
   assert.equal(await look(), false);
@@ -106,18 +103,18 @@ test('accounts: keys for SCRAM and a new address: the session goes on, and leave
 
 test('accounts: of a directory: a session outlasts its absence, and ends when it refuses the person', async () => {
   let answer = (): Promise<boolean> => Promise.reject(new Problem('DirectoryAway', 'Cannot ask: it is away.'));
-  const { look } = await story(7, { isStillKnown: () => answer() });
+  const { look } = await story({ isStillKnown: () => answer() });
   assert.equal(await look(), false);
   answer = () => Promise.resolve(false);
   assert.equal(await look(), true);
 });
 
 test('accounts: locked: mail comes, and the lock goes with the mailbox to another storage group', async () => {
-  const { store, id } = await story(7);
+  const { store, id } = await story();
   await store.recipients.setLocked(id, true);
   assert.equal((await store.deliver(newDelivery(1, [ADDRESS])))[0]?.outcome, 'delivered');
   const { mailbox } = store.departing.describe(store.mailboxById(id)?.guid ?? '');
-  const { store: other } = makeWorld({ journal: new MemoryJournal({ formatLevel: 7, epoch: 2 }) });
+  const { store: other } = makeWorld({ journal: new MemoryJournal({ epoch: 2 }) });
   await other.migrate();
   await other.arriving.prepare(mailbox, 'first');
   await other.arriving.arrive(mailbox);

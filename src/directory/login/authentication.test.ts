@@ -69,7 +69,7 @@ test('authentication: one user, many spellings: in other letters, either form of
 test('authentication: by a further address: the same mailbox, until it is removed', async () => {
   const { clock, copies, login } = await world();
   const { store } = makeWorld();
-  const { id } = await store.createMailbox({ address: 'bo@example.com', displayName: '', credential: PHC });
+  const { id, guid } = await store.createMailbox({ address: 'bo@example.com', displayName: '', credential: PHC });
   await store.recipients.rename(id, { added: ['info@example.com'] });
   copies.activate('node2', store);
   await clock.advance(0);
@@ -77,6 +77,7 @@ test('authentication: by a further address: the same mailbox, until it is remove
   assert.deepEqual(result, {
     outcome: 'ok',
     mailboxId: id,
+    guid,
     address: 'bo@example.com',
     others: ['info@example.com'],
     storageGroup: STORAGE_GROUP,
@@ -90,6 +91,7 @@ test('authentication: right, wrong, unknown, without a password', async () => {
   assert.deepEqual(await login('Anna@Example.com', 'secret'), {
     outcome: 'ok',
     mailboxId: anna.id,
+    guid: anna.guid,
     address: 'anna@example.com',
     storageGroup: STORAGE_GROUP,
   });
@@ -248,7 +250,11 @@ test('authentication: two people of a directory claim one address: neither gets 
     one: personWith('one', 'nologin@example.com'),
     two: personWith('two', 'two@example.com', 'nologin@example.com'),
   };
-  const { login } = await world(true, undefined, peopleCalled(twins));
+  const { clock, copies, login } = await world(true, undefined, peopleCalled(twins));
+  const { store } = makeWorld();
+  await store.createMailbox({ address: 'nologin@example.com', displayName: '', credential: null });
+  copies.activate('node2', store);
+  await clock.advance(0);
   assert.equal((await login('one', 'there')).outcome, 'unavailable');
   assert.equal((await login('two', 'there')).outcome, 'unavailable');
 });

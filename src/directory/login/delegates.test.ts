@@ -143,9 +143,3 @@ test('shared mailboxes: converted from a regular one: it has no password, and ta
   assert.deepEqual([await opens(BO), await opens(BO, password)], ['wrong', 'wrong']);
   assert.deepEqual(here.recipients.access.appPasswords(bo.id), []);
 });
-
-test('delegates: below format level 7: her own mailbox opens, and no other', async () => {
-  const { first, opens } = await loginWorld(6);
-  for (const address of [ANNA, BO]) await makeUser(first.store, address);
-  assert.deepEqual([await opens(`${ANNA}/${ANNA}`), await opens(`${ANNA}/${BO}`)], [ANNA, 'wrong']);
-});

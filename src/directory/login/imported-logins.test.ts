@@ -17,7 +17,7 @@ const ANNA = 'anna@example.test';
 
 async function story() {
   const checks = { count: 0, during: async (): Promise<unknown> => undefined };
-  const world = await loginWorld(8, async (password, hash) => {
+  const world = await loginWorld(undefined, async (password, hash) => {
     checks.count += 1;
     await checks.during();
     return hash === `{TEST}${password}`;

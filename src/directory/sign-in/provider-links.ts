@@ -24,9 +24,8 @@ export type LinkRefusal = 'unknown' | 'closed' | 'former' | 'taken' | 'revoked' 
 
 /** Every storage group has the setting, and the newest version counts. Throws a temporary Problem if none responds. */
 export async function fetchProvider(finders: readonly CopyFinder[]): Promise<OpenIdProvider | null> {
-  const options = { ofEarlier: { provider: null, version: 0 } };
   const responses = await Promise.all(
-    finders.map((finder) => tryActive(finder, signInMethods.providerWithSecret, undefined, options)),
+    finders.map((finder) => tryActive(finder, signInMethods.providerWithSecret, undefined)),
   );
   const [newest] = responses.flatMap((each) => each ?? []).sort((a, b) => b.version - a.version);
   if (newest === undefined) throw unreachable();

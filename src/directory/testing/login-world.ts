@@ -53,9 +53,9 @@ class TestDirectory implements UserDirectory {
   }
 }
 
-export async function loginWorld(formatLevel = 7, checkImported?: AuthenticatorOptions['checkImported']) {
+export async function loginWorld(_formatLevel?: number, checkImported?: AuthenticatorOptions['checkImported']) {
   const directory = new TestDirectory();
-  const { first, second, clock } = await peopleWorld(directory, formatLevel);
+  const { first, second, clock } = await peopleWorld(directory);
   const accountPolicy = { ...defaultAccountPolicy, pageGeneration: 0 };
   const authenticator = new Authenticator({
     finders: [first.finder, second.finder],

@@ -1,4 +1,4 @@
-/** Two real storage groups at format level 7, and a hub's view of them with a user directory. */
+/** Two real storage groups, and a hub's view of them with a user directory. */
 
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
@@ -16,12 +16,12 @@ import { mailboxOfUser } from '../user-directory/mailbox-of-user.ts';
 import { reviewAliases } from '../user-directory/review-aliases.ts';
 import type { DirectoryUser, UserDirectory } from '../user-directory/user-directory.ts';
 
-export async function peopleWorld(directory: UserDirectory, formatLevel = 7, limits: LimitsByDomain = {}) {
+export async function peopleWorld(directory: UserDirectory, limits: LimitsByDomain = {}) {
   const clock = new ManualClock();
   const network = new MemoryNetwork();
   const groups = ['First', 'Second'].map((name, index) => {
     const copies = new Copies(clock, network, name);
-    const world = makeWorld({ seed: index + 1, journal: new MemoryJournal({ epoch: index + 1, formatLevel }) });
+    const world = makeWorld({ seed: index + 1, journal: new MemoryJournal({ epoch: index + 1 }) });
     copies.activate('node1', world.store);
     return { name, copies, world, finder: copies.finder() };
   });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { digestApplied } from '../../store/digest.ts';
 import { rebuild, type World } from '../../store/testing/store-world.ts';
@@ -11,7 +10,7 @@ import type { DirectoryUser } from './user-directory.ts';
 
 const at = (name: string): string => `${name}@example.test`;
 
-async function story(formatLevel = 7) {
+async function story() {
   const entries = new Map<string, DirectoryUser>();
   const state = { isAway: false };
   const find = (address: string): DirectoryUser | undefined => {
@@ -31,7 +30,7 @@ async function story(formatLevel = 7) {
     entries.set(identity, person);
     return person;
   };
-  return { ...(await peopleWorld({ resolve, ownerOf, verify: async () => undefined }, formatLevel)), call, state };
+  return { ...(await peopleWorld({ resolve, ownerOf, verify: async () => undefined })), call, state };
 }
 
 function add({ store }: World, name: string, credential: string | null = null) {
@@ -132,13 +131,6 @@ test('changing hands: the directory is away, or shows no identity: nobody gets i
   assert.equal(await loginOf(arne), hers, 'by the word of an administrator');
 });
 
-test('changing hands: format level 6: nothing is bound, and addresses decide', async () => {
-  const { call, look, loginOf, mailTo } = await story(6);
-  const hers = await loginOf(call('anna', 'berg'));
-  assert.equal(await look(), false);
-  assert.deepEqual([await loginOf(call('anna', 'lind', 'berg')), await mailTo(at('lind'))], [hers, hers]);
-});
-
 /** The aliases of each mailbox, as the query by GUID returns them. */
 async function aliasesIn({ first, second, finders }: Awaited<ReturnType<typeof story>>) {
   const all: Record<string, string> = {};
@@ -150,7 +142,7 @@ async function aliasesIn({ first, second, finders }: Awaited<ReturnType<typeof s
 }
 
 test('directory aliases: logins, mail and the review: each brings the record up to date, and an outage keeps it', async () => {
-  const world = await story(neededLevel.directoryAliases);
+  const world = await story();
   const { call, loginOf, mailTo, review, first, second, state } = world;
   await add(first.world, 'anna');
   await add(second.world, 'bo');
@@ -175,14 +167,4 @@ test('directory aliases: logins, mail and the review: each brings the record up 
   call('bo');
   await review();
   assert.deepEqual(await aliasesIn(world), {});
-});
-
-test('directory aliases: below their format level: nothing is stored or sent', async () => {
-  const world = await story(neededLevel.directoryAliases - 1);
-  const { store } = world.first.world;
-  const { id } = await add(world.first.world, 'anna');
-  await store.recipients.rename(id, { added: [at('local')] });
-  await world.loginOf(world.call('anna', 'anna', 'sales'));
-  await store.recipients.directoryAliases.set(at('anna'), [at('sales')]);
-  assert.deepEqual([store.settings.of(id), await aliasesIn(world)], [{}, {}]);
 });

@@ -73,7 +73,7 @@ export class AddressWatch {
     const { identity: owner, person } = (await entryNow(this.#people, address)) ?? {};
     if (owner === undefined) return false;
     const found = await askForHolders([finder], { identity: null, addresses: [address] }, 0);
-    if (found === 'not-kept' || !found.isWhole) return false;
+    if (!found.isWhole) return false;
     const [holder] = found.holders;
     if (holder === undefined) return true;
     if (belongsToAnother(holder, owner)) return await changeIdentity('release', holder, holder.identity ?? '');

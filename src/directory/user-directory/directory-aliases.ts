@@ -21,7 +21,7 @@ export function addressesHere({ acceptedDomains }: AliasParts, { addresses }: Di
   return addresses.filter((address) => ours.has(canonicalDomain(parseAddress(address)?.domain ?? '')));
 }
 
-/** `recorded` is absent below format level 9. Undefined if the record needs no change. */
+/** Undefined if the record is unknown or needs no change. */
 export function changedAliases(
   parts: AliasParts,
   person: DirectoryUser,

@@ -22,7 +22,7 @@ test('people settings: a new storage group has none, and the old one is away: no
 test('people settings: one storage group hangs and one is behind: the others say it, and nothing older is believed', async () => {
   const clock = new ManualClock();
   const [hung, behind, current] = ['Hung', 'Behind', 'Current'].map((name) => {
-    const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 7, commitsAtOnce: name !== 'Hung' }) });
+    const { store } = makeWorld({ journal: new MemoryJournal({ commitsAtOnce: name !== 'Hung' }) });
     const copies = new Copies(clock, undefined, name);
     copies.activate('node1', store);
     return { settings: store.outbox.settings, finder: copies.finder() };

@@ -16,7 +16,7 @@ export async function fetchDirectorySettings(
 ): Promise<HeardSettings | undefined> {
   const first = Promise.withResolvers<HeardSettings>();
   const noting = async (finder: CopyFinder): Promise<HeardSettings | undefined> => {
-    const heard = await askOne(finder);
+    const heard = await tryActive(finder, settingsMethods.userDirectorySettings, undefined);
     // The first current response wins, so that a copy that hangs delays nothing.
     if (heard?.version !== undefined && heard.version >= knownVersion) first.resolve(heard);
     return heard;
@@ -32,9 +32,4 @@ function unversioned(responses: readonly (HeardSettings | undefined)[]): HeardSe
   return (
     responses.find((response) => response?.settings) ?? (responses.includes(undefined) ? undefined : { settings: null })
   );
-}
-
-function askOne(finder: CopyFinder): Promise<HeardSettings | undefined> {
-  // A copy of an earlier version does not support a user directory.
-  return tryActive(finder, settingsMethods.userDirectorySettings, undefined, { ofEarlier: { settings: null } });
 }

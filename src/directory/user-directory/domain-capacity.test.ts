@@ -17,7 +17,7 @@ async function story() {
     entries.set(identity, { id: `cn=${identity}`, identity, addresses: [address], displayName: identity });
     return present(entries.get(identity), 'It was just set');
   };
-  return { ...(await peopleWorld({ resolve, ownerOf, verify: async () => undefined }, 7, limits)), call };
+  return { ...(await peopleWorld({ resolve, ownerOf, verify: async () => undefined }, limits)), call };
 }
 
 test('limits of a domain: people of the directory get mailboxes with its quota until it is full, then mail waits', async () => {

@@ -8,7 +8,7 @@ import type { AddressHolder, UnboundMailbox } from '../../store/recipients/accou
 import type { FoundMailbox } from '../locator.ts';
 
 export interface FoundHolder extends AddressHolder, FoundMailbox {
-  /** Its recorded aliases in the user directory. Absent below format level 9. */
+  /** Its recorded aliases in the user directory. */
   readonly aliases?: readonly string[] | undefined;
 }
 
@@ -21,18 +21,14 @@ export interface Holders {
   readonly isWhole: boolean;
 }
 
-/**
- * The mailboxes that have these addresses or this identity. `not-kept`: the cluster's format level is too low. `waitMs`
- * is how long to wait for a copy to become active.
- */
+/** The mailboxes that have these addresses or this identity. `waitMs`: how long to wait for an active copy. */
 export async function askForHolders(
   finders: readonly CopyFinder[],
   request: { readonly identity: string | null; readonly addresses: readonly string[] },
   waitMs: number,
-): Promise<Holders | 'not-kept'> {
+): Promise<Holders> {
   const responses = await Promise.all(finders.map((finder) => askOne(finder, request, waitMs)));
   const heard = responses.filter((response) => response !== undefined);
-  if (heard.length > 0 && !heard.some(({ isKept }) => isKept)) return 'not-kept';
   const [own] = heard.flatMap(({ finder, own: address }) => (address === null ? [] : { finder, address }));
   const all = heard.flatMap(({ finder, holders }) => holders.map((holder) => ({ ...holder, finder })));
   const holders = request.addresses.flatMap((address) => all.filter((each) => each.address === address));
@@ -40,8 +36,7 @@ export async function askForHolders(
 }
 
 async function askOne(finder: CopyFinder, request: RequestOf<typeof mailMethods.holders>, waitMs: number) {
-  const ofEarlier = { isKept: false, own: null, holders: [] };
-  const response = await tryActive(finder, mailMethods.holders, request, { waitMs, ofEarlier });
+  const response = await tryActive(finder, mailMethods.holders, request, { waitMs });
   return response && { ...response, finder };
 }
 
@@ -62,10 +57,7 @@ export async function changeIdentity(
   }
 }
 
-/**
- * The next page of unbound mailboxes. Undefined if no copy is active, or the format level is too low. Throws the
- * channel's Problems.
- */
+/** The next page of unbound mailboxes. Undefined if no copy is active. Throws the channel's Problems. */
 export async function askForUnbound(
   finder: CopyFinder,
   afterId: number,

@@ -1,8 +1,7 @@
 /**
  * Finds the mailbox of a directory user: the one bound to the user's identity, or else the first that has one of the
  * addresses and no other owner, which is then bound. Otherwise the first mail or login creates one, without a local
- * password. Below format level 7 nothing is bound, and addresses alone decide. The mailbox also learns the user's
- * aliases (directory-aliases.ts).
+ * password. The mailbox also learns the user's aliases (directory-aliases.ts).
  */
 import { sha256 } from '../../base/checksum.ts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
@@ -45,23 +44,21 @@ export async function mailboxOfUser(
   const request = { identity: person.identity ?? null, addresses };
   const waitMs = recalled(parts, addresses) === undefined ? directoryLimits.lookupWaitMs : 0;
   const isBoundToHim = ({ identity }: FoundHolder): boolean => identity === person.identity;
-  const isNew = (response: Holders | 'not-kept') =>
-    response !== 'not-kept' && response.isWhole && response.own === undefined;
+  const isNew = (response: Holders) => response.isWhole && response.own === undefined;
   const ask = async () => {
     // Nearly every mailbox has its user's primary address.
     const listed = listing(parts.finders, addresses);
-    const near = listed.length < parts.finders.length ? await askForHolders(listed, request, waitMs) : 'not-kept';
-    const isHis = near !== 'not-kept' && near.own !== undefined && near.holders.some(isBoundToHim);
+    const near = listed.length < parts.finders.length ? await askForHolders(listed, request, waitMs) : undefined;
+    const isHis = near?.own !== undefined && near.holders.some(isBoundToHim);
     return isHis ? near : await askForHolders(parts.finders, request, waitMs);
   };
   const isByAddress = person.login === 'never' || (person.identity === undefined && parts.purpose === 'mail');
-  const found = isByAddress ? 'not-kept' : await askAllGroups(parts, ask, isNew);
+  const found = isByAddress ? undefined : await askAllGroups(parts, ask, isNew);
   if (found === 'undecided') return found;
-  const mailbox = await (found === 'not-kept'
+  const mailbox = await (found === undefined
     ? mailboxByAddress(parts, person, { addresses, wanted })
     : mailboxByIdentity(parts, person, { addresses, wanted }, found));
-  if (typeof mailbox === 'object')
-    await updateAliases(parts, person, mailbox, found === 'not-kept' ? [] : found.holders);
+  if (typeof mailbox === 'object') await updateAliases(parts, person, mailbox, found?.holders ?? []);
   return mailbox;
 }
 
@@ -78,7 +75,7 @@ async function updateAliases(
   const found = holders.some(isIt)
     ? { holders }
     : await askForHolders([finder], { identity: null, addresses: [address] }, 0);
-  const recorded = found === 'not-kept' ? undefined : found.holders.find(isIt)?.aliases;
+  const recorded = found.holders.find(isIt)?.aliases;
   if (changedAliases(parts, person, recorded) === undefined) return;
   // Only a fresh response counts: hosts that have cached different ones would keep undoing each other's record.
   const fresh = (await entryNow(parts.people, person.addresses[0] ?? ''))?.person;
@@ -269,9 +266,7 @@ async function whileClaimed<T>(
 ): Promise<T | 'undecided'> {
   if (finders.length === 1) return await write();
   const claim = { addresses: [address], storageGroup: finder.storageGroup };
-  const responses = await Promise.all(
-    finders.map((each) => tryActive(each, claimMethods.claim, claim, { ofEarlier: [] })),
-  );
+  const responses = await Promise.all(finders.map((each) => tryActive(each, claimMethods.claim, claim)));
   try {
     const isFree = responses.every((uses, index) =>
       uses?.every(({ state }) => state === 'left' || (state === 'taken' && finders[index] === finder)),

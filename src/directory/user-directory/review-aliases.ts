@@ -11,7 +11,7 @@ import { mailboxOfUser } from './mailbox-of-user.ts';
 export async function reviewAliases(parts: BindingParts): Promise<boolean> {
   let isWhole = true;
   for (const finder of parts.finders.slice()) {
-    const ask = (afterId: number) => tryActive(finder, mailMethods.aliasedMailboxes, { afterId }, { ofEarlier: [] });
+    const ask = (afterId: number) => tryActive(finder, mailMethods.aliasedMailboxes, { afterId });
     let some = await ask(0);
     for (; some !== undefined && some.length > 0; some = await ask(some.at(-1)?.id ?? 0))
       for (const { address, aliases } of some) await reviewOne(parts, { finder, address }, aliases);

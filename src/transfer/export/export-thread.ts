@@ -7,7 +7,7 @@ import { freshFolder } from '../../platform/disk/folders.ts';
 import { progressLine } from '../import/progress-line.ts';
 import { nameInRequests } from '../merge/merge-mailbox.ts';
 import { runThread } from '../merge/merge-thread.ts';
-import { ownerRequests } from '../merge/owner-requests.ts';
+import { ownerOf, ownerRequests } from '../merge/owner-requests.ts';
 import { liveCollections, writeCollections } from './collection-files.ts';
 import { writeExportedFiles } from './exported-files.ts';
 import { filesOf, foldersOf, messagesOf } from './mailbox-reader.ts';
@@ -37,9 +37,7 @@ await runThread(async (port, onProgress) => {
     }
     if (folders.length > 0) writer.subscribe(folders.map(({ name }) => name));
     if (format !== 'Mbox') writeExportedFiles(target.temporary, files);
-    // Below format level 8 a job has no GUID, and a mailbox no collections.
-    const { guid } = mailbox;
-    const collections = guid ? await liveCollections(ownerRequests(port, { guid, address: mailbox.address })) : [];
+    const collections = await liveCollections(ownerRequests(port, ownerOf(mailbox)));
     const objects = await writeCollections(target.temporary, collections);
     target.finish();
     return { ...writer.written, ...objects };

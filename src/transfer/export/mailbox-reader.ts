@@ -1,6 +1,5 @@
 /** Reads a mailbox from its active copy, folder by folder, for an export. */
 import { decode } from '../../base/binary.ts';
-import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';
 import { isCollectionFolder } from '../../mail/collection-names.ts';
@@ -15,16 +14,16 @@ export interface ExportedFolder {
   readonly id: number;
   readonly name: string;
   readonly messages: number;
-  /** Undefined below format level 8. */
+  /** Undefined for a folder that was created while the mailbox was being listed. */
   readonly ids: WrittenIds | undefined;
 }
 
 /** The folders that have messages. */
 export async function foldersOf(port: MergePort, address: string): Promise<readonly ExportedFolder[]> {
   const known = await folderIdsOf(port, address);
-  const held = await withRetries(port.rest, () => heldMessages(port, address, known && true));
+  const held = await withRetries(port.rest, () => heldMessages(port, address, true));
   const mail = held.filter(({ folderName }) => !isCollectionFolder(folderName));
-  const folders = new Map(known?.map((folder) => [folder.id, folder]));
+  const folders = new Map(known.map((folder) => [folder.id, folder]));
   return [...Map.groupBy(mail, ({ folderId }) => folderId)].map(([id, messages]) => {
     const [name, folder] = [messages[0]?.folderName ?? '', folders.get(id)];
     const uidls = new Map(messages.flatMap(({ uid, imported }) => (imported?.uidl ? [[uid, imported.uidl]] : [])));
@@ -34,14 +33,9 @@ export async function foldersOf(port: MergePort, address: string): Promise<reado
   });
 }
 
-/** The mailbox's data other than mail. Empty if the active copy runs the previous release. */
-export async function filesOf(port: MergePort, address: string): Promise<readonly ExportedFile[]> {
-  try {
-    return await withRetries(port.rest, () => call(port, messageMethods.exportFiles, { address }));
-  } catch (error) {
-    if (isProblem(error, 'UnknownMethod')) return [];
-    throw error;
-  }
+/** The mailbox's data other than mail. */
+export function filesOf(port: MergePort, address: string): Promise<readonly ExportedFile[]> {
+  return withRetries(port.rest, () => call(port, messageMethods.exportFiles, { address }));
 }
 
 /** Yields a folder's messages in pages, including those that arrive during the export. */

@@ -15,7 +15,7 @@ async function start(t: TestContext) {
   const world = await startDavWorld(t);
   const { rpc } = present(world.finders[0]?.active(), 'The world has started');
   const port = { ask: rpc.ask.bind(rpc), rest: () => assert.fail('No request is retried') };
-  const bring = (user: { address: string; guid?: string }, path: string, targetFolder: string | null = null) =>
+  const bring = (user: { address: string; guid: string }, path: string, targetFolder: string | null = null) =>
     importCollections(found(path).collections, { ...user, targetFolder }, port, NO_MAIL);
   const contents = async (owner: TestUser) => {
     const { collections } = await world.client.call('home', targetOf(owner));
@@ -90,5 +90,4 @@ test('Import-Mailbox: changed, damaged and foreign files: nothing is replaced, a
       'contacts, line 6 (Cut): it does not end with END:VCARD',
     ],
   );
-  assert.match((await bring({ address: 'anna@a.test' }, folder)).report[0]?.why ?? '', /run Set-ClusterVersion/);
 });

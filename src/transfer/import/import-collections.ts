@@ -5,7 +5,6 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { neededLevel } from '../../base/format-levels.ts';
 import { errorCode, isProblem, messageOf } from '../../base/problem.ts';
 import type { CalendarDetails } from '../../calendar/files/ics-file.ts';
 import { derivedUid, type FileRemark, reasonOf } from '../../contacts/imported-file.ts';
@@ -14,7 +13,7 @@ import { type ImportReport, importItems } from '../../dav/transfer/import-file.t
 import { fileTooLarge, transferLimits } from '../../dav/transfer/limits.ts';
 import { detectFormat, FILE_FORMATS, type FileItem, readFile } from '../../dav/transfer/read-file.ts';
 import type { MergePort, MergeTarget } from '../merge/merge-mailbox.ts';
-import { type AskAsOwner, ownerRequests } from '../merge/owner-requests.ts';
+import { type AskAsOwner, ownerOf, ownerRequests } from '../merge/owner-requests.ts';
 import { ADDRESS_BOOK_ENDING, DEFAULT_FILES } from './file-kinds.ts';
 import type { ImportResult } from './import-mail.ts';
 import type { LeftOut } from './tally.ts';
@@ -32,13 +31,11 @@ export async function importCollections(
   port: MergePort,
   mail: ImportResult,
 ): Promise<ImportResult> {
-  const { guid, address } = target;
   let { imported, alreadyThere, leftOut } = mail;
   const report = [...mail.report];
-  const ask = guid === undefined ? undefined : ownerRequests(port, { guid, address });
-  const tooEarly = `calendars and contacts need format level ${neededLevel.calendars}: run Set-ClusterVersion`;
+  const ask = ownerRequests(port, ownerOf(target));
   for (const path of paths) {
-    const result = ask === undefined ? tooEarly : await importOne(path, target, ask).catch(whyFileFailed);
+    const result = await importOne(path, target, ask).catch(whyFileFailed);
     const remarks = typeof result === 'string' ? [{ place: path, why: result, count: 1 }] : remarksOf(path, result);
     report.push(...remarks);
     leftOut += remarks.reduce((sum, { count }) => sum + count, 0);

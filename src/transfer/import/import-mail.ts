@@ -2,16 +2,9 @@
  * Merges a source's messages into a mailbox and counts them. A message that cannot be read a second time is reported
  * and skipped. One with several labels is stored in several folders, and counts once.
  */
-import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { normaliseMailboxName } from '../../mail/mailbox-name.ts';
-import {
-  folderIdsOf,
-  MailboxMerger,
-  type MergePort,
-  nameInRequests,
-  type SourceMessage,
-} from '../merge/merge-mailbox.ts';
+import { MailboxMerger, type MergePort, type SourceMessage } from '../merge/merge-mailbox.ts';
 import { folderOf } from '../merge/merge-plan.ts';
 import { IdPreserver, type ImportTarget } from './ids/id-preserver.ts';
 import type { OldIds } from './ids/old-ids.ts';
@@ -76,7 +69,7 @@ export async function importMail<M extends OldMessage>(
   };
   // Group by folder: a batch is for one folder, and labelled messages of different folders alternate in a file.
   const messages = [...Map.groupBy(fitting, ({ folderName }) => folderName).values()].flat();
-  const guide = await keeperOf({ messages, ids: source.ids, tally }, target, port);
+  const guide = keeperOf({ messages, ids: source.ids, tally }, target, port);
   // A source may have only calendars or Outlook files, which print their own progress.
   const say = messages.length > 0 ? onProgress : () => undefined;
   await new MailboxMerger({ messages, subscriptions: [], read, guide }, target, port).run(say);
@@ -101,20 +94,16 @@ export async function importMail<M extends OldMessage>(
 }
 
 /** Undefined if no ids are kept, as below a target folder, where clients know none of the folders. */
-async function keeperOf<M extends OldMessage>(
+function keeperOf<M extends OldMessage>(
   { messages, ids, tally }: { messages: readonly M[]; ids: OldIds<M> | undefined; tally: Tally },
   target: ImportTarget,
   port: MergePort,
-): Promise<IdPreserver<M> | undefined> {
+): IdPreserver<M> | undefined {
   if (
     ids === undefined ||
     ids.folders.size + ids.unreadable.size + ids.messages.size === 0 ||
     target.targetFolder !== null
   )
     return undefined;
-  if ((await folderIdsOf(port, nameInRequests(target))) !== undefined)
-    return new IdPreserver({ messages, ids, unread: tally.unread }, port, target);
-  const why = `UIDs and POP3 ids are kept from format level ${neededLevel.importedIds} on, so clients will resync and download all mail again`;
-  tally.remark('the source', `${why}: run Set-ClusterVersion before an import`);
-  return undefined;
+  return new IdPreserver({ messages, ids, unread: tally.unread }, port, target);
 }

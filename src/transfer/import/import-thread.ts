@@ -24,7 +24,6 @@ export type ImportJob = RequestOf<typeof transferMethods.importMailbox>;
 export interface ImportPlaces {
   readonly fetched: string;
   readonly readBefore: string;
-  /** Undefined below format level 8, where a mailbox cannot be told from an earlier one with its address. */
   readonly importedBefore: string | undefined;
   readonly report: string;
 }

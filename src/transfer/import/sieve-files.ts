@@ -7,7 +7,7 @@
 import { readFileSync, readlinkSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { sha256 } from '../../base/checksum.ts';
-import { isProblem, messageOf } from '../../base/problem.ts';
+import { messageOf } from '../../base/problem.ts';
 import { textOf } from '../../base/text/file-text.ts';
 import { call } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/mailboxes/rule-methods.ts';
@@ -77,7 +77,7 @@ export class SieveFiles {
           run,
         );
       } catch (error) {
-        refuse(script.path, isProblem(error, 'UnknownMethod') ? 'upgrade all nodes first' : messageOf(error));
+        refuse(script.path, messageOf(error));
       }
     }
   }
@@ -141,13 +141,7 @@ async function bringOne({ path, name, text }: ScriptFile & RewrittenScript, wasA
     return skipped(`this script was not imported: the mailbox has another one called ${name}`);
   const isActive = wasActive && !scripts.some((each) => each.isActive);
   const script = { owner, name, text, ...(known === undefined ? { isActive } : {}) };
-  await withRetries(port.rest, () =>
-    call(port, ruleMethods.importScript, script).catch((error: unknown) => {
-      if (!isProblem(error, 'UnknownMethod')) throw error;
-      // A copy of the previous release lacks importScript. setScript stores the script too, but writes no notices.
-      return call(port, ruleMethods.setScript, script);
-    }),
-  );
+  await withRetries(port.rest, () => call(port, ruleMethods.importScript, script));
   before.scripts.set(name, { path, sha256: checksumOf(text) });
   before.save();
   const added = `this script was imported as ${name}, and is ${isActive ? 'active' : 'not active'}`;

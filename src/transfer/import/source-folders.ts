@@ -5,7 +5,6 @@
  * A repeated import sends only what has changed in the source since the last one. So a folder that the user has
  * deleted, renamed or unsubscribed in the meantime stays that way.
  */
-import { isProblem } from '../../base/problem.ts';
 import { call } from '../../base/wire/method.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { messageMethods } from '../../copy-api/mailboxes/message-methods.ts';
@@ -48,16 +47,11 @@ export async function importFolders(
   for (let first = 0; first < changed.length; first += directoryLimits.maxImportedFolders) {
     const some = changed.slice(first, first + directoryLimits.maxImportedFolders);
     const request = { address: nameInRequests(target), folders: some };
-    try {
-      const refused = await withRetries(port.rest, () => call(port, messageMethods.importFolders, request));
-      for (const { name, why } of refused) tally.remark(name, `this folder was not imported: ${why}`);
-      for (const { name, isSubscribed } of some)
-        if (!refused.some((each) => each.name === name)) before.folders.set(name, isSubscribed);
-      before.save();
-    } catch (error) {
-      if (!isProblem(error, 'UnknownMethod')) throw error;
-      return tally.remark('the source', 'empty folders and subscriptions were not imported: upgrade all nodes first');
-    }
+    const refused = await withRetries(port.rest, () => call(port, messageMethods.importFolders, request));
+    for (const { name, why } of refused) tally.remark(name, `this folder was not imported: ${why}`);
+    for (const { name, isSubscribed } of some)
+      if (!refused.some((each) => each.name === name)) before.folders.set(name, isSubscribed);
+    before.save();
   }
 }
 

@@ -8,7 +8,6 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import { Queries } from '../../store/queries.ts';
-import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import {
   makeMailbox,
   makeWorld,
@@ -16,7 +15,6 @@ import {
   newDelivery,
   newMessage,
   shownTo,
-  type World,
 } from '../../store/testing/store-world.ts';
 import { backupMail } from '../restore/backup-mail.ts';
 import { MailboxMerger } from './merge-mailbox.ts';
@@ -105,21 +103,18 @@ test('merge: what was delivered brings along by whom and from where, and the mai
   assert.ok(!subscriptions.includes('Gone'));
 });
 
-test('merge: a delivered message comes back with the fields of its delivery, once, also to a mailbox of the first format level', async () => {
-  for (const formatLevel of [1, 2]) {
-    const journals = [2, formatLevel].map((level) => new MemoryJournal({ formatLevel: level }));
-    const [backup, live] = journals.map((journal) => makeWorld({ journal })) as [World, World];
-    const { inbox } = await makeMailbox(backup.store, ADA);
-    await makeMailbox(live.store, ADA);
-    await backup.store.deliver(newDelivery(1, [ADA]));
-    const worlds = { backup, live, inbox };
-    assert.equal((await mergerOf(worlds).run(() => undefined)).restored, 1);
-    assert.deepEqual(await mergerOf(worlds).run(() => undefined), { restored: 0, alreadyThere: 1, inBackup: 1 });
-    const { bodyId = 0, sizeBytes } = live.store.message(inbox.id, 1) ?? {};
-    const shown = shownTo(ADA, messageBytes('delivery 1'));
-    assert.deepEqual([live.store.body(bodyId), sizeBytes], [shown, shown.length]);
-    assert.deepEqual(live.store.structure(bodyId), parseMessage(shown));
-  }
+test('merge: a delivered message comes back with the fields of its delivery, once', async () => {
+  const [backup, live] = [makeWorld(), makeWorld()];
+  const { inbox } = await makeMailbox(backup.store, ADA);
+  await makeMailbox(live.store, ADA);
+  await backup.store.deliver(newDelivery(1, [ADA]));
+  const worlds = { backup, live, inbox };
+  assert.equal((await mergerOf(worlds).run(() => undefined)).restored, 1);
+  assert.deepEqual(await mergerOf(worlds).run(() => undefined), { restored: 0, alreadyThere: 1, inBackup: 1 });
+  const { bodyId = 0, sizeBytes } = live.store.message(inbox.id, 1) ?? {};
+  const shown = shownTo(ADA, messageBytes('delivery 1'));
+  assert.deepEqual([live.store.body(bodyId), sizeBytes], [shown, shown.length]);
+  assert.deepEqual(live.store.structure(bodyId), parseMessage(shown));
 });
 
 test('merge: every answer is lost once, after the batch was taken in: nothing comes twice', async () => {

@@ -46,7 +46,7 @@ export interface MailSource<M extends SourceMessage> {
 
 export interface MergeTarget {
   readonly address: string;
-  /** Given from the format level at which every copy accepts it in place of the address. */
+  /** Requests name the mailbox by it, because the address can pass to another user during a job. */
   readonly guid?: string | undefined;
   /** If null, every message goes into its original folder. */
   readonly targetFolder: string | null;
@@ -159,9 +159,7 @@ export async function putMessages(
   return taken < half ? taken : taken + (await putMessages(copy, target, messages.slice(half)));
 }
 
-/**
- * Lists a mailbox's messages. `withIds` adds the ids that they have kept from another server, from format level 8 on.
- */
+/** Lists a mailbox's messages. `withIds` adds the ids that they have kept from another server. */
 export async function heldMessages(copy: Peer, address: string, withIds?: true): Promise<MailboxContents['messages']> {
   const held: MailboxContents['messages'][number][] = [];
   let from = { afterFolderId: 0, afterUid: 0 };
@@ -174,14 +172,8 @@ export async function heldMessages(copy: Peer, address: string, withIds?: true):
   }
 }
 
-/** Undefined below the format level at which mail keeps the ids of another server. */
-export async function folderIdsOf(port: MergePort, address: string) {
-  try {
-    return await withRetries(port.rest, () => call(port, importMethods.folderIds, { address }));
-  } catch (error) {
-    if (isProblem(error, 'UnknownMethod') || isProblem(error, 'FormatLevelTooLow')) return undefined;
-    throw error;
-  }
+export function folderIdsOf(port: MergePort, address: string) {
+  return withRetries(port.rest, () => call(port, importMethods.folderIds, { address }));
 }
 
 /** Whether a retry may help: the copy has failed over or is about to, and its response may be lost. */

@@ -1,8 +1,9 @@
 /** Sends a job's requests for calendars and address books to the active copy, as the mailbox's owner. */
+import { present } from '../../base/assert.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { Access } from '../../dav/protocol.ts';
-import { type MergePort, withRetries } from './merge-mailbox.ts';
+import { type MergePort, type MergeTarget, withRetries } from './merge-mailbox.ts';
 
 export type AskAsOwner = <Q extends Access, A>(method: Method<Q, A>, request: Omit<Q, keyof Access>) => Promise<A>;
 
@@ -16,4 +17,8 @@ export function ownerRequests(port: MergePort, user: { readonly guid: string; re
         throw new Problem('MailboxNotFound', `Cannot continue with mailbox ${user.address}: ${state}.`);
       }),
     );
+}
+
+export function ownerOf({ guid, address }: Pick<MergeTarget, 'guid' | 'address'>) {
+  return { guid: present(guid, 'A job names its mailbox by GUID'), address };
 }

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { makeLsn } from '../../base/lsn.ts';
 import { putHistory } from '../../replication/archive/histories.ts';
 import { putAbout, streamOf } from '../../replication/archive/stream.ts';
 import { CopyWithArchive, HISTORY } from '../testing/copy-with-archive.ts';
 
-async function archived(context: TestContext, archiveLevel?: number): Promise<CopyWithArchive> {
+async function archived(context: TestContext): Promise<CopyWithArchive> {
   const copy = await CopyWithArchive.started(context);
-  copy.archiveLevel = archiveLevel ?? copy.archiveLevel;
   await copy.work(1);
   await copy.archive();
   return copy;
@@ -38,17 +36,4 @@ test('archive: the drill: damage in the log that the database has not committed 
   assert.equal(await failureOf(copy), 'passed');
   copy.bucket.damage(copy.names('log').at(-1) ?? '');
   assert.match(await failureOf(copy), /is damaged/);
-});
-
-test('archive: the drill: at format level 7 the archive ends with an abandoned branch: fails, and names the way out', async (t) => {
-  // Both begin with the same log. One is the cluster before the revert, and the other after it.
-  const [abandoned, live] = [await archived(t, 7), await archived(t, 7)];
-  await abandoned.startEpoch(5);
-  await abandoned.work(2);
-  await abandoned.archive();
-  for (const [name, bytes] of abandoned.bucket.objects) live.bucket.objects.set(name, bytes);
-  await live.work(3);
-  await live.archive();
-  assert.ok((await live.fromArchive()).lsn > makeLsn(5, 0));
-  assert.match(await failureOf(live), /would follow another branch.*Disable-Archive and Enable-Archive/);
 });

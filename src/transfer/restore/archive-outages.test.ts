@@ -4,7 +4,6 @@
 
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { DAY_MS } from '../../base/units.ts';
 import { readFrame } from '../../log/record.ts';
@@ -179,15 +178,5 @@ test('archive: a revert that no clock shows: the next list finds the fork, and t
       fetched.map(({ fact }) => fact),
       lost.flatMap((item) => (item.type === 'record' ? [factIfKnown(readFrame(item.frame))] : [])),
     );
-  }
-});
-
-test('archive: below the format level of receipts: every batch follows a list', async (t) => {
-  const copy = await CopyWithArchive.started(t);
-  copy.archiveLevel = neededLevel.archiveReceipts - 1;
-  for (const round of [1, 2, 3, 4]) {
-    const { lists } = copy.bucket;
-    await sendRound(copy, round);
-    assert.ok(copy.bucket.lists > lists);
   }
 });

@@ -3,7 +3,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { handlersOver } from '../../mailbox/testing/handlers.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
@@ -16,8 +15,7 @@ import { type MailboxRestore, restoreMailbox } from './restore-mailbox.ts';
 
 const [ANNA, RENAMED] = ['anna@example.test', 'berg@example.test'];
 
-const worldOf = (epoch: number) =>
-  makeWorld({ seed: epoch, journal: new MemoryJournal({ epoch, formatLevel: HIGHEST_LEVEL }) });
+const worldOf = (epoch: number) => makeWorld({ seed: epoch, journal: new MemoryJournal({ epoch }) });
 
 function portTo(store: StorageGroup, before: (method: string) => Promise<void> = async () => undefined) {
   const ask = async (method: string, body: Uint8Array): Promise<Buffer> => {

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { DAY_MS, KIB } from '../../base/units.ts';
@@ -45,8 +45,6 @@ export class CopyWithArchive extends LoneCopy {
   readonly bucket = new MemoryStore(this.#clock);
   readonly top = new Archive({ store: this.bucket, key: Buffer.alloc(32, 1), random: new SeededRandom(1) });
   readonly history = this.top.below(HISTORY.id);
-  /** The format level that the sender and the keeper use. */
-  archiveLevel = HIGHEST_LEVEL;
   readonly receipts = new Receipts(() => undefined);
   sending!: Sending;
   sender!: LogSender;
@@ -56,7 +54,6 @@ export class CopyWithArchive extends LoneCopy {
   /** Starts a copy that has one mailbox and has archived nothing yet. */
   static async started(context: TestContext): Promise<CopyWithArchive> {
     const copy = new CopyWithArchive(context);
-    copy.formatLevel = 4;
     await copy.start();
     await putHistory(copy.top, HISTORY);
     await copy.restartArchiving();
@@ -78,14 +75,14 @@ export class CopyWithArchive extends LoneCopy {
       storage: { disk: new FileSystemDisk(join(root, 'copy')) },
       servedMs: () => this.monotonicMs,
       onPutAside: () => undefined,
-      hasBranches: () => this.archiveLevel >= neededLevel.archiveBranches,
-      hasReceipts: () => this.archiveLevel >= neededLevel.archiveReceipts,
+      hasBranches: () => true,
+      hasReceipts: () => true,
     };
     const stream = await streamOf(history, signature);
     const parts = { ...sending, ...PIECE_SIZES, signature, limits, root: stream, fork: undefined, stream };
     const setup: ArchiveSetup = {
       history: HISTORY.id,
-      formatLevel: () => this.archiveLevel,
+      formatLevel: () => HIGHEST_LEVEL,
       open: () => history,
       keepMs: 14 * DAY_MS,
       drill: (subject, onProgress) =>

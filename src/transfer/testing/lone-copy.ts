@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { readFrame } from '../../log/record.ts';
@@ -39,7 +40,7 @@ export class LoneCopy {
   readonly files: CopyFiles;
   readonly upkeep: CopyHousekeeping;
   isPassive = false;
-  formatLevel = 2;
+  formatLevel = HIGHEST_LEVEL;
   #store: StorageGroup | undefined;
 
   constructor(context: TestContext, circularLogging = false) {

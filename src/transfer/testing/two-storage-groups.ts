@@ -27,8 +27,8 @@ async function queueLog(clock: ManualClock): Promise<TransactionLog> {
   return (await TransactionLog.open({ ...parts, folder: 'queue', fileSizeBytes: 64 * 1024, ifMissing: 'empty' })).log;
 }
 
-function storeOf(seed: number, formatLevel: number): StorageGroup {
-  const journal = new MemoryJournal({ epoch: seed, formatLevel });
+function storeOf(seed: number): StorageGroup {
+  const journal = new MemoryJournal({ epoch: seed });
   return makeWorld({ seed, packBytes: 100_000_000, journal }).store;
 }
 
@@ -36,12 +36,11 @@ function storeOf(seed: number, formatLevel: number): StorageGroup {
 export class TwoStorageGroups {
   readonly clock = new ManualClock();
   readonly groups = [new Copies(this.clock), new Copies(this.clock, undefined, SECOND)] as const;
-  readonly here: StorageGroup;
-  readonly there: StorageGroup;
+  readonly here = storeOf(1);
+  readonly there = storeOf(2);
   /** The messages that were sent to other domains. */
   readonly left: OutgoingJob[] = [];
   mode: CommitMode = 'sync';
-  formatLevel = 7;
   relayDomains: readonly string[] = [];
   /** The replies with which other servers refuse a recipient, by address. */
   readonly refusals = new Map<string, string>();
@@ -50,16 +49,8 @@ export class TwoStorageGroups {
   #hub: HubCore | undefined;
   #starts = 0;
 
-  constructor(storeLevel = 4) {
-    this.here = storeOf(1, storeLevel);
-    this.there = storeOf(2, storeLevel);
-  }
-
-  /** `formatLevel` applies to the stores and the hub. */
-  static async start(formatLevel?: number): Promise<TwoStorageGroups> {
-    const story = new TwoStorageGroups(formatLevel);
-    story.formatLevel = formatLevel ?? story.formatLevel;
-    if (formatLevel !== undefined) for (const store of [story.here, story.there]) await store.migrate();
+  static async start(): Promise<TwoStorageGroups> {
+    const story = new TwoStorageGroups();
     for (const address of [ANNA, BO]) await makeMailbox(story.here, address);
     await makeMailbox(story.there, CARLA);
     await story.startHub();
@@ -98,7 +89,6 @@ export class TwoStorageGroups {
       signer: { sign: async () => Buffer.from('DKIM-Signature: ours\r\n') },
       returnKey: () => Buffer.alloc(32, 1),
       settings: () => ({ ...defaultTransportSettings, relayDomains: this.relayDomains }),
-      formatLevel: () => this.formatLevel,
       clock,
       random: new SeededRandom(this.#starts),
       logger: silentLogger,

@@ -96,10 +96,6 @@ async function deliverLarge(
   if (line === undefined) return copy.rpc.ask(mailMethods.deliver.name, await asFrame(parcel, yieldTurn), timeoutMs);
   try {
     return await line.ask(mailMethods.announce.name, announcement, timeoutMs);
-  } catch (error) {
-    // Fall back to one frame: the copy runs an earlier version, or the format level is too low for pieces.
-    if (!isProblem(error, 'UnknownMethod') && !isProblem(error, 'FormatLevelTooLow')) throw error;
-    return await line.ask(mailMethods.deliver.name, await asFrame(parcel, yieldTurn), timeoutMs);
   } finally {
     line.channel.close('the message was handed over');
   }

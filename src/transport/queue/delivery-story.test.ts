@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { settle } from '../../base/testing/manual-clock.ts';
 import type { Delivery } from '../../mail/transit/delivery.ts';
@@ -42,18 +41,15 @@ test('delivery: a large message is on its way: small ones pass it, and it takes 
   await story.stop();
 });
 
-test('delivery: a large message: it arrives byte for byte, also at a copy that takes none in pieces', async () => {
+test('delivery: a large message: it arrives byte for byte', async () => {
   const story = await new HubStory().start();
   story.copies.activate('node1', story.store);
   await settle();
-  for (const takesPieces of [true, false]) {
-    story.store.takesPieces = takesPieces;
-    const lines = Array.from({ length: 50_000 }, (_, line) => `${line} ${takesPieces}`.padEnd(100, '.')).join('\r\n');
-    const sending = story.send(lines);
-    for (let turn = 0; turn < 200; turn++) await story.clock.advance(1);
-    assert.equal(await sending, '250');
-    assert.ok(story.store.messagesOf(ANNA).at(-1)?.includes(lines), `takes pieces: ${takesPieces}`);
-  }
+  const lines = Array.from({ length: 50_000 }, (_, line) => `${line}`.padEnd(100, '.')).join('\r\n');
+  const sending = story.send(lines);
+  for (let turn = 0; turn < 200; turn++) await story.clock.advance(1);
+  assert.equal(await sending, '250');
+  assert.ok(story.store.messagesOf(ANNA).at(-1)?.includes(lines));
   await story.stop();
 });
 
@@ -246,11 +242,13 @@ test('delivery: the queue is full: 452', async () => {
   await story.stop();
 });
 
-for (const formatLevel of [1, neededLevel.queuePieces])
-  test(`delivery: async at level ${formatLevel}, the disk of the hub becomes full under large mail: 452, and no copy has it`, async () => {
+for (const [form, maxRecordBytes] of [
+  ['one record', 65_536],
+  ['pieces', 8_192],
+] as const)
+  test(`delivery: async, the disk of the hub becomes full under large mail in ${form}: 452, and no copy has it`, async () => {
     const story = new HubStory('async');
-    story.limits = { ...story.limits, maxRecordBytes: 8_192, pieceBytes: 4_096 };
-    story.formatLevel = formatLevel;
+    story.limits = { ...story.limits, maxRecordBytes, pieceBytes: 4_096 };
     await story.start();
     story.copies.activate('node1', story.store);
     await story.calm();
@@ -292,7 +290,7 @@ test('delivery: large messages have waited for a copy: it gets as many bytes at 
     return deliver(delivery);
   });
   story.copies.activate('node1', story.store);
-  await story.clock.advance(1_000);
+  for (let turn = 0; turn < 1_000; turn++) await story.clock.advance(1);
   assert.equal(story.bodies().length, texts.length);
   assert.ok(mostBytes > 3_000_000 && mostBytes <= redeliveryLimits.maxConcurrentBytes, `${mostBytes} bytes`);
   await story.stop();

@@ -1,12 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
-import { Rpc } from '../../base/wire/rpc.ts';
 import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import { MemoryStore } from '../../mailbox/testing/memory-store.ts';
 import { deliveryClientLimits, queueLimits, redeliveryLimits, shadowLimits } from '../limits.ts';
 import { ANNA, BERND, HubStory, hubWorld } from '../testing/hub-story.ts';
-import { shadowEndpoint, shadowMethods } from './shadow-protocol.ts';
 
 const { maxDumpsterWaitMs, reconnectMaxMs, heartbeatMs, takeoverAfterMs } = shadowLimits;
 /** Until two hubs have met again, and one has brought the other what it lacks. */
@@ -232,7 +229,6 @@ test('two dumpsters: the first hub is gone for good: its mail grows old at the o
 
 test('two dumpsters: a large message: goes to the other hub piece by piece, and from there to the new copy', async () => {
   const [one, other] = await twoHubsAndACopy();
-  for (const hub of [one, other]) hub.formatLevel = neededLevel.queuePieces;
   const large = '0123456789abc'.repeat(deliveryClientLimits.largeMessageBytes / 12);
   const advanceUntil = async (isSo: () => boolean): Promise<void> => {
     for (let round = 0; !isSo(); round++) {
@@ -251,35 +247,6 @@ test('two dumpsters: a large message: goes to the other hub piece by piece, and 
   await advanceUntil(() => bodiesIn(store).length === 1);
   assert.ok(bodiesIn(store)[0] === large);
   await other.stop();
-});
-
-test('two dumpsters: the other hub is of an earlier version: it hears only what it knows, and gets the mail after its upgrade', async () => {
-  const world = hubWorld();
-  const [one, other] = [new HubStory('async', world, 'hub1'), new HubStory('async', world, 'hub2')];
-  one.others = ['hub2'];
-  other.others = ['hub1'];
-  const heard: string[] = [];
-  const hear = (method: string) => () => {
-    heard.push(method);
-    return Buffer.alloc(0);
-  };
-  const { compare, keep, arrived, retained, atWork } = shadowMethods;
-  const handlers = { [compare]: hear(compare), [keep]: hear(keep) };
-  const notices = { [arrived]: hear(arrived), [retained]: hear(retained), [atWork]: () => undefined };
-  const earlier = one.copies.network.host('hub2');
-  const end = earlier.listen(shadowEndpoint('hub2'), (channel) => new Rpc(channel, { ...world, handlers, notices }));
-  await one.start();
-  assert.equal(await sendWithin(deliveryClientLimits.waitForActiveMs, one, 'waits'), '250');
-  one.copies.activate('node1', one.store);
-  await one.clock.advance(MEETING_MS);
-  assert.equal(await sendWithin(1, one, 'arrives'), '250');
-  assert.deepEqual([heard, one.exposedInDumpster], [[compare, keep, arrived], 2]);
-  end();
-  one.copies.network.cut('hub2');
-  await other.start();
-  await one.clock.advance(MEETING_MS);
-  assert.deepEqual([inDumpster(other), one.exposedInDumpster], [[2], 0]);
-  for (const hub of [one, other]) await hub.stop();
 });
 
 test('two dumpsters: the mode is sync again: what is left in the dumpster is no reason for alarm', async () => {

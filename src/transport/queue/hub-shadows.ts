@@ -87,7 +87,7 @@ export class HubShadows {
 
   /** Like `exposedIn`, for the dumpster. It is 0 in a cluster that has only one hub. */
   exposedInDumpster({ dumpster }: DeliveryQueue): number {
-    return this.#others.count.known === 0 ? 0 : dumpster.exposed((host) => this.#others.keepsDumpster(host));
+    return this.#others.count.known === 0 ? 0 : dumpster.exposed((host) => this.#others.isReachable(host));
   }
 
   close(): void {

@@ -5,9 +5,8 @@
 
 import { Semaphore } from '../../base/async/semaphore.ts';
 import { towardsNextTick } from '../../base/async/ticks.ts';
-import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
+import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { wholeOf } from '../../base/pieces.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { shadowLimits } from '../limits.ts';
@@ -40,8 +39,6 @@ export class OtherHubs {
   /** Large messages have their own queue, so that short ones can pass between their pieces. */
   readonly #large = new Semaphore(1);
   #cancelTick: Cancel = () => undefined;
-  /** The hubs whose version can keep the dumpster, as of their last greeting. */
-  readonly #dumpsterCapable = new WeakSet<HubLink>();
   readonly #spreading = new Set<ShadowedQueue>();
 
   constructor(options: OtherHubsOptions) {
@@ -80,11 +77,6 @@ export class OtherHubs {
     return this.#links.get(host)?.isReachable === true;
   }
 
-  keepsDumpster(host: string): boolean {
-    const link = this.#links.get(host);
-    return link?.isReachable === true && this.#dumpsterCapable.has(link);
-  }
-
   get expectsOne(): boolean {
     return this.#links.values().some(({ isExpected }) => isExpected);
   }
@@ -106,8 +98,8 @@ export class OtherHubs {
   async #keepAtFirst(shadowed: ShadowedQueue, { deliveryId, encoded }: QueuedMessage): Promise<boolean> {
     const { storageGroup, queue } = shadowed;
     for (const link of this.#links.values()) {
+      if (!link.isReachable) continue;
       const delivered = queue.dumpster.delivered(deliveryId);
-      if (!(delivered === undefined ? link.isReachable : this.keepsDumpster(link.host))) continue;
       try {
         const envelope = await envelopeOf(encoded);
         if (delivered === undefined) await this.#keepAt(link, storageGroup, encoded);
@@ -127,14 +119,8 @@ export class OtherHubs {
   async #keepAt(link: HubLink, storageGroup: string, encoded: EncodedMessage): Promise<unknown> {
     if (Buffer.isBuffer(encoded))
       return link.ask(shadowMethods.keep, encodeShadowMessage({ storageGroup, rest: encoded }));
-    try {
-      const body = encodeShadowMessage({ storageGroup, rest: NOTHING }, encoded.sizeBytes);
-      return await link.offer(shadowMethods.keepLarge, body, encoded);
-    } catch (error) {
-      if (!isProblem(error, 'UnknownMethod')) throw error;
-      // A hub of an earlier version takes a large message only as a whole.
-      return this.#keepAt(link, storageGroup, await wholeOf(encoded, () => sleep(this.#options.clock, 0)));
-    }
+    const body = encodeShadowMessage({ storageGroup, rest: NOTHING }, encoded.sizeBytes);
+    return link.offer(shadowMethods.keepLarge, body, encoded);
   }
 
   /** Compares both hubs' shadows, because either may have missed a notice or lost its disk. */
@@ -143,14 +129,7 @@ export class OtherHubs {
       const kept = queue.shadows.keptBy(link.host);
       queue.shadows.forgetShadows(await lackingAt(link, shadowMethods.compare, storageGroup, kept));
     }
-    try {
-      for (const shadowed of this.#queues) await compareDumpster(link, shadowed);
-      this.#dumpsterCapable.add(link);
-    } catch (error) {
-      if (!isProblem(error, 'UnknownMethod')) throw error;
-      // A hub of an earlier version cannot keep the dumpster.
-      this.#dumpsterCapable.delete(link);
-    }
+    for (const shadowed of this.#queues) await compareDumpster(link, shadowed);
   }
 
   /**
@@ -161,8 +140,7 @@ export class OtherHubs {
     const epoch = queue.dumpster.delivered(deliveryId)?.epoch;
     for (const host of hosts) {
       const link = this.#links.get(host);
-      if (epoch !== undefined && this.keepsDumpster(host))
-        link?.notify(shadowMethods.retained, encodeShadowMessage(message, epoch));
+      if (epoch !== undefined) link?.notify(shadowMethods.retained, encodeShadowMessage(message, epoch));
       else link?.notify(shadowMethods.arrived, encodeShadowMessage(message));
     }
   }
@@ -192,7 +170,7 @@ export class OtherHubs {
     this.#spreading.add(shadowed);
     try {
       await this.#spreadQueue(shadowed);
-      if (this.#links.keys().some((host) => this.keepsDumpster(host))) await this.#spreadDumpster(shadowed);
+      if (this.count.reached > 0) await this.#spreadDumpster(shadowed);
     } catch (error) {
       this.#options.logger.error(
         { storageGroup, error: messageOf(error) },
@@ -213,10 +191,7 @@ export class OtherHubs {
 
   /** Several messages share a sync of the other hub's log. */
   async #spreadDumpster(shadowed: ShadowedQueue): Promise<void> {
-    const keeps = (host: string): boolean => {
-      const link = this.#links.get(host);
-      return link?.wasRecentlyConnected === true && this.#dumpsterCapable.has(link);
-    };
+    const keeps = (host: string): boolean => this.#links.get(host)?.wasRecentlyConnected === true;
     const some: QueuedMessage[] = [];
     const areKept = async (): Promise<boolean> =>
       (await Promise.all(some.splice(0).map((message) => this.keep(shadowed, message)))).every(Boolean);
@@ -245,10 +220,9 @@ async function retainAt(
   return Buffer.isBuffer(encoded) ? link.ask(method, body) : link.offer(method, body, encoded);
 }
 
-/** Sends at least one request, because the response shows that the other hub knows the method. */
 async function compareDumpster(link: HubLink, { storageGroup, queue }: ShadowedQueue): Promise<void> {
   const ids = queue.dumpster.keptBy(link.host);
-  for (let first = 0; first === 0 || first < ids.length; first += shadowLimits.maxIds) {
+  for (let first = 0; first < ids.length; first += shadowLimits.maxIds) {
     const some = ids.slice(first, first + shadowLimits.maxIds);
     queue.shadows.forgetShadows(await lackingAt(link, shadowMethods.compareDumpster, storageGroup, some));
   }

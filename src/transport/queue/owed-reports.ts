@@ -128,7 +128,7 @@ function outcomesOf({ kind, recipients }: OwedReport, isReported: boolean): read
   ];
 }
 
-/** The current settings. A copy of an earlier version has none, so the defaults apply. */
+/** The current settings, or the defaults if no copy responds. */
 async function timesOf(finder: CopyFinder): Promise<SendingTimes> {
   return (await tryActive(finder, settingsMethods.sendingTimes, undefined)) ?? defaultSendingTimes;
 }

@@ -4,7 +4,6 @@ import { Semaphore } from '../../base/async/semaphore.ts';
 import { scaledMs } from '../../base/async/timeout-scale.ts';
 import { decode, encode } from '../../base/binary.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Pieces, piecesInOrder, piecesOf, wholeOf } from '../../base/pieces.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -30,8 +29,6 @@ export interface QueueJournalOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: Pick<QueueLimits, 'maxRecordBytes' | 'pieceBytes' | 'maxBufferedReadBytes' | 'hangMs'>;
-  /** The cluster's current format level. Default: 1. */
-  readonly formatLevel?: (() => number) | undefined;
   /** The log has failed permanently, so the owner must restart from the disk. */
   readonly onLogFailed: (failure: Error) => void;
 }
@@ -96,10 +93,10 @@ export class QueueJournal {
    * have changed by then, so `enter` need not append it. Throws the Problems of the log and of `Pieces`.
    */
   message<T>(encoded: EncodedMessage, enter: (append: AppendMessage) => T): T | Promise<T> {
-    const { limits, formatLevel, clock } = this.#options;
+    const { limits, clock } = this.#options;
     const sizeBytes = sizeOfEncoded(encoded);
     const isInMemory = Buffer.isBuffer(encoded);
-    if (sizeBytes > limits.maxRecordBytes && (formatLevel?.() ?? 1) >= neededLevel.queuePieces)
+    if (sizeBytes > limits.maxRecordBytes)
       return this.#large.run(() => this.#inPieces(isInMemory ? piecesOf(encoded) : encoded, enter));
     const enterAsOneRecord = (payload: Buffer): T =>
       enter(() => ({ head: payload, place: { ...this.#place(queueRecordKinds.messageQueued, payload), sizeBytes } }));

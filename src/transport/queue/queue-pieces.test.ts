@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from '../../base/checksum.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
@@ -17,7 +16,7 @@ import { queueRecordKinds } from './queue-records.ts';
 const PIECE_BYTES = 1_024;
 const LARGE_BYTES = 20 * PIECE_BYTES;
 
-async function openQueue(disk: MemoryDisk, mode: CommitMode = 'sync', level = neededLevel.queuePieces, more = {}) {
+async function openQueue(disk: MemoryDisk, mode: CommitMode = 'sync', more = {}) {
   const common = { clock: new ManualClock(), logger: silentLogger };
   const where = { disk, folder: 'queue', random: new SeededRandom(5), fileSizeBytes: 8_192 };
   const { log } = await openQueueLog({ ...common, ...where, openDevice: () => disk.device() });
@@ -28,7 +27,7 @@ async function openQueue(disk: MemoryDisk, mode: CommitMode = 'sync', level = ne
     maxBufferedReadBytes: 4 * PIECE_BYTES,
     ...more,
   };
-  const how = { limits, mode: () => mode, formatLevel: () => level, onLogFailed: assert.fail };
+  const how = { limits, mode: () => mode, onLogFailed: assert.fail };
   const queue = await DeliveryQueue.open({ ...common, ...how, log });
   const kinds: number[] = [];
   log.onAppended((item) => item.type === 'record' && kinds.push(item.frame.readUInt16LE(12)));
@@ -89,11 +88,11 @@ test('queue pieces: the same message comes again, and as a shadow, while its pie
   assert.deepEqual(await waitingIn(queue), [LARGE.name]);
 });
 
-test('queue pieces: below their format level: one record, as the first release reads it', async () => {
-  const { queue, kinds } = await openQueue(new MemoryDisk(), 'sync', neededLevel.queuePieces - 1);
+test('queue pieces: an old queue has a large message in one record: it opens whole', async () => {
+  const { queue, kinds, close } = await openQueue(new MemoryDisk(), 'sync', { maxRecordBytes: 2 * LARGE_BYTES });
   await queue.add({ ...LARGE, encoded: LARGE.pieces }, 'waiting');
   assert.deepEqual(kinds, [queueRecordKinds.messageQueued]);
-  assert.deepEqual(await waitingIn(queue), [LARGE.name]);
+  assert.deepEqual(await waitingIn((await openQueue(await close())).queue), [LARGE.name]);
 });
 
 test('queue pieces: the power goes before each step of the disk: the message is whole or not there, and whole if it was answered', async () => {
@@ -129,16 +128,16 @@ for (const [what, maxIdleFiles, isMoved] of [
   ['it is moved forward, and the old files go', 8, true],
 ] as const) {
   test(`queue pieces: a large message waits while much other mail passes, from its first piece on: ${what}`, async () => {
-    const { queue, log, close } = await openQueue(new MemoryDisk(), 'sync', neededLevel.queuePieces, { maxIdleFiles });
+    const { queue, log, close } = await openQueue(new MemoryDisk(), 'sync', { maxIdleFiles });
     await Promise.all([queue.add(LARGE, 'waiting'), passMail(queue, 150)]);
     assert.equal(log.firstGeneration > 1, isMoved);
-    const again = await openQueue(await close(), 'sync', neededLevel.queuePieces, { maxIdleFiles: 1_000 });
+    const again = await openQueue(await close(), 'sync', { maxIdleFiles: 1_000 });
     assert.deepEqual(await waitingIn(again.queue), [LARGE.name]);
   });
 }
 
 test('queue pieces: a large message is moved forward while a copy reads it, and its old files go: the copy gets it whole', async () => {
-  const { queue, log } = await openQueue(new MemoryDisk(), 'sync', neededLevel.queuePieces, { maxIdleFiles: 8 });
+  const { queue, log } = await openQueue(new MemoryDisk(), 'sync', { maxIdleFiles: 8 });
   await queue.add(LARGE, 'waiting');
   const [waiting] = await Array.fromAsync(queue.waiting());
   const { read, crc32: checksum } = waiting?.delivery.remote ?? assert.fail('It is read in pieces');
@@ -153,7 +152,7 @@ test('queue pieces: a large message is moved forward while a copy reads it, and 
 
 test('queue pieces: the dumpster has let go of a large message, and its first files are gone: a restart does not bring it back', async () => {
   const limits = { maxDumpsterBytes: LARGE_BYTES + PIECE_BYTES };
-  const { queue, log, close } = await openQueue(new MemoryDisk(), 'async', neededLevel.queuePieces, limits);
+  const { queue, log, close } = await openQueue(new MemoryDisk(), 'async', limits);
   for (const message of [LARGE, OTHER]) {
     await queue.add(message, 'delivering');
     queue.confirm(message.deliveryId, 1);

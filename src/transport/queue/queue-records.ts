@@ -1,8 +1,6 @@
 /**
  * The record kinds of the hub's own log, one per storage group: a message was queued, all its recipients have it, or
- * their statuses differ. The first three kinds are those of the first release, and are still written. A hub that is
- * downgraded to it reads its queue and skips the fourth kind, which costs attempts but no message. The last two are
- * written only when no hub can be downgraded.
+ * their statuses differ. A queue of an old release may have a message of any size in one record.
  *
  * A large message is stored in several piece records, with other mail between them, and then in a record that names
  * them. Only that one counts. Pieces without it are ignored, and disappear with their files.

@@ -40,7 +40,7 @@ export const shadowMethods = {
   atWork: 'at-work',
   /**
    * The body has the ids of the messages in the caller's dumpster that the other hub keeps. The response has those that
-   * it lacks. The next two methods are sent only to a hub that knows this one.
+   * it lacks.
    */
   compareDumpster: 'compare-dumpster',
   /**

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { type Channel, frameLength } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -288,7 +287,6 @@ async function advanceUntil(hub: HubStory, isSo: () => boolean): Promise<void> {
 
 async function hubsWithPieces(): Promise<[one: HubStory, other: HubStory]> {
   const hubs = await twoHubs();
-  for (const hub of hubs) hub.formatLevel = neededLevel.queuePieces;
   return hubs;
 }
 
@@ -330,24 +328,4 @@ test('shadow: the hub is lost after each piece of a large message: the other one
     );
     await other.stop();
   }
-});
-
-test('shadow: the other hub is of a version that takes no pieces: it gets a large message as a whole', async () => {
-  const one = new HubStory('sync', hubWorld(), 'hub1');
-  one.others = ['hub2'];
-  const kept: number[] = [];
-  const handlers = {
-    [shadowMethods.compare]: () => Buffer.alloc(0),
-    [shadowMethods.keep]: (body: Buffer) => {
-      kept.push(body.length);
-      return Buffer.alloc(0);
-    },
-  };
-  const network = one.copies.network.host('hub2');
-  network.listen(shadowEndpoint('hub2'), (channel) => new Rpc(channel, { clock: one.clock, handlers }));
-  await one.start();
-  const sending = one.send(LARGE);
-  await advanceUntil(one, () => kept.length === 1);
-  assert.deepEqual([await sending, kept.map((length) => length > LARGE.length)], ['250', [true]]);
-  await one.stop();
 });

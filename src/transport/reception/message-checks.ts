@@ -5,12 +5,11 @@
 
 import { runInTurns } from '../../base/async/turns.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { FIRST_LEVEL, neededLevel } from '../../base/format-levels.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { compileDevices, receiveConnectorsPart } from '../../mail/policy/receive-connectors.ts';
 import { authorsOf, fromAddressesOf } from '../../mail/transit/authors.ts';
-import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
+import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { claimsProbe, isProbeFor } from '../../mail/transit/probe-sender.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
 import { saysSpam } from '../../mail/transit/spam-status.ts';
@@ -35,8 +34,6 @@ export interface CheckOptions extends ReceptionPorts {
   readonly hostName: string;
   readonly limits: ReceptionLimits;
   readonly clock: Clock;
-  /** The cluster's format level. Default: 1. */
-  readonly formatLevel?: (() => number) | undefined;
 }
 
 const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
@@ -96,8 +93,7 @@ export async function addRecipient(
   if (isProbe(session) && !isSealedFor(options, session, name)) return replies.senderBlocked;
   const response = await resolve(options, session, policy, name);
   if ('code' in response) return response;
-  if (recipients.length + response.length > maxRecipientsAt(options.formatLevel?.() ?? FIRST_LEVEL))
-    return replies.tooManyRecipients;
+  if (recipients.length + response.length > deliveryLimits.maxRecipients) return replies.tooManyRecipients;
   const named = response.map((each) => ({ name, ...each }));
   const [refusal] = senderFilterOf(options, session, policy, named).refusals() ?? [];
   if (refusal !== undefined) return refusal;
@@ -180,7 +176,7 @@ export async function checkAndAccept(
     mailboxes: recipients.map(({ name, address }) => [name, address] as const),
     results,
     spam,
-    lists: lists && (options.formatLevel?.() ?? FIRST_LEVEL) >= neededLevel.senderLists ? lists : undefined,
+    lists,
   });
   // In LMTP too, one reply covers all members of a group.
   const hasOneReply = options.kind !== 'lmtp' || recipients.length > rcpts.length;

@@ -60,12 +60,10 @@ test('submission: her own addresses, as mail programs and devices write them: ta
 });
 
 test('submission: Redirect: allowed where the newest Resent-From is hers, and known as that', async (t) => {
-  const { story, send, trace } = await talking(t, 'submission');
+  const { send, trace } = await talking(t, 'submission');
   const header = `Resent-From: ${ANNA}\r\nResent-From: bo@outside.test\r\nFrom: ${BOSS}`;
   assert.match(await send(header), /^250 /);
   assert.equal(trace().origin, 'redirect');
-  story.mayRedirect = false;
-  assert.match(await send(header), /^550 .*Set-ClusterVersion/);
 });
 
 test('submission: Redirect with a local author: the only Sender is the user who logged in', async (t) => {

@@ -50,7 +50,7 @@ export class ReceivingMemory {
 
   /**
    * Resolves when a spooled message may be delivered, with the function to call afterwards. Its full size counts,
-   * because a copy or hub of an earlier version only takes it as a whole.
+   * because it is sent as a whole if no further channel to the copy can be opened.
    */
   acquireDeliveryBudget(sizeBytes: number): Promise<() => void> {
     const begun = Promise.withResolvers<() => void>();

@@ -28,8 +28,6 @@ export interface ReceptionPorts {
   maySendAs(sender: string, login: Login): Promise<SendAsResponse>;
   /** Resolves the SRS return address of forwarded mail to the original sender. Undefined for other addresses. */
   returnRoute(recipient: string): Promise<AcceptedRecipient | Exclude<OutboundRoute, 'open'> | undefined>;
-  /** False while a hub of an earlier version may send the message: it would sign a redirect as its author's. */
-  mayRedirect(): boolean;
   /** Changes in place. */
   readonly acceptedDomains: readonly string[];
   /** Resolves with undefined if the mail policy cannot be obtained now. Absent: there is none. */

@@ -17,8 +17,6 @@ export interface SubmissionRules {
   readonly limits: () => SendingLimits;
   readonly finders: () => readonly CopyFinder[];
   readonly isOurs: (address: string) => boolean;
-  /** False below the format level at which accounts are asked by GUID. */
-  readonly knowsGuids: () => boolean;
 }
 
 /** Undefined if the account may send, and the recipients were counted, or if no copy can decide that now. */
@@ -32,7 +30,7 @@ export async function refusalOfSubmission(
   // Use the account's storage group, not the recipients': mail for a contact leaves through any group that is served.
   const finder = finders.find(({ storageGroup }) => storageGroup === login.storageGroup);
   const direct = new Set(recipients.flatMap(({ address, isOutgoing }) => (isOutgoing ? address : [])));
-  if (login.guid === undefined || !rules.knowsGuids()) {
+  if (login.guid === undefined) {
     const request = { address: login.address, recipients: direct.size, limits };
     return replyTo(direct.size === 0 ? 'allowed' : await askToCountSent(finder, request));
   }

@@ -57,7 +57,6 @@ export async function originOfSubmitted(
     return { origin: 'login', needsSender, isActing, sentCopies };
   }
   if (resent !== undefined || authors.resent === undefined) return replies.authorNotLogin;
-  if (!ports.mayRedirect()) return replies.noRedirectYet;
   // External mail stays unchanged, because its DKIM signature may cover the Sender field.
   const isExternal = (author: string): boolean =>
     PLAIN_DOMAIN.test(author) && !isRelatedDomain(ports.acceptedDomains, domainOf(author));

@@ -4,7 +4,6 @@
  */
 
 import { sleep } from '../../base/clock.ts';
-import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { listedMailbox } from '../../directory/locator.ts';
@@ -35,7 +34,6 @@ export interface PlannerOptions extends MatcherOptions {
   readonly owesMuchTo: (mailbox: RecipientMailbox) => boolean;
   /** Whether another server may have this address of an accepted domain. */
   readonly isRelayed: (address: string) => boolean;
-  readonly formatLevel?: (() => number) | undefined;
   readonly track?: Track | undefined;
   readonly logger: Logger;
 }
@@ -88,7 +86,7 @@ export class RulePlanner {
     try {
       const all = await this.#matcher.match(arrival);
       if (all === undefined) return replies.rulesUndecided;
-      const checks = this.#checksOnward ? this.#matcher.checksFor(arrival) : undefined;
+      const checks = this.#matcher.checksFor(arrival);
       if (all.length === 0) {
         const delivery = checks && withPolicyState(arrival.delivery, checks);
         return delivery && { versions: [{ ...arrival, delivery }], rejections: NO_REJECTIONS, followUps: [] };
@@ -107,10 +105,6 @@ export class RulePlanner {
   /** The recipients that `plan` would reject. It has no effects. */
   async rejections(arrival: Arrival): Promise<RecipientReplies> {
     return rejectionsOf((await this.#matcher.match(arrival)) ?? []);
-  }
-
-  get #checksOnward(): boolean {
-    return (this.#options.formatLevel?.() ?? 0) >= neededLevel.onwardPolicy;
   }
 
   async #planFor(arrival: Arrival, all: readonly RuledRecipient[], checks?: OnwardChecks): Promise<RulePlan | Reply> {
@@ -136,12 +130,10 @@ export class RulePlanner {
     for (const same of alike.values()) {
       if (versions.length > 0) await this.#yieldTurn();
       const { edits = [], rules = [] } = same[0] ?? {};
-      const mayBeForwarded = this.#checksOnward && same.some(({ recipient }) => !recipient.isOutgoing);
+      const mayBeForwarded = same.some(({ recipient }) => !recipient.isOutgoing);
       const edited = await editedVersion(arrival, { edits, mayBeForwarded }, this.#yieldTurn);
       const acted = [...rules.filter(shapesVersion).map((rule) => actedMark(rule, 'version')), ...copied];
-      const warns = (this.#options.formatLevel?.() ?? 0) >= neededLevel.eventWarnings;
-      const warned = warns ? withWarnings(edited, arrival, edits) : edited;
-      const delivery = this.#checksOnward ? withPolicyState(warned, checks, acted) : warned;
+      const delivery = withPolicyState(withWarnings(edited, arrival, edits), checks, acted);
       versions.push({ delivery, recipients: same.map(marked), edits });
     }
     trackOutcomes(this.#options.track ?? noTracking, arrival.delivery, all.flatMap(eventsOf));
@@ -150,7 +142,7 @@ export class RulePlanner {
 
   /** The trace names the rules that have quarantined a version too, so that its release does not meet them again. */
   #versionKey({ edits, rules }: RuledRecipient): string {
-    const holding = this.#checksOnward ? rules.filter(({ actions }) => actions.Quarantine) : [];
+    const holding = rules.filter(({ actions }) => actions.Quarantine);
     return [...edits, ...holding].map((rule) => `${rule.secret} ${actionNamesOf(rule).join(' ')}`).join();
   }
 
@@ -188,16 +180,16 @@ export class RulePlanner {
     if (journal === undefined) return undefined;
     const isForeign = (domain: string | undefined): boolean =>
       Boolean(domain) && areSeparated(this.#options.customers?.() ?? {}, `@${domain}`, journal.address);
-    const copy = this.#checksOnward ? originOfCopy(reasons, isForeign) : undefined;
+    const copy = originOfCopy(reasons, isForeign);
     const content = await journalCopy(arrival.delivery, { names, marks: own, copy }, this.#yieldTurn);
     // A journal takes one id once. Rules from before and after its rename name it by different addresses.
-    const named = { ...content, recipients: [this.#checksOnward ? journalKey(target) : target] };
+    const named = { ...content, recipients: [journalKey(target)] };
     const delivery = { ...withOwnId(named, 'journal', false), recipients: [target] };
     const quarantine = malwareMark(ruled.recipient);
     const copied = recipients.map((each) => ({
       ...each,
       // Another customer's policy is applied on the way through an outbox.
-      ...(isForeign(copy?.domain) && { isOutgoing: true as const }),
+      ...(isForeign(copy.domain) && { isOutgoing: true as const }),
       quarantine,
     }));
     return [{ delivery, recipients: copied, about: reasons.map((each) => each.ruled.recipient.address) }];

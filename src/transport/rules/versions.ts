@@ -21,7 +21,7 @@ import { undoOf } from '../../mail/transport-rules/undo.ts';
 import { deliveryClientLimits } from '../limits.ts';
 import type { Arrival } from './rule-matcher.ts';
 
-/** `mayBeForwarded`: it is for mailboxes, at a format level that has undos. Throws the Problems of `Pieces`. */
+/** `mayBeForwarded`: it is for mailboxes. Throws the Problems of `Pieces`. */
 export async function editedVersion(
   { delivery, parsed }: Arrival,
   { edits, mayBeForwarded }: { readonly edits: readonly TransportRule[]; readonly mayBeForwarded: boolean },

@@ -138,7 +138,6 @@ export class OutgoingSender {
       try {
         if (copy !== undefined) await this.#leaseWork(copy);
       } catch (error) {
-        // An earlier version does not know the method, and has nothing to send.
         if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'outgoing: a round ended early');
       }
       const cancel = towardsNextTick(clock, { intervalMs: outgoingSenderLimits.askEveryMs }, () => this.wake());

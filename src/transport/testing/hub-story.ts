@@ -50,7 +50,6 @@ export class HubStory {
   /** By mailbox: the address that senders use for it. */
   names: ReadonlyMap<string, string> = new Map();
   limits = { ...queueLimits };
-  formatLevel = 1;
   disk = new MemoryDisk();
   /** The log failures that were reported to the queue's owner. */
   readonly logFailures: Error[] = [];
@@ -125,8 +124,7 @@ export class HubStory {
     const mode = () => this.mode;
     const onLogFailed = (failure: Error) => void this.logFailures.push(failure);
     const { host, others, limits } = this;
-    const formatLevel = () => this.formatLevel;
-    const queue = await DeliveryQueue.open({ log, clock, logger, mode, limits, onLogFailed, host, formatLevel });
+    const queue = await DeliveryQueue.open({ log, clock, logger, mode, limits, onLogFailed, host });
     const finder = this.copies.finder(host);
     const network = this.copies.network.host(host);
     const shadows = others && new HubShadows({ host, others, network, gate: () => undefined, clock, logger });

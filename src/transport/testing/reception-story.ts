@@ -32,7 +32,6 @@ export class ReceptionStory {
   readonly checked: ReceivedMessage[] = [];
   spam: SpamVerdict = { kind: 'unknown' };
   offersScram = false;
-  mayRedirect = true;
   /** What is known of every client. */
   known: KnownClient = { isNear: true, isInternal: false, isNeighbour: false };
   readonly memory: ReceivingMemory;
@@ -69,7 +68,6 @@ export class ReceptionStory {
       maySendAs: async (sender) => (sender.startsWith('sales@') ? 'allowed' : 'denied'),
       returnRoute: async (recipient) =>
         recipient.startsWith('SRS0=') ? { ...KNOWN, address: 'bo@outside.test', isOutgoing: true } : undefined,
-      mayRedirect: () => this.mayRedirect,
       acceptedDomains: ['example.com', 'mail.customer.test', 'bücher.test'],
       clientAt: () => this.known,
       drawIdBasis: () => Buffer.alloc(16),

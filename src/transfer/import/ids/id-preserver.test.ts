@@ -33,7 +33,7 @@ async function remove(store: StorageGroup, folderId: number, uid: number): Promi
 }
 
 async function moveTo(here: StorageGroup, guid: string) {
-  const { store: there } = await emptyStore(undefined, 2);
+  const { store: there } = await emptyStore(2);
   const asking =
     (store: StorageGroup) =>
     <Q, A>(method: Method<Q, A>, request: Q) =>
@@ -295,12 +295,6 @@ test('imported ids: a restore, and an export that is imported elsewhere: the POP
   assert.deepEqual(await viewOf(other).importFrom(path), []);
   assert.deepEqual(viewOf(other).uidls(), before);
   assert.notEqual(viewOf(other).folder().uidValidity, VALIDITY);
-});
-
-test('imported ids: below their format level: the mail comes, and the report says what was not kept', async () => {
-  const { pass, listed } = await dovecotWorld(7);
-  assert.match(String(await pass({ INBOX: { mail: ['4 a'] } })), /UIDs and POP3 ids are kept from format level 8 on/);
-  assert.deepEqual(listed(), ['1 a']);
 });
 
 test('imported ids: any history of both servers: after an import no UID means two messages, and nothing is doubled', async () => {

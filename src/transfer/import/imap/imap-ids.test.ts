@@ -31,7 +31,7 @@ async function imported(context: TestContext, epoch: number) {
   );
   context.after(() => mail.close());
   await mail.open(() => undefined);
-  const { store } = await emptyStore(undefined, epoch);
+  const { store } = await emptyStore(epoch);
   await makeMailbox(store, ANNA);
   const target = { address: ANNA, targetFolder: null };
   const { report } = await importMail(mail.asSource(parseUidlFormat('%v.%u')), target, portTo(store), () => undefined);

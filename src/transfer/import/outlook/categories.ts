@@ -1,6 +1,5 @@
 /** Turns Outlook's categories into keywords, and gives each a label with its name, which the webmail shows. */
 import { sha256 } from '../../../base/checksum.ts';
-import { isProblem } from '../../../base/problem.ts';
 import { labelLimits, labelsOf, labelsSubject, storedLabel } from '../../../dav/front/labels.ts';
 import { keyOf } from '../../../dav/front/personal-properties.ts';
 import { davMethods } from '../../../dav/protocol.ts';
@@ -27,21 +26,19 @@ export interface LabelOwner {
 export class Categories {
   /** The categories that have a keyword but no label. */
   readonly unlabelled = new Set<string>();
-  readonly #owner: LabelOwner | undefined;
+  readonly #owner: LabelOwner;
   /** By the name in lower case. */
   readonly #keywords = new Map<string, string>();
   readonly #unsaved = new Map<string, string>();
 
-  /** Below the format level of calendars, there is no `owner`. */
-  static async of(owner: LabelOwner | undefined): Promise<Categories> {
+  static async of(owner: LabelOwner): Promise<Categories> {
     const categories = new Categories(owner);
-    const home = await owner?.ask(davMethods.home, { personal: [keyOf(labelsSubject(owner.guid))] });
-    for (const { name, keyword } of labelsOf(home?.personal?.[0]))
-      categories.#keywords.set(name.toLowerCase(), keyword);
+    const home = await owner.ask(davMethods.home, { personal: [keyOf(labelsSubject(owner.guid))] });
+    for (const { name, keyword } of labelsOf(home.personal?.[0])) categories.#keywords.set(name.toLowerCase(), keyword);
     return categories;
   }
 
-  private constructor(owner: LabelOwner | undefined) {
+  private constructor(owner: LabelOwner) {
     this.#owner = owner;
   }
 
@@ -61,24 +58,15 @@ export class Categories {
 
   /** Creates the labels of the new keywords. */
   async save(): Promise<void> {
+    const subject = keyOf(labelsSubject(this.#owner.guid));
     for (const [keyword, name] of this.#unsaved) {
       const turn = (this.#keywords.size - this.#unsaved.size) % COLOURS.length;
       const [, colour] = COLOURS.find(([pattern]) => pattern.test(name)) ?? COLOURS[turn] ?? COLOURS[0];
-      if (!(await this.#create(keyword, storedLabel({ name, colour })))) this.unlabelled.add(name);
+      await this.#owner.ask(davMethods.changePersonal, {
+        subject,
+        properties: { [keyword]: storedLabel({ name, colour }) },
+      });
       this.#unsaved.delete(keyword);
-    }
-  }
-
-  /** False below the format level of labels. */
-  async #create(keyword: string, label: string): Promise<boolean> {
-    if (this.#owner === undefined) return false;
-    const subject = keyOf(labelsSubject(this.#owner.guid));
-    try {
-      await this.#owner.ask(davMethods.changePersonal, { subject, properties: { [keyword]: label } });
-      return true;
-    } catch (error) {
-      if (isProblem(error, 'NotPermitted') || isProblem(error, 'UnknownMethod')) return false;
-      throw error;
     }
   }
 }

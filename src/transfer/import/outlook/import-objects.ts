@@ -2,7 +2,6 @@
  * Stores the events, tasks and contacts of a PST or OST file. Each is converted to the text of an .ics or .vcf file,
  * and then imported like such a file, so it is checked and matched by the same rules.
  */
-import { neededLevel } from '../../../base/format-levels.ts';
 import { isProblem } from '../../../base/problem.ts';
 import { reasonOf } from '../../../contacts/imported-file.ts';
 import { type FileItem, readFile } from '../../../dav/transfer/read-file.ts';
@@ -19,8 +18,7 @@ import type { X500Addresses } from './x500-addresses.ts';
 
 export interface ObjectImportParts extends OutlookSource {
   readonly target: MergeTarget;
-  /** Undefined below the format level of calendars. */
-  readonly ask: AskAsOwner | undefined;
+  readonly ask: AskAsOwner;
   readonly addresses: X500Addresses;
   readonly onProgress: (done: number, total: number) => void;
 }
@@ -55,12 +53,9 @@ async function importFolder(
   const { ask, target, tally } = parts;
   const place = `${parts.path}: ${reported(folder.path)}`;
   const items = fileItems(folder, kind, parts, onItems);
-  const result =
-    ask === undefined
-      ? `calendars and contacts need format level ${neededLevel.calendars}: run Set-ClusterVersion`
-      : await importIntoCollection(items, kind, () => ({ name: folder.collectionName }), target, ask).catch(
-          whyFileFailed,
-        );
+  const result = await importIntoCollection(items, kind, () => ({ name: folder.collectionName }), target, ask).catch(
+    whyFileFailed,
+  );
   if (typeof result === 'string') {
     tally.passOver(place, result, folder[kind].length);
     return { imported: 0, alreadyThere: 0 };

@@ -1,6 +1,6 @@
 /** Imports the PST and OST files that Import-Mailbox has found, one after the other. */
 import { errorCode, isProblem, messageOf } from '../../../base/problem.ts';
-import { ownerRequests } from '../../merge/owner-requests.ts';
+import { ownerOf, ownerRequests } from '../../merge/owner-requests.ts';
 import { openFile, PstFile } from '../../pst/pst-file.ts';
 import type { ImportResult } from '../import-mail.ts';
 import { progressLine } from '../progress-line.ts';
@@ -63,10 +63,10 @@ async function importFile(path: string, run: OutlookImport, tally: Tally): Promi
   const folders = survey(source, (item) => orNothing(() => addresses.learnFrom(item)));
   const created = folders.flatMap(({ isMailFolder, folderName }) => (isMailFolder && folderName ? { folderName } : []));
   await importFolders(created, { ...run, tally });
-  const { guid, address } = target;
-  const owner = guid === undefined ? undefined : { guid, ask: ownerRequests(port, { guid, address }) };
-  const categories = await Categories.of(owner);
-  const parts = { ...source, target, port, addresses, categories, ask: owner?.ask };
+  const owner = ownerOf(target);
+  const ask = ownerRequests(port, owner);
+  const categories = await Categories.of({ guid: owner.guid, ask });
+  const parts = { ...source, target, port, addresses, categories, ask };
   const mail = await importMessages(folders, { ...parts, onProgress: progress.counting('messages') });
   const objects = await importObjects(folders, { ...parts, onProgress: progress.counting('events and contacts') });
   for (const name of categories.unlabelled)

@@ -2,7 +2,6 @@
 import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { present } from '../../../base/assert.ts';
-import { HIGHEST_LEVEL } from '../../../base/format-levels.ts';
 import { MAX_UID } from '../../../mail/limits.ts';
 import { DEFAULT_UIDL_FORMAT, parseUidlFormat } from '../../../mail/uidl-format.ts';
 import { handlersOver } from '../../../mailbox/testing/handlers.ts';
@@ -92,14 +91,14 @@ export function viewOf(store: StorageGroup) {
   };
 }
 
-export async function emptyStore(formatLevel = HIGHEST_LEVEL, epoch = 1) {
-  const world = makeWorld({ seed: epoch, journal: new MemoryJournal({ formatLevel, epoch }), packBytes: 1 << 24 });
+export async function emptyStore(epoch = 1) {
+  const world = makeWorld({ seed: epoch, journal: new MemoryJournal({ epoch }), packBytes: 1 << 24 });
   await world.store.migrate();
   return world;
 }
 
-export async function dovecotWorld(formatLevel?: number) {
-  const world = await emptyStore(formatLevel);
+export async function dovecotWorld() {
+  const world = await emptyStore();
   const { mailbox } = await makeMailbox(world.store, ANNA);
   const home = folderWith({ 'dovecot-keywords': '0 work\n' }, 'Maildir');
   const view = viewOf(world.store);
