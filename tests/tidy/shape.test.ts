@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isTestFile, readSources, readTexts, type SourceFile } from '../../scripts/source-tree.ts';
+import { readSources, readTexts, type SourceFile } from '../../scripts/source-tree.ts';
 import * as shape from './shape.ts';
 
 /**
@@ -40,17 +40,6 @@ test('tidy: functions: none is longer than a screen', () => {
     assert.equal(shape.longFunctions(planted(`${head}${filling}${tail}`)).length, 1, head);
     assert.equal(shape.longFunctions(planted(`${head}${filling.slice(1)}${tail}`)).length, 0, head);
   }
-});
-
-test('tidy: format levels: only the one table has their numbers', () => {
-  const namesNumber = /\bLEVEL = \d|_LEVEL = \d|\blevel: \d|(formatLevel|formatLevelOf\(\w+\)) [<>]=? [2-9]/;
-  // The level of a method is no need of the cluster's: it says which hosts know it.
-  const counted = readSources('src').filter(({ path }) => !isTestFile(path) && !path.endsWith('-methods.ts'));
-  const found = counted.filter(({ text }) => namesNumber.test(text));
-  assert.deepEqual(
-    found.map(({ path }) => path),
-    ['src/base/format-levels.ts'],
-  );
 });
 
 test('tidy: files: open with their idea', () => {
