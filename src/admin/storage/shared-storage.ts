@@ -1,3 +1,4 @@
+/** The shared storage parameters of the commands that create a storage group, and their validation. */
 import { attachCommand, detachCommand, fenceCommand, fenceOf, name } from '../parameters/schemas.ts';
 import { refused, type SharedStorage } from './storage-group-list.ts';
 

@@ -19,7 +19,6 @@ import type {
 import { pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';
 import { changeMailbox, requestsOf } from '../../copy-api/accounts/mailbox-change.ts';
 import { claimMethods } from '../../copy-api/recipients/claim-methods.ts';
-import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';
 import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
 import type {
@@ -33,7 +32,7 @@ import type {
   HostProbe,
 } from '../context.ts';
 import { FakeInternet } from './fake-internet.ts';
-import { emptyAnswers, filesAnswers } from './fake-responses.ts';
+import { emptyAnswers, filesAnswers, logMarks } from './fake-responses.ts';
 
 export const GROUP = 'First Storage Group';
 export const IDENTITY = `mbx01\\${GROUP}`;
@@ -53,11 +52,6 @@ export const passiveView: CopyView = {
   resynchronizing: false,
   initializing: false,
   mayTakeOver: true,
-};
-
-const marks = (generation: number): LogMarks => {
-  const mark = { generation, timeMs: Date.UTC(2026, 10, 22, 14, 42, generation) };
-  return { generated: mark, copyNotified: mark, copied: mark, inspected: mark, replayed: mark };
 };
 
 /** Checks request and response against the method's schemas, which must not drop any field of the request. */
@@ -315,7 +309,7 @@ export class FakeCluster implements AdminContext {
   async copyReports(): Promise<readonly CopyReport[]> {
     return this.group.copies.map((host) => {
       const view = this.silentHosts.has(host) ? null : (this.views[host] ?? null);
-      const logs = view === null ? null : marks(host === ACTIVE ? 8 : 7);
+      const logs = view === null ? null : logMarks(host === ACTIVE ? 8 : 7);
       const turns = view === null ? null : { longestMs: 12, most999Ms: 4 };
       const report = { storageGroup: GROUP, host, view, logs, turns };
       if (view === null || this.exposedChanges === null) return report;

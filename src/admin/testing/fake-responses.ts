@@ -1,5 +1,6 @@
 /** The fake cluster's default response to each method. */
 import { NO_RULES } from '../../mail/sieve/simple-rules.ts';
+import type { LogMarks } from '../../replication/maintenance/log-marks.ts';
 import type { FrontEndTraffic, QueueTraffic } from '../context.ts';
 
 const noRequests = { answered: 0, refused: 0, failed: 0 };
@@ -24,6 +25,11 @@ export const emptyQueue: Omit<QueueTraffic, 'storageGroup'> = {
   dumpsterBytes: 0,
   exposedDumpsterMessages: 0,
 };
+
+export function logMarks(generation: number): LogMarks {
+  const mark = { generation, timeMs: Date.UTC(2026, 10, 22, 14, 42, generation) };
+  return { generated: mark, copyNotified: mark, copied: mark, inspected: mark, replayed: mark };
+}
 
 /** The responses of a copy without mailboxes. */
 export const emptyAnswers: Readonly<Record<string, unknown>> = {
@@ -51,7 +57,7 @@ export const emptyAnswers: Readonly<Record<string, unknown>> = {
   'connect-mailbox': { address: '' },
 };
 
-/** The responses of a host about its copy's files. */
+/** The responses of a host, mostly about its copy's files. */
 export const filesAnswers: Readonly<Record<string, unknown>> = {
   'introduce-secrets-key': [],
   'learn-description': { acceptedDomains: [], listsNetworks: true, faults: [] },
