@@ -6,7 +6,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { SeededRandom } from '../../base/random.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MIB } from '../../base/units.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
@@ -17,17 +16,11 @@ import { UploadSpace } from './upload-space.ts';
 /** Two slices, and the step that ends each. */
 const MAX_TURN_MS = 2 * accountLimits.sliceMs + 5;
 
-/** Lines of 1,000 bytes that hardly compress, because the stored bytes count as work. */
-function lines(count: number, prefix = ''): string {
-  return new SeededRandom(count)
-    .bytes(750 * count)
-    .toString('base64')
-    .replace(/(.{998})../g, `${prefix}$1\r\n`);
-}
-const large = (): string => `Subject: large\r\n\r\n${lines(20_000)}`;
+const LINE = `${'x'.repeat(998)}\r\n`;
+const large = (): string => `Subject: large\r\n\r\n${LINE.repeat(20_000)}`;
 const withParts = (): string =>
-  `Content-Type: multipart/mixed; boundary=b\r\n\r\n${lines(2_500).replace(/.{10000}/gs, '--b\r\nA: b\r\n\r\n$&')}--b--\r\n`;
-const withFields = (): string => lines(7_000, 'X: ') + large().slice(0, 1_000);
+  `Content-Type: multipart/mixed; boundary=b\r\n\r\n${`--b\r\nA: b\r\n\r\n${LINE.repeat(10)}`.repeat(250)}--b--\r\n`;
+const withFields = (): string => `X: ${LINE}`.repeat(7_000) + large().slice(0, 1_000);
 const each = (count: number, item: (number: number) => string): string =>
   Array.from({ length: count }, (_, index) => item(index + 1)).join(' ');
 const append = (...mails: string[]): string => `a APPEND INBOX ${mails.map(literal).join(' ')}\r\n`;

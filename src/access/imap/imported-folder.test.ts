@@ -12,7 +12,6 @@ const OLD = { uidValidity: 77, uidNext: 10, highestModseq: 0 };
 async function story(old = OLD) {
   const world = await makeWorld();
   const { store, mailboxId } = world;
-  await store.migrate();
   const importInto = async (name: string): Promise<void> => {
     const { id } = present(store.folderByName(mailboxId, name), 'The folder is there');
     const messages = [4, 9].map((uid) => ({

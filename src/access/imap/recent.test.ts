@@ -55,7 +55,7 @@ test('recent: a takeover between two sessions: the second gets what came since, 
   assert.equal(await recent(await takenOver(world)), '0');
 });
 
-test('recent: mail from before this was noted: told by an earlier version, and what came since is new', async () => {
+test('recent: mail from before this was noted: counts as told, and what came since is new', async () => {
   const world = await makeWorld();
   for (let count = 0; count < 5; count++) await arrive(world);
   await world.store.recentMarks.begin();

@@ -38,7 +38,6 @@ const fetched = (all: readonly number[], status = 'OK FETCH completed'): string 
 async function story() {
   const world = await makeWorld();
   const { store, packs } = world;
-  await store.migrate();
   const inbox = present(store.folderByName(world.mailboxId, 'INBOX'), 'There is an inbox');
   const rest = { flags: 0, keywords: [], internalDateMs: 0 };
   await store.append(

@@ -20,9 +20,10 @@ import { Database } from '../../store/database/database.ts';
 import { encodeFact } from '../../store/facts.ts';
 import type { Folder, Mailbox } from '../../store/mail-types.ts';
 import { Replayer } from '../../store/replay.ts';
-import { StorageGroup, type StorageGroupOptions } from '../../store/storage-group.ts';
+import type { StorageGroup, StorageGroupOptions } from '../../store/storage-group.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
+import { mountStore } from '../../store/testing/mount-store.ts';
 import { makeMailbox, SIGNATURE } from '../../store/testing/store-world.ts';
 import type { ServicePorts } from '../accounts.ts';
 import { serverCapabilities } from '../core/capabilities.ts';
@@ -89,7 +90,7 @@ class Group {
     for (const record of journal.records) replayer.apply(record);
     this.journal = journal;
     this.database = files.database;
-    this.store = new StorageGroup({ ...this.#ports, ...files, journal });
+    this.store = mountStore({ ...this.#ports, ...files, journal });
     this.#service.serve(this.store);
     this.#dav?.serve(this.store);
     this.copies.activate(host, this.store, false, epoch);
@@ -145,7 +146,6 @@ export class JmapWorld {
       // An open submission would be retried forever.
       for (const { copies } of world.groups) for (const service of copies.services.values()) service.deactivate(0);
     });
-    for (const { store } of world.groups) await store.migrate();
     await Promise.all(world.finders.map((finder) => finder.whenActive(10_000)));
     return world;
   }

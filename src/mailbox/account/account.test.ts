@@ -9,9 +9,9 @@ import { UidSet } from '../../mail/uid-set.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database } from '../../store/database/database.ts';
 import { ANYONE } from '../../store/mailbox-state.ts';
-import { StorageGroup } from '../../store/storage-group.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
+import { mountStore } from '../../store/testing/mount-store.ts';
 import { searchHere } from '../testing/search-here.ts';
 import { Account } from './account.ts';
 import { searchFolder } from './folder-search.ts';
@@ -32,7 +32,7 @@ async function office({ commitsAtOnce = true } = {}) {
   const journal = new MemoryJournal({ commitsAtOnce });
   const database = new Database({ path: ':memory:', signature: Buffer.alloc(16, 1) });
   const packs = new Packs(new MemoryPacks());
-  const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(1) });
+  const store = mountStore({ database, packs, journal, clock, random: new SeededRandom(1) });
   const turns = new SessionScheduler({ clock, sliceMs: 2, yieldTurn: settle });
   const customers: Record<string, string> = {};
   const accountOf = async (address: string) => {

@@ -8,24 +8,19 @@
  *   several words, punctuation, a HEADER field the index names the candidates, which are read
  *   only punctuation                           messages are read as without the index
  *   messages that have just arrived            are read
- *
- * While an index of version 1 or 2 is replaced (store/index/older-index.ts), it only says where a text is unlikely.
- * Those messages are read too, unless there are so many that the user would have to wait.
  */
 import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../mail/search/search.ts';
 import type { FolderMatches, TextMatches, TextQuery } from '../../store/index/content-index.ts';
-import { MAX_UNLIKELY_READ } from '../../store/limits.ts';
 import type { MailQueries } from './mail-queries.ts';
 
 interface Known {
   readonly found: ReadonlySet<number>;
   readonly open: ReadonlySet<number>;
-  readonly unlikely: ReadonlySet<number>;
 }
 
 export class IndexedSearch {
   readonly #uidNext: number;
-  #known: ReadonlyMap<ContentKey, Known>;
+  readonly #known: ReadonlyMap<ContentKey, Known>;
 
   private constructor(keys: readonly TextKey[], response: FolderMatches) {
     this.#uidNext = response.uidNext;
@@ -51,18 +46,8 @@ export class IndexedSearch {
     return known.found.has(uid);
   }
 
-  /** The subset of `uids` that may match. Not even the rows of the others need to be read. Call this before `tell`. */
+  /** The subset of `uids` that may match. Not even the rows of the others need to be read. */
   candidates(key: SearchKey, uids: Uint32Array): Uint32Array {
-    const unlikely = this.#known.values().reduce((all, known) => all.union(known.unlikely), new Set<number>());
-    const chosen = this.#chosen(key, uids);
-    if (unlikely.size === 0 || chosen.filter((uid) => unlikely.has(uid)).length <= MAX_UNLIKELY_READ) {
-      return chosen;
-    }
-    this.#known = new Map(this.#known.entries().map(([text, known]) => [text, withoutUnlikely(known)]));
-    return this.#chosen(key, uids);
-  }
-
-  #chosen(key: SearchKey, uids: Uint32Array): Uint32Array {
     const possible = this.#possible(key);
     if (possible === undefined) return uids;
     return uids.filter((uid) => uid >= this.#uidNext || possible.has(uid));
@@ -94,9 +79,5 @@ function questionOf(key: TextKey): TextQuery {
 }
 
 function knownOf(response: TextMatches | undefined): Known {
-  return { found: new Set(response?.found), open: new Set(response?.open), unlikely: new Set(response?.unlikely) };
-}
-
-function withoutUnlikely(known: Known): Known {
-  return { ...known, open: known.open.difference(known.unlikely), unlikely: new Set() };
+  return { found: new Set(response?.found), open: new Set(response?.open) };
 }

@@ -29,12 +29,12 @@ test('mailbox administration: limits: set for one, set for all, taken back', asy
     storageBytes: 2_000,
     messages: null,
   });
-  const [listed] = (await ask(recipientMethods.mailboxes.name, {})) as readonly Record<string, unknown>[];
-  const quota = listed?.['quota'] as Record<string, unknown>;
-  assert.deepEqual([listed?.['guid'], quota['storageBytes'], quota['retentionMs']], [mailbox.guid, 2_000, 0]);
+  const listed = (await ask(recipientMethods.mailbox.name, { address })) as Record<string, unknown>;
+  const quota = listed['quota'] as Record<string, unknown>;
+  assert.deepEqual([listed['guid'], quota['storageBytes'], quota['retentionMs']], [mailbox.guid, 2_000, 0]);
   await ask(recipientMethods.setLimits.name, { address, limits: { storageBytes: null } });
-  const [again] = (await ask(recipientMethods.mailboxes.name, {})) as readonly { quota: { storageBytes: number } }[];
-  assert.equal(again?.quota.storageBytes, 1_000);
+  const again = (await ask(recipientMethods.mailbox.name, { address })) as { quota: { storageBytes: number } };
+  assert.equal(again.quota.storageBytes, 1_000);
 });
 
 test('mailbox administration: deleted items: listed with their subjects, brought back one by one and all at once', async () => {

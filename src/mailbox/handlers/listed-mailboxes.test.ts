@@ -18,7 +18,6 @@ const addressOf = (number: number): string => `user${String(number).padStart(4, 
 /** Many mailboxes, made in the reverse order of their addresses. */
 async function crowd(context: TestContext) {
   const { store, database, clock } = makeWorld();
-  await store.migrate();
   // Until then, a purge leaves temporary data out.
   clock.nowMs += TEMPORARY.steadyClockMs;
   for (let number = COUNT; number > 0; number--)
@@ -70,7 +69,6 @@ test('many mailboxes: whatever goes over all of them: no turn reads a row of eac
   for (let id = 1; id <= COUNT; id++) await store.expunge(store.folderByName(id, 'INBOX')?.id ?? 0);
   await store.deletedItems.timePassed(1);
   const works = {
-    'the list for an earlier version': () => ask(recipientMethods.mailboxes, undefined),
     'a page': () =>
       ask(recipientMethods.mailboxPage, { after: '', limit: directoryLimits.mailboxesAPage, isBrief: false }),
     'a display name': () => ask(recipientMethods.namedMailboxes, { names: ['nobody'] }),
@@ -105,7 +103,8 @@ test('many mailboxes: page after page: all in the order of their addresses, with
     listed.map(({ address }) => address),
     Array.from({ length: COUNT - 1 }, (_, at) => addressOf(at + 1)),
   );
-  assert.deepEqual(listed, await ask(recipientMethods.mailboxes, undefined));
+  for (const mailbox of listed)
+    assert.deepEqual(mailbox, await ask(recipientMethods.mailbox, { address: mailbox.address }));
 });
 
 test('many mailboxes: one of them is named: by its address or GUID no other is read', async (context) => {
@@ -140,5 +139,8 @@ test('many mailboxes: a further address becomes the primary one while the addres
 test('many mailboxes: the copy stops serving in the middle of a list: it says so', async (context) => {
   const { store, ask, watch } = await crowd(context);
   watch.betweenTurns = () => store.stop('another copy has taken over');
-  await assert.rejects(ask(recipientMethods.mailboxes, undefined), { code: 'NotActive' });
+  await assert.rejects(
+    ask(recipientMethods.mailboxPage, { after: '', limit: directoryLimits.mailboxesAPage, isBrief: false }),
+    { code: 'NotActive' },
+  );
 });

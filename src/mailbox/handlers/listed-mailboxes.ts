@@ -1,6 +1,6 @@
 /**
  * Lists and finds mailboxes for commands (copy-api/recipients/recipient-methods.ts). Scans of all mailboxes yield to
- * other work, and responses are paged. Only a host of an earlier version gets all mailboxes in one response.
+ * other work, and responses are paged.
  */
 
 import type { RequestOf, ResponseOf } from '../../base/wire/method.ts';
@@ -19,9 +19,6 @@ import { mailboxesOfDomains } from './domain-limit-handlers.ts';
 type ListedMailbox = ResponseOf<typeof recipientMethods.mailbox>;
 
 export const listingHandlers: readonly CopyHandler[] = [
-  committed(recipientMethods.mailboxes, async (store) => {
-    return (await pageOf(store, { after: '', limit: Number.POSITIVE_INFINITY, isBrief: false })).mailboxes;
-  }),
   committed(recipientMethods.mailboxPage, pageOf),
   committed(recipientMethods.namedMailboxes, (store, { names }) => called(store, names)),
 ];

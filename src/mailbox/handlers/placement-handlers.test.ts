@@ -9,7 +9,6 @@ import { handlersOver } from '../testing/handlers.ts';
 
 test('census: mailboxes by domain in any form, without groups; a removed one takes room and is not counted', async () => {
   const { store } = makeWorld();
-  await store.migrate();
   const make = (address: string) => store.createMailbox({ address, displayName: '', credential: null });
   for (const address of ['anna@Bücher.test', 'bo@xn--bcher-kva.test', '"c@y"@a.test']) await make(address);
   await store.recipients.createGroup({ address: 'all@a.test', displayName: '' }, []);

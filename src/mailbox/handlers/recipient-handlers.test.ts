@@ -11,6 +11,8 @@ import { RecipientDirectory } from '../../directory/recipients.ts';
 import { makeMailbox, makeWorld } from '../../store/testing/store-world.ts';
 import { Copies } from '../testing/copies.ts';
 
+const FIRST_PAGE = { after: '', limit: 10, isBrief: false };
+
 /** A storage group behind its mail service, and a hub's directory in front of it. */
 async function world() {
   const clock = new ManualClock();
@@ -48,7 +50,9 @@ test('people: an alias: the hub takes mail for it, with a tag too, until it is t
   });
   assert.equal(await resolve('INFO@example.com'), 'Info@example.com', 'at once');
   assert.equal(await resolve('info+shop@example.com'), 'Info@example.com');
-  const [listed] = (await ask(recipientMethods.mailboxes.name, {})) as { otherAddresses: unknown }[];
+  const {
+    mailboxes: [listed],
+  } = (await ask(recipientMethods.mailboxPage.name, FIRST_PAGE)) as { mailboxes: { otherAddresses: unknown }[] };
   assert.deepEqual(listed?.otherAddresses, ['Info@example.com']);
   await ask(recipientMethods.renameMailbox.name, {
     address: 'info@example.com',
@@ -113,8 +117,9 @@ test('people: a group: the hub takes mail for it while it has members, and nobod
   const group = { address: 'all@example.com', displayName: 'All' };
   await ask(recipientMethods.createGroup.name, { ...group, members: ['anna@example.com'] });
   assert.equal(await resolve('All+x@example.com'), 'all@example.com');
+  const page = (await ask(recipientMethods.mailboxPage.name, FIRST_PAGE)) as { mailboxes: { address: string }[] };
   assert.deepEqual(
-    ((await ask(recipientMethods.mailboxes.name, {})) as { address: string }[]).map(({ address }) => address),
+    page.mailboxes.map(({ address }) => address),
     ['anna@example.com'],
   );
   const members = await ask(recipientMethods.groupMembers.name, { address: 'all@example.com' });

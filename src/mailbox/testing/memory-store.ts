@@ -187,8 +187,6 @@ export class MemoryStore implements CopyStore {
   #onAddresses: Parameters<Recipients['onAddresses']>[0] | undefined;
   #held: PromiseWithResolvers<void> | undefined;
   #failure: Problem | undefined;
-  /** Accepts messages in pieces, as a real store does from format level 4 on. */
-  takesPieces = true;
   /** Selects messages that the store refuses as malformed, for all recipients. */
   isUnfit = (_bytes: Buffer): boolean => false;
   /** Counts every call of `deliver`, including duplicates. */
@@ -341,7 +339,6 @@ export class MemoryStore implements CopyStore {
   }
 
   async deliver({ remote, ...delivery }: Delivery): Promise<readonly DeliveryResult[]> {
-    if (remote !== undefined && !this.takesPieces) throw new Problem('FormatLevelTooLow', 'Cannot take pieces');
     this.attempts += 1;
     const bytes = remote === undefined ? delivery.bytes : await allOf(remote);
     if (this.isUnfit(bytes)) throw new Problem('Malformed', 'Cannot store the message: it is not as announced');

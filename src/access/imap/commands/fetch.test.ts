@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import fc from 'fast-check';
-import { SeededRandom } from '../../../base/random.ts';
 import { parseMessage } from '../../../mail/message/mime.ts';
 import { encodeStructure } from '../../../mail/message/structure/structure-codec.ts';
 import { sessionLimits } from '../../limits.ts';
@@ -233,11 +232,11 @@ test('fetch: a damaged message: the others come, the answer says NO', async () =
   const client = await open(
     world,
     'Subject: one\r\n\r\n1',
-    `Subject: two\r\n\r\n${new SeededRandom(1).bytes(7_000_000).toString('base64')}`,
+    `Subject: two\r\n\r\n${'x'.repeat(9_000_000)}`,
     'Subject: three\r\n\r\n3',
   );
   const [{ pack, length }] = world.packs.list() as [{ pack: number; length: number }];
-  world.packs.damage(pack, Math.floor(length / 2));
+  world.packs.damage(pack, length - 8_990_000);
   const response = await client.say('a FETCH 1:3 BODY.PEEK[TEXT]<0.1>');
   assert.match(response, /\* 1 FETCH[\s\S]*\* 3 FETCH/);
   assert.match(response, /\na NO \[CORRUPTION\] A message is damaged on this copy\n$/);

@@ -56,7 +56,6 @@ test('OBJECTID: a CREATE was done by a copy that died: the next one answers with
 
 test('OBJECTID: a reply names only its parent: FETCH and SEARCH each put it into the thread of the first message', async () => {
   const world = await makeWorld();
-  await world.store.migrate();
   const client = new Client(world);
   const append = (id: string, parent: string) =>
     client.say(`a APPEND INBOX ${literal(`Message-ID: <${id}@x>\r\nIn-Reply-To: <${parent}@x>\r\n\r\nText\r\n`)}`);

@@ -114,7 +114,7 @@ test('contacts: an import has left out a large photo: a repeated import that may
   const text = cardText('k', 'Kim', photo(2 * MIB));
   const store = (texts: readonly string[]) =>
     world.client.call('importObjects', { ...targetOf(cy, DEFAULT_ADDRESS_BOOK), texts, mayReplace: false });
-  await store([text.replace(/^PHOTO.*\r\n/m, '')]);
+  await store([cardText('k', 'Kim')]);
   const { unchanged, warnings } = await importItems(
     readFile(Buffer.from(text), 'addressBook'),
     store,

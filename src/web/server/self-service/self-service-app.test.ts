@@ -5,6 +5,7 @@ import { silentLogger } from '../../../base/logger.ts';
 import { call } from '../../../base/wire/method.ts';
 import { emptyContact } from '../../../contacts/contact-schema.ts';
 import { asOwner, ownerMethods } from '../../../copy-api/accounts/owner-methods.ts';
+import { recipientMethods } from '../../../copy-api/recipients/recipient-methods.ts';
 import { PASSWORD } from '../../../directory/testing/login-world.ts';
 import { FLAG_DELETED } from '../../../mail/flags.ts';
 import { parseMessage } from '../../../mail/message/mime.ts';
@@ -163,7 +164,7 @@ test('self-service: the address passes to somebody else: the session stays with 
   const owner = { guid: anna.guid, phc: anna.credential?.split(' ')[0] ?? '' };
   const wrapped = (method: string) => call(rpc, asOwner, { owner, method, question: { address: ANNA } });
   assert.match(String(await done(wrapped(ownerMethods.mailbox.name))), /"address":"berg@/);
-  for (const method of ['list-mailboxes', 'remove-mailbox', 'set-limits', 'as-owner'])
+  for (const method of [recipientMethods.mailboxPage.name, 'remove-mailbox', 'set-limits', 'as-owner'])
     await done(assert.rejects(wrapped(method), { code: 'UnknownMethod' }));
 });
 
